@@ -9,6 +9,7 @@ use std::{
 
 use attestry_proof::{
     hash::Hash,
+    key::Thumbprint,
     payload::{
         agreement::AgreementAccepted,
         fields::{Digest, SubmissionId},
@@ -20,6 +21,7 @@ use reqwest::Method;
 use super::{
     block_on,
     client::{Client, write},
+    key_changes::thumbprint,
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
@@ -35,7 +37,10 @@ pub struct SetArguments {
     /// File with the exact text that consumers accept from now on. Without it, the text in force is shown.
     #[arg(value_name = "FILE", conflicts_with = "none")]
     file: Option<PathBuf>,
-    /// Ask for nothing any more.
+    /// For this consumer alone, in the place of the program's text: a key as `program members` lists it.
+    #[arg(long, value_name = "THUMBPRINT", allow_hyphen_values = true)]
+    recipient: Option<String>,
+    /// Ask for nothing any more; of one recipient, for the program's text again.
     #[arg(long)]
     none: bool,
     #[command(flatten)]
@@ -55,24 +60,33 @@ pub struct AcceptArguments {
 
 /// Sets the agreement of a program, or shows it.
 pub fn set(arguments: &SetArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let SetArguments { name, file, none, caller } = arguments;
+    let SetArguments { name, file, recipient, none, caller } = arguments;
+    let recipient = recipient.as_deref().map(thumbprint).transpose()?;
     let text = file.as_deref().map(|file| {
         let text = std::fs::read_to_string(file);
         text.map_err(|error| Failure::usage(format!("{}: {error}", file.display())))
     });
     let text = text.transpose()?;
     if text.is_none() && !none {
-        let agreement = block_on(async { caller.connect().await?.agreement(name).await })?;
+        let agreement =
+            block_on(async { caller.connect().await?.agreement(name, recipient).await })?;
         output.line(shown(&agreement)?);
         output.json(&agreement);
         return Ok(ExitCode::SUCCESS);
     }
-    let set = block_on(async { caller.connect().await?.set_agreement(name, text).await })?;
+    let set =
+        block_on(async { caller.connect().await?.set_agreement(name, recipient, text).await })?;
+    let who = recipient.map_or("consumers accept".to_owned(), |key| format!("{key} accepts"));
     match &set.sha256 {
-        None => output.good(format_args!("{name}: consumers accept nothing before a download")),
+        None if recipient.is_some() => {
+            output.good(format_args!("{name}: {who} what all others do"))
+        }
+        None => {
+            output.good(format_args!("{name}: {who} nothing, unless they have a text of their own"))
+        }
         Some(sha256) => {
             output.good(format_args!(
-                "{name}: before the next download consumers accept version {}",
+                "{name}: before the next download {who} version {}",
                 set.version
             ));
             output.line(format_args!(
@@ -89,7 +103,7 @@ pub fn accept(arguments: &AcceptArguments, output: &Output) -> Result<ExitCode, 
     let AcceptArguments { program, caller, signing } = arguments;
     let object = block_on(async {
         let client = caller.connect().await?;
-        let agreement = client.agreement(program).await?;
+        let agreement = client.agreement(program, None).await?;
         if let Some(index) = agreement.accepted_index {
             output.good(format_args!("accepted before: entry {index}"));
             return Ok(
@@ -125,7 +139,10 @@ fn shown(agreement: &AgreementInfo) -> Result<String, Failure> {
             "the agreement holds characters that are invisible, reorder others or steer the terminal",
         ));
     }
-    Ok(format!("agreement of the program {program}, version {version}, SHA-256 {sha256}\n\n{text}"))
+    let whose = if agreement.recipient.is_some() { " with this recipient alone" } else { "" };
+    Ok(format!(
+        "agreement of the program {program}{whose}, version {version}, SHA-256 {sha256}\n\n{text}"
+    ))
 }
 
 /// Writes the text beside the statement that names it.
@@ -147,24 +164,31 @@ pub(super) fn accepted(agreement: &AgreementInfo) -> Result<AgreementAccepted, F
 }
 
 impl Client {
-    /// What consumers of a program accept.
+    /// What this key, or another `recipient`, accepts in a program.
     ///
     /// # Errors
     /// A [`Failure`] if it is nothing, or this key may not see it.
-    pub async fn agreement(&self, program: &str) -> Result<AgreementInfo, Failure> {
-        self.get_signed(&format!("/api/v1/programs/{program}/agreement")).await
+    pub async fn agreement(
+        &self,
+        program: &str,
+        recipient: Option<Thumbprint>,
+    ) -> Result<AgreementInfo, Failure> {
+        let whose = recipient.map(|key| format!("?recipient={key}")).unwrap_or_default();
+        self.get_signed(&format!("/api/v1/programs/{program}/agreement{whose}")).await
     }
 
-    /// Sets that.
+    /// Sets what all consumers accept, or one.
     ///
     /// # Errors
     /// A [`Failure`] if this key may not, or the text cannot be one.
     pub async fn set_agreement(
         &self,
         program: &str,
+        recipient: Option<Thumbprint>,
         text: Option<String>,
     ) -> Result<AgreementSet, Failure> {
         let path = format!("/api/v1/programs/{program}/agreement");
-        self.send_json(Method::PUT, &path, &AgreementRequest { text }).await
+        let recipient = recipient.map(|key| key.to_string());
+        self.send_json(Method::PUT, &path, &AgreementRequest { text, recipient }).await
     }
 }

@@ -197,7 +197,7 @@ pub fn replace(arguments: &ReplaceArguments, output: &Output) -> Result<ExitCode
     Ok(ExitCode::SUCCESS)
 }
 
-fn thumbprint(text: &str) -> Result<Thumbprint, Failure> {
+pub(super) fn thumbprint(text: &str) -> Result<Thumbprint, Failure> {
     Thumbprint::from_base64url(text).ok_or_else(|| {
         Failure::usage("a thumbprint has 43 characters; attestry key show prints it")
     })

@@ -1,9 +1,13 @@
 //! Agreements: what consumers of a program accept, by a statement of their own, before they take a
-//! release along. Whoever oversees the program and receives nothing is not asked.
+//! release along: the text of the program, or one that was set for them alone.
+//! Whoever oversees the program and receives nothing is not asked.
+
+use std::sync::Arc;
 
 use attestry_proof::{
     cose::Subject,
     hash::Hash,
+    key::Thumbprint,
     payload::{
         Official, Payload, Record,
         agreement::{Agreement, AgreementAccepted},
@@ -30,7 +34,7 @@ use crate::{
     vault::{PAYLOAD_BYTES_MAX, open_payload},
 };
 
-/// The agreement of a program, as a caller is shown it.
+/// The agreement in force for somebody.
 #[derive(Clone, Debug)]
 pub struct AgreementTold {
     /// Number of the program, which acceptances are about.
@@ -41,40 +45,72 @@ pub struct AgreementTold {
     pub sha256: Hash,
     /// The exact text.
     pub text: String,
-    /// Where the caller accepted it.
+    /// Their key, if it is for them alone.
+    pub recipient: Option<Thumbprint>,
+    /// Where they accepted it.
     pub accepted: Option<LeafIndex>,
-    /// Whether the caller still has to, before a download.
+    /// Whether they still have to, before a download.
     pub is_due: bool,
 }
 
+/// Whose agreement is asked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Party {
+    /// That of whoever asks.
+    Caller,
+    /// That of everybody who has none of their own.
+    Everybody,
+    /// That of the consumer with this key; for those who see the members of the program.
+    Recipient(Thumbprint),
+}
+
+/// A text that has to be accepted, still sealed.
+struct InForce {
+    version: u32,
+    recipient: Option<Thumbprint>,
+    sha256: Hash,
+    sealed: Vec<u8>,
+}
+
 impl Service {
-    /// The agreement of a program.
+    /// The agreement that is in force for somebody in a program.
     ///
     /// # Errors
-    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] if nothing has to be accepted, or a failing
-    /// store or vault.
+    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] if nothing has to be accepted or the program has no
+    /// such recipient, or a failing store or vault.
     pub async fn agreement(
         &self,
         caller: &KeyRecord,
         program: &str,
+        party: Party,
     ) -> Result<AgreementTold, ServiceError> {
         self.authorize(Some(caller), Action::ReadReleases, Thing::Program(program))?;
-        let number = self.program(program).await?.id;
-        let newest = self.ledger.agreements().agreement(number).await?;
-        let Some(AgreementRecord { version, text: Some((sha256, sealed)), .. }) = newest else {
-            return Err(no_agreement(program));
+        let holder = match party {
+            Party::Caller => is_recipient(caller).then(|| caller.key.thumbprint()),
+            Party::Everybody => None,
+            Party::Recipient(key) => {
+                self.authorize(Some(caller), Action::ReadMembers, Thing::Program(program))?;
+                Some(self.recipient_in(program, key).await?.key.thumbprint())
+            }
         };
+        let number = self.program(program).await?.id;
+        let in_force = self.agreement_in_force(number, holder).await?;
+        let InForce { version, recipient, sha256, sealed } =
+            in_force.ok_or_else(|| no_agreement(program))?;
         let key = self.vault.existing_key(number).await?;
         let text = open_payload(&key, number, &sha256, &sealed)?;
         let text = String::from_utf8(text).map_err(|_| no_agreement(program))?;
-        let holder = caller.key.thumbprint();
-        let accepted = self.ledger.agreements().accepted(number, version, holder).await?;
-        let is_due = accepted.is_none() && is_recipient(caller);
-        Ok(AgreementTold { number, version, sha256, text, accepted, is_due })
+        let accepted = match holder {
+            Some(holder) => self.ledger.agreements().accepted(number, version, holder).await?,
+            None => None,
+        };
+        let is_due = accepted.is_none() && holder.is_some();
+        Ok(AgreementTold { number, version, sha256, text, recipient, accepted, is_due })
     }
 
-    /// Sets what consumers of a program have to accept, and logs who did; `None` for nothing. The same
-    /// text again changes nothing. Answers with the version, and the SHA-256 of the text.
+    /// Sets what consumers of a program have to accept, or one `recipient` instead of that, and logs who did.
+    /// Without a text the program asks for nothing, and a recipient for what the program does. The same text again
+    /// changes nothing. Answers with the version, and the SHA-256 of the text.
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::Malformed`] or
@@ -83,17 +119,25 @@ impl Service {
         &self,
         caller: &KeyRecord,
         program: &str,
+        recipient: Option<Thumbprint>,
         text: Option<&str>,
     ) -> Result<(u32, Option<Hash>), ServiceError> {
         self.authorize(Some(caller), Action::SetAgreement, Thing::Program(program))?;
         text.map_or(Ok(()), require_readable)?;
         let number = self.program(program).await?.id;
-        let newest = self.ledger.agreements().agreement(number).await?;
-        let before = newest.as_ref().map_or(0, |record| record.version);
+        let before = self.ledger.agreements().versions(number).await?;
+        // Of two at once, one is told that it was overtaken.
+        let mut unchanged = vec![Precondition::Agreement { program: number, version: before }];
+        if let Some(thumbprint) = recipient {
+            // A key that is rotated meanwhile would leave the text behind.
+            let version = self.recipient_in(program, thumbprint).await?.version;
+            unchanged.push(Precondition::Key { thumbprint, version });
+        }
         let sha256 = text.map(|text| Hash::of(text.as_bytes()));
-        let in_force = newest.and_then(|record| record.text).map(|(sha256, _)| sha256);
-        if in_force == sha256 {
-            return Ok((before, sha256));
+        let newest = self.ledger.agreements().agreement(number, recipient).await?;
+        let (version, pinned) = newest.map_or((0, None), |record| (record.version, record.text));
+        if pinned.map(|(sha256, _)| sha256) == sha256 {
+            return Ok((version, sha256));
         }
         let sealed = match text.zip(sha256) {
             None => None,
@@ -108,20 +152,19 @@ impl Service {
             subject: SubmissionId(number),
             program: program_name(program)?,
             version,
+            recipient: recipient.map(KeyId),
             text: sha256.map(Digest),
             by: KeyId(caller.key.thumbprint()),
             set_at: timestamp(self.clock.now())?,
         };
         let payload = Payload::from(Record::new(Salt(self.random()), body)?);
-        // Of two at once, one is told that it was overtaken.
-        let unchanged = Precondition::Agreement { program: number, version: before };
-        let change = AgreementChange::Set { program: number, version, text: sealed };
-        let change = (vec![unchanged], vec![Effect::Agreement(change)]);
+        let change = AgreementChange::Set { program: number, version, recipient, text: sealed };
+        let change = (unchanged, vec![Effect::Agreement(change)]);
         self.state_sealed(Subject::Submission(number), &payload, change).await?;
         Ok((version, sha256))
     }
 
-    /// A consumer accepts the agreement of their program: the one in force, and all of it.
+    /// A consumer accepts the agreement of their program: the one in force for them, and all of it.
     pub(super) async fn judge_acceptance(
         &self,
         key: &KeyRecord,
@@ -138,10 +181,11 @@ impl Service {
         if said.subject.0 != number {
             return Err(malformed("it is about another number than that of the program"));
         }
-        let newest = self.ledger.agreements().agreement(number).await?;
-        let Some(AgreementRecord { version, text: Some((sha256, _)), .. }) = newest else {
-            return Err(no_agreement(program));
-        };
+        // Counted first: whatever is set after that makes the judgement stale.
+        let versions = self.ledger.agreements().versions(number).await?;
+        let holder = key.key.thumbprint();
+        let in_force = self.agreement_in_force(number, Some(holder)).await?;
+        let InForce { version, sha256, .. } = in_force.ok_or_else(|| no_agreement(program))?;
         if (said.version, said.text.0) != (version, sha256) {
             let set = format!("agreement of {program}");
             return Err(ServiceError::TextSuperseded { set, newest: version.to_string() });
@@ -151,13 +195,12 @@ impl Service {
                 "an agreement is accepted as it stands: answer every clause yes",
             ));
         }
-        let holder = key.key.thumbprint();
         let change = AgreementChange::Accepted { program: number, version, holder };
-        let still_in_force = Precondition::Agreement { program: number, version };
+        let still_in_force = Precondition::Agreement { program: number, version: versions };
         Ok((vec![still_in_force], vec![Effect::Agreement(change)]))
     }
 
-    /// Refuses whoever receives releases of a program without having accepted its agreement.
+    /// Refuses whoever receives releases of a program without having accepted their agreement.
     pub(super) async fn require_acceptance(
         &self,
         caller: &KeyRecord,
@@ -166,17 +209,46 @@ impl Service {
         if !is_recipient(caller) {
             return Ok(());
         }
-        let (number, agreements) = (self.program(program).await?.id, self.ledger.agreements());
-        let newest = agreements.agreement(number).await?;
-        let Some(AgreementRecord { version, text: Some((sha256, _)), .. }) = newest else {
-            return Ok(());
-        };
-        match agreements.accepted(number, version, caller.key.thumbprint()).await? {
+        let (number, holder) = (self.program(program).await?.id, caller.key.thumbprint());
+        let in_force = self.agreement_in_force(number, Some(holder)).await?;
+        let Some(InForce { version, sha256, .. }) = in_force else { return Ok(()) };
+        match self.ledger.agreements().accepted(number, version, holder).await? {
             Some(_) => Ok(()),
             None => {
                 let program = program.to_owned();
                 Err(ServiceError::AgreementNotAccepted { program, version, sha256 })
             }
+        }
+    }
+
+    /// The holder's own text, else that of the program.
+    async fn agreement_in_force(
+        &self,
+        program: Uuid,
+        holder: Option<Thumbprint>,
+    ) -> Result<Option<InForce>, ServiceError> {
+        for recipient in holder.map(Some).into_iter().chain([None]) {
+            let newest = self.ledger.agreements().agreement(program, recipient).await?;
+            if let Some(AgreementRecord { version, text: Some((sha256, sealed)), .. }) = newest {
+                return Ok(Some(InForce { version, recipient, sha256, sealed }));
+            }
+        }
+        Ok(None)
+    }
+
+    /// A valid key of a consumer of this program.
+    async fn recipient_in(
+        &self,
+        program: &str,
+        key: Thumbprint,
+    ) -> Result<Arc<KeyRecord>, ServiceError> {
+        match self.valid_key(key).await {
+            Ok(record) if record.program == program && is_recipient(&record) => Ok(record),
+            Ok(_) | Err(ServiceError::UnknownKey { .. } | ServiceError::RevokedKey { .. }) => {
+                let id = format!("with the valid key {key} in the program {program}");
+                Err(ServiceError::NotFound { what: "consumer", id })
+            }
+            Err(error) => Err(error),
         }
     }
 }

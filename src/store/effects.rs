@@ -156,7 +156,7 @@ pub enum Precondition {
     },
     /// Nothing that was stated about the run contradicts this.
     RunFits(Box<RunMark>),
-    /// This is the newest agreement of the program; 0 if it never had one.
+    /// This is the newest agreement of the program, for whomever; 0 if it never had one.
     Agreement {
         /// Number of the program.
         program: Uuid,

@@ -22,6 +22,20 @@ async fn set(server: &Server, by: &Member, text: Value) -> crate::support::Answe
     server.put(AGREEMENT).json(&json!({ "text": text })).by(by).send().await
 }
 
+async fn set_for(
+    server: &Server,
+    by: &Member,
+    whom: &Member,
+    text: Value,
+) -> crate::support::Answer {
+    let body = json!({ "text": text, "recipient": whom.thumbprint().to_string() });
+    server.put(AGREEMENT).json(&body).by(by).send().await
+}
+
+fn agreement_of(whom: &Member) -> String {
+    format!("{AGREEMENT}?recipient={}", whom.thumbprint())
+}
+
 async fn shown(server: &Server, by: &Member) -> Value {
     server.get(AGREEMENT).by(by).send().await.status(200).json()
 }
@@ -127,10 +141,68 @@ async fn only_its_administrators_set_one_and_only_consumers_accept_it() {
 
     // The text is sealed: the database alone does not show it.
     let number = read["number"].as_str().unwrap().parse().unwrap();
-    let kept = server.service.ledger().agreements().agreement(number).await.unwrap().unwrap();
+    let kept = server.service.ledger().agreements().agreement(number, None).await.unwrap().unwrap();
     assert!(
         kept.index > LeafIndex(0) && !kept.text.unwrap().1.windows(9).any(|it| it == [b'x'; 9])
     );
+}
+
+#[tokio::test]
+async fn a_text_for_one_recipient_takes_the_place_of_the_programs() {
+    let (scene, admin) = released().await;
+    let (server, lab) = (&scene.server, &scene.consumer);
+    let rival = server.person(&["consumer"], "rival@example.org").await;
+    set(server, &admin, json!("For all.")).await.status(200);
+    let common = shown(server, lab).await;
+    for consumer in [lab, &rival] {
+        server.send(&accepts(server, consumer, &common), consumer).await.status(201);
+    }
+
+    let first = set_for(server, &admin, lab, json!("For the lab.")).await.status(200).json();
+    server.get(CONTENT).by(lab).send().await.refused(NOT_ACCEPTED);
+    server.get(CONTENT).by(&rival).send().await.status(200);
+    assert_eq!(shown(server, &rival).await["text"], "For all.");
+    // A new key does not shake it off, and nobody chooses between the two texts.
+    let lab = &rotate(server, lab).await;
+    server.get(CONTENT).by(lab).send().await.refused(NOT_ACCEPTED);
+    let own = shown(server, lab).await;
+    assert_eq!((&own["text"], &own["version"]), (&json!("For the lab."), &json!(2)));
+    assert_eq!(own["recipient"], lab.thumbprint().to_string());
+    server.send(&accepts(server, lab, &common), lab).await.refused(SUPERSEDED);
+    server.send(&accepts(server, &rival, &own), &rival).await.refused(SUPERSEDED);
+
+    // What is set for all leaves it alone.
+    set(server, &admin, json!("For all, anew.")).await.status(200);
+    let accepted = server.send(&accepts(server, lab, &own), lab).await.status(201).json();
+    assert_eq!(set_for(server, &admin, lab, json!("For the lab.")).await.status(200).json(), first);
+    server.get(CONTENT).by(lab).send().await.status(200);
+    let overseen = server.get(agreement_of(lab)).by(&admin).send().await.status(200).json();
+    assert_eq!(overseen["accepted_index"], accepted["index"]);
+
+    set_for(server, &admin, lab, Value::Null).await.status(200);
+    assert_eq!(shown(server, lab).await["text"], "For all, anew.");
+    server.get(CONTENT).by(lab).send().await.refused(NOT_ACCEPTED);
+    fsck(scene.server).await;
+}
+
+#[tokio::test]
+async fn the_terms_of_one_recipient_are_no_business_of_others() {
+    let (scene, admin) = released().await;
+    let (server, lab) = (&scene.server, &scene.consumer);
+    let rival = server.person(&["consumer"], "rival@example.org").await;
+    set_for(server, &admin, lab, json!("For the lab.")).await.status(200);
+    server.get(agreement_of(lab)).by(&rival).send().await.refused(FORBIDDEN);
+    server.get(AGREEMENT).by(&rival).send().await.refused(NOT_FOUND);
+    set_for(server, lab, lab, Value::Null).await.refused(FORBIDDEN);
+
+    server.open_program("other").await;
+    let stranger = server.member_of("other", &["consumer"]).await;
+    rotate(server, &rival).await;
+    for no_recipient in [&scene.owner, &stranger, &rival] {
+        set_for(server, &admin, no_recipient, json!("Terms.")).await.refused(NOT_FOUND);
+        server.get(agreement_of(no_recipient)).by(&admin).send().await.refused(NOT_FOUND);
+    }
+    server.get(format!("{AGREEMENT}?recipient=lab")).by(&admin).send().await.refused(MALFORMED);
 }
 
 /// Of two administrators at once, none overwrites what the other set without knowing.

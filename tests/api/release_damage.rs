@@ -11,7 +11,7 @@ use crate::{
 const AGREEMENT: &str = "/api/v1/programs/pilot/agreement";
 
 /// A change, and a part of the line that tells it.
-const CHANGES: [(&str, &str); 28] = [
+const CHANGES: [(&str, &str); 29] = [
     ("UPDATE releases SET program = 'other'", "program is not what its statement says"),
     ("UPDATE releases SET version = '2.0'", "version is not what its statement says"),
     ("UPDATE releases SET leaf_hash = zeroblob(32)", "leaf_hash is not what its statement says"),
@@ -33,6 +33,7 @@ const CHANGES: [(&str, &str); 28] = [
     ("DELETE FROM arrivals", "is missing, but the entry there says it"),
     ("UPDATE arrivals SET holder = zeroblob(32)", "holder is not what its statements come to"),
     ("DELETE FROM agreements", "is missing, but the entry there says it"),
+    ("UPDATE agreements SET recipient = zeroblob(32)", "recipient is not what its statements"),
     ("UPDATE agreements SET version = 9", "version is not what its statements come to"),
     ("UPDATE agreements SET sha256 = zeroblob(32)", "sha256 is not what its statements come to"),
     ("UPDATE agreements SET sha256 = NULL, text = NULL", "sha256 is not what its statements"),

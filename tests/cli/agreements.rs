@@ -47,4 +47,12 @@ fn a_recipient_is_told_to_accept_and_then_takes_it_along() {
     let none = ["program", "agreement", "pilot", "--none"];
     assert_eq!(scene.run("eve", &none).exits(DONE).json()["version"], 2);
     scene.run("eve", &["program", "agreement", "pilot"]).exits(REFUSED);
+
+    let lab = scene.thumbprint("lab");
+    let theirs = ["program", "agreement", "pilot", "--recipient", &lab];
+    scene.run("eve", &[&theirs[..], &[&file]].concat()).exits(DONE);
+    assert_eq!(released.export("1.0", "release").0, REFUSED);
+    assert_eq!(scene.run("eve", &theirs).exits(DONE).json()["due"], true);
+    scene.run("lab", &[&accept[..], &["--yes"]].concat()).exits(DONE);
+    assert_eq!(scene.run("eve", &theirs).exits(DONE).json()["due"], false);
 }

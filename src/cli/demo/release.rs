@@ -115,8 +115,8 @@ async fn agree(
     own: &Path,
     output: &Output,
 ) -> Result<(), Failure> {
-    keeper.set_agreement(PROGRAM, Some(TERMS.to_owned())).await?;
-    let agreement = consumer.agreement(PROGRAM).await?;
+    keeper.set_agreement(PROGRAM, None, Some(TERMS.to_owned())).await?;
+    let agreement = consumer.agreement(PROGRAM, None).await?;
     if !agreement.due {
         return Err(Failure::refused("the release could be taken along without the agreement"));
     }

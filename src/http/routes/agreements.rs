@@ -2,18 +2,21 @@
 
 use axum::{
     Json,
-    extract::{Path, State},
+    extract::{Path, Query, State},
 };
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::{router::OpenApiRouter, routes};
 use uuid::Uuid;
 
-use super::statements::json_body;
-use crate::http::{
-    App, AppState,
-    auth::{Caller, SignedBody},
-    problem::Problem,
+use super::{keys::parse_thumbprint, statements::json_body};
+use crate::{
+    http::{
+        App, AppState,
+        auth::{Caller, SignedBody},
+        problem::Problem,
+    },
+    service::agreements::Party,
 };
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
@@ -24,8 +27,19 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AgreementRequest {
-    /// The exact text, at most 64 KiB; `null` for nothing.
+    /// The exact text, at most 64 KiB; `null` for none.
     pub text: Option<String>,
+    /// Thumbprint of the one consumer that it is for, in the place of the program's text.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recipient: Option<String>,
+}
+
+/// Whose agreement, if not the caller's.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct Whose {
+    /// Thumbprint of a consumer of the program (administrators, legal officers).
+    recipient: Option<String>,
 }
 
 /// The same, as it was set.
@@ -33,13 +47,13 @@ pub struct AgreementRequest {
 pub struct AgreementSet {
     /// The program.
     pub program: String,
-    /// Version of the agreement: 1 for the first, one more for each other text.
+    /// Version of the agreement: 1 for the first, one more for each other text of the program, for whomever.
     pub version: u32,
-    /// SHA-256 of the text, hex; `null` if nothing has to be accepted.
+    /// SHA-256 of the text, hex; `null` if there is none.
     pub sha256: Option<String>,
 }
 
-/// The agreement of a program.
+/// The agreement in force for the caller, or for the consumer that was asked about.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AgreementInfo {
     /// The program.
@@ -52,21 +66,23 @@ pub struct AgreementInfo {
     pub sha256: String,
     /// The exact text.
     pub text: String,
-    /// Position of the statement by which the caller accepted it.
+    /// Their thumbprint, if it is for them alone.
+    pub recipient: Option<String>,
+    /// Position of the statement by which they accepted it.
     pub accepted_index: Option<u64>,
-    /// Whether the caller has to accept it before a download.
+    /// Whether they have to accept it before a download.
     pub due: bool,
 }
 
 /// What consumers of a program accept before they take releases along.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/agreement", operation_id = "show_agreement", tag = "Releases",
-    params(("name" = String, Path, description = "Program")),
+    params(("name" = String, Path, description = "Program"), Whose),
     responses(
         (status = 200, body = AgreementInfo, description = "The text in force, and whether the caller accepted it"),
         (status = 401, body = Problem, description = "No acceptable token"),
         (status = 403, body = Problem, description = "Not for this caller"),
-        (status = 404, body = Problem, description = "Nothing has to be accepted"),
+        (status = 404, body = Problem, description = "Nothing has to be accepted, or no such consumer"),
     ),
     security(("request-token" = []))
 )]
@@ -74,14 +90,18 @@ async fn show(
     State(app): App,
     Path(program): Path<String>,
     caller: Caller,
+    Query(whose): Query<Whose>,
 ) -> Result<Json<AgreementInfo>, Problem> {
-    let told = app.service.agreement(&caller.key, &program).await?;
+    let recipient = whose.recipient.as_deref().map(parse_thumbprint).transpose()?;
+    let party = recipient.map_or(Party::Caller, Party::Recipient);
+    let told = app.service.agreement(&caller.key, &program, party).await?;
     Ok(Json(AgreementInfo {
         program,
         number: told.number,
         version: told.version,
         sha256: told.sha256.to_hex(),
         text: told.text,
+        recipient: told.recipient.map(|key| key.to_string()),
         accepted_index: told.accepted.map(|index| index.0),
         due: told.is_due,
     }))
@@ -97,6 +117,7 @@ async fn show(
         (status = 400, body = Problem, description = "No text that everybody is shown as it is written"),
         (status = 401, body = Problem, description = "No acceptable token"),
         (status = 403, body = Problem, description = "Not an administrator of the program"),
+        (status = 404, body = Problem, description = "No such consumer in the program"),
         (status = 409, body = Problem, description = "Somebody else set one at the same time"),
         (status = 413, body = Problem, description = "More than 64 KiB"),
     ),
@@ -107,8 +128,9 @@ async fn set(
     Path(program): Path<String>,
     body: SignedBody,
 ) -> Result<Json<AgreementSet>, Problem> {
-    let AgreementRequest { text } = json_body(&body.bytes)?;
-    let set = app.service.set_agreement(&body.key, &program, text.as_deref()).await?;
+    let AgreementRequest { text, recipient } = json_body(&body.bytes)?;
+    let recipient = recipient.as_deref().map(parse_thumbprint).transpose()?;
+    let set = app.service.set_agreement(&body.key, &program, recipient, text.as_deref()).await?;
     let (version, sha256) = set;
     Ok(Json(AgreementSet { program, version, sha256: sha256.map(|digest| digest.to_hex()) }))
 }

@@ -40,7 +40,12 @@ impl Check<'_> {
                 let mut problems = match self.said_of(&mut missing, row.index).await? {
                     Some(Said { payload: Payload::Agreement(said), .. }) => {
                         let said = said.body();
+                        let is_theirs = match (&row.recipient, said.recipient) {
+                            (Some(kept), Some(named)) => is_held_with(kept, named.0, facts),
+                            (kept, named) => kept.is_none() && named.is_none(),
+                        };
                         different(&[
+                            ("recipient", is_theirs),
                             ("program", row.program == said.subject.0.as_bytes()),
                             ("version", row.version == i64::from(said.version)),
                             ("sha256", row.sha256 == said.text.map(|text| text.0.0.to_vec())),
@@ -126,11 +131,15 @@ fn acceptance_problems(row: &RawAcceptance, said: &Said, facts: &Facts) -> Vec<S
         return vec![NOT_SAID.to_owned()];
     };
     let accepted = accepted.body();
-    let holder = Hash::from_slice(&row.holder).map(Thumbprint);
-    let by = holder.is_some_and(|key| facts.first_key(key) == facts.first_key(said.issuer));
     different(&[
         ("program", row.program == accepted.subject.0.as_bytes()),
         ("version", row.version == i64::from(accepted.version)),
-        ("holder", by),
+        ("holder", is_held_with(&row.holder, said.issuer, facts)),
     ])
+}
+
+/// Whether the key in a row is the one that a statement names, or another of the same holder.
+fn is_held_with(kept: &[u8], named: Thumbprint, facts: &Facts) -> bool {
+    let kept = Hash::from_slice(kept).map(Thumbprint);
+    kept.is_some_and(|kept| facts.first_key(kept) == facts.first_key(named))
 }

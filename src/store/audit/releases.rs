@@ -56,6 +56,8 @@ pub struct RawAgreement {
     pub program: Vec<u8>,
     /// Version.
     pub version: i64,
+    /// Key of the one consumer that it is for.
+    pub recipient: Option<Vec<u8>>,
     /// SHA-256 of the text.
     pub sha256: Option<Vec<u8>>,
     /// The text, sealed.

@@ -17,7 +17,8 @@ use crate::store::{
 };
 
 pub(super) const NEWEST: &str = "SELECT leaf_index, version, sha256, text FROM agreements
-     WHERE program = ? ORDER BY version DESC LIMIT 1";
+     WHERE recipient IS ? AND program = ? ORDER BY version DESC LIMIT 1";
+pub(super) const VERSIONS: &str = "SELECT max(version) FROM agreements WHERE program = ?";
 pub(super) const ACCEPTED: &str = "SELECT min(leaf_index) FROM acceptances
      WHERE holder = ? AND program = ? AND version = ?";
 
@@ -37,8 +38,7 @@ impl Facts {
             if let Precondition::Agreement { program, .. } = precondition
                 && !facts.newest.contains_key(program)
             {
-                let found = newest(connection, *program).await?;
-                facts.newest.insert(*program, found.map_or(0, |record| record.version));
+                facts.newest.insert(*program, versions(connection, *program).await?);
             }
         }
         Ok(facts)
@@ -55,14 +55,22 @@ impl Facts {
     }
 }
 
+async fn versions(connection: &mut SqliteConnection, program: Uuid) -> Result<u32, StoreError> {
+    let query = sqlx::query_scalar(VERSIONS).bind(program.as_bytes().to_vec());
+    let last: Option<u32> = query.fetch_one(connection).await?;
+    Ok(last.unwrap_or(0))
+}
+
 /// A row of `agreements`: position, version, SHA-256, text.
 type Row = (i64, i64, Option<Vec<u8>>, Option<Vec<u8>>);
 
 async fn newest(
     connection: &mut SqliteConnection,
     program: Uuid,
+    recipient: Option<Thumbprint>,
 ) -> Result<Option<AgreementRecord>, StoreError> {
-    let query = sqlx::query_as(NEWEST).bind(program.as_bytes().to_vec());
+    let recipient = recipient.map(|key| key.0.as_bytes().to_vec());
+    let query = sqlx::query_as(NEWEST).bind(recipient).bind(program.as_bytes().to_vec());
     let row: Option<Row> = query.fetch_optional(connection).await?;
     let Some((index, version, sha256, text)) = row else { return Ok(None) };
     let index = index_of(index)?;
@@ -78,13 +86,15 @@ pub(super) async fn apply(
     change: &AgreementChange,
 ) -> Result<(), StoreError> {
     match change {
-        AgreementChange::Set { program, version, text } => {
+        AgreementChange::Set { program, version, recipient, text } => {
             sqlx::query(
-                "INSERT INTO agreements (leaf_index, program, version, sha256, text) VALUES (?, ?, ?, ?, ?)",
+                "INSERT INTO agreements (leaf_index, program, version, recipient, sha256, text)
+                 VALUES (?, ?, ?, ?, ?, ?)",
             )
             .bind(number(index.0))
             .bind(program.as_bytes().as_slice())
             .bind(*version)
+            .bind(recipient.as_ref().map(|key| key.0.as_bytes().as_slice()))
             .bind(text.as_ref().map(|(sha256, _)| sha256.as_bytes().as_slice()))
             .bind(text.as_ref().map(|(_, sealed)| sealed.as_slice()))
             .execute(connection)
@@ -106,11 +116,17 @@ pub(super) async fn apply(
 }
 
 impl Agreements for SqliteLedger {
+    fn versions(&self, program: Uuid) -> BoxFuture<'_, Result<u32, StoreError>> {
+        async move { versions(&mut *self.readers().acquire().await?, program).await }.boxed()
+    }
+
     fn agreement(
         &self,
         program: Uuid,
+        recipient: Option<Thumbprint>,
     ) -> BoxFuture<'_, Result<Option<AgreementRecord>, StoreError>> {
-        async move { newest(&mut *self.readers().acquire().await?, program).await }.boxed()
+        async move { newest(&mut *self.readers().acquire().await?, program, recipient).await }
+            .boxed()
     }
 
     fn accepted(

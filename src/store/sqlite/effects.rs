@@ -11,10 +11,11 @@ use super::{
 use crate::store::ledger::{AttestationSet, Candidate, Effect, Precondition, StoreError};
 
 /// Where people are known by their key: what they said, took along and are asked.
-const HOLDERS: [&str; 9] = [
+const HOLDERS: [&str; 10] = [
     "UPDATE hold_custodians SET holder = ?1 WHERE holder = ?2",
     "UPDATE uses SET holder = ?1 WHERE holder = ?2",
     "UPDATE arrivals SET holder = ?1 WHERE holder = ?2",
+    "UPDATE agreements SET recipient = ?1 WHERE recipient = ?2",
     "UPDATE acceptances SET holder = ?1 WHERE holder = ?2",
     "UPDATE release_downloads SET recipient = ?1 WHERE recipient = ?2",
     // The two keys of a holder may both have said it, or both have one.

@@ -43,6 +43,7 @@ pub(super) fn ledger() -> Migrator {
         "0023_unstated",
         "0024_work_lists",
         "0025_witness_conflicts",
+        "0026_own_agreements",
     )
 }
 

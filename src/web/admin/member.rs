@@ -18,7 +18,7 @@ use crate::{
         authorize::{Action, Thing},
         members::PersonProfile,
     },
-    store::ledger::KeyRecord,
+    store::ledger::{KeyRecord, Role},
     web::{
         act::Act,
         frame::{Frame, Kept},
@@ -38,6 +38,8 @@ struct MemberPage<'a> {
     may_invite: bool,
     /// Whether it is known who holds it, and the reader may erase that.
     may_forget: bool,
+    /// Whether they take releases along, on terms that the reader may set.
+    may_set_terms: bool,
     is_own: bool,
     reasons: &'a [RevocationReason],
     trouble: Option<Problem>,
@@ -125,6 +127,9 @@ async fn page(
                 && !has_another
                 && may(Action::Invite, Thing::Program(&record.program)),
             may_forget: record.person.is_some() && may(Action::ForgetPerson, Thing::Key(&record)),
+            may_set_terms: !has_ended
+                && record.roles.contains(Role::Consumer)
+                && may(Action::SetAgreement, Thing::Program(&record.program)),
             is_own: record.key.thumbprint() == key.key.thumbprint(),
             reasons: RevocationReason::ALL,
             trouble,

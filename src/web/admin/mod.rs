@@ -3,6 +3,7 @@
 //! Forms here change something at once ([`crate::web::act`]). What they say is judged where the API says
 //! it, and what can be mended is said above the form, which keeps what was typed.
 
+mod agreement;
 mod due;
 mod explain;
 mod forget;
@@ -29,7 +30,7 @@ pub(super) fn routes() -> Router<AppState> {
         .route("/program", get(program::show))
         .route("/program/new", get(terms::blank).post(terms::open))
         .route("/program/retention", get(due::show).post(terms::retention))
-        .route("/program/agreement", get(terms::agreement).post(terms::set_agreement))
+        .route("/program/agreement", get(agreement::show).post(agreement::set))
         .route("/program/release", get(release::blank).post(release::make))
         .route("/program/invite", get(invite::blank).post(invite::send))
         .route("/program/invitations/{id}", post(invite::cancel))

@@ -1,4 +1,4 @@
-//! The terms of a program: opening one, how long it keeps content, and what users accept.
+//! The terms of a program: opening one, and how long it keeps content.
 
 use askama::Template;
 use attestry_policy::words::ResidualRisk;
@@ -11,11 +11,9 @@ use super::{status_of, to_mend};
 use crate::{
     http::{App, AppState, problem::Problem},
     service::{
-        ServiceError,
         authorize::{Action, Thing},
         programs::{NewProgram, ProgramProfile},
     },
-    store::ledger::KeyRecord,
     web::{
         act::Act,
         frame::{Frame, Kept},
@@ -91,49 +89,4 @@ pub(super) async fn retention(State(app): App, act: Act) -> Result<Response, Pro
     };
     app.service.set_retention(&act.key, &act.key.program, days).await?;
     Ok(Redirect::to("/program#retention").into_response())
-}
-
-#[derive(Template)]
-#[template(path = "program-agreement.html")]
-struct AgreementPage<'a> {
-    f: &'a Frame,
-    /// Of the text in force.
-    version: Option<u32>,
-    text: &'a str,
-    trouble: Option<Problem>,
-}
-
-/// `GET /program/agreement`.
-pub(super) async fn agreement(State(app): App, f: Frame) -> Result<Response, Problem> {
-    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let key = &member.caller.key;
-    app.service.authorize(Some(key), Action::SetAgreement, Thing::Program(&key.program))?;
-    let (version, text) = in_force(&app, key).await?;
-    Ok(f.show(&AgreementPage { f: &f, version, text: &text, trouble: None }))
-}
-
-/// Version and text of what users accept now.
-async fn in_force(app: &AppState, key: &KeyRecord) -> Result<(Option<u32>, String), Problem> {
-    match app.service.agreement(key, &key.program).await {
-        Err(ServiceError::NotFound { .. }) => Ok((None, String::new())),
-        told => Ok(told.map(|told| (Some(told.version), told.text))?),
-    }
-}
-
-/// `POST /program/agreement`: users accept this text from now on; an empty one asks for nothing.
-pub(super) async fn set_agreement(
-    State(app): App,
-    f: Frame,
-    act: Act,
-) -> Result<Response, Problem> {
-    let text = act.typed.filled("text").map(|_| act.typed.get("text"));
-    match app.service.set_agreement(&act.key, &act.key.program, text).await {
-        Ok(_) => Ok(Redirect::to("/program/agreement").into_response()),
-        Err(error) => {
-            let trouble = Some(to_mend(error.into())?);
-            let (version, _) = in_force(&app, &act.key).await?;
-            let (text, status) = (act.typed.get("text"), status_of(trouble.as_ref()));
-            Ok(f.show_as(status, Kept::No, &AgreementPage { f: &f, version, text, trouble }))
-        }
-    }
 }

@@ -11,7 +11,7 @@ use crate::{
     http::{App, AppState, problem::Problem},
     service::{
         ServiceError,
-        agreements::AgreementTold,
+        agreements::{AgreementTold, Party},
         authorize::{Action, Thing},
     },
     store::ledger::KeyRecord,
@@ -37,7 +37,7 @@ pub(super) async fn told(
     app: &AppState,
     key: &KeyRecord,
 ) -> Result<Option<AgreementTold>, Problem> {
-    match app.service.agreement(key, &key.program).await {
+    match app.service.agreement(key, &key.program, Party::Caller).await {
         Err(ServiceError::NotFound { .. }) => Ok(None),
         told => Ok(Some(told?)),
     }
@@ -47,7 +47,7 @@ pub(super) async fn told(
 pub(super) async fn show(State(app): App, f: Frame) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
-    let agreement = app.service.agreement(key, &key.program).await?;
+    let agreement = app.service.agreement(key, &key.program, Party::Caller).await?;
     Ok(f.show(&AgreementPage { f: &f, program: &key.program, agreement: &agreement }))
 }
 
@@ -60,7 +60,7 @@ pub(super) async fn draft(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     app.service.authorize(Some(key), Action::StateUse, Thing::Program(&key.program))?;
-    let told = app.service.agreement(key, &key.program).await?;
+    let told = app.service.agreement(key, &key.program, Party::Caller).await?;
     if !Typed::new(pairs).is("shown", &told.sha256.to_hex()) {
         return Err(Problem::malformed("the agreement was changed meanwhile: read it again"));
     }

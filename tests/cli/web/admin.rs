@@ -103,14 +103,7 @@ fn terms_invitations_and_keys_are_looked_after() {
     attestry(&["key", "new", "--out", &key]).exits(DONE);
     assert_ne!(attestry(&["enroll", &link, "--key", &key]).code, DONE);
 
-    site.press("main a[href='/program/agreement']", "Agreement for users");
-    let terms = format!("Use it well.\n</textarea>{HOSTILE}");
-    browser.write("#text", &terms);
-    site.press("main form button", "Agreement for users");
-    browser.wait("return document.body.innerText.includes('Version 1 is in force.')");
-    site.is_sound("program-agreement");
-    let agreed = scene.run("lab", &["program", "agreement", "pilot"]).exits(DONE).json();
-    assert_eq!(agreed["text"], terms);
+    set_terms(&site, scene);
 
     let carl = scene.thumbprint("carl");
     site.go(&format!("/program/members/{carl}"));
@@ -338,4 +331,29 @@ fn checked(data: &Path) {
     assert!(told["findings"] == 0 && told["entries"].as_u64() > Some(2), "{told}");
     let damaged = json!({ "at": 1_766_074_200, "entries": told["entries"], "findings": 2 });
     fs::write(note, damaged.to_string()).unwrap();
+}
+
+/// Sets the agreement for everybody, and another for one user.
+fn set_terms(site: &Site, scene: &Scene) {
+    let browser = &site.browser;
+    site.press("main a[href='/program/agreement']", "Agreement for users");
+    let terms = format!("Use it well.\n</textarea>{HOSTILE}");
+    browser.write("#text", &terms);
+    site.press("main form button", "Agreement for users");
+    browser.wait("return document.body.innerText.includes('Version 1 is in force.')");
+    site.is_sound("program-agreement");
+    let agreed = scene.run("lab", &["program", "agreement", "pilot"]).exits(DONE).json();
+    assert_eq!(agreed["text"], terms);
+
+    site.go(&format!("/program/members/{}", scene.thumbprint("lab")));
+    site.press("main a[href^='/program/agreement?']", "Agreement for one user");
+    browser.write("#text", " And name us.");
+    site.press("main form button", "Agreement for one user");
+    browser.wait(
+        "return document.body.innerText.includes('2 is in force. It is for this user alone.')",
+    );
+    site.is_sound("program-agreement-own");
+    let text_of = |name| scene.run(name, &["program", "agreement", "pilot"]).exits(DONE).json();
+    assert!(text_of("lab")["text"].as_str().unwrap().ends_with(" And name us."));
+    assert_eq!(text_of("eve")["text"], terms);
 }

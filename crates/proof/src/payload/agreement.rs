@@ -23,7 +23,10 @@ pub struct Agreement {
     pub program: Name,
     /// The how manyth of the program this is, from 1.
     pub version: u32,
-    /// SHA-256 of the exact text; `None` if nothing has to be accepted any more.
+    /// Key of the one consumer that it is for, in the place of the program's; `None` for everybody else.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recipient: Option<KeyId>,
+    /// SHA-256 of the exact text; `None` if there is none any more: for one recipient, the program's counts again.
     pub text: Option<Digest>,
     /// Key of the administrator who set it.
     pub by: KeyId,
@@ -60,9 +63,13 @@ impl RecordBody for Agreement {
         summary.add("Number of the program", self.subject);
         summary.add("Program", &self.program);
         summary.add("Version of its agreement", self.version);
-        match self.text {
-            Some(text) => summary.add("Text SHA-256", text),
-            None => summary.add("Text SHA-256", "none: nothing has to be accepted"),
+        if let Some(recipient) = self.recipient {
+            summary.add("Only for the key", recipient);
+        }
+        match (self.text, self.recipient) {
+            (Some(text), _) => summary.add("Text SHA-256", text),
+            (None, Some(_)) => summary.add("Text SHA-256", "none: that of the program counts"),
+            (None, None) => summary.add("Text SHA-256", "none: nothing has to be accepted"),
         }
         summary.add("Set by the key", self.by);
         summary.add("Set at", self.set_at);

@@ -44,6 +44,7 @@ impl FromRow<'_, SqliteRow> for RawAgreement {
             index: row.try_get("leaf_index")?,
             program: row.try_get("program")?,
             version: row.try_get("version")?,
+            recipient: row.try_get("recipient")?,
             sha256: row.try_get("sha256")?,
             text: row.try_get("text")?,
         })

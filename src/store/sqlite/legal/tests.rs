@@ -52,6 +52,7 @@ async fn nothing_walks_over_all_holds_cases_or_submissions() {
         uses::uses_of(UsesOf::Run("", Hash([0; 32])), false),
         uses::uses_of(UsesOf::Submission(Uuid::nil()), true),
         uses::uses_of(UsesOf::Case(Uuid::nil()), false),
+        agreements::VERSIONS.into(),
         agreements::NEWEST.into(),
         agreements::ACCEPTED.into(),
         standing::at(true),

@@ -59,6 +59,7 @@ pub fn agreement() -> Agreement {
         subject: read("0c1d7e9a-33c1-8a44-9b12-77a0c4f0e1d2"),
         program: read("pilot"),
         version: 65,
+        recipient: None,
         text: Some(digest(0x66)),
         by: KeyId(key(7).thumbprint()),
         set_at: read("2026-04-06T08:00:00Z"),
