@@ -224,8 +224,10 @@ impl SubmissionKeys {
         loop {
             let page = keyring.keys_before(newest, after, REWRAP_PAGE).await?;
             // One page is written while the next is wrapped.
-            let (written, next) =
-                join(keyring.rewrap(&moved), self.shared.rewrap_all(&page, newest)).await;
+            let write = async {
+                if moved.is_empty() { Ok(()) } else { keyring.rewrap(&moved).await.map(drop) }
+            };
+            let (written, next) = join(write, self.shared.rewrap_all(&page, newest)).await;
             written?;
             moved = next?;
             let Some(last) = page.last() else { break };
