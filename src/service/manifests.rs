@@ -1,7 +1,7 @@
 //! A manifest counts once every file it lists is stored: files are durable before any statement
 //! about them.
 
-use std::{ops::Deref, sync::Arc};
+use std::{ops::Deref, sync::Arc, time::Duration};
 
 use attestry_proof::{
     hash::Hash,
@@ -23,6 +23,12 @@ const DIGESTS_PER_QUESTION: usize = 8192;
 const SHORT_LISTS_BYTES_MAX: u64 = 4 << 20;
 /// Submissions whose long lists are in memory at once: one list has up to half a gigabyte.
 static LONG_LISTS: Semaphore = Semaphore::const_new(1);
+/// MiB of long lists in memory for packs and releases on their way. These last as long as their readers like, so they
+/// have a budget of their own and keep no page waiting.
+const SENT_LISTS_MIB_MAX: u32 = 512;
+static SENT_LISTS: Semaphore = Semaphore::const_new(SENT_LISTS_MIB_MAX as usize);
+/// Longest wait for a share of it: less than a request has.
+const SENT_LISTS_WAIT_MAX: Duration = Duration::from_secs(20);
 
 /// The right to have lists in memory. It ends with the last of its copies.
 #[derive(Clone, Debug, Default)]
@@ -41,6 +47,21 @@ impl ListsTurn {
         }
         let turn = turn(&LONG_LISTS).await.ok_or(ServiceError::Busy)?;
         Ok(Self { _turn: Some(Arc::new(turn)) })
+    }
+
+    /// The same for lists that stay in memory while their files are sent. What is more than the budget takes all of it.
+    ///
+    /// # Errors
+    /// [`ServiceError::Busy`].
+    pub(super) async fn to_send(bytes: u64) -> Result<Self, ServiceError> {
+        if bytes <= SHORT_LISTS_BYTES_MAX {
+            return Ok(Self::default());
+        }
+        let mib = u32::try_from(bytes >> 20).unwrap_or(u32::MAX).min(SENT_LISTS_MIB_MAX);
+        match tokio::time::timeout(SENT_LISTS_WAIT_MAX, SENT_LISTS.acquire_many(mib)).await {
+            Ok(Ok(share)) => Ok(Self { _turn: Some(Arc::new(share)) }),
+            _ => Err(ServiceError::Busy),
+        }
     }
 }
 
@@ -98,6 +119,22 @@ impl Service {
         Ok(record)
     }
 
+    /// Bytes of the openings of those of these lists that are stored.
+    pub(super) async fn bytes_of_lists(
+        &self,
+        submission: Uuid,
+        commitments: &[Hash],
+    ) -> Result<u64, ServiceError> {
+        let mut bytes = 0;
+        for commitment in commitments {
+            if let Some(record) = self.ledger.manifest(submission, *commitment).await? {
+                let stored = self.vault.file_record(submission, record.openings).await?;
+                bytes += stored.map_or(0, |stored| stored.size);
+            }
+        }
+        Ok(bytes)
+    }
+
     /// Reads and checks openings that were uploaded as a file, once others are done with long ones.
     pub(super) async fn manifest_in_turn(
         &self,
@@ -110,7 +147,7 @@ impl Service {
         Ok(ListInTurn { list, _turn: turn })
     }
 
-    /// The same without a turn: for whoever has several for long, or is the only one of their kind.
+    /// The same without a turn: for whoever has one already, or is the only one of their kind.
     pub(super) async fn stored_manifest(
         &self,
         submission: Uuid,
@@ -201,5 +238,18 @@ mod tests {
         assert!(second.as_mut().now_or_never().is_none());
         drop(reading);
         second.await.unwrap();
+    }
+
+    #[tokio::test]
+    async fn lists_on_their_way_share_a_budget() {
+        let half = u64::from(SENT_LISTS_MIB_MAX / 2) << 20;
+        let one = ListsTurn::to_send(half).await.unwrap();
+        let other = ListsTurn::to_send(half).await.unwrap();
+        ListsTurn::to_send(SHORT_LISTS_BYTES_MAX).await.unwrap();
+        let mut longest = std::pin::pin!(ListsTurn::to_send(u64::MAX));
+        drop(one);
+        assert!(longest.as_mut().now_or_never().is_none());
+        drop(other);
+        longest.await.unwrap();
     }
 }

@@ -208,14 +208,7 @@ impl Service {
     }
 
     async fn turn_at(&self, submission: Uuid, lists: &[Hash]) -> Result<ListsTurn, ServiceError> {
-        let mut bytes = 0;
-        for commitment in lists {
-            if let Some(record) = self.ledger.manifest(submission, *commitment).await? {
-                let stored = self.vault.file_record(submission, record.openings).await?;
-                bytes += stored.map_or(0, |stored| stored.size);
-            }
-        }
-        ListsTurn::at(bytes).await
+        ListsTurn::at(self.bytes_of_lists(submission, lists).await?).await
     }
 
     /// Lists of files by their commitments, but for those that are not there any more.

@@ -70,8 +70,8 @@ async fn pack(
 ) -> Result<Response, Problem> {
     let (id, request) = (submission_id(&id)?, query.request()?);
     let stated = purpose.stated(&caller)?;
-    let dossier = app.service.audit_pack(&caller.key, id, request, &stated).await?;
-    let name = format!("attachment; filename=\"pack-{id}-{}.zip\"", dossier.size());
+    let pack = app.service.audit_pack(&caller.key, id, request, &stated).await?;
+    let name = format!("attachment; filename=\"pack-{id}-{}.zip\"", pack.dossier().size());
     let name = HeaderValue::from_str(&name)
         .map_err(|_| Problem::malformed("the submission has no name for a file"))?;
     let headers = [
@@ -79,6 +79,6 @@ async fn pack(
         (header::CACHE_CONTROL, HeaderValue::from_static("private, no-store")),
         (header::CONTENT_DISPOSITION, name),
     ];
-    Ok((headers, Body::from_stream(std::sync::Arc::clone(&app.service).send_pack(dossier)))
+    Ok((headers, Body::from_stream(std::sync::Arc::clone(&app.service).send_pack(pack)))
         .into_response())
 }

@@ -17,12 +17,13 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use super::{PackRequest, Service, ServiceError};
+use super::{PackContent, PackRequest, Service, ServiceError};
 use crate::{
     export::{Dossier, TimeStamp, shows, shows_file_lists},
     log::Snapshot,
     service::{
         custody::{CUSTODY_EVENTS_MAX, EVENTS_PER_QUESTION, logged_at},
+        manifests::ListsTurn,
         timestamps::time_bound,
     },
     store::{ledger::EntryRecord, people::PolicyRecord, timestamps::TimestampRecord},
@@ -77,7 +78,7 @@ impl Service {
         submission: Uuid,
         request: PackRequest,
         snapshot: Snapshot,
-    ) -> Result<Dossier, ServiceError> {
+    ) -> Result<PackContent, ServiceError> {
         let size = snapshot.head.size;
         // What authorities and witnesses sign from now on is for packs of later positions.
         self.ledger.timestamps().settle_packs(size).await?;
@@ -97,7 +98,7 @@ impl Service {
         let earlier = self.log.snapshot(first_size).await?;
         let earlier = earlier.ok_or(ServiceError::NoSuchPosition { size: first_size })?;
         let earlier = self.cosigned_for_packs(earlier).await?;
-        let openings = self.file_lists(submission, request, &found).await?;
+        let (openings, turn) = self.file_lists(submission, request, &found).await?;
         let as_of = self.logged_at(LeafIndex(size.0.saturating_sub(1))).await?;
         let index = PackIndex {
             schema: PACK_SCHEMA.to_owned(),
@@ -124,7 +125,7 @@ impl Service {
             }
         }
         evidence.manifests = openings.iter().map(|(manifest, _)| manifest.clone()).collect();
-        Ok(Dossier {
+        let dossier = Dossier {
             index,
             as_of,
             checkpoints: [snapshot.note, earlier.note],
@@ -136,7 +137,8 @@ impl Service {
             policies,
             evidence,
             custody,
-        })
+        };
+        Ok(PackContent { dossier, turn })
     }
 
     /// Adds every statement about the holds on a submission, and the cases that concern it.
@@ -335,10 +337,10 @@ impl Service {
         submission: Uuid,
         request: PackRequest,
         found: &Found,
-    ) -> Result<Vec<(Manifest, Vec<u8>)>, ServiceError> {
+    ) -> Result<(Vec<(Manifest, Vec<u8>)>, ListsTurn), ServiceError> {
         let mut lists = Vec::new();
         if !shows_file_lists(request.reader) {
-            return Ok(lists);
+            return Ok((lists, ListsTurn::default()));
         }
         let mut newest: BTreeMap<&str, Hash> = BTreeMap::new();
         for it in found.values() {
@@ -346,6 +348,8 @@ impl Service {
                 newest.insert(said.body().role.as_str(), said.body().commitment.0);
             }
         }
+        let commitments: Vec<Hash> = newest.values().copied().collect();
+        let turn = ListsTurn::to_send(self.bytes_of_lists(submission, &commitments).await?).await?;
         for side in [Role::Deliverable, Role::Request] {
             let Some(commitment) = newest.get(side.as_str()) else { continue };
             let record = self.ledger.manifest(submission, *commitment).await?;
@@ -356,7 +360,7 @@ impl Service {
                 .map_err(|error| ServiceError::Openings { reason: error.to_string() })?;
             lists.push((manifest, bytes.to_vec()));
         }
-        Ok(lists)
+        Ok((lists, turn))
     }
 
     /// Files of the lists that were erased; asked for only where the files go along.

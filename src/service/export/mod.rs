@@ -15,7 +15,7 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use super::{Service, ServiceError, access::Stated, authorize::Action};
+use super::{Service, ServiceError, access::Stated, authorize::Action, manifests::ListsTurn};
 use crate::{export::Dossier, store::ledger::KeyRecord};
 
 /// What is asked for.
@@ -43,27 +43,41 @@ impl PackRequest {
     }
 }
 
+/// What a pack is made of. Its lists of files count against the budget for them until this is dropped.
+pub struct Gathered {
+    dossier: Dossier,
+    turn: ListsTurn,
+}
+
+impl Gathered {
+    /// All of it.
+    #[must_use]
+    pub const fn dossier(&self) -> &Dossier {
+        &self.dossier
+    }
+}
+
 impl Service {
     /// Gathers a pack. What others than the owner take along is logged first.
     ///
     /// # Errors
-    /// Those of [`Service::open_sealed`], [`ServiceError::NoSuchPosition`], or a failing store.
+    /// Those of [`Service::open_sealed`], [`ServiceError::NoSuchPosition`], [`ServiceError::Busy`], or a failing store.
     pub async fn audit_pack(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
         request: PackRequest,
         stated: &Stated,
-    ) -> Result<Dossier, ServiceError> {
+    ) -> Result<Gathered, ServiceError> {
         self.submission_for(caller, Action::ExportContent, submission).await?;
         // The position first: that somebody exported is no part of what they export.
         let snapshot = self.position(request.at).await?;
         let opened = (AccessAct::Export, AccessObject::Record);
         let stated = Stated { note: Some(request.note(stated.note.as_ref())?), ..stated.clone() };
         self.open_sealed(caller, Action::ExportContent, submission, opened, &stated).await?;
-        let mut dossier = self.gather(submission, request, snapshot).await?;
-        dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
-        Ok(dossier)
+        let mut gathered = self.gather(submission, request, snapshot).await?;
+        gathered.dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
+        Ok(gathered)
     }
 
     /// Signs the index of a pack.

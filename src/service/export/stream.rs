@@ -13,7 +13,7 @@ use futures_util::{Stream, StreamExt as _};
 use md5::{Digest as _, Md5};
 use tokio::runtime::Handle;
 
-use super::{Service, ServiceError};
+use super::{PackContent, Service, ServiceError};
 use crate::{
     export::{Dossier, Native, archive::PackWriter},
     service::pieces,
@@ -24,10 +24,13 @@ impl Service {
     /// nobody takes a part for the whole.
     pub fn send_pack(
         self: Arc<Self>,
-        dossier: Dossier,
+        PackContent { dossier, turn }: PackContent,
     ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
         let runtime = Handle::current();
-        pieces::send(false, move |sink| self.write_pack(dossier, sink, &runtime))
+        pieces::send(false, move |sink| {
+            let _turn = turn;
+            self.write_pack(dossier, sink, &runtime)
+        })
     }
 
     fn write_pack(

@@ -31,6 +31,7 @@ use crate::{
     service::{
         Service, ServiceError,
         authorize::{Action, Thing},
+        manifests::ListsTurn,
         pieces,
     },
     vault::ObjectError,
@@ -146,7 +147,7 @@ impl Service {
         archive: &mut Archive<impl Write>,
     ) -> io::Result<()> {
         let id = member.submission;
-        let openings = archive.wait(self.openings_of(member))?;
+        let (openings, _turn) = archive.wait(self.openings_of(member))?;
         let (attestations, keys) = archive.wait(self.attestations(id, &download.snapshot))?;
         for key in keys {
             if known.insert(key) {
@@ -173,11 +174,17 @@ impl Service {
     }
 
     /// The file lists that the release commits to.
-    async fn openings_of(&self, member: &Member) -> Result<MemberOpenings, ServiceError> {
+    async fn openings_of(
+        &self,
+        member: &Member,
+    ) -> Result<(MemberOpenings, ListsTurn), ServiceError> {
+        let lists = [member.request, member.deliverable];
+        let turn =
+            ListsTurn::to_send(self.bytes_of_lists(member.submission, &lists).await?).await?;
         let request = self.openings(member.submission, Role::Request, member.request).await?;
         let deliverable =
             self.openings(member.submission, Role::Deliverable, member.deliverable).await?;
-        Ok(MemberOpenings { submission: member.submission, request, deliverable })
+        Ok((MemberOpenings { submission: member.submission, request, deliverable }, turn))
     }
 
     pub(super) async fn openings(

@@ -68,9 +68,9 @@ pub(in crate::web) async fn make(
         note: Some(read("note", "for a certificate")?),
         session: session_method(caller.session.as_ref()),
     };
-    let dossier = app.service.audit_pack(&caller.key, id, request, &stated).await?;
-    let name = format!("attachment; filename=\"certificate-{id}-{}.pdf\"", dossier.size());
-    let typeset = tokio::task::spawn_blocking(move || filled(&dossier, &said)).await;
+    let pack = app.service.audit_pack(&caller.key, id, request, &stated).await?;
+    let name = format!("attachment; filename=\"certificate-{id}-{}.pdf\"", pack.dossier().size());
+    let typeset = tokio::task::spawn_blocking(move || filled(pack.dossier(), &said)).await;
     let file = typeset.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static("application/pdf")),
