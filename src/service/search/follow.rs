@@ -1,7 +1,7 @@
 //! Reads the log after it was written and notes by what each submission can be found.
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeSet, HashMap},
     sync::Weak,
     time::{Duration, Instant},
 };
@@ -36,6 +36,8 @@ const PAGE: u32 = 512;
 const NEWEST_WITHIN: Duration = Duration::from_secs(2);
 /// Terms of one transaction.
 const TERMS_AT_ONCE: usize = 32_768;
+/// Lines of a summary that are random numbers: their parts are no words, and each would be a row of its own.
+const RANDOM: [&str; 2] = ["Submission", "Salt"];
 /// Whose key the terms are made with: that of an id nobody has.
 const TERMS: Uuid = own_id(*b"attestry-termsv1");
 
@@ -63,10 +65,12 @@ pub async fn keep_finding(service: Weak<Service>) {
     }
 }
 
-/// Terms of one submission, as they are collected.
+/// Terms of submissions, as they are collected.
 struct Collected<'a> {
     key: &'a SubmissionKey,
     terms: Vec<(Term, Uuid)>,
+    /// The terms of each text among them: most of what one statement says, the next one says too.
+    known: HashMap<String, Vec<Term>>,
 }
 
 impl Service {
@@ -84,7 +88,7 @@ impl Service {
         let last_leaf = Some(last.leaf_hash);
         next = LeafIndex(last.index.0 + 1);
         let more = entries.len() == PAGE as usize;
-        let mut collected = Collected { key: &key, terms: Vec::new() };
+        let mut collected = Collected { key: &key, terms: Vec::new(), known: HashMap::new() };
         let sealed = |it: &&EntryRecord| it.content_type == ContentType::Sealed.as_str();
         let entries: Vec<&EntryRecord> = entries.iter().filter(sealed).collect();
         let indices: Vec<LeafIndex> = entries.iter().map(|entry| entry.index).collect();
@@ -186,8 +190,9 @@ impl Service {
         };
         let bytes = open_payload(&key, submission, &digest, &body)?;
         let payload = Payload::parse(&bytes, true)?;
-        for (_, text) in payload.summary() {
-            collected.add_words(submission, &text);
+        for (_, text) in payload.summary().into_iter().filter(|(label, _)| !RANDOM.contains(label))
+        {
+            collected.add_words(submission, text);
         }
         if let Payload::Manifest(said) = &payload {
             self.collect_files(submission, said.body().commitment.0, collected).await?;
@@ -206,7 +211,7 @@ impl Service {
         };
         let manifest = self.stored_manifest(submission, record.openings).await?;
         for file in manifest.files() {
-            collected.add_words(submission, &file.path);
+            collected.add_words(submission, file.path.clone());
             collected.terms.push((file_term(collected.key, &file.sha256), submission));
             if collected.terms.len() >= TERMS_AT_ONCE {
                 self.keep_terms(collected).await?;
@@ -216,9 +221,11 @@ impl Service {
     }
 
     async fn keep_terms(&self, collected: &mut Collected<'_>) -> Result<(), ServiceError> {
-        let mut terms = std::mem::take(&mut collected.terms);
-        terms.sort_unstable();
-        terms.dedup();
+        let terms = std::mem::take(&mut collected.terms);
+        collected.known.clear();
+        if terms.is_empty() {
+            return Ok(());
+        }
         Ok(self.ledger.search().keep(&terms).await?)
     }
 
@@ -246,9 +253,11 @@ impl Service {
 }
 
 impl Collected<'_> {
-    fn add_words(&mut self, submission: Uuid, text: &str) {
-        let term = |word: &String| (word_term(self.key, word), submission);
-        self.terms.extend(words(text).iter().map(term));
+    fn add_words(&mut self, submission: Uuid, text: String) {
+        let terms_of =
+            |text: &String| words(text).iter().map(|word| word_term(self.key, word)).collect();
+        let terms = self.known.entry(text).or_insert_with_key(terms_of);
+        self.terms.extend(terms.iter().map(|term| (*term, submission)));
     }
 }
 

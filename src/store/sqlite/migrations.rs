@@ -59,7 +59,7 @@ pub(super) fn tokens() -> Migrator {
 
 /// Steps of `search.db`.
 pub(super) fn search() -> Migrator {
-    steps!("search": "0001_search", "0002_numbers")
+    steps!("search": "0001_search", "0002_numbers", "0003_blocks")
 }
 
 /// A step has the number of its file.

@@ -1,6 +1,9 @@
 //! By which words submissions are found, in a SQLite file of its own that no backup needs.
 
-use std::{collections::HashMap, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    path::Path,
+};
 
 use attestry_proof::hash::Hash;
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -20,11 +23,36 @@ use crate::store::{
 
 /// Name of the file, beside the ledger's.
 const FILE_NAME: &str = "search.db";
-/// Submissions with a term that are counted to find the rarest of several.
-const COUNTED_MAX: u32 = 10_000;
+/// Blocks with a term that are counted to find the rarest of several.
+const COUNTED_MAX: u32 = 2_000;
+/// Submissions of a block: one for each bit of an integer.
+const BLOCK: i64 = 64;
+/// Ids asked about in one question.
+const IDS_PER_QUESTION: usize = 256;
 
-/// Which submission it is, in the order in which they came: big-endian.
-type Number = [u8; 8];
+/// Which submission it is, in the order in which they came, from 1.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Number(i64);
+
+/// Which block it is: big-endian.
+type Block = [u8; 8];
+
+impl Number {
+    const fn block(self) -> Block {
+        (self.0 / BLOCK).to_be_bytes()
+    }
+
+    /// Its place among the members of its block.
+    const fn bit(self) -> i64 {
+        1 << (self.0 % BLOCK)
+    }
+
+    /// These members of a block, ascending.
+    fn all_in(block: Block, members: i64) -> impl Iterator<Item = Self> {
+        let first = i64::from_be_bytes(block).saturating_mul(BLOCK);
+        (first..first.saturating_add(BLOCK)).map(Self).filter(move |it| members & it.bit() != 0)
+    }
+}
 
 /// Terms of submissions.
 pub(super) struct SearchTerms {
@@ -66,68 +94,52 @@ impl SearchTerms {
     }
 }
 
-/// The number of a submission, if it has one.
-async fn number_of(
+/// The numbers of those of these submissions that have one.
+async fn numbers_of(
     connection: &mut SqliteConnection,
-    submission: Uuid,
-) -> Result<Option<Number>, StoreError> {
-    let row = sqlx::query("SELECT number FROM submissions WHERE id = ?")
-        .bind(submission.as_bytes().as_slice())
-        .fetch_optional(connection)
-        .await?;
-    row.map(|row| number_in(&row)).transpose()
-}
-
-fn number_in(row: &SqliteRow) -> Result<Number, StoreError> {
-    row.try_get::<&[u8], _>(0)?.try_into().map_err(|_| corrupt("number of a submission", 0))
-}
-
-/// The numbers of the submissions that have these terms; new ones get the next.
-async fn numbers(
-    connection: &mut SqliteConnection,
-    terms: &[(Term, Uuid)],
+    submissions: &[Uuid],
 ) -> Result<HashMap<Uuid, Number>, StoreError> {
-    let last = sqlx::query("SELECT number FROM submissions ORDER BY number DESC LIMIT 1")
-        .fetch_optional(&mut *connection)
-        .await?;
-    let mut last = last.map(|row| number_in(&row)).transpose()?.map_or(0, u64::from_be_bytes);
-    let mut numbers = HashMap::new();
-    for (_, submission) in terms {
-        if numbers.contains_key(submission) {
-            continue;
+    let mut numbers = HashMap::with_capacity(submissions.len());
+    for some in submissions.chunks(IDS_PER_QUESTION) {
+        let mut query = QueryBuilder::new("SELECT id, number FROM submissions WHERE id IN (");
+        let mut ids = query.separated(",");
+        for id in some {
+            ids.push_bind(id.as_bytes().to_vec());
         }
-        let number = match number_of(connection, *submission).await? {
-            Some(number) => number,
-            None => {
-                last += 1;
-                sqlx::query("INSERT INTO submissions (number, id) VALUES (?, ?)")
-                    .bind(last.to_be_bytes().to_vec())
-                    .bind(submission.as_bytes().as_slice())
-                    .execute(&mut *connection)
-                    .await?;
-                last.to_be_bytes()
-            }
-        };
-        numbers.insert(*submission, number);
+        for row in query.push(")").build().fetch_all(&mut *connection).await? {
+            numbers.insert(id_in(&row)?, Number(row.try_get(1)?));
+        }
     }
     Ok(numbers)
 }
 
-/// Asks for what has the rarest term and all others.
-fn having(rarest: &Term, others: &[Term], after: Number, limit: u32) -> QueryBuilder<Sqlite> {
-    let mut query = QueryBuilder::new(
-        "SELECT (SELECT id FROM submissions WHERE number = rarest.submission) \
-         FROM terms AS rarest WHERE term = ",
-    );
-    query.push_bind(rarest.to_vec());
-    query.push(" AND submission > ");
-    query.push_bind(after.to_vec());
+/// The submissions with these numbers, ascending.
+async fn ids_of(
+    connection: &mut SqliteConnection,
+    numbers: &[i64],
+) -> Result<Vec<Uuid>, StoreError> {
+    const IDS: &str = "SELECT id FROM submissions WHERE number IN (SELECT value FROM json_each(?)) ORDER BY number";
+    let query = sqlx::query(IDS).bind(serde_json::Value::from(numbers).to_string());
+    query.fetch_all(connection).await?.iter().map(id_in).collect()
+}
+
+fn id_in(row: &SqliteRow) -> Result<Uuid, StoreError> {
+    Uuid::from_slice(row.try_get(0)?).map_err(|_| corrupt("submission of a search term", 0))
+}
+
+/// Asks for the blocks from this one on, each with the members that have the rarest term and all others.
+fn having(rarest: &Term, others: &[Term], from: Block, limit: u32) -> QueryBuilder<Sqlite> {
+    let mut query = QueryBuilder::new("SELECT block, members");
     for term in others {
-        query.push(" AND EXISTS (SELECT 1 FROM terms WHERE term = ");
+        query.push(" & (SELECT members FROM terms WHERE term = ");
         query.push_bind(term.to_vec());
-        query.push(" AND submission = rarest.submission)");
+        query.push(" AND block = rarest.block)");
     }
-    query.push(" ORDER BY submission LIMIT ");
+    query.push(" AS found FROM terms AS rarest WHERE term = ");
+    query.push_bind(rarest.to_vec());
+    query.push(" AND block >= ");
+    query.push_bind(from.to_vec());
+    query.push(" AND found <> 0 ORDER BY block LIMIT ");
     query.push_bind(limit);
     query
 }
@@ -151,17 +163,31 @@ impl Search for SearchTerms {
     }
 
     fn keep<'a>(&'a self, terms: &'a [(Term, Uuid)]) -> BoxFuture<'a, Result<(), StoreError>> {
-        const INTO: (&str, &str) =
-            ("INSERT INTO terms (term, submission) VALUES ", " ON CONFLICT DO NOTHING");
+        const SUBMISSIONS: (&str, &str) =
+            ("INSERT INTO submissions (id) VALUES ", " ON CONFLICT DO NOTHING");
+        const TERMS: (&str, &str) = (
+            "INSERT INTO terms (term, block, members) VALUES ",
+            " ON CONFLICT DO UPDATE SET members = members | excluded.members",
+        );
         async move {
+            let submissions: BTreeSet<Uuid> = terms.iter().map(|(_, id)| *id).collect();
+            let submissions = Vec::from_iter(submissions);
             let mut transaction = self.writer.begin_with("BEGIN IMMEDIATE").await?;
-            let numbers = numbers(&mut transaction, terms).await?;
-            let mut rows: Vec<(Term, Number)> =
-                terms.iter().map(|(term, submission)| (*term, numbers[submission])).collect();
+            upsert_rows(&mut transaction, SUBMISSIONS, 1, &submissions, |query, id| {
+                query.bind(id.as_bytes().as_slice())
+            })
+            .await?;
+            let numbers = numbers_of(&mut transaction, &submissions).await?;
+            let mut rows: HashMap<(Term, Block), i64> = HashMap::new();
+            for (term, submission) in terms {
+                let number = numbers[submission];
+                *rows.entry((*term, number.block())).or_default() |= number.bit();
+            }
             // In the order of the table, which is then written from left to right.
+            let mut rows = Vec::from_iter(rows);
             rows.sort_unstable();
-            upsert_rows(&mut transaction, INTO, 2, &rows, |query, (term, submission)| {
-                query.bind(term.as_slice()).bind(submission.as_slice())
+            upsert_rows(&mut transaction, TERMS, 3, &rows, |query, ((term, block), members)| {
+                query.bind(term.as_slice()).bind(block.as_slice()).bind(members)
             })
             .await?;
             Ok(transaction.commit().await?)
@@ -195,16 +221,19 @@ impl Search for SearchTerms {
         async move {
             let terms = self.rarest_first(terms).await?;
             let Some((rarest, others)) = terms.split_first() else { return Ok(Vec::new()) };
-            let after = match after {
-                Some(after) => number_of(&mut *self.readers.acquire().await?, after).await?,
-                None => None,
-            };
-            let mut query = having(rarest, others, after.unwrap_or_default(), limit);
-            let rows = query.build().fetch_all(&self.readers).await?;
-            let id = |row: &SqliteRow| {
-                Uuid::from_slice(row.try_get(0)?).map_err(|_| corrupt("search term", 0))
-            };
-            rows.iter().map(id).collect()
+            let mut connection = self.readers.acquire().await?;
+            let after = numbers_of(&mut connection, after.as_slice()).await?;
+            let after = after.into_values().next().unwrap_or_default();
+            // One more, since all members of the first block may have been listed before.
+            let mut query = having(rarest, others, after.block(), limit.saturating_add(1));
+            let mut numbers = Vec::new();
+            for row in query.build().fetch_all(&mut *connection).await? {
+                let block = row.try_get::<&[u8], _>(0)?.try_into();
+                let block = block.map_err(|_| corrupt("block of a search term", 0))?;
+                let found = Number::all_in(block, row.try_get(1)?).filter(|it| *it > after);
+                numbers.extend(found.map(|it| it.0).take(limit as usize - numbers.len()));
+            }
+            ids_of(&mut connection, &numbers).await
         }
         .boxed()
     }
@@ -212,14 +241,18 @@ impl Search for SearchTerms {
     fn forget<'a>(&'a self, submissions: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin_with("BEGIN IMMEDIATE").await?;
-            for submission in submissions {
-                let Some(number) = number_of(&mut transaction, *submission).await? else {
-                    continue;
-                };
-                sqlx::query("DELETE FROM terms WHERE submission = ?")
-                    .bind(number.as_slice())
-                    .execute(&mut *transaction)
-                    .await?;
+            let mut blocks: BTreeMap<Block, i64> = BTreeMap::new();
+            for number in numbers_of(&mut transaction, submissions).await?.into_values() {
+                *blocks.entry(number.block()).or_default() |= number.bit();
+            }
+            for (block, members) in blocks {
+                for sql in [
+                    "DELETE FROM terms WHERE block = ?1 AND members & ~?2 = 0",
+                    "UPDATE terms SET members = members & ~?2 WHERE block = ?1 AND members & ?2 <> 0",
+                ] {
+                    let query = sqlx::query(sql).bind(block.as_slice()).bind(members);
+                    query.execute(&mut *transaction).await?;
+                }
             }
             transaction.commit().await?;
             pool::settle(&self.writer).await
@@ -279,6 +312,42 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn neighbours_in_a_block_are_told_apart() {
+        let directory = tempfile::tempdir().unwrap();
+        let search = SearchTerms::beside(&directory.path().join("ledger.db")).await.unwrap();
+        let multiples =
+            |of: u8| (1..=400).filter(move |it| it % u128::from(of) == 0).map(Uuid::from_u128);
+        // A term at a time, and in parts, as statements bring them.
+        for divisor in [1, 3, 7, 64] {
+            let terms: Vec<_> = multiples(divisor).map(|id| ([divisor; 16], id)).collect();
+            for part in terms.chunks(50) {
+                search.keep(part).await.unwrap();
+            }
+        }
+        let all = async |divisors: &[u8], limit| {
+            let terms: Vec<Term> = divisors.iter().map(|it| [*it; 16]).collect();
+            let mut found: Vec<Uuid> = Vec::new();
+            loop {
+                match search.find(&terms, found.last().copied(), limit).await.unwrap() {
+                    page if page.is_empty() => return found,
+                    page => found.extend(page),
+                }
+            }
+        };
+        for limit in [1, 63, 200] {
+            for (divisors, product) in [(&[1][..], 1), (&[3, 7], 21), (&[1, 3, 64], 192)] {
+                assert_eq!(all(divisors, limit).await, Vec::from_iter(multiples(product)));
+            }
+        }
+        // The last bit of the first block, its sign, is among them.
+        search.forget(&Vec::from_iter(multiples(7))).await.unwrap();
+        assert!(all(&[7], 9).await.is_empty());
+        let left = multiples(3).filter(|id| id.as_u128() % 7 != 0);
+        assert_eq!(all(&[3], 9).await, Vec::from_iter(left));
+        search.close().await;
+    }
+
+    #[tokio::test]
     async fn terms_are_found_by_their_key() {
         let directory = tempfile::tempdir().unwrap();
         let search = filled(directory.path()).await;
@@ -290,7 +359,8 @@ mod tests {
         let asked = having(&[1; 16], &[[2; 16]], [0; 8], 9).into_string();
         let found = plan(asked).await;
         let is_found = |step: &String| step.starts_with("SEARCH") && step.contains("term=?");
-        assert_eq!(found.iter().filter(|step| is_found(step)).count(), 2, "{found:?}");
+        let looks: Vec<&String> = found.iter().filter(|step| !step.contains("SUBQUERY")).collect();
+        assert!(looks.len() >= 2 && looks.into_iter().all(is_found), "{found:?}");
         assert!(!found.iter().any(|step| step.starts_with("SCAN")), "{found:?}");
         let walked = plan("SELECT 1 FROM terms WHERE term <> ?".into()).await;
         assert!(walked[0].starts_with("SCAN"), "{walked:?}");
@@ -302,16 +372,18 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let search = filled(directory.path()).await;
         let mut terms: Vec<(Term, Uuid)> = vec![([0xa7; 16], ONE)];
-        let has_term = || {
+        let has = |needle: &[u8]| {
             let files = std::fs::read_dir(directory.path()).unwrap();
             let bytes = files.map(|file| std::fs::read(file.unwrap().path()).unwrap());
-            bytes.into_iter().any(|bytes| bytes.windows(16).any(|it| it == [0xa7; 16]))
+            bytes.into_iter().any(|bytes| bytes.windows(needle.len()).any(|it| it == needle))
         };
         terms.extend((0..100_u8).map(|byte| ([byte; 16], TWO)));
         search.keep(&terms).await.unwrap();
-        assert!(has_term());
+        // A term that all three have, in their block, with their bits.
+        let shared = [&[1; 16][..], &[0; 8], &[0b1110]].concat();
+        assert!(has(&[0xa7; 16]) && has(&shared));
         search.forget(&[ONE]).await.unwrap();
-        assert!(!has_term());
+        assert!(!has(&[0xa7; 16]) && !has(&shared));
         search.close().await;
     }
 

@@ -84,8 +84,8 @@ impl Storehouse {
         const SUBMISSION_KEY: &str = "SELECT wrapped FROM submission_keys WHERE subject = ?";
         const OBJECT_KEYS: &str = "SELECT wrapped FROM object_keys WHERE subject = ?";
         const FILES: &str = "SELECT sha256 FROM files WHERE subject = ?";
-        const SEARCH_TERMS: &str = "SELECT unhex(hex(term) || hex(submission)) FROM terms
-             WHERE submission = (SELECT number FROM submissions WHERE id = ?)";
+        const SEARCH_TERMS: &str = "SELECT unhex(hex(term) || hex(block)) FROM terms, submissions
+             WHERE id = ? AND hex(block) = printf('%016X', number / 64) AND members & (1 << number % 64)";
         const MANIFESTS: &str = "SELECT openings FROM manifests WHERE submission = ?";
         for (what, database, sql) in [
             ("payload", "ledger.db", PAYLOADS),
@@ -178,16 +178,26 @@ pub(super) fn copy_tree(from: &Path, to: &Path) {
 pub(super) async fn planted(scene: &Scene) -> (Work, Needles) {
     let storehouse = Storehouse::of(&scene.server);
     let before = storehouse.objects();
+    end_block_of_search(scene).await;
     let work = Work::stored_with(&scene.server, &scene.owner, MARKER).await;
     for draft in work.statements(&scene.server, &scene.owner) {
         scene.server.register(&draft.signed(&scene.owner).encode()).await;
     }
-    while scene.server.service.follow_log().await.unwrap() {}
+    end_block_of_search(scene).await;
     let mut objects = storehouse.objects();
     objects.retain(|path, _| !before.contains_key(path));
     assert!(!objects.is_empty());
     let needles = storehouse.needles(work.id, objects).await;
     (work, needles)
+}
+
+/// What comes next shares no row of the search with what came before, so that all of its rows have to go. That a
+/// shared row loses its bit is for the store's own tests.
+async fn end_block_of_search(scene: &Scene) {
+    let service = &scene.server.service;
+    while service.follow_log().await.unwrap() {}
+    let others: Vec<_> = (0..64).map(|_| ([1; 16], Uuid::new_v4())).collect();
+    service.ledger().search().keep(&others).await.unwrap();
 }
 
 /// A scan that finds nothing proves something only if it finds what is there.
