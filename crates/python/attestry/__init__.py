@@ -87,9 +87,9 @@ def verify_receipt(path: _Path, trust: _Path, beside: Iterable[_Path] = ()) -> S
 def pairs(path: _Path, trust: _Path, jobs: Optional[int] = None, status: Optional[_Path] = None) -> Pairs:
     """Requests and the work that answered them, of a release on disk, each verified before you get it.
 
-    Raises `NotVerified` if the release itself does not verify. What is wrong with single submissions keeps
-    only these from you: see `Pairs.findings`. `status` is as for `verify_dir`: what the log took back by then does
-    not come.
+    Raises `NotVerified` if the release itself does not verify, and in the middle if its lists break off.
+    What is wrong with single submissions keeps only these from you: see `Pairs.findings`. `status` is as for
+    `verify_dir`: what the log took back by then does not come.
     """
     try:
         opened = _native.open_pairs(path, trust, status=status, jobs=jobs)
@@ -114,6 +114,7 @@ class Pairs(Iterator[Pair]):
         self._native = native
         self._root = root
         self._ready: Iterator[Pair] = iter(())
+        self._is_cut_short = False
 
     def __iter__(self) -> Pairs:
         return self
@@ -123,11 +124,14 @@ class Pairs(Iterator[Pair]):
             pair = next(self._ready, None)
             if pair is not None:
                 return pair
+            if self._is_cut_short:
+                raise NotVerified(self.findings, {"verdict": "failed"})
             read = self._native.read()
             if read is None:
                 raise StopIteration
             members = json.loads(read)
             self.findings += [Finding.of_release(it) for it in members["findings"]]
+            self._is_cut_short = members["is_cut_short"]
             self._ready = map(self._placed, members["pairs"])
 
     def _placed(self, pair: Pair) -> Pair:

@@ -68,3 +68,12 @@ def test_nothing_is_handed_over_of_a_release_that_is_not_verified(held: Path, na
 def test_there_is_nothing_to_hand_over_without_a_release(held: Path) -> None:
     with pytest.raises(attestry.UnusableInput, match="no release"):
         attestry.pairs("release/submissions", "log.policy")
+
+
+def test_nobody_takes_a_part_for_the_whole(held: Path) -> None:
+    statements = held / "release/attestations.cose"
+    statements.write_bytes(statements.read_bytes()[:-7])
+    pairs = attestry.pairs("release", "log.policy")
+    next(pairs)
+    with pytest.raises(attestry.NotVerified, match="unreadable"):
+        next(pairs)

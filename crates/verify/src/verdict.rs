@@ -10,6 +10,7 @@ use attestry_proof::payload::StatementKind;
 use attestry_proof::payload::genesis::Genesis;
 use attestry_proof::payload::key_event::MemberRole;
 use attestry_proof::payload::manifest::Manifest;
+use attestry_proof::payload::own_work::PurposeConsent;
 use attestry_proof::payload::release::Release;
 use attestry_proof::payload::status::{Status, SubmissionStatus};
 use attestry_proof::payload::summary::Lines;
@@ -142,6 +143,7 @@ pub(crate) enum Event {
     Status(Status),
     Release(Box<Release>),
     Manifest(Manifest),
+    Consented(PurposeConsent),
 }
 
 /// A root that a receipt leads to, for later comparison with checkpoints.

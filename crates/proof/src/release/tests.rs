@@ -7,6 +7,7 @@ use super::*;
 use crate::{
     hash::Hash,
     manifest::{
+        FileRecord, Manifest, Role,
         batch::{self, BatchProofError, FILES},
         document::DocumentError,
     },
@@ -117,7 +118,7 @@ fn a_proof_shows_its_members_and_no_other() {
     assert_eq!(ReleaseProof::parse(text.as_bytes()), Err(error));
 }
 
-/// One of a million members is shown in less than 2 KiB, and a thousand together in at most 60 % of
+/// A file of one of a million members is shown in less than 2 KiB, and a thousand together in at most 60 % of
 /// what a thousand proofs take.
 #[test]
 fn proofs_of_a_large_release_are_small() {
@@ -127,7 +128,13 @@ fn proofs_of_a_large_release_are_small() {
     let one = members.prove(&[654_321]).unwrap();
     assert_eq!(one.verify(&commitment, MEMBERS, &[member(654_321)]), Ok(()));
     let size = one.to_json().len();
-    assert!(size + LINE_BYTES <= 2048, "{size} bytes");
+    let (path, media_type) = ("memo.pdf".to_owned(), "application/pdf".to_owned());
+    let file = FileRecord { path, size: 4096, media_type, sha256: Hash([1; 32]), salt: [2; 32] };
+    // Whoever has the file lacks its name, type and salt; size and digest they work out.
+    let record = file.path.len() + file.media_type.len() + 2 * file.salt.len();
+    let files = Manifest::new(Role::Deliverable, vec![file]).unwrap();
+    let whole = record + files.prove(&[0]).unwrap().to_json().len() + LINE_BYTES + size;
+    assert!(whole <= 2048, "{whole} bytes");
     // Spread over the release without a pattern: multiples of a prime.
     let some: Vec<usize> = (1..=1000).map(|n| n * 7_368_787 % 1_000_000).collect();
     let many = members.prove(&some).unwrap();

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use attestry_proof::cose::Subject;
 use attestry_proof::manifest::Role;
+use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::Member;
 use uuid::Uuid;
 
@@ -85,11 +86,13 @@ fn about(statement: &[u8]) -> Option<Uuid> {
 pub(super) struct Judge<'v> {
     pub(super) verifier: &'v Verifier,
     pub(super) keys: &'v KnownKeys,
+    /// What the release is for.
+    pub(super) purpose: Purpose,
 }
 
 impl Judge<'_> {
-    /// Requires that all are verified, and that the lists of both sides are among them; answers with
-    /// their number.
+    /// Requires that all are verified, and that the lists of both sides and consent to the purpose are among them;
+    /// answers with their number.
     pub(super) fn judge(&self, member: &Member, statements: &[Vec<u8>], tally: &Tally) -> u64 {
         let submission = member.submission;
         let mut verdicts: Vec<StatementVerdict> =
@@ -125,6 +128,21 @@ impl Judge<'_> {
                 tally.fault(ReleaseFault::NotStated { submission, role });
             }
         }
+        if !grants(&verdicts, self.purpose) {
+            tally.fault(ReleaseFault::NoConsent { submission, purpose: self.purpose });
+        }
         verified
     }
+}
+
+/// Whether the consent that stands last in the log, of these, is to this purpose.
+fn grants(verdicts: &[StatementVerdict], purpose: Purpose) -> bool {
+    let consents = verdicts.iter().filter_map(|verdict| match verdict.event {
+        Some(Event::Consented(consent)) => {
+            Some((verdict.finding.position().map(|position| position.index), consent))
+        }
+        _ => None,
+    });
+    let last = consents.max_by_key(|(index, _)| *index);
+    last.is_some_and(|(_, consent)| consent.granted().any(|granted| granted == purpose))
 }

@@ -6,6 +6,7 @@ use attestry_proof::hash::Hash;
 use attestry_proof::log::trust::TrustError;
 use attestry_proof::manifest::Role;
 use attestry_proof::payload::status::SubmissionStatus;
+use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::{ListError, MemberOpeningsError};
 use attestry_proof::size::LeafIndex;
 use uuid::Uuid;
@@ -127,6 +128,14 @@ pub enum ReleaseFault {
         /// Why, as a code.
         code: &'static str,
     },
+    /// Nothing shows that its contractor agreed to what the release is for.
+    #[error("no statement in attestations.cose gives consent to {purpose}")]
+    NoConsent {
+        /// The submission.
+        submission: Uuid,
+        /// What the release is for.
+        purpose: Purpose,
+    },
     /// Nobody stated that the files of a member are those of the work.
     #[error("no statement in attestations.cose commits to the files of its {}", role.as_str())]
     NotStated {
@@ -227,7 +236,7 @@ impl ReleaseFault {
             Self::ClearedAnew { .. } => "cleared-anew",
             Self::AttestationCount { .. } => "attestation-count",
             Self::Attestation { .. } => "attestation",
-            Self::NotStated { .. } => "attestation-missing",
+            Self::NotStated { .. } | Self::NoConsent { .. } => "attestation-missing",
             Self::File { fault, .. } => fault.code(),
         }
     }
@@ -256,6 +265,7 @@ impl ReleaseFault {
             Self::NoMember { submission }
             | Self::MemberMissing { submission }
             | Self::Attestation { submission, .. }
+            | Self::NoConsent { submission, .. }
             | Self::NotStated { submission, .. }
             | Self::ClearedAnew { submission, .. }
             | Self::AttestationCount { submission, .. }

@@ -33,8 +33,13 @@ impl Lines {
 
     /// Puts the next line into `line`; false at the end.
     pub(crate) fn next(&mut self, line: &mut Vec<u8>) -> io::Result<bool> {
+        self.next_within(self.limit, line)
+    }
+
+    /// The same where it is known that this line is shorter.
+    pub(crate) fn next_within(&mut self, limit: usize, line: &mut Vec<u8>) -> io::Result<bool> {
         line.clear();
-        let limit = self.limit as u64 + 1;
+        let limit = limit as u64 + 1;
         Ok(self.file.by_ref().take(limit).read_until(b'\n', line)? > 0)
     }
 }

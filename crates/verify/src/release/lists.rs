@@ -140,7 +140,7 @@ impl Lists {
         }
         let attested = self.attested.take().map(|attested| attested.finish(tally));
         attested.transpose().map_err(|error| (ATTESTATIONS, error))?;
-        if self.next_task()?.is_some_and(|line| !line.is_empty()) {
+        if self.next_task(0)?.is_some_and(|line| !line.is_empty()) {
             tally.tasks_differ();
         }
         Ok(None)
@@ -152,11 +152,12 @@ impl Lists {
         Ok(())
     }
 
-    /// The next line of `tasks.jsonl`, empty after the last one.
-    fn next_task(&mut self) -> Result<Option<Vec<u8>>, Unreadable> {
+    /// The next line of `tasks.jsonl`, empty after the last one. It says less than the file lists that it
+    /// is made of, so no more than their bytes are read.
+    fn next_task(&mut self, openings_bytes: usize) -> Result<Option<Vec<u8>>, Unreadable> {
         let Some(tasks) = &mut self.tasks else { return Ok(None) };
         let mut line = Vec::new();
-        tasks.next(&mut line).map_err(|error| (TASKS, error))?;
+        tasks.next_within(openings_bytes, &mut line).map_err(|error| (TASKS, error))?;
         Ok(Some(line))
     }
 
@@ -181,7 +182,7 @@ impl Lists {
         let attested = self.attested.as_mut().map(|it| it.take(member.submission, tally));
         let statements = attested.transpose().map_err(|error| (ATTESTATIONS, error))?;
         self.advance()?;
-        let (statements, task) = (statements.unwrap_or_default(), self.next_task()?);
+        let (statements, task) = (statements.unwrap_or_default(), self.next_task(openings.len())?);
         Ok(Found { member, openings, statements, task })
     }
 }

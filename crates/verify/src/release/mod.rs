@@ -145,7 +145,11 @@ impl ReleaseFolder {
             progress,
             jobs: options.jobs,
             sample: options.sample,
-            judge: (!options.skip_attestations).then_some(Judge { verifier, keys: &keys }),
+            judge: (!options.skip_attestations).then_some(Judge {
+                verifier,
+                keys: &keys,
+                purpose: release.purpose,
+            }),
             memory: memory.as_deref(),
         };
         let listed = scan.run();

@@ -34,6 +34,8 @@ use crate::verifier::Verifier;
 
 /// Members that each thread verifies before any is handed over.
 const MEMBERS_PER_THREAD: usize = 16;
+/// Bytes of their lists after which no further one is read.
+const READ_BYTES_MAX: usize = 16 << 20;
 
 /// What was asked for, and the work that answered it: both are as released and may be used.
 #[derive(Clone, Debug, Serialize)]
@@ -85,6 +87,8 @@ pub struct PairsRead {
     pub pairs: Vec<Pair>,
     /// What is wrong with others, and with what lies between.
     pub findings: Vec<ReleaseFinding>,
+    /// Whether the lists cannot be read any further, so that the remaining members never come.
+    pub is_cut_short: bool,
 }
 
 /// Why no member can be handed over.
@@ -184,17 +188,22 @@ impl Pairs {
         let mut read =
             PairsRead { findings: std::mem::take(&mut self.findings), ..PairsRead::default() };
         let mut found = Vec::new();
-        let mut is_end = false;
-        while !is_end && found.len() < self.jobs.get() * MEMBERS_PER_THREAD {
+        let (mut is_end, mut bytes) = (false, 0);
+        while !is_end
+            && found.len() < self.jobs.get() * MEMBERS_PER_THREAD
+            && bytes < READ_BYTES_MAX
+        {
             let tally = Tally::default();
             let next = lists.next(&self.words, &tally, &self.progress);
             let next =
                 next.and_then(|next| next.map(|next| self.require(&lists, next)).transpose());
             let next = next.unwrap_or_else(|(name, source)| {
                 tally.fault(ReleaseFault::Unreadable { name, source });
+                read.is_cut_short = true;
                 None
             });
             is_end = next.is_none();
+            bytes += next.as_ref().map_or(0, Found::bytes);
             let faults = findings(tally);
             let id = next.as_ref().map(|next| next.member.submission.to_string());
             let is_refused = faults.iter().any(|fault| fault.submission == id);
@@ -208,6 +217,7 @@ impl Pairs {
             }
         }
         if is_end {
+            read.is_cut_short |= lists.listed.members.count() < self.committed.count();
             read.findings.extend(self.others(&lists));
         } else {
             self.lists = Some(lists);
@@ -245,7 +255,11 @@ impl Pairs {
             progress: &self.progress,
             jobs: NonZeroUsize::MIN,
             sample: None,
-            judge: Some(Judge { verifier: &self.verifier, keys: &self.keys }),
+            judge: Some(Judge {
+                verifier: &self.verifier,
+                keys: &self.keys,
+                purpose: self.release.purpose,
+            }),
             memory: None,
         }
     }

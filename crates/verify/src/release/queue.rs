@@ -33,6 +33,8 @@ impl<T> Drop for Busy<'_, T> {
         if thread::panicking() {
             state.abandoned = true;
             state.waiting.clear();
+        }
+        if state.abandoned || (state.busy == 0 && state.waiting.is_empty()) {
             self.0.room.notify_all();
         }
         if state.abandoned || (state.closed && state.busy == 0 && state.waiting.is_empty()) {
@@ -64,6 +66,14 @@ impl<T> Queue<T> {
         }
         state.waiting.push_back(work);
         self.ready.notify_one();
+    }
+
+    /// Waits until all that was added is done.
+    pub(super) fn drain(&self) {
+        let is_at_work = |state: &mut State<T>| {
+            !state.abandoned && (state.busy > 0 || !state.waiting.is_empty())
+        };
+        drop(self.room.wait_while(self.state(), is_at_work));
     }
 
     /// Adds parts of the work at hand, to be done before all else.
@@ -116,8 +126,12 @@ mod tests {
                         });
                     });
                 }
-                (1..=100).for_each(|number| queue.put(number));
+                (1..=50).for_each(|number| queue.put(number));
+                queue.drain();
+                let half_way = sum.load(Ordering::Relaxed);
+                (51..=100).for_each(|number| queue.put(number));
                 queue.close();
+                assert_eq!(half_way, 1275);
             });
             assert_eq!(sum.into_inner(), 5050);
         }

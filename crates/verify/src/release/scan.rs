@@ -30,6 +30,8 @@ use super::words::Words;
 const MEMBERS_PER_JOB: usize = 32;
 /// Bytes of file lists after which a job is full.
 const JOB_BYTES: usize = 1 << 20;
+/// Bytes of them from which a job is done before more is read: one list can have a gigabyte.
+const LONG_JOB_BYTES: usize = 8 << 20;
 /// Files of one member that one thread reads at once; more are shared out.
 const FILES_PER_JOB: usize = 64;
 /// Bytes of them after which others take the rest.
@@ -126,7 +128,9 @@ impl Scan<'_> {
             job.push((found, is_read));
             if job.len() == MEMBERS_PER_JOB || job_bytes >= JOB_BYTES {
                 queue.put(Job::Members(std::mem::take(&mut job)));
-                job_bytes = 0;
+                if std::mem::take(&mut job_bytes) >= LONG_JOB_BYTES {
+                    queue.drain();
+                }
             }
         };
         if !job.is_empty() {

@@ -117,7 +117,7 @@ fn members_that_were_taken_back_since_are_flagged_until_they_are_gone() {
         fs::remove_dir_all(directory.join("submissions").join(TASKS[1])).unwrap();
         let said = fs::read(directory.join("attestations.cose")).unwrap();
         let items = attestry_proof::cose::statement::split_statements(&said, 9).unwrap();
-        fs::write(directory.join("attestations.cose"), items[..2].concat()).unwrap();
+        fs::write(directory.join("attestations.cose"), items[..3].concat()).unwrap();
     };
     let report = verify(&released, (&state, None), purged).unwrap();
     assert!(report.verified, "{}", report.to_json());

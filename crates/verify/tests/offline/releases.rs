@@ -50,7 +50,10 @@ impl Released {
         let (mut openings, mut attested) = (Vec::new(), Vec::new());
         for (task, by) in TASKS.into_iter().zip([ALICE, BOB]) {
             let manifests = [Role::Request, Role::Deliverable].map(|role| manifest(task, role));
-            attested.push(manifests.iter().map(|it| world.commit(by, task, it)).collect());
+            let mut said: Vec<u64> =
+                manifests.iter().map(|it| world.commit(by, task, it)).collect();
+            said.push(world.consent(by, task, &manifests[1], "granted"));
+            attested.push(said);
             let [request, deliverable] = manifests;
             openings.push(MemberOpenings { submission: read(task), request, deliverable });
         }
@@ -205,12 +208,24 @@ fn a_whole_release_is_verified() {
     let release = the_release(&report);
     assert!(report.verified, "{}", report.to_json());
     assert_eq!((release.members, release.members_read, release.files), (2, 2, 4));
-    assert_eq!(release.attestations, Some(4));
+    assert_eq!(release.attestations, Some(6));
     assert_eq!(release.version.as_deref(), Some("1.0"));
     let junit = report.to_junit();
     assert!(junit.contains("failures=\"0\""), "{junit}");
     let text = report.to_text(false);
     assert!(text.contains("pilot 1.0, cleared for evaluation"), "{text}");
+}
+
+#[test]
+fn a_member_comes_with_consent_to_the_purpose() {
+    let mut released = Released::new();
+    let granted = released.attested[0].pop().unwrap();
+    assert_eq!(codes(&released.verified(|_| {})), ["attestation-missing"]);
+    // What was said later counts, wherever it lies.
+    let files = manifest(TASKS[0], Role::Deliverable);
+    let refused = released.world.consent(ALICE, TASKS[0], &files, "refused");
+    released.attested[0].extend([refused, granted]);
+    assert_eq!(codes(&released.verified(|_| {})), ["attestation-missing"]);
 }
 
 #[test]
@@ -324,7 +339,7 @@ fn without_the_second(directory: &Path) {
     fs::remove_dir_all(directory.join("submissions").join(TASKS[1])).unwrap();
     let said = fs::read(directory.join("attestations.cose")).unwrap();
     let items = attestry_proof::cose::statement::split_statements(&said, 9).unwrap();
-    fs::write(directory.join("attestations.cose"), items[..2].concat()).unwrap();
+    fs::write(directory.join("attestations.cose"), items[..3].concat()).unwrap();
 }
 
 #[test]

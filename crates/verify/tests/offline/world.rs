@@ -29,6 +29,7 @@ use attestry_proof::payload::key_event::{
     RotationReason,
 };
 use attestry_proof::payload::manifest::Manifest;
+use attestry_proof::payload::own_work::OwnWork;
 use attestry_proof::payload::status::{Status, SubmissionStatus};
 use attestry_proof::payload::withdrawal::{Erasure, Scope, Withdrawal, WithdrawalReason};
 use attestry_proof::payload::{Announcement, Attestation, Payload};
@@ -202,6 +203,26 @@ impl World {
         let envelope = envelope(task, read_commitment(manifest));
         let attestation = Attestation::new(self.next_salt(), envelope, Manifest::of(manifest));
         self.add(by, task_subject(task), &attestation.expect("a manifest").into())
+    }
+
+    /// That it is their own work, `granted` or `refused` for evaluation.
+    pub fn consent(
+        &mut self,
+        by: u8,
+        task: &str,
+        manifest: &FileManifest,
+        evaluation: &str,
+    ) -> u64 {
+        let body = serde_json::json!({
+            "authorship_percent": 100, "co_authors": [], "role": "Analyst",
+            "ownership": { "owner": "employer", "name": "Example Ltd" }, "work_for_hire": "unsure",
+            "licence_chain": [], "third_party_content": [], "ai_assistance": "none", "moral_rights": "not-asserted",
+            "consent": { "training": "granted", "evaluation": evaluation, "redistribution": "refused" },
+        });
+        let body: OwnWork = serde_json::from_str(&body.to_string()).expect("a body");
+        let envelope = envelope(task, read_commitment(manifest));
+        let attestation = Attestation::new(self.next_salt(), envelope, body);
+        self.add(by, task_subject(task), &attestation.expect("own work").into())
     }
 
     pub fn add(&mut self, seed: u8, subject: Subject, payload: &Payload) -> u64 {
