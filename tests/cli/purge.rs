@@ -92,16 +92,72 @@ fn published(scene: &Scene, not_usable: u32) {
     panic!("nobody published it");
 }
 
+/// Places a hold that names the lab; answers with its id.
+fn hold(scene: &Scene, scope: &[&str]) -> String {
+    scene.join("pilot", "legal", "lena");
+    let matter = ["--matter", "Example v. Example", "--authority", "A letter of 2 February."];
+    let lab = scene.thumbprint("lab");
+    let named = ["--custodian", &lab, "--yes"];
+    let place = [&["hold", "place", "--program", "pilot"][..], scope, &named, &matter].concat();
+    scene.run("lena", &place).exits(DONE).json()["hold"].as_str().unwrap().to_owned()
+}
+
+fn end_hold(scene: &Scene, hold: &str) {
+    scene
+        .run("lena", &["hold", "release", hold, "--reason", "It is settled.", "--yes"])
+        .exits(DONE);
+}
+
+#[test]
+fn a_hold_on_one_member_passes_and_keeps_no_other() {
+    let released = Released::taken_along();
+    let Released { scene, ids: [held, other] } = &released;
+    let hold = hold(scene, &["--submission", held]);
+    published(scene, 1);
+    assert_eq!(codes(&released.export("1.0", "release").1["report"]), ["not-cleared"]);
+    assert_eq!(released.export("1.0", "meanwhile").1["submissions"], 1);
+
+    released.withdraw(other);
+    published(scene, 2);
+    let purge = || scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
+    let purged = purge();
+    assert_eq!((&purged["removed"], &purged["held"]), (&json!([other]), &json!([held])));
+
+    end_hold(scene, &hold);
+    published(scene, 1);
+    assert_eq!(purge()["cleared_anew"], json!([held]));
+    assert_eq!(released.export("1.0", "release").0, DONE);
+    let (state, _) = followed(scene);
+    let (code, report) = released.verify(&scene.path("release"), &["--status", &state]);
+    assert_eq!((code, &report["releases"][0]["members_read"]), (DONE, &json!(1)), "{report}");
+    assert_eq!(purge()["cleared_anew"], json!([]));
+    assert_eq!(released.export("1.0", "meanwhile").1["usable_again"], json!([held]));
+}
+
+#[test]
+fn what_is_cleared_again_with_other_files_goes() {
+    let released = Released::taken_along();
+    let Released { scene, ids: [changed, _] } = &released;
+    fs::write(scene.path("request/mail.txt"), "Another request.\n").unwrap();
+    let amends =
+        |member: &&str| scene.amend(member, changed, &format!("{member}-again")).code == DONE;
+    assert!(["cara", "carl"].iter().any(amends));
+    published(scene, 1);
+    crate::review::accept(scene, "rosa", changed);
+    published(scene, 0);
+    assert_eq!(codes(&released.export("1.0", "release").1["report"]), ["cleared-anew"]);
+    let (state, _) = followed(scene);
+    let verified = || released.verify(&scene.path("release"), &["--status", &state]);
+    assert_eq!(codes(&verified().1), ["cleared-anew"]);
+    let purged = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
+    assert_eq!((&purged["removed"], verified().0), (&json!([changed]), DONE));
+}
+
 #[test]
 fn what_was_held_and_is_cleared_again_stays() {
     let released = Released::taken_along();
     let Released { scene, ids } = &released;
-    scene.join("pilot", "legal", "lena");
-    let matter = ["--matter", "Example v. Example", "--authority", "A letter of 2 February."];
-    let lab = scene.thumbprint("lab");
-    let named = ["--everything", "--custodian", &lab, "--yes"];
-    let place = [&["hold", "place", "--program", "pilot"][..], &named, &matter].concat();
-    let placed = scene.run("lena", &place).exits(DONE).json();
+    let hold = hold(scene, &["--everything"]);
     published(scene, 2);
     // It is not cleared now, and whoever the hold names has to keep it.
     let directory = scene.path("release");
@@ -110,10 +166,7 @@ fn what_was_held_and_is_cleared_again_stays() {
     let refused = scene.run("lab", &purge).exits(REFUSED).json();
     assert!(refused["error"].as_str().unwrap().contains("keep what you have"), "{refused}");
     assert_eq!(names(&directory), before);
-    let hold = placed["hold"].as_str().unwrap();
-    scene
-        .run("lena", &["hold", "release", hold, "--reason", "It is settled.", "--yes"])
-        .exits(DONE);
+    end_hold(scene, &hold);
     published(scene, 0);
     let purged = scene.run("lab", &purge).exits(DONE).json();
     assert_eq!((&purged["taken_back"], &purged["removed"]), (&json!([]), &json!([])), "{purged}");
@@ -174,6 +227,14 @@ fn nothing_is_deleted_before_what_remains_verifies() {
     let staged = names(&taken.staging());
     assert!(staged.iter().any(|name| name.contains(gone)), "{staged:?}");
     assert_eq!(codes(&taken.released.verify(&taken.directory, &[]).1), ["file-extra"]);
+    // Whoever begins anew beside it still has these copies; an export that broke off at once goes on.
+    let scene = &taken.released.scene;
+    fs::create_dir(scene.path("anew")).unwrap();
+    fs::write(scene.path("anew/members.jsonl.part"), "{").unwrap();
+    assert_eq!(taken.released.export("1.0", "anew").0, DONE);
+    let refused = scene.run("lab", &[&["purge", &scene.at("anew")], &ALL_GONE[..]].concat());
+    let refused = refused.exits(REFUSED).json();
+    assert!(refused["error"].as_str().unwrap().contains("unfinished purge"), "{refused}");
     // As after a crash between the two: the same command goes on.
     fs::remove_file(taken.directory.join("notes.txt")).unwrap();
     let purged = taken.purge(&[]).exits(DONE).json();

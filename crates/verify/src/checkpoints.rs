@@ -190,14 +190,6 @@ impl CheckpointBook {
         roots.entry(place).or_default().insert(root, Known::Continued(newer));
     }
 
-    /// Sizes of a log for which checkpoints were seen that meet the policy, or lack nothing but witnesses.
-    pub(crate) fn sizes(&self, origin: &str) -> Vec<TreeSize> {
-        let roots = self.roots.read().unwrap_or_else(PoisonError::into_inner);
-        let is_stated = |roots: &Roots| roots.values().any(|it| !matches!(it, Known::Signed));
-        let of_log = roots.iter().filter(|((of, _), roots)| of == origin && is_stated(roots));
-        of_log.map(|((_, size), _)| *size).collect()
-    }
-
     /// Which witnesses the checkpoint of this log, size and root lacks, if that is all that it lacks.
     pub(crate) fn lacking(&self, origin: &str, size: TreeSize, root: Hash) -> Option<TrustError> {
         let roots = self.roots.read().unwrap_or_else(PoisonError::into_inner);

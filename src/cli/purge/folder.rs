@@ -10,19 +10,24 @@ use std::{
 use attestry_proof::{
     cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
     hash::Hash,
-    log::checkpoint::SignedCheckpoint,
     payload::{Payload, release::Release},
     release::{LINE_BYTES, MAX_OPENINGS_LINE_BYTES, MemberList, MemberOpenings},
-    size::{LeafIndex, TreeSize},
+    size::LeafIndex,
 };
 use attestry_verify::{
     follow::Follower,
-    release::{ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements},
+    release::{
+        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements,
+        taken_along_at,
+    },
 };
 use uuid::Uuid;
 
-use super::{Spoken, TakenBack, staging::Staging};
-use crate::cli::output::Failure;
+use super::{
+    spoken::{Spoken, TakenBack},
+    staging::Staging,
+};
+use crate::cli::{output::Failure, release::returned::name_of_word};
 
 /// Parts that make a directory a release.
 const PARTS: [&str; 6] = [MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT, STATEMENTS, SUBMISSIONS];
@@ -82,19 +87,9 @@ impl Folder {
         fs::read(&path).map_err(|error| unusable(&path, &error))
     }
 
-    /// Size of the log when the first part of the release came; an export that broke off went on later.
-    fn came_at(&self) -> Result<TreeSize, Failure> {
-        let folder = self.path.join(STATEMENTS);
-        let entries = fs::read_dir(&folder).map_err(|error| unusable(&folder, &error))?;
-        let earlier = entries.filter_map(|entry| Some(entry.ok()?.path()));
-        let earlier = earlier.filter(|path| path.extension().is_some_and(|it| it == CHECKPOINT));
-        let mut came_at = TreeSize(u64::MAX);
-        for path in earlier.chain([self.path.join(CHECKPOINT)]) {
-            let note = fs::read(&path).map_err(|error| unusable(&path, &error))?;
-            let signed = SignedCheckpoint::parse(&note).map_err(|error| unusable(&path, &error))?;
-            came_at = came_at.min(signed.checkpoint().size());
-        }
-        Ok(came_at)
+    /// Where the published word at a position lies, if it does.
+    pub(super) fn word_at(&self, index: LeafIndex) -> PathBuf {
+        self.path.join(STATEMENTS).join(name_of_word(index))
     }
 
     pub(super) fn members(&self) -> &[Uuid] {
@@ -124,17 +119,19 @@ impl Folder {
             )));
         }
         let (purpose, from) = (self.said.purpose, LeafIndex(self.said.judged_at));
-        let came_at = self.came_at()?;
+        let came_at = taken_along_at(&self.path);
         let mut spoken = Spoken::default();
         for submission in self.members.iter().copied() {
             let Some(word) = known.words().get(&submission) else { continue };
             let Some(by) = word.taken_back(purpose, from) else { continue };
-            if word.is_cleared_before(purpose, came_at) {
+            if word.is_cleared_before(purpose, came_at) && !self.word_at(by).exists() {
                 continue;
             }
+            // A download brings the word that clears a member only if that is for other files.
+            let has_other_files = self.word_at(LeafIndex(word.index)).exists();
             // One that an earlier attempt moved out is taken out to the end.
-            if word.allows(Some(purpose)) && self.has(submission) {
-                spoken.cleared_anew.push(submission);
+            if word.allows(Some(purpose)) && self.has(submission) && !has_other_files {
+                spoken.cleared_anew.push(TakenBack { submission, by });
             } else {
                 spoken.taken_back.push(TakenBack { submission, by });
             }

@@ -7,6 +7,7 @@
 
 mod confirm;
 mod folder;
+mod spoken;
 mod staging;
 
 use std::{
@@ -17,19 +18,18 @@ use std::{
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     log::{tree::verify_consistency, trust::TrustedCheckpoint},
-    size::LeafIndex,
 };
-use attestry_verify::{
-    Arguments as Verification,
-    follow::Follower,
-    release::{STATEMENTS, SUBMISSIONS},
-};
+use attestry_verify::{Arguments as Verification, follow::Follower, release::SUBMISSIONS};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::Value;
 use uuid::Uuid;
 
 pub(super) use self::confirm::Confirmation;
-use self::{folder::Folder, staging::Staging};
+use self::{
+    folder::Folder,
+    spoken::{Spoken, TakenBack, ids},
+    staging::Staging,
+};
 use super::{
     block_on,
     client::{Client, write},
@@ -59,23 +59,6 @@ pub struct Arguments {
     confirmation: Confirmation,
 }
 
-/// A member that may not be used any more as it was released.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct TakenBack {
-    submission: Uuid,
-    /// The published word.
-    by: LeafIndex,
-}
-
-/// Members about which the log said that they may not be used, since they were judged.
-#[derive(Default)]
-struct Spoken {
-    /// Those for which that still counts, or which are not here any more.
-    taken_back: Vec<TakenBack>,
-    /// Those that are here and may be used again, as after a hold; the files that were cleared may be others.
-    cleared_anew: Vec<Uuid>,
-}
-
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let Arguments { directory, state, caller, confirmation } = arguments;
     let purged = block_on(async {
@@ -99,11 +82,13 @@ pub(super) async fn purge(
     let folder = Folder::open(directory)?;
     let staging = Staging::beside(folder.path())?;
     let known = follow(client, &folder, state).await?;
-    let Spoken { taken_back, cleared_anew } = folder.taken_back(&known, client.origin())?;
-    require_no_hold(client, &taken_back).await?;
-    keep_words(client, &folder, &taken_back).await?;
-    let removed = take_out(&folder, &staging, &taken_back)?;
-    require_verified(client, &folder, &staging, output)?;
+    let mut spoken = folder.taken_back(&known, client.origin())?;
+    spoken.heed_cases(client, folder.release().0).await?;
+    spoken.heed_holds(client, &staging).await?;
+    let Spoken { taken_back, cleared_anew, held } = &spoken;
+    keep_words(client, &folder, &[&taken_back[..], held].concat()).await?;
+    let removed = take_out(&folder, &staging, taken_back)?;
+    require_verified(client, &folder, (&staging, &spoken), output)?;
     staging.delete()?;
     output.good(format_args!(
         "{} of {} members may not be used any more as of entry {}; {} removed now",
@@ -112,16 +97,21 @@ pub(super) async fn purge(
         known.size(),
         removed.len()
     ));
-    for TakenBack { submission, by } in &taken_back {
+    for TakenBack { submission, by } in taken_back {
         output.line(format_args!("  {submission}  entry {by}"));
     }
-    for submission in &cleared_anew {
+    for submission in ids(cleared_anew) {
         output.line(format_args!(
-            "  {submission}  cleared anew, and stays; these may be other files: export it again, into a new directory"
+            "  {submission}  cleared anew, perhaps with other files, and stays: export the release again to know"
         ));
     }
-    output.line("  what remains verifies");
-    let taken_back: Vec<Uuid> = taken_back.iter().map(|it| it.submission).collect();
+    for submission in ids(held) {
+        output
+            .line(format_args!("  {submission}  a hold names you: it stays, and may not be used"));
+    }
+    output.line("  what else remains verifies");
+    let taken_back = ids(taken_back);
+    staging.require_none_beside(&taken_back)?;
     let gone = (&taken_back[..], !removed.is_empty() || staging.is_unsigned());
     let confirmed = confirmation.state(client, folder.release(), gone, output).await?;
     if !confirmed.is_empty() {
@@ -131,37 +121,23 @@ pub(super) async fn purge(
         "directory": folder.path(),
         "size": known.size().0,
         "taken_back": taken_back,
-        "cleared_anew": cleared_anew,
+        "cleared_anew": ids(cleared_anew),
+        "held": ids(held),
         "removed": removed,
         "confirmed": confirmed,
     }))
-}
-
-/// What is held is not cleared any more, and looks like anything that was taken back: whoever a hold names
-/// keeps what they have.
-async fn require_no_hold(client: &Client, taken_back: &[TakenBack]) -> Result<(), Failure> {
-    if taken_back.is_empty() {
-        return Ok(());
-    }
-    let holds = client.holds(true).await?;
-    match holds.iter().find(|hold| hold.released_index.is_none()) {
-        None => Ok(()),
-        Some(hold) => Err(Failure::refused(format!(
-            "the hold {} names you: keep what you have, and ask its officer; nothing was changed",
-            hold.id
-        ))),
-    }
 }
 
 /// What remains has to be what the log says, or nothing is deleted.
 fn require_verified(
     client: &Client,
     folder: &Folder,
-    staging: &Staging,
+    (staging, spoken): (&Staging, &Spoken),
     output: &Output,
 ) -> Result<(), Failure> {
     let trust = client.pin()?.path().to_owned();
     let mut report = judge_showing(&Verification::of(vec![folder.path().into()], trust), output)?;
+    spoken.leave_out(&mut report);
     staging.leave_out(&mut report);
     if report.verified {
         return Ok(());
@@ -227,9 +203,8 @@ async fn keep_words(
     folder: &Folder,
     taken_back: &[TakenBack],
 ) -> Result<(), Failure> {
-    let statements = folder.path().join(STATEMENTS);
     let missing = taken_back.iter().filter_map(|it| {
-        let path = statements.join(format!("{:08}-status.cose", it.by.0));
+        let path = folder.word_at(it.by);
         // An earlier attempt may have written a part of it.
         let is_whole =
             std::fs::read(&path).is_ok_and(|bytes| SignedStatement::parse(&bytes).is_ok());
@@ -263,7 +238,7 @@ fn take_out(
 ) -> Result<Vec<Uuid>, Failure> {
     let listed = folder.listed()?;
     let is_here = |id: &Uuid| listed.contains(id) || folder.has(*id);
-    let ids: Vec<Uuid> = taken_back.iter().map(|it| it.submission).collect();
+    let ids = ids(taken_back);
     let here: Vec<Uuid> = ids.iter().copied().filter(is_here).collect();
     if here.is_empty() && !staging.exists() {
         return Ok(here);

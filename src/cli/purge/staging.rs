@@ -81,12 +81,33 @@ impl Staging {
         self.path.exists()
     }
 
+    /// Whether an earlier attempt moved this member here.
+    pub(super) fn has(&self, id: Uuid) -> bool {
+        waits_in(&self.path, id)
+    }
+
+    /// Nobody signs that members are gone while an unfinished purge of a directory beside this one still has them.
+    pub(super) fn require_none_beside(&self, gone: &[Uuid]) -> Result<(), Failure> {
+        let beside = self.unsigned.parent().and_then(|parent| fs::read_dir(parent).ok());
+        let paths = beside.into_iter().flatten().flatten().map(|entry| entry.path());
+        let mut others = paths.filter(|path| path.to_string_lossy().ends_with(SUFFIX));
+        match others.find(|other| gone.iter().any(|id| waits_in(other, *id))) {
+            None => Ok(()),
+            Some(other) => Err(Failure::refused(format!(
+                "an unfinished purge left copies in {}, so nothing was signed; finish it or delete that folder, and run \
+                 the same command again",
+                other.display()
+            ))),
+        }
+    }
+
     /// Takes the folder itself out of what was found about the release that it is in.
     pub(super) fn leave_out(&self, report: &mut Report) {
         for release in &mut report.releases {
             let [one] = &release.findings[..] else { continue };
             let is_it = one.code == "file-extra" && one.path.as_deref() == Some(INSIDE);
-            if self.is_inside && is_it && release.status.proven {
+            let is_all = release.finding_counts.values().sum::<u64>() == 1;
+            if self.is_inside && is_it && is_all && release.status.proven {
                 release.findings.clear();
                 release.finding_counts.clear();
                 release.verdict = Verdict::Verified;
@@ -150,6 +171,10 @@ impl Staging {
     fn unusable(&self, reason: &dyn std::fmt::Display) -> Failure {
         Failure::usage(format!("{}: {reason}", self.path.display()))
     }
+}
+
+fn waits_in(staging: &Path, id: Uuid) -> bool {
+    staging.join(SUBMISSIONS).join(id.to_string()).exists()
 }
 
 fn is_mount_point(directory: &Path) -> bool {

@@ -2,6 +2,7 @@
 //! all. What broke off goes on where it was.
 
 use std::{
+    collections::BTreeSet,
     fs::{self, File},
     io::{self, BufWriter, Write as _},
     path::{Path, PathBuf},
@@ -13,6 +14,7 @@ use bytes::{Buf as _, Bytes};
 use indicatif::{ProgressBar, ProgressStyle};
 use reqwest::Response;
 use tokio::runtime::Handle;
+use uuid::Uuid;
 
 use super::{
     super::{
@@ -49,19 +51,44 @@ pub struct Arguments {
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let Arguments { program, version, directory, caller } = arguments;
-    let (card, trust) = block_on(async {
+    let (arrived, trust) = block_on(async {
         let client = caller.connect().await?;
-        let card = take_along(&client, (program, version), directory, output).await?;
-        Ok((card, client.pin()?.path().to_owned()))
+        let arrived = take_along(&client, (program, version), directory, output).await?;
+        Ok((arrived, client.pin()?.path().to_owned()))
     })?;
-    let report = judge_showing(&Verification::of(vec![directory.clone()], trust), output)?;
-    let verified = report.verified;
-    output.line(report.to_text(output.has_color()).trim_end());
-    output.json(&serde_json::json!({
-        "directory": directory, "verified": verified, "submissions": card.submissions,
-        "files": card.files, "bytes": card.bytes, "report": report,
-    }));
-    Ok(ExitCode::from(report.exit_code()))
+    arrived.verify(directory, trust, output)
+}
+
+/// What is in a directory after a download.
+pub(in crate::cli) struct Arrived {
+    card: Card,
+    /// Members that were left out or purged, and may be used again.
+    returned: BTreeSet<Uuid>,
+}
+
+impl Arrived {
+    /// Verifies the directory, and says how it went.
+    pub(super) fn verify(
+        &self,
+        directory: &Path,
+        trust: PathBuf,
+        output: &Output,
+    ) -> Result<ExitCode, Failure> {
+        let Self { card, returned } = self;
+        let report = judge_showing(&Verification::of(vec![directory.to_owned()], trust), output)?;
+        output.line(report.to_text(output.has_color()).trim_end());
+        if !returned.is_empty() {
+            output.line(format_args!(
+                "{} of the members that are not here may be used again: to have them, export into a new directory",
+                returned.len()
+            ));
+        }
+        output.json(&serde_json::json!({
+            "directory": directory, "verified": report.verified, "submissions": card.submissions,
+            "files": card.files, "bytes": card.bytes, "usable_again": returned, "report": report,
+        }));
+        Ok(ExitCode::from(report.exit_code()))
+    }
 }
 
 /// Brings a release into a directory, or what of it is not there yet, and writes its documents.
@@ -73,22 +100,29 @@ pub(in crate::cli) async fn take_along(
     (program, version): (&str, &str),
     directory: &Path,
     output: &Output,
-) -> Result<Card, Failure> {
+) -> Result<Arrived, Failure> {
     let release = client.release(program, version).await?;
     begin(client, &release, directory).await?;
-    client.fetch_content(&release, directory, output).await?;
-    connect(client, directory).await?;
-    documents::write(directory).map_err(|error| unusable(directory, &error))
+    let (query, begun) = going_on(directory).map_err(|error| unusable(directory, &error))?;
+    let content = format!("{}/content{query}", path(&release.program, &release.version));
+    receive(client, client.get_signed_answer(&content).await?, (directory, begun), output).await
+}
+
+/// Makes the directory, unless a release began to arrive in it.
+pub(super) fn make_room(directory: &Path) -> Result<(), Failure> {
+    let is_begun =
+        [release::MEMBERS, MEMBERS_ARRIVING].iter().any(|name| directory.join(name).exists());
+    if !is_begun && fs::read_dir(directory).is_ok_and(|mut entries| entries.next().is_some()) {
+        return Err(unusable(directory, &"not empty, and no release; nothing is overwritten"));
+    }
+    create_private_directory(directory).map_err(|error| unusable(directory, &error))
 }
 
 /// Writes the list of members, or makes sure that the one that is there is of this release.
 async fn begin(client: &Client, release: &ReleaseInfo, directory: &Path) -> Result<(), Failure> {
     let listed = directory.join(release::MEMBERS);
     let is_new = !listed.exists();
-    if is_new && fs::read_dir(directory).is_ok_and(|mut entries| entries.next().is_some()) {
-        return Err(unusable(directory, &"not empty, and no release; nothing is overwritten"));
-    }
-    create_private_directory(directory).map_err(|error| unusable(directory, &error))?;
+    make_room(directory)?;
     // Beside its place, so that what is in place is whole.
     let arriving = directory.join(MEMBERS_ARRIVING);
     let file = File::create(&arriving).map_err(|error| unusable(&arriving, &error))?;
@@ -130,32 +164,23 @@ pub(super) fn unusable(path: &Path, reason: &dyn std::fmt::Display) -> Failure {
     Failure::usage(format!("{}: {reason}", path.display()))
 }
 
-impl Client {
-    /// Writes the files of a release into its directory, from the first byte of them that is not there.
-    async fn fetch_content(
-        &self,
-        release: &ReleaseInfo,
-        directory: &Path,
-        output: &Output,
-    ) -> Result<(), Failure> {
-        let (query, begun) = going_on(directory).map_err(|error| unusable(directory, &error))?;
-        let path = format!("{}/content{query}", path(&release.program, &release.version));
-        receive(self.get_signed_answer(&path).await?, (directory, begun), output).await
-    }
-}
-
-/// Writes an archive into a directory as it comes, behind what is there of its first member.
+/// Writes an archive into a directory as it comes, behind what is there of its first member; then proofs and
+/// documents.
 pub(super) async fn receive(
+    client: &Client,
     answer: Response,
     (directory, begun): (&Path, Option<Begun>),
     output: &Output,
-) -> Result<(), Failure> {
+) -> Result<Arrived, Failure> {
     let progress = progress(output);
     let body = Body { answer, piece: Bytes::new(), runtime: Handle::current(), progress };
-    let directory = directory.to_owned();
-    let unpacked =
-        tokio::task::spawn_blocking(move || Arriving::new(&directory, begun)?.take(body));
-    unpacked.await.map_err(|error| broke_off(&error))?.map_err(|error| broke_off(&error))
+    let into = directory.to_owned();
+    let unpacked = tokio::task::spawn_blocking(move || Arriving::new(&into, begun)?.take(body));
+    let returned = unpacked.await.map_err(|error| broke_off(&error))?;
+    let returned = returned.map_err(|error| broke_off(&error))?;
+    connect(client, directory).await?;
+    let card = documents::write(directory).map_err(|error| unusable(directory, &error))?;
+    Ok(Arrived { card, returned })
 }
 
 fn progress(output: &Output) -> ProgressBar {

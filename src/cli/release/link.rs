@@ -1,12 +1,10 @@
 //! `attestry release link` and `attestry release fetch`: a release goes to a machine that has no key.
 
 use std::{
-    fs,
     path::{Path, PathBuf},
     process::ExitCode,
 };
 
-use attestry_verify::{Arguments as Verification, release::MEMBERS};
 use reqwest::Method;
 
 use super::{
@@ -15,20 +13,12 @@ use super::{
         client::Client,
         output::{Failure, Output},
         pin::Caller,
-        verify::judge_showing,
     },
     begun::going_on,
-    connect::connect,
-    documents,
-    export::{receive, unusable},
+    export::{Arrived, make_room, receive, unusable},
     path,
-    unpack::MEMBERS_ARRIVING,
 };
-use crate::{
-    export::card::Card,
-    http::routes::links::{DOWNLOADS, LinkInfo, LinkRequest},
-    keys::file::create_private_directory,
-};
+use crate::http::routes::links::{DOWNLOADS, LinkInfo, LinkRequest};
 
 /// Which release, and for how long.
 #[derive(clap::Args)]
@@ -93,33 +83,18 @@ pub fn link(arguments: &LinkArguments, output: &Output) -> Result<ExitCode, Fail
 /// Takes a release along by a link, and verifies it.
 pub fn fetch(arguments: &FetchArguments, output: &Output) -> Result<ExitCode, Failure> {
     let FetchArguments { link, directory, trust } = arguments;
-    let card = block_on(by_link(link, directory, output))?;
-    let arguments = Verification::of(vec![directory.clone()], trust.clone());
-    let report = judge_showing(&arguments, output)?;
-    output.line(report.to_text(output.has_color()).trim_end());
-    output.json(&serde_json::json!({
-        "directory": directory, "verified": report.verified, "submissions": card.submissions,
-        "files": card.files, "bytes": card.bytes, "report": report,
-    }));
-    Ok(ExitCode::from(report.exit_code()))
+    block_on(by_link(link, directory, output))?.verify(directory, trust.clone(), output)
 }
 
-async fn by_link(link: &str, directory: &Path, output: &Output) -> Result<Card, Failure> {
+async fn by_link(link: &str, directory: &Path, output: &Output) -> Result<Arrived, Failure> {
     let (base, secret) = link.trim().split_once(DOWNLOADS).ok_or_else(|| {
         Failure::usage("this is no link to a release; `attestry release link` makes one")
     })?;
     let client = Client::new(base)?;
-    let here = |name: &str| directory.join(name).exists();
-    let is_begun = here(MEMBERS) || here(MEMBERS_ARRIVING);
-    if !is_begun && fs::read_dir(directory).is_ok_and(|mut entries| entries.next().is_some()) {
-        return Err(unusable(directory, &"not empty, and no release; nothing is overwritten"));
-    }
-    create_private_directory(directory).map_err(|error| unusable(directory, &error))?;
+    make_room(directory)?;
     let (query, begun) = going_on(directory).map_err(|error| unusable(directory, &error))?;
     let answer = client.get_answer(&format!("{DOWNLOADS}{secret}{query}")).await?;
-    receive(answer, (directory, begun), output).await?;
-    connect(&client, directory).await?;
-    documents::write(directory).map_err(|error| unusable(directory, &error))
+    receive(&client, answer, (directory, begun), output).await
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ pub(super) mod documents;
 pub(super) mod export;
 mod link;
 pub(super) mod received;
+pub(super) mod returned;
 mod unpack;
 
 use std::{collections::BTreeSet, process::ExitCode};

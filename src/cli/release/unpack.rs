@@ -2,7 +2,7 @@
 //! a member counts as there once its line in `openings.jsonl` is.
 
 use std::{
-    collections::{BTreeSet, VecDeque},
+    collections::{BTreeSet, HashSet, VecDeque},
     fs::{self, File, OpenOptions},
     io::{self, BufRead as _, Read, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
@@ -24,6 +24,7 @@ use uuid::Uuid;
 use super::{
     begun::{Begun, OPENINGS_ARRIVING, Part, files},
     export::is_same,
+    returned,
 };
 use crate::keys::file::create_private_directory;
 
@@ -119,8 +120,9 @@ impl Arriving {
         })
     }
 
-    /// Writes everything that the archive has.
-    pub(super) fn take(mut self, archive: impl Read) -> io::Result<()> {
+    /// Writes everything that the archive has; answers with members that may be used again and are not here.
+    pub(super) fn take(mut self, archive: impl Read) -> io::Result<BTreeSet<Uuid>> {
+        let (mut brought, mut has_all_words) = (HashSet::new(), false);
         let mut archive = tar::Archive::new(archive);
         for entry in archive.entries()? {
             let mut entry = entry?;
@@ -131,11 +133,13 @@ impl Arriving {
                 None if name == CHECKPOINT => {
                     let note = read(&mut entry, MAX_STATEMENT_BYTES)?;
                     self.checkpoint(&note)?;
+                    has_all_words = true;
                 }
                 Some((STATEMENTS, name)) if is_statement(name) => {
                     let statement = read(&mut entry, MAX_STATEMENT_BYTES)?;
                     self.require_same_release(name)?;
                     fs::write(self.directory.join(STATEMENTS).join(name), statement)?;
+                    brought.insert(name.to_owned());
                 }
                 Some(("attestations", _)) => self.said = read(&mut entry, ATTESTATIONS_MAX)?,
                 Some(("openings", _)) => {
@@ -149,6 +153,9 @@ impl Arriving {
                 self.end_member()?;
             }
         }
+        if !has_all_words {
+            return Err(unexpected("the end, before a checkpoint"));
+        }
         if let Some((path, _)) = self.due.front() {
             return Err(unexpected(&format!("the end, before {}", path.display())));
         }
@@ -156,7 +163,8 @@ impl Arriving {
         if let Some(begun) = self.begun.take() {
             remove_folder(&self.folder(begun.submission))?;
         }
-        remove_file(&self.directory.join(OPENINGS_ARRIVING))
+        remove_file(&self.directory.join(OPENINGS_ARRIVING))?;
+        returned::settle(&self.directory, &brought)
     }
 
     fn folder(&self, submission: Uuid) -> PathBuf {

@@ -168,15 +168,22 @@ impl Service {
         Download { release, snapshot, .. }: &Download,
         submission: Uuid,
     ) -> Result<Vec<Proven>, ServiceError> {
-        let (subject, from) = (Subject::Submission(submission), LeafIndex(release.said.judged_at));
+        let (subject, mut from) =
+            (Subject::Submission(submission), LeafIndex(release.said.judged_at));
         let mut words = Vec::new();
-        for entry in self.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await? {
-            let is_status = entry.content_type == ContentType::Status.as_str();
-            if is_status && entry.index.0 < snapshot.head.size.0 {
-                words.push(self.public_statement(entry.index, snapshot).await?);
+        loop {
+            let page = self.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            for entry in &page {
+                let is_status = entry.content_type == ContentType::Status.as_str();
+                if is_status && entry.index.0 < snapshot.head.size.0 {
+                    words.push(self.public_statement(entry.index, snapshot).await?);
+                }
+                from = LeafIndex(entry.index.0 + 1);
+            }
+            if page.len() < CUSTODY_EVENTS_MAX as usize {
+                return Ok(words);
             }
         }
-        Ok(words)
     }
 
     /// What the contractor of a member said about it, one statement after the other, and the keys that

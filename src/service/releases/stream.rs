@@ -1,6 +1,6 @@
 //! A release on its way to a consumer: a tar archive, written while it is sent.
 //!
-//! First `checkpoint` and `statements/`, for plain tools with `members.jsonl` before them; then for each
+//! First `statements/` and `checkpoint`, for plain tools with `members.jsonl` before them; then for each
 //! member in ascending order `openings/<id>` (a line of `openings.jsonl`), `attestations/<id>` (statements,
 //! one after the other) and its files.
 //! Members that may not be handed over any more have the published words about them instead.
@@ -62,9 +62,10 @@ impl Service {
         if download.is_for_plain_tools {
             self.write_for_plain_tools(download, archive)?;
         }
-        archive.add("checkpoint", &download.snapshot.note)?;
         archive.add_statements(archive.wait(self.release_evidence(download))?)?;
         self.write_words(download, archive)?;
+        // After the words: whoever has this checkpoint knows that all other members are still as released.
+        archive.add("checkpoint", &download.snapshot.note)?;
         let mut known = HashSet::new();
         let (release, mut after) = (download.release.record.id, download.after);
         loop {

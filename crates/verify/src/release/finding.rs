@@ -102,7 +102,7 @@ pub enum ReleaseFault {
     /// Clearance of a member was taken back and given anew, which may be for other files.
     #[error(
         "cleared anew at entry {index} after that was taken back, and these may be other files than the ones cleared; \
-         take the release along again, into a new directory"
+         export the release again, and purge it if this remains"
     )]
     ClearedAnew {
         /// The submission.

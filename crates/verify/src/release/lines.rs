@@ -11,7 +11,7 @@ use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 const BUFFER_BYTES: usize = 1 << 20;
 
 /// Opens an ordinary file: whoever opens a named pipe waits until somebody writes to it.
-fn open(path: &Path) -> io::Result<BufReader<File>> {
+pub(super) fn open(path: &Path) -> io::Result<BufReader<File>> {
     match fs::metadata(path)?.is_file() {
         true => Ok(BufReader::with_capacity(BUFFER_BYTES, File::open(path)?)),
         false => Err(io::Error::new(io::ErrorKind::InvalidInput, "no ordinary file")),

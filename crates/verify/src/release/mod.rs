@@ -20,10 +20,13 @@ mod tally;
 mod tasks;
 mod words;
 
+use std::io::Read as _;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
+use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 use attestry_proof::hash::Hash;
+use attestry_proof::log::checkpoint::SignedCheckpoint;
 use attestry_proof::payload::release::Release;
 use attestry_proof::release::MemberList;
 use attestry_proof::size::{LeafIndex, TreeSize};
@@ -135,7 +138,7 @@ impl ReleaseFolder {
         if let Some(memory) = &mut memory {
             memory.begin(stated.leaf);
         }
-        let words = words_about(verifier, &own, &stated, (options.followed, options.as_of));
+        let words = words_about(&self.path, &own, &stated, (options.followed, options.as_of));
         progress.begin(release.count);
         let keys = keys_known(verifier, &own, options.followed);
         let scan = Scan {
@@ -240,23 +243,28 @@ fn had_ended(verdict: &StatementVerdict, followed: Option<&Follower>) -> bool {
     ends.any(|(key, at)| key.0 == seen.issuer && *at < seen.index.0)
 }
 
-/// Size of the log when the first part of the release came: that of the oldest checkpoint that has it.
-fn came_at(verifier: &Verifier, stated: &Stated<'_>, followed: &Follower) -> TreeSize {
-    let sizes = verifier.checkpoints.sizes(followed.origin()).into_iter();
-    sizes.filter(|size| size.0 > stated.index.0).min().unwrap_or(TreeSize(0))
+/// Size of the log when the release was last taken along: the service then said which members are not cleared with
+/// the released files any more. That the checkpoint is the log's is judged with the other evidence.
+#[must_use]
+pub fn taken_along_at(directory: &Path) -> TreeSize {
+    let mut note = Vec::new();
+    let file = lines::open(&directory.join(CHECKPOINT));
+    let read = file.and_then(|file| file.take(MAX_STATEMENT_BYTES as u64).read_to_end(&mut note));
+    let signed = read.ok().and_then(|_| SignedCheckpoint::parse(&note).ok());
+    signed.map_or(TreeSize(0), |signed| signed.checkpoint().size())
 }
 
 /// What is known of members since the release was judged: all that a log says that was followed, or what lies
 /// in the directory up to the size asked about.
 fn words_about(
-    verifier: &Verifier,
+    directory: &Path,
     own: &[&StatementVerdict],
     stated: &Stated<'_>,
     (followed, as_of): (Option<&Follower>, Option<u64>),
 ) -> Words {
     let Some(followed) = followed else { return words_since(own, stated.release, as_of) };
     let mut words = words_since(own, stated.release, None);
-    words.add_followed(stated.release, followed, came_at(verifier, stated, followed));
+    words.add_followed(stated.release, followed, taken_along_at(directory));
     words
 }
 

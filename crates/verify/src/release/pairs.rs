@@ -164,7 +164,7 @@ impl Pairs {
         folder.look_beside(&beside);
         Ok(Self {
             folder: directory.to_owned(),
-            words: words_about(&verifier, &own, &stated, (followed.as_ref(), None)),
+            words: words_about(directory, &own, &stated, (followed.as_ref(), None)),
             keys: keys_known(&verifier, &own, followed.as_ref()),
             release: stated.release.clone(),
             verifier,

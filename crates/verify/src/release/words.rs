@@ -33,8 +33,8 @@ impl Words {
         self.merge(said.subject.0, Word { index, status, is_cleared, was_taken_back });
     }
 
-    /// Adds what a log that was followed says of submissions since the release was judged; the release came
-    /// when the log had the size `came_at`.
+    /// Adds what a log that was followed says of submissions since the release was judged; the release was last
+    /// taken along when the log had the size `came_at`.
     pub(super) fn add_followed(
         &mut self,
         release: &Release,

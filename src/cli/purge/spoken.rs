@@ -1,0 +1,98 @@
+//! Which of the members that the log took back go, and which stay for now.
+
+use std::collections::BTreeSet;
+
+use attestry_proof::size::LeafIndex;
+use attestry_verify::{Report, Verdict};
+use uuid::Uuid;
+
+use super::staging::Staging;
+use crate::cli::{client::Client, output::Failure};
+
+/// Findings about a member that is here and may not be used.
+const STILL_HERE: [&str; 5] = ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];
+
+/// A member that may not be used any more as it was released.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct TakenBack {
+    pub(super) submission: Uuid,
+    /// The published word.
+    pub(super) by: LeafIndex,
+}
+
+/// The submissions alone.
+pub(super) fn ids(members: &[TakenBack]) -> Vec<Uuid> {
+    members.iter().map(|it| it.submission).collect()
+}
+
+/// Members about which the log said that they may not be used, since they were judged.
+#[derive(Default)]
+pub(super) struct Spoken {
+    /// Those that go, or are not here any more.
+    pub(super) taken_back: Vec<TakenBack>,
+    /// Those that are here and may be used again, as after a hold; the files that were cleared may be others.
+    pub(super) cleared_anew: Vec<TakenBack>,
+    /// Those that a hold has the caller keep.
+    pub(super) held: Vec<TakenBack>,
+}
+
+impl Spoken {
+    /// What a case took down goes although its submission is cleared again: that is for other files.
+    pub(super) async fn heed_cases(
+        &mut self,
+        client: &Client,
+        release: Uuid,
+    ) -> Result<(), Failure> {
+        if self.cleared_anew.is_empty() {
+            return Ok(());
+        }
+        let removals =
+            client.removals().await?.into_iter().filter(|it| it.asked.release == release);
+        let asked: BTreeSet<Uuid> = removals.flat_map(|it| it.submissions).collect();
+        self.taken_back
+            .extend(self.cleared_anew.extract_if(.., |it| asked.contains(&it.submission)));
+        self.taken_back.sort_by_key(|it| it.submission);
+        Ok(())
+    }
+
+    /// What is held is not cleared any more, and looks like anything that was taken back. Whoever a hold names keeps
+    /// what it lists; and all they have if it has no list, as one on a contractor, whose work they cannot tell.
+    pub(super) async fn heed_holds(
+        &mut self,
+        client: &Client,
+        staging: &Staging,
+    ) -> Result<(), Failure> {
+        if self.taken_back.is_empty() {
+            return Ok(());
+        }
+        for hold in client.holds(true).await?.iter().filter(|hold| hold.released_index.is_none()) {
+            let listed: BTreeSet<&Uuid> = hold.submissions.iter().collect();
+            if listed.is_empty() || listed.iter().any(|id| staging.has(**id)) {
+                return Err(Failure::refused(format!(
+                    "the hold {} names you: keep what you have, and ask its officer; nothing was changed",
+                    hold.id
+                )));
+            }
+            self.held.extend(self.taken_back.extract_if(.., |it| listed.contains(&it.submission)));
+        }
+        Ok(())
+    }
+
+    /// Takes out of a report that the members which stay may not be used: that keeps no other from going.
+    pub(super) fn leave_out(&self, report: &mut Report) {
+        let staying = (self.cleared_anew.len() + self.held.len()) as u64;
+        for release in &mut report.releases {
+            let found: u64 =
+                STILL_HERE.iter().filter_map(|code| release.finding_counts.get(code)).sum();
+            if found == 0 || found > staying {
+                continue;
+            }
+            release.findings.retain(|finding| !STILL_HERE.contains(&finding.code));
+            release.finding_counts.retain(|code, _| !STILL_HERE.contains(code));
+            if release.finding_counts.is_empty() && release.status.proven {
+                release.verdict = Verdict::Verified;
+            }
+        }
+        report.decide();
+    }
+}

@@ -1,0 +1,59 @@
+//! Members that were taken back for a while, as by a hold, and are cleared again with the released files.
+//!
+//! Each download brings the published words about every member that is not. So a word that lies in the directory and
+//! did not come again is over, and a new directory would not have it.
+
+use std::{
+    collections::{BTreeSet, HashSet},
+    fs, io,
+    path::Path,
+};
+
+use attestry_proof::{
+    cose::SignedStatement,
+    payload::{Payload, status::SubmissionStatus},
+    size::LeafIndex,
+};
+use attestry_verify::release::{STATEMENTS, SUBMISSIONS, taken_along_at};
+use uuid::Uuid;
+
+/// End of the name of a published word.
+const WORD: &str = "-status.cose";
+
+/// Under which name the word at a position lies among the statements.
+pub(in crate::cli) fn name_of_word(index: LeafIndex) -> String {
+    format!("{:08}{WORD}", index.0)
+}
+
+/// Removes words that are over about members that are here, after a download that `brought` these statements. Answers
+/// with the returned members that are not here: their words stay, and say why.
+pub(super) fn settle(directory: &Path, brought: &HashSet<String>) -> io::Result<BTreeSet<Uuid>> {
+    let (size, mut absent) = (taken_along_at(directory), BTreeSet::new());
+    for entry in fs::read_dir(directory.join(STATEMENTS))? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let index = name.strip_suffix(WORD).and_then(|index| index.parse::<u64>().ok());
+        // Of what is newer than its checkpoint, the download could say nothing.
+        if brought.contains(&name) || index.is_none_or(|index| index >= size.0) {
+            continue;
+        }
+        let Some(submission) = for_a_while(&fs::read(entry.path())?) else { continue };
+        if directory.join(SUBMISSIONS).join(submission.to_string()).exists() {
+            fs::remove_file(entry.path())?;
+        } else {
+            absent.insert(submission);
+        }
+    }
+    Ok(absent)
+}
+
+/// What a word is about, unless it is final: no service makes anybody forget a withdrawal by keeping silent.
+fn for_a_while(word: &[u8]) -> Option<Uuid> {
+    let (_, attachments) = SignedStatement::parse(word).ok()?;
+    let Payload::Status(said) = Payload::parse(&attachments.payload?, false).ok()? else {
+        return None;
+    };
+    let said = said.body();
+    let is_final = matches!(said.status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased);
+    (!is_final).then_some(said.subject.0)
+}
