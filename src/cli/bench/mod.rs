@@ -6,6 +6,7 @@
 mod append;
 mod child;
 mod fill;
+mod invented;
 mod latency;
 mod load;
 mod machine;

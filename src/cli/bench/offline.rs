@@ -5,8 +5,8 @@ use std::sync::Arc;
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::{
-        Attachments, ContentType, ReceiptHeader, RootSignature, SignedStatement, Subject,
-        TransparentStatement, UnsignedReceipt,
+        Attachments, ReceiptHeader, RootSignature, SignedStatement, TransparentStatement,
+        UnsignedReceipt,
     },
     hash::Hash,
     key::PublicKey,
@@ -17,7 +17,6 @@ use attestry_proof::{
         proof_file::LogProof,
         trust::TrustPolicy,
     },
-    payload::{Announcement, Payload, release::Release},
     size::LeafIndex,
 };
 use chrono::Utc;
@@ -29,11 +28,11 @@ use crate::{
     entropy::{OsEntropy, random_bytes},
     http::routes::log::ClauseSetInfo,
     keys::{LocalSigner, LogSigners, Signer},
-    service::{genesis::genesis, state::state},
+    service::genesis::genesis,
     store::ledger::StoredPayload,
 };
 
-const ORIGIN: &str = "bench.attestry.localhost/log";
+pub(super) const ORIGIN: &str = "bench.attestry.localhost/log";
 /// Entries of one batch: as many receipts carry the same signature.
 const BATCH_ENTRIES: usize = 64;
 /// Contractors who sign in turn.
@@ -51,57 +50,12 @@ pub struct Held {
     pub signed_bytes: usize,
 }
 
-/// A release in a log of its own.
-pub struct HeldRelease {
-    /// Trusts the log, asks for no witness.
-    pub policy: TrustPolicy,
-    /// The genesis statement with proof and payload.
-    pub genesis: Vec<u8>,
-    /// The release with proof and payload.
-    pub release: Vec<u8>,
-    /// The checkpoint that proves both.
-    pub checkpoint: Vec<u8>,
-}
-
-/// Makes a log that says nothing but what every log says, and this release.
-///
-/// # Errors
-/// As [`hold`].
-pub fn hold_release(said: Release) -> Result<HeldRelease, Failure> {
-    let signers = LogSigners { note: signer()?, receipt: signer()?, service: signer()? };
-    let mut entries =
-        genesis(&signers, ORIGIN, &assets::policies(), Utc::now()).map_err(Failure::service)?;
-    let about = (ContentType::Release, Subject::Submission(said.release.0));
-    let payload = Payload::from(Announcement::new(said).map_err(Failure::service)?);
-    let (service, now) = (&*signers.service, Utc::now().timestamp());
-    let release = state(service, ORIGIN, now, about, &payload, (vec![], vec![]));
-    entries.push(release.map_err(Failure::service)?);
-    let leaves: Vec<Hash> = entries.iter().map(|candidate| candidate.leaf_hash).collect();
-    let log = MemoryLog::new(&signers, &leaves)?;
-    let mut proven = Vec::with_capacity(entries.len());
-    for (index, candidate) in (0..).map(LeafIndex).zip(&entries) {
-        let statement = SignedStatement::parse_entry(&candidate.entry).map_err(Failure::service)?;
-        let bytes = log.transparent(index, statement, signers.service.public_key())?;
-        let (statement, mut attachments) =
-            SignedStatement::parse(&bytes).map_err(Failure::service)?;
-        if let StoredPayload::Public(payload) = &candidate.payload {
-            attachments.payload = Some(payload.clone());
-        }
-        proven.push(attachments.encode(&statement).map_err(Failure::service)?);
-    }
-    let policy = TrustPolicy::of_log(&log.note_key, None).map_err(Failure::service)?;
-    let missing = || Failure::service("a log begins with a statement");
-    let release = proven.pop().ok_or_else(missing)?;
-    let genesis = proven.into_iter().next().ok_or_else(missing)?;
-    Ok(HeldRelease { policy, genesis, release, checkpoint: log.checkpoint })
-}
-
 /// Makes a log of `count` statements.
 ///
 /// # Errors
 /// Policies that are built in cannot be read; nothing else is expected.
 pub fn hold(count: usize) -> Result<Held, Failure> {
-    let signers = LogSigners { note: signer()?, receipt: signer()?, service: signer()? };
+    let signers = log_signers()?;
     let contractors = (0..CONTRACTORS).map(|_| local_signer()).collect::<Result<Vec<_>, _>>()?;
     let policies = assets::policies();
     let first = genesis(&signers, ORIGIN, &policies, Utc::now()).map_err(Failure::service)?;
@@ -131,17 +85,18 @@ pub fn hold(count: usize) -> Result<Held, Failure> {
     Ok(Held { policy, genesis: (genesis, payload), statements: held, signed_bytes })
 }
 
-struct MemoryLog {
-    note_key: VerifierKey,
+pub(super) struct MemoryLog {
+    pub(super) note_key: VerifierKey,
     /// The whole tree at once, for proofs to the checkpoint.
     whole: Growth,
-    checkpoint: Vec<u8>,
+    pub(super) checkpoint: Vec<u8>,
+    signed_root: RootSignature,
     /// Batch after batch, for receipts.
     batches: Vec<(Growth, RootSignature)>,
 }
 
 impl MemoryLog {
-    fn new(signers: &LogSigners, leaves: &[Hash]) -> Result<Self, Failure> {
+    pub(super) fn new(signers: &LogSigners, leaves: &[Hash]) -> Result<Self, Failure> {
         let mut edge = Edge::empty();
         let mut batches = Vec::with_capacity(leaves.len().div_ceil(BATCH_ENTRIES));
         for batch in leaves.chunks(BATCH_ENTRIES) {
@@ -158,7 +113,21 @@ impl MemoryLog {
         let signature = signers.note.sign(text.to_be_signed()).map_err(Failure::service)?;
         let line = NoteSignature::by(&note_key, &signature).map_err(Failure::service)?;
         let note = Note::new(text, vec![line]).map_err(Failure::service)?;
-        Ok(Self { note_key, whole, checkpoint: note.to_bytes(), batches })
+        let signed_root = sign_root(&*signers.receipt, &whole)?;
+        Ok(Self { note_key, whole, signed_root, checkpoint: note.to_bytes(), batches })
+    }
+
+    /// A statement as a release has it: with payload, key, and a receipt under the checkpoint.
+    pub(super) fn released(
+        &self,
+        index: LeafIndex,
+        (statement, payload): (&SignedStatement, Option<Vec<u8>>),
+        key: PublicKey,
+    ) -> Result<Vec<u8>, Failure> {
+        let path = self.whole.inclusion(index).ok_or_else(|| Failure::service("no such entry"))?;
+        let receipts = vec![self.signed_root.receipt(index, &path)];
+        let attachments = Attachments { receipts, issuer_key: Some(key), log_proof: None, payload };
+        attachments.encode(statement).map_err(Failure::service)
     }
 
     fn transparent(
@@ -195,16 +164,17 @@ fn sign_root(signer: &dyn Signer, growth: &Growth) -> Result<RootSignature, Fail
     Ok(unsigned.attach(signature))
 }
 
-fn signer() -> Result<Arc<dyn Signer>, Failure> {
-    Ok(Arc::new(local_signer()?))
+pub(super) fn log_signers() -> Result<LogSigners, Failure> {
+    let signer = || local_signer().map(Arc::new);
+    Ok(LogSigners { note: signer()?, receipt: signer()?, service: signer()? })
 }
 
-fn local_signer() -> Result<LocalSigner, Failure> {
+pub(super) fn local_signer() -> Result<LocalSigner, Failure> {
     LocalSigner::from_seed(&random_bytes(&OsEntropy)).map_err(Failure::service)
 }
 
 /// The texts of the policies, as a service lists them.
-fn clause_sets(policies: &[assets::NamedFile]) -> Result<Vec<ClauseSetInfo>, Failure> {
+pub(super) fn clause_sets(policies: &[assets::NamedFile]) -> Result<Vec<ClauseSetInfo>, Failure> {
     let files: Vec<(&str, &[u8])> =
         policies.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
     let catalogue = ClauseCatalogue::parse(&files).map_err(Failure::service)?;

@@ -1,48 +1,32 @@
 //! `attestry bench release`: a release on disk verified, against `sha256sum -c` over the same files.
 
 use std::{
-    fs::{self, File},
-    io::{BufWriter, Write as _},
-    path::Path,
+    fs,
     process::{Command, ExitCode, Stdio},
     thread,
     time::{Duration, Instant},
 };
 
-use attestry_proof::{
-    hash::Hash,
-    manifest::{FileRecord, Manifest, Role},
-    payload::{
-        fields::{Digest, SubmissionId, Timestamp},
-        release::Release,
-        text::{Line, Name},
-        withdrawal::Purpose,
-    },
-    release::{Member, MemberList, MemberOpenings},
-};
-use attestry_verify::release::{CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS};
+use attestry_verify::digest::ContentHasher;
 use serde::Serialize;
-use uuid::Uuid;
 
 use super::{
     child::peak_of,
+    invented::{self, Shape},
     machine::{Machine, median},
-    offline::{self, HeldRelease},
 };
 use crate::cli::output::{Failure, Output};
 
 /// Time between two looks at a process.
 const POLL: Duration = Duration::from_millis(5);
+/// How long the rate of the machine is measured in each round.
+const RATE_TIME: Duration = Duration::from_millis(500);
 
-/// How large the release is.
+/// What is measured.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Submissions, each with one file for the request and one for the deliverable.
-    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..))]
-    members: u32,
-    /// Bytes of each file.
-    #[arg(long, default_value_t = 4096)]
-    bytes: usize,
+    #[command(flatten)]
+    shape: Shape,
     /// Times that each thing is measured, in turns; the median counts.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: u32,
@@ -51,13 +35,14 @@ pub struct Arguments {
 /// What was found.
 #[derive(Debug, Serialize)]
 struct Report {
-    members: u32,
-    files: u32,
-    file_bytes: usize,
+    #[serde(flatten)]
+    shape: Shape,
     verify_seconds: f64,
+    without_attestations_seconds: f64,
     sha256sum_seconds: f64,
     ratio_to_sha256sum: f64,
     megabytes_per_second: f64,
+    ratio_to_machine: f64,
     memory_peak_bytes: u64,
     machine: Machine,
 }
@@ -69,38 +54,44 @@ struct Report {
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let folder = tempfile::tempdir().map_err(Failure::service)?;
     let (trust, release) = (folder.path().join("trust.policy"), folder.path().join("release"));
-    make(arguments, &release, &trust).map_err(Failure::service)?;
+    let shape = arguments.shape;
+    invented::write(shape, &release, &trust).map_err(Failure::service)?;
     let program = std::env::current_exe().map_err(Failure::service)?;
-    let (mut verify, mut sums, mut peak) = (Vec::new(), Vec::new(), 0);
+    let verify = |options: &[&str]| {
+        let mut own = Command::new(&program);
+        own.args(["--json", "verify", "--trust"]).arg(&trust).arg(&release).args(options);
+        timed(own)
+    };
+    let (mut rounds, mut peak) = (Vec::new(), 0);
     for _ in 0..arguments.rounds {
         let mut sum = Command::new("sha256sum");
         sum.args(["--check", "--quiet", "SHA256SUMS"]).current_dir(&release);
-        sums.push(timed(sum)?.0);
-        let mut own = Command::new(&program);
-        own.args(["--json", "verify", "--no-attestations", "--trust"]).arg(&trust).arg(&release);
-        let (seconds, memory) = timed(own)?;
-        verify.push(seconds);
+        let ((summed, _), (verified, memory)) = (timed(sum)?, verify(&[])?);
+        rounds.push([summed, verified, machine_rate(), verify(&["--no-attestations"])?.0]);
         peak = peak.max(memory);
     }
-    let (verify_seconds, sha256sum_seconds) = (median(verify), median(sums));
-    let files = 2 * arguments.members;
-    let megabytes = f64::from(files) * arguments.bytes as f64 / 1e6;
+    let [sha256sum_seconds, verify_seconds, rate, without_attestations_seconds] =
+        std::array::from_fn(|at| median(rounds.iter().map(|round| round[at]).collect()));
+    let files = u64::from(shape.members) * u64::from(shape.files_each);
+    let megabytes = files as f64 * shape.file_bytes as f64 / 1e6;
     let report = Report {
-        members: arguments.members,
-        files,
-        file_bytes: arguments.bytes,
+        shape,
         verify_seconds,
+        without_attestations_seconds,
         sha256sum_seconds,
         ratio_to_sha256sum: sha256sum_seconds / verify_seconds,
         megabytes_per_second: megabytes / verify_seconds,
+        ratio_to_machine: megabytes / verify_seconds / rate,
         memory_peak_bytes: peak,
         machine: Machine::this(),
     };
-    output.heading(format_args!("{files} files of {} bytes, warm cache", arguments.bytes));
+    output.heading(format_args!("{files} files of {} bytes, warm cache", shape.file_bytes));
     output.row("verify the release, s", verify_seconds, 3);
+    output.row("with --no-attestations, s", without_attestations_seconds, 3);
     output.row("sha256sum --check, s", sha256sum_seconds, 3);
     output.row("times as fast", report.ratio_to_sha256sum, 2);
     output.row("megabytes per second", report.megabytes_per_second, 0);
+    output.row("of what all cores hash", report.ratio_to_machine, 2);
     output.row("most memory, MiB", peak >> 20, 0);
     output.json(&report);
     Ok(ExitCode::SUCCESS)
@@ -122,64 +113,21 @@ fn timed(mut command: Command) -> Result<(f64, u64), Failure> {
     }
 }
 
-/// Writes a release of invented files, and the trust policy of its log.
-fn make(arguments: &Arguments, release: &Path, trust: &Path) -> std::io::Result<()> {
-    use std::io::Error;
-    fs::create_dir_all(release.join(STATEMENTS))?;
-    let create = |name: &str| Ok::<_, Error>(BufWriter::new(File::create(release.join(name))?));
-    let (mut members, mut openings) = (create(MEMBERS)?, create(OPENINGS)?);
-    let (mut sums, mut list) = (create("SHA256SUMS")?, MemberList::default());
-    for number in 0..arguments.members {
-        let submission = Uuid::from_u128(u128::from(number) << 96 | 1);
-        let mut sides = Vec::with_capacity(2);
-        for role in [Role::Request, Role::Deliverable] {
-            let seed = Hash::of_parts(&[submission.as_bytes(), role.as_str().as_bytes()]);
-            let content: Vec<u8> = seed.0.iter().copied().cycle().take(arguments.bytes).collect();
-            let side = format!("{SUBMISSIONS}/{submission}/{}", role.as_str());
-            fs::create_dir_all(release.join(&side))?;
-            fs::write(release.join(&side).join("work.txt"), &content)?;
-            let sha256 = Hash::of(&content);
-            writeln!(sums, "{sha256}  {side}/work.txt")?;
-            let (path, media_type) = ("work.txt".to_owned(), "text/plain".to_owned());
-            let size = arguments.bytes as u64;
-            let file = FileRecord { path, size, media_type, sha256, salt: seed.0 };
-            sides.push(Manifest::new(role, vec![file]).map_err(Error::other)?);
+/// Megabytes per second that all cores hash together, of what is in their caches already.
+fn machine_rate() -> f64 {
+    let hash = || {
+        let (piece, mut hasher) = (vec![7; 16 << 10], ContentHasher::default());
+        let (started, mut bytes) = (Instant::now(), 0);
+        while started.elapsed() < RATE_TIME {
+            hasher.update(&piece);
+            bytes += piece.len();
         }
-        let [request, deliverable] = <[Manifest; 2]>::try_from(sides)
-            .map_err(|_| Error::other("a submission has two sides"))?;
-        let member = Member {
-            submission,
-            request: request.commitment(),
-            deliverable: deliverable.commitment(),
-            clearance: Hash::of(submission.as_bytes()),
-        };
-        list.push(&member).map_err(Error::other)?;
-        members.write_all(member.to_line().as_bytes())?;
-        openings.write_all(&MemberOpenings { submission, request, deliverable }.to_line())?;
-    }
-    members.flush()?;
-    openings.flush()?;
-    sums.flush()?;
-    let held = offline::hold_release(said(&list).map_err(Error::other)?).map_err(Error::other)?;
-    let HeldRelease { policy, genesis, release: statement, checkpoint } = held;
-    fs::write(trust, policy.to_bytes())?;
-    fs::write(release.join(CHECKPOINT), checkpoint)?;
-    fs::write(release.join(STATEMENTS).join("00000000-genesis.cose"), genesis)?;
-    fs::write(release.join(STATEMENTS).join("00000002-release.cose"), statement)
-}
-
-fn said(list: &MemberList) -> Result<Release, Failure> {
-    let created_at = Timestamp::from_unix_seconds(1_780_000_000);
-    Ok(Release {
-        release: SubmissionId(Uuid::from_u128(8)),
-        program: Name::new("bench").map_err(Failure::service)?,
-        name: Line::new("Invented files").map_err(Failure::service)?,
-        version: Name::new("1").map_err(Failure::service)?,
-        purpose: Purpose::Evaluation,
-        previous: None,
-        count: list.count(),
-        commitment: Digest(list.commitment().map_err(Failure::service)?),
-        judged_at: 2,
-        created_at: created_at.ok_or_else(|| Failure::service("no such time"))?,
+        std::hint::black_box(hasher.finish());
+        bytes as f64 / 1e6 / started.elapsed().as_secs_f64()
+    };
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    thread::scope(|scope| {
+        let threads: Vec<_> = (0..cores).map(|_| scope.spawn(hash)).collect();
+        threads.into_iter().map(|it| it.join().unwrap_or(f64::NAN)).sum()
     })
 }

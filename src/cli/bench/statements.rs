@@ -13,7 +13,10 @@ use attestry_proof::{
             Signer as SignerFacts, Tool,
         },
         fields::{Digest, Salt, SubmissionId, Timestamp},
+        manifest::Manifest,
+        own_work::OwnWork,
     },
+    release::MemberOpenings,
 };
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
@@ -28,6 +31,14 @@ use crate::{
 /// Statements that claim the same second: as many as are signed in a second where they are sent at
 /// once.
 const STATEMENTS_PER_SECOND: usize = 5000;
+/// In which occupation everybody worked, and for how long.
+pub(super) const OCCUPATION: &str = "13-2051.00";
+pub(super) const MINUTES: u32 = 390;
+/// What everybody says of their work.
+const OWN_WORK: &str = r#"{"authorship_percent": 100, "co_authors": [], "role": "Financial analyst",
+    "ownership": {"owner": "employer", "name": "Example Ltd"}, "work_for_hire": "no", "licence_chain": [],
+    "third_party_content": [], "ai_assistance": "none", "moral_rights": "retained",
+    "consent": {"training": "granted", "evaluation": "granted", "redistribution": "refused"}}"#;
 
 /// A signed statement with its payload attached, ready to be sent.
 #[derive(Clone, Debug)]
@@ -89,7 +100,7 @@ pub fn prepare(
 }
 
 /// What all statements have in common.
-struct Template {
+pub(super) struct Template {
     envelope: Envelope,
     body: Effort,
     origin: String,
@@ -97,7 +108,7 @@ struct Template {
 }
 
 impl Template {
-    fn new(clause_sets: &[ClauseSetInfo], origin: &str) -> Result<Self, Failure> {
+    pub(super) fn new(clause_sets: &[ClauseSetInfo], origin: &str) -> Result<Self, Failure> {
         let clauses = clause_sets.iter().rev().find(|text| text.set == "effort");
         let clauses =
             clauses.ok_or_else(|| Failure::service("the log has no text for `effort`"))?;
@@ -119,9 +130,40 @@ impl Template {
         attestation.map(Payload::from).map_err(Failure::service)
     }
 
+    /// What a release has of a member's contractor: both lists, own work with consent, and effort.
+    pub(super) fn about(
+        &self,
+        member: &MemberOpenings,
+        signer: &LocalSigner,
+    ) -> Result<Vec<Prepared>, Failure> {
+        let sides = [&member.request, &member.deliverable];
+        let (subject, manifests) =
+            (SubmissionId(member.submission), sides.map(ManifestCommitment::of).into());
+        let envelope = Envelope { subject, manifests, ..self.envelope.clone() };
+        let own: OwnWork = serde_json::from_str(OWN_WORK).map_err(Failure::service)?;
+        let salt = || Salt(random_bytes(&OsEntropy));
+        let lists = sides.map(|side| {
+            Attestation::new(salt(), envelope.clone(), Manifest::of(side)).map(Payload::from)
+        });
+        let own = Attestation::new(salt(), envelope.clone(), own).map(Payload::from);
+        let effort = Attestation::new(salt(), envelope, self.body.clone()).map(Payload::from);
+        let payloads = lists.into_iter().chain([own, effort]);
+        payloads
+            .map(|payload| Ok(self.sign_payload(&payload.map_err(Failure::service)?, signer, 0)?.0))
+            .collect()
+    }
+
     /// A statement that claims to be `age_s` seconds old; bytes of its payload; bytes signed.
     fn sign(&self, signer: &LocalSigner, age_s: i64) -> Result<(Prepared, usize, usize), Failure> {
-        let payload = self.payload()?;
+        self.sign_payload(&self.payload()?, signer, age_s)
+    }
+
+    fn sign_payload(
+        &self,
+        payload: &Payload,
+        signer: &LocalSigner,
+        age_s: i64,
+    ) -> Result<(Prepared, usize, usize), Failure> {
         let subject = payload.subject().ok_or_else(|| Failure::service("no subject"))?;
         let bytes = payload.to_bytes();
         let payload_bytes = bytes.len();
@@ -187,11 +229,11 @@ fn effort() -> Result<Effort, Failure> {
     Ok(Effort {
         occupation: Occupation {
             scheme: OccupationScheme::OnetSoc,
-            code: value("13-2051.00")?,
+            code: value(OCCUPATION)?,
             title: value("Financial analyst")?,
         },
         seniority: Seniority::Senior,
-        minutes: 390,
+        minutes: MINUTES,
         basis: EffortBasis::Timesheet,
         period: days()?,
         evidence: Vec::new(),
@@ -203,7 +245,9 @@ fn days() -> Result<Period, Failure> {
     Ok(Period { start: value("2026-01-12")?, end: value("2026-01-23")? })
 }
 
-fn value<T: std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<T, Failure> {
+pub(super) fn value<T: std::str::FromStr<Err: std::fmt::Display>>(
+    text: &str,
+) -> Result<T, Failure> {
     text.parse().map_err(|error| Failure::service(format!("{text:?}: {error}")))
 }
 
