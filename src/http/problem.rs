@@ -49,11 +49,24 @@ pub struct Problem {
     detail: String,
     /// Which rules decided, for refusals by policy.
     #[serde(skip_serializing_if = "Option::is_none")]
-    policy: Option<DecidedBy>,
+    policy: Option<Box<DecidedBy>>,
     /// Seconds after which to try again.
     #[serde(skip)]
     #[schema(ignore)]
     retry_after_s: u16,
+    /// What a person can change, where a form was sent.
+    #[serde(skip)]
+    #[schema(ignore)]
+    mend: Option<Box<Mend>>,
+}
+
+/// The answer in a form that cannot be used.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mend {
+    /// Name of its field.
+    pub field: String,
+    /// The message that says what to do in the reader's language; without one the detail does.
+    pub message: Option<&'static str>,
 }
 
 /// The rules that refused something, and the bundle that they are in.
@@ -84,6 +97,7 @@ impl Problem {
             detail: detail.into(),
             policy: None,
             retry_after_s: RETRY_AFTER_S,
+            mend: None,
         }
     }
 
@@ -92,6 +106,24 @@ impl Problem {
     pub const fn retry_after(mut self, seconds: u16) -> Self {
         self.retry_after_s = seconds;
         self
+    }
+
+    /// Says which field of a form it is about.
+    #[must_use]
+    pub fn in_field(self, field: &str, message: Option<&'static str>) -> Self {
+        Self { mend: Some(Box::new(Mend { field: field.to_owned(), message })), ..self }
+    }
+
+    /// That field, if there is one.
+    #[must_use]
+    pub fn mend(&self) -> Option<&Mend> {
+        self.mend.as_deref()
+    }
+
+    /// Whether it is of this kind, such as `key-needed`.
+    #[must_use]
+    pub fn is(&self, kind: &str) -> bool {
+        self.kind.strip_prefix(TYPE_PREFIX) == Some(kind)
     }
 
     /// The request is not one that this route can read.
@@ -178,10 +210,10 @@ impl From<ServiceError> for Problem {
     fn from(error: ServiceError) -> Self {
         let (status, kind, title) = classify(&error);
         let policy = match &error {
-            ServiceError::Forbidden(refusal) => Some(DecidedBy {
+            ServiceError::Forbidden(refusal) => Some(Box::new(DecidedBy {
                 rules: refusal.rules.clone(),
                 bundle_sha256: refusal.bundle.to_hex(),
-            }),
+            })),
             _ => None,
         };
         if status.is_server_error() {

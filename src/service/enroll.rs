@@ -111,15 +111,23 @@ impl Service {
     pub async fn invitations(
         &self,
         caller: &KeyRecord,
-        after: Option<Hash>,
+        mut after: Option<Hash>,
         limit: u32,
     ) -> Result<Vec<Invitation>, ServiceError> {
         self.authorize(Some(caller), Action::Invite, Thing::Program(&caller.program))?;
-        let mut open = self.ledger.open_invitations(self.now(), after, limit).await?;
-        open.retain(|invitation| {
+        let is_theirs = |invitation: &Invitation| {
             self.authorize(Some(caller), Action::Invite, Thing::Program(&invitation.program))
                 .is_ok()
-        });
+        };
+        let mut open = Vec::new();
+        // Those of other programs lie between, and may fill whole pages.
+        while open.len() < limit as usize {
+            let page = self.ledger.open_invitations(self.now(), after, limit).await?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.code_digest);
+            open.extend(page.into_iter().filter(is_theirs));
+        }
+        open.truncate(limit as usize);
         Ok(open)
     }
 

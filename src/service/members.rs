@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use attestry_proof::{cose::Subject, key::Thumbprint, size::LeafIndex};
+use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint, size::LeafIndex};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -145,10 +145,11 @@ impl Service {
     pub async fn invited(
         &self,
         caller: &KeyRecord,
+        after: Option<Hash>,
         limit: u32,
     ) -> Result<Vec<(Invitation, Option<PersonProfile>)>, ServiceError> {
         let mut invited = Vec::new();
-        for invitation in self.invitations(caller, None, limit).await? {
+        for invitation in self.invitations(caller, after, limit).await? {
             let program = Thing::Program(&invitation.program);
             let may_know = self.authorize(Some(caller), Action::ReadMembers, program).is_ok();
             let profile = match invitation.person.filter(|_| may_know) {

@@ -94,6 +94,7 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
                 include_str!("assets/times.js"),
                 include_str!("assets/site.js"),
                 include_str!("assets/typed.js"),
+                include_str!("assets/begun.js"),
             )
             .into(),
         ),

@@ -20,6 +20,8 @@ const SIGN_IN_ROUTES: &str = "/api/v1/oidc/";
 struct FaultPage<'a> {
     f: &'a Frame,
     kind: &'static str,
+    /// What to change in a form, as a message of the catalogues.
+    message: Option<&'static str>,
     detail: &'a str,
     request_id: &'a str,
 }
@@ -52,6 +54,7 @@ fn page(frame: &Frame, problem: &Problem, response: &Response) -> Response {
     let kind = match problem.status() {
         StatusCode::NOT_FOUND | StatusCode::GONE => "missing",
         StatusCode::UNAUTHORIZED => "unknown",
+        StatusCode::FORBIDDEN if problem.is("key-needed") => "key",
         StatusCode::FORBIDDEN => "forbidden",
         StatusCode::TOO_MANY_REQUESTS => "many",
         StatusCode::SERVICE_UNAVAILABLE => "busy",
@@ -61,6 +64,7 @@ fn page(frame: &Frame, problem: &Problem, response: &Response) -> Response {
     let id = response.headers().get("x-request-id").and_then(|value| value.to_str().ok());
     // Whoever mistyped an address looks for no route.
     let detail = Some(problem.detail()).filter(|detail| *detail != NO_ROUTE).unwrap_or_default();
-    let page = FaultPage { f: frame, kind, detail, request_id: id.unwrap_or_default() };
+    let message = problem.mend().and_then(|mend| mend.message);
+    let page = FaultPage { f: frame, kind, message, detail, request_id: id.unwrap_or_default() };
     frame.show_as(problem.status(), Kept::No, &page)
 }

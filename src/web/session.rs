@@ -136,7 +136,9 @@ pub(super) async fn sign_in(
 
 /// The page that asks somebody to sign in, and then brings them back.
 pub(super) fn to_sign_in(f: &Frame) -> Response {
-    Redirect::to(&format!("/sign-in?next={}", f.path())).into_response()
+    // All else that an address can have means itself in a query.
+    let next = f.place().replace('%', "%25").replace('&', "%26").replace('+', "%2B");
+    Redirect::to(&format!("/sign-in?next={next}")).into_response()
 }
 
 /// What the form repeats.

@@ -2,6 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use super::words::Language;
+use crate::http::problem::Problem;
+
+/// Refuses what stands in a field, by a message of the catalogues.
+pub(super) fn mend(field: &str, message: &'static str) -> Problem {
+    Problem::malformed(Language::English.say(message)).in_field(field, Some(message))
+}
+
 /// Field names with what was typed, in the order of the form.
 #[derive(Debug, Default)]
 pub(super) struct Typed(Vec<(String, String)>);

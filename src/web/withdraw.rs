@@ -19,7 +19,7 @@ use super::{
     frame::{Frame, Kept},
     session::to_sign_in,
     sign::{self, unusable},
-    typed::Typed,
+    typed::{Typed, mend},
 };
 use crate::{
     http::{App, AppState, problem::Problem, routes::submissions::submission_id},
@@ -109,9 +109,10 @@ async fn statement(
 
 fn withdrawal(typed: &Typed) -> Result<Withdrawal, Problem> {
     let reason = WithdrawalReason::parse(typed.get("reason"))
-        .ok_or_else(|| Problem::malformed("choose a reason"))?;
+        .ok_or_else(|| mend("reason", "mend-reason"))?;
     let note = typed.filled("note").map(Passage::new).transpose();
-    let note = note.map_err(|error| Problem::malformed(format!("note: {error}")))?;
+    let note =
+        note.map_err(|error| Problem::malformed(format!("note: {error}")).in_field("note", None))?;
     let erasure = match typed.is("erase", "yes") {
         true => Erasure::Requested,
         false => Erasure::NotRequested,
@@ -122,14 +123,13 @@ fn withdrawal(typed: &Typed) -> Result<Withdrawal, Problem> {
 /// What is taken back. It cannot be undone, so nothing is guessed where the answers contradict each other.
 fn scope(typed: &Typed) -> Result<Scope, Problem> {
     let purposes: Vec<Purpose> = typed.all("purpose").filter_map(Purpose::parse).collect();
-    let detail = match (typed.get("scope"), purposes.is_empty()) {
-        ("everything", true) => return Ok(Scope::Everything),
-        ("purposes", false) => return Ok(Scope::Purposes(purposes)),
-        ("everything", false) => "you chose all of it, and single uses too: choose one of the two",
-        ("purposes", true) => "choose at least one use that you take back",
-        _ => "choose what you take back",
-    };
-    Err(Problem::malformed(detail))
+    match (typed.get("scope"), purposes.is_empty()) {
+        ("everything", true) => Ok(Scope::Everything),
+        ("purposes", false) => Ok(Scope::Purposes(purposes)),
+        ("everything", false) => Err(mend("scope", "mend-scope-both")),
+        ("purposes", true) => Err(mend("purpose", "mend-purpose")),
+        _ => Err(mend("scope", "mend-scope")),
+    }
 }
 
 /// Who signs and under which law is as they said last about the submission.

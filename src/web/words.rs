@@ -250,7 +250,7 @@ mod tests {
         let questions = "what secret order why find who contact more sign";
         add("question", questions.split(' ').collect());
         for group in ["fault-title", "fault-means"] {
-            let kinds = "missing unknown forbidden many busy failed refused";
+            let kinds = "missing unknown key forbidden many busy failed refused";
             add(group, kinds.split(' ').collect());
         }
         add("role", vec!["request", "deliverable"]);

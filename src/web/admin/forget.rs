@@ -21,6 +21,7 @@ use crate::{
         act::Act,
         frame::{Frame, Kept},
         session::to_sign_in,
+        typed::mend,
     },
 };
 
@@ -50,7 +51,7 @@ pub(super) async fn forget(
     act: Act,
 ) -> Result<Response, Problem> {
     if !act.typed.is("sure", "yes") {
-        let trouble = Problem::malformed("nothing was erased; tick the box if you are sure");
+        let trouble = mend("sure", "mend-sure");
         return page(&app, &f, &thumbprint, Some(trouble)).await;
     }
     let key = parse_thumbprint(&thumbprint)?;

@@ -23,6 +23,7 @@ use crate::{
         act::Act,
         frame::{Frame, Kept},
         session::to_sign_in,
+        typed::mend,
     },
 };
 
@@ -63,7 +64,7 @@ pub(super) async fn end(
 ) -> Result<Response, Problem> {
     let key = parse_thumbprint(&thumbprint)?;
     let ended = match RevocationReason::parse(act.typed.get("reason")) {
-        None => Err(Problem::malformed("choose a reason")),
+        None => Err(mend("reason", "mend-reason")),
         Some(reason) => {
             let ended = app.service.revoke(&act.key, key, reason, None).await;
             ended.map(|_| reason).map_err(Problem::from)

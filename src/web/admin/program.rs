@@ -1,7 +1,7 @@
 //! A program: who its members are, who is invited, and its terms.
 
 use askama::Template;
-use attestry_proof::size::LeafIndex;
+use attestry_proof::{hash::Hash, payload::fields::Digest, size::LeafIndex};
 use axum::{
     extract::{Query, State},
     response::Response,
@@ -44,6 +44,8 @@ struct ProgramPage<'a> {
     /// Where the list of members goes on.
     more: Option<u64>,
     invited: Vec<Invited>,
+    /// The last of them, if there may be more.
+    last_invited: Option<Hash>,
     may_invite: bool,
     may_release: bool,
     may_open: bool,
@@ -98,6 +100,8 @@ pub(super) struct From {
     /// Continue with programs after this one.
     #[serde(default)]
     after: String,
+    /// Continue with invitations after this one.
+    invited: Option<Digest>,
 }
 
 /// `GET /program`.
@@ -113,8 +117,9 @@ pub(super) async fn show(
     let has_more = members.len() == MEMBERS as usize;
     let may = |action| app.service.authorize(Some(key), action, Thing::Program(program)).is_ok();
     let may_invite = may(Action::Invite);
+    let after = page.invited.map(|digest| digest.0);
     let invited =
-        if may_invite { app.service.invited(key, INVITATIONS).await? } else { Vec::new() };
+        if may_invite { app.service.invited(key, after, INVITATIONS).await? } else { Vec::new() };
     let may_open = app.service.authorize(Some(key), Action::CreateProgram, Thing::Log).is_ok();
     let opened = if may_open {
         app.service.opened_programs(key, &page.after, OPENED).await?
@@ -130,6 +135,7 @@ pub(super) async fn show(
         more: members.last().filter(|_| has_more).map(|(last, _)| last.enrolled.0 + 1),
         members: members.into_iter().map(|(key, profile)| member_of(&key, profile)).collect(),
         is_named,
+        last_invited: invited.get(INVITATIONS as usize - 1).map(|(last, _)| last.code_digest),
         invited: invited
             .into_iter()
             .map(|(it, profile)| invited_of(&f, program, (&it, profile)))

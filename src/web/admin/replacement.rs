@@ -31,7 +31,7 @@ use crate::{
         office::{official, read},
         session::to_sign_in,
         sign,
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -107,16 +107,13 @@ async fn approval(
     typed: &Typed,
 ) -> Result<Payload, Problem> {
     let method = IdentityMethod::parse(typed.get("identity"))
-        .ok_or_else(|| Problem::malformed("choose how they showed you who they are"))?;
+        .ok_or_else(|| mend("identity", "mend-identity"))?;
     let seen = typed.get("seen").lines().map(str::trim).filter(|line| !line.is_empty());
-    let seen = seen.map(|line| read("what you saw", line));
-    let replacement: KeyId = typed.get("replacement").trim().parse().map_err(|_| {
-        Problem::malformed("this is no number of a key; it has 43 characters, so let them copy it")
-    })?;
+    let seen = seen.map(|line| read("seen", line));
+    let replacement: KeyId =
+        typed.get("replacement").trim().parse().map_err(|_| mend("replacement", "mend-key"))?;
     if replacement.0 == lost.key.thumbprint() {
-        return Err(Problem::malformed(
-            "this is the number of the lost key; ask for the new one's",
-        ));
+        return Err(mend("replacement", "mend-lost-key"));
     }
     let today = DateTime::from_timestamp(app.service.now(), 0).unwrap_or_default().date_naive();
     let body = KeyApproval {

@@ -18,7 +18,7 @@ use crate::{
         act::Act,
         frame::{Frame, Kept},
         session::to_sign_in,
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -69,8 +69,8 @@ pub(super) async fn open(State(app): App, f: Frame, act: Act) -> Result<Response
 async fn opened(app: &AppState, Act { key, typed }: &Act) -> Result<String, Problem> {
     let told = |name: &str| typed.filled(name).unwrap_or_default().to_owned();
     let profile = ProgramProfile { title: told("title"), client: told("client") };
-    let allowed_risk = ResidualRisk::parse(typed.get("risk"))
-        .ok_or_else(|| Problem::malformed("choose how much risk may be left"))?;
+    let allowed_risk =
+        ResidualRisk::parse(typed.get("risk")).ok_or_else(|| mend("risk", "mend-risk"))?;
     let new = NewProgram {
         name: typed.filled("name").unwrap_or_default(),
         clearance_policy: typed.get("clearance"),
@@ -85,7 +85,7 @@ async fn opened(app: &AppState, Act { key, typed }: &Act) -> Result<String, Prob
 pub(super) async fn retention(State(app): App, act: Act) -> Result<Response, Problem> {
     let days = match act.typed.filled("days") {
         None => None,
-        Some(days) => Some(days.parse().map_err(|_| Problem::malformed("write a number of days"))?),
+        Some(days) => Some(days.parse().map_err(|_| mend("days", "mend-days"))?),
     };
     app.service.set_retention(&act.key, &act.key.program, days).await?;
     Ok(Redirect::to("/program#retention").into_response())

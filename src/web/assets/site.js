@@ -9,6 +9,22 @@ if (toMend) {
   toMend.focus();
 }
 
+// It leads to the field, which says the same. Fields of one name have other ids, and some are not shown.
+const toField = document.getElementById("mend");
+if (toField) {
+  const named = [...document.getElementsByName(toField.getAttribute("href").slice(1))];
+  const field = named.find((it) => it.type !== "hidden");
+  if (field) toField.href = `#${field.id}`;
+  else toField.removeAttribute("href");
+  if (field && (named.length === 1 || field.type === "radio")) {
+    const place = field.closest(".field");
+    const said = Object.assign(document.createElement("p"), { className: "fault", textContent: toField.textContent });
+    place?.classList.add("faulty");
+    (field.closest(".tick") ?? field).before(said);
+    field.setAttribute("aria-describedby", `mend ${field.getAttribute("aria-describedby") ?? ""}`);
+  }
+}
+
 for (const button of document.querySelectorAll("button[data-copy]")) {
   if (!navigator.clipboard) continue;
   button.hidden = false;

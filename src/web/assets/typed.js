@@ -23,6 +23,12 @@ function recall(name) {
 let kept = recall(TYPED);
 const asked = recall(ASKED);
 
+function fieldsOf(form) {
+  const fields = [...form.elements].filter((field) => field.id !== "" && field.matches(FIELDS));
+  const isTick = ({ type }) => type === "checkbox" || type === "radio";
+  return Object.fromEntries(fields.map((field) => [field.id, isTick(field) ? field.checked : field.value]));
+}
+
 function fillIn(fields) {
   for (const [id, was] of Object.entries(fields)) {
     const field = document.getElementById(id);
@@ -61,14 +67,9 @@ if (kept !== null && isBetween) {
 addEventListener("submit", ({ target: form, defaultPrevented }) => {
   const isOurs = form.matches("main form[method=post]") && reader !== undefined;
   if (defaultPrevented || !isOurs) return;
-  const fields = [...form.elements].filter((field) => field.id !== "" && field.matches(FIELDS));
-  const states = fields.map((field) => {
-    const isTick = field.type === "checkbox" || field.type === "radio";
-    return [field.id, isTick ? field.checked : field.value];
-  });
   // A form with something to mend can be at an address that only takes forms.
   const place = kept?.place ?? address();
   const action = form.getAttribute("action") ?? address();
-  const typed = { place, action, asks: form.dataset.asks !== undefined, reader, fields: Object.fromEntries(states) };
+  const typed = { place, action, asks: form.dataset.asks !== undefined, reader, fields: fieldsOf(form) };
   sessionStorage.setItem(TYPED, JSON.stringify(typed));
 });

@@ -15,7 +15,7 @@ use crate::{
     service::cases::ATTACHED_BYTES_MAX,
     web::{
         frame::{Frame, Kept},
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -44,7 +44,7 @@ async fn attach(
     match take(&app, &secret, peer, form).await {
         Ok(()) => Ok(Redirect::to(&format!("/notices/{secret}#said")).into_response()),
         Err(problem) => {
-            let (nothing, trouble) = (Typed::default(), Some(problem.detail().to_owned()));
+            let (nothing, trouble) = (Typed::default(), Some(problem.clone()));
             let page = page(&f, &secret, case, &nothing, trouble);
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
@@ -71,7 +71,7 @@ async fn take(
         app.service.attach_by_link(secret, &name, bytes.into()).await?;
         return Ok(());
     }
-    Err(Problem::malformed("choose a file first"))
+    Err(mend("file", "mend-file"))
 }
 
 fn broken(error: MultipartError) -> Problem {
@@ -80,6 +80,6 @@ fn broken(error: MultipartError) -> Problem {
             let detail = format!("a file has at most {} MB", ATTACHED_BYTES_MAX >> 20);
             Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", "Too large", detail)
         }
-        _ => Problem::malformed("the file did not arrive as a whole; send it again"),
+        _ => mend("file", "mend-file-cut"),
     }
 }

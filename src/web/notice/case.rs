@@ -68,7 +68,7 @@ pub(super) struct CasePage<'a> {
     same_as: Option<String>,
     /// What was typed in an answer that was not taken, and why.
     text: &'a str,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 /// A time within which something has to happen.
@@ -136,7 +136,7 @@ pub(in crate::web) async fn answer(
     match say(&app, &secret, &case, &typed, peer).await {
         Ok(()) => Ok(Redirect::to(&format!("/notices/{secret}#said")).into_response()),
         Err(problem) => {
-            let trouble = Some(problem.detail().to_owned());
+            let trouble = Some(problem.clone());
             let page = page(&f, &secret, case, &typed, trouble);
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
@@ -167,7 +167,7 @@ pub(super) fn page<'a>(
     secret: &'a str,
     case: FollowedCase,
     typed: &'a Typed,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 ) -> CasePage<'a> {
     let may = |says| case.may_say.contains(&says);
     let (may_withdraw, may_file) =

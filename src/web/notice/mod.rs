@@ -60,7 +60,7 @@ struct NoticePage<'a> {
     /// Whether it was sent to be checked.
     is_checked: bool,
     /// Why it was not taken, though every field is filled in well.
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 impl NoticePage<'_> {
@@ -113,7 +113,7 @@ pub(super) async fn filled(
             Ok(path) => return Ok(Redirect::to(&path).into_response()),
             Err(problem) => {
                 status = problem.status();
-                trouble = Some(problem.detail().to_owned());
+                trouble = Some(problem.clone());
             }
         }
     }

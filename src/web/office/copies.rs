@@ -142,7 +142,7 @@ async fn noted(
     let seen_to = SeenTo {
         reason: typed.get("reason"),
         wrote_to: typed.filled("wrote-to"),
-        wrote_on: day.map(|day| read("the day", day)).transpose()?,
+        wrote_on: day.map(|day| read("wrote-on", day)).transpose()?,
     };
     app.service.escalate_recipient(key, (case, recipient), &seen_to).await?;
     Ok(())

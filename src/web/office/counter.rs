@@ -41,7 +41,7 @@ struct ObjectPage<'a> {
     reasons: Vec<(&'static str, Time, &'a str)>,
     form: &'a CounterForm,
     fields: Vec<Asked>,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 impl<'a> ObjectPage<'a> {
@@ -116,7 +116,7 @@ pub(in crate::web) async fn draft(
                 return sign::ask(&app, &f, &[payload], (&place, f.path()));
             }
             Err(problem) if problem.status().is_client_error() => {
-                trouble = Some(problem.detail().to_owned());
+                trouble = Some(problem.clone());
             }
             Err(problem) => return Err(problem),
         }

@@ -31,7 +31,7 @@ use crate::{
             question::{Asked, Faults, questions},
         },
         session::to_sign_in,
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -65,7 +65,7 @@ struct EnterPage<'a> {
     /// What tells this form from others: pressing twice opens one case.
     once: Uuid,
     fields: Vec<Asked>,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 impl<'a> EnterPage<'a> {
@@ -127,7 +127,7 @@ pub(in crate::web) async fn open(
         match enter(&app, &act, &notice).await {
             Ok(page) => return Ok(Redirect::to(&page).into_response()),
             Err(problem) if problem.status().is_client_error() => {
-                trouble = Some(problem.detail().to_owned());
+                trouble = Some(problem.clone());
             }
             Err(problem) => return Err(problem),
         }
@@ -141,8 +141,8 @@ pub(in crate::web) async fn open(
 async fn enter(app: &AppState, act: &Act, notice: &Notice) -> Result<String, Problem> {
     let means = Means::parse(act.typed.get("means"));
     let arrival = Arrival {
-        means: means.ok_or_else(|| Problem::malformed("choose how it came"))?,
-        on: read::<Date>("the day on which it came", act.typed.get("arrived").trim())?,
+        means: means.ok_or_else(|| mend("means", "mend-means"))?,
+        on: read::<Date>("arrived", act.typed.get("arrived").trim())?,
         form: read::<Uuid>("the form", act.typed.get("once"))?,
     };
     let link_base = format!("{}/notices/", app.base_url);

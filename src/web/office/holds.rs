@@ -21,7 +21,7 @@ use axum::{
 };
 use uuid::Uuid;
 
-use super::{matter_id, official, read};
+use super::{matter_id, official, read, search::whose};
 use crate::{
     entropy::{OsEntropy, random_bytes},
     http::{App, AppState, problem::Problem, purpose::session_method, session::acts},
@@ -45,8 +45,8 @@ use crate::{
     },
 };
 
-/// Most members that a form offers.
-const MEMBERS: u32 = 500;
+/// Most members that a form offers; of more, people type the names.
+const MEMBERS: u32 = 100;
 
 #[derive(Template)]
 #[template(path = "holds.html")]
@@ -115,7 +115,7 @@ struct PlacePage<'a> {
     f: &'a Frame,
     typed: &'a Typed,
     members: Members,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 impl PlacePage<'_> {
@@ -161,7 +161,7 @@ pub(in crate::web) async fn place(
             sign::ask(&app, &f, &[payload], (&place, f.path()))
         }
         Err(problem) if problem.status().is_client_error() => {
-            let (members, trouble) = (members(&app, key).await?, Some(problem.detail().to_owned()));
+            let (members, trouble) = (members(&app, key).await?, Some(problem.clone()));
             let page = PlacePage { f: &f, typed: &typed, members, trouble };
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
@@ -177,9 +177,9 @@ async fn hold(
 ) -> Result<Payload, Problem> {
     let scope = match typed.get("covers") {
         "program" => HoldScope::Program,
-        "contractor" => {
-            HoldScope::Contractor(read::<KeyId>("whose work", typed.get("contractor"))?)
-        }
+        "contractor" => HoldScope::Contractor(KeyId(
+            whose(app, key, ("contractor", typed.get("contractor"))).await?,
+        )),
         "release" => HoldScope::Release(read("release", typed.get("release").trim())?),
         "found" => {
             let words = typed.get("words").trim().to_owned();
@@ -187,7 +187,7 @@ async fn hold(
             found(app, headers, typed, (&words, looked_for)).await?
         }
         "kept" => {
-            let keeper = read::<KeyId>("who has it", typed.get("keeper"))?.0;
+            let keeper = whose(app, key, ("keeper", typed.get("keeper"))).await?;
             let looked_for = LookedFor { kept_by: Some(keeper), ..LookedFor::default() };
             found(app, headers, typed, (&what_somebody_has(keeper), looked_for)).await?
         }
@@ -197,14 +197,19 @@ async fn hold(
             HoldScope::Submissions(named.collect::<Result<_, _>>()?)
         }
     };
-    let custodians = typed.all("custodian").map(|key| read::<KeyId>("who is told", key));
+    let named: Vec<&str> =
+        typed.all("custodian").flat_map(str::lines).filter(|who| !who.trim().is_empty()).collect();
+    let mut custodians = Vec::new();
+    for who in named {
+        custodians.push(KeyId(whose(app, key, ("custodian", who)).await?));
+    }
     let body = Hold {
         hold: SubmissionId(id),
         program: read("program", &key.program)?,
         scope,
         matter: read("matter", typed.get("matter").trim())?,
         authority: read("authority", typed.get("authority").trim())?,
-        custodians: custodians.collect::<Result<_, _>>()?,
+        custodians,
     };
     official(app, key, body).await
 }

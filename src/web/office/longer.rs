@@ -16,7 +16,12 @@ use super::{Refused, matter_id, official, read, show_case};
 use crate::{
     http::{App, AppState, problem::Problem},
     store::ledger::KeyRecord,
-    web::{frame::Frame, session::to_sign_in, sign, typed::Typed},
+    web::{
+        frame::Frame,
+        session::to_sign_in,
+        sign,
+        typed::{Typed, mend},
+    },
 };
 
 /// `POST /cases/{id}/extension`: the statement that a time of the case is made longer, to be signed.
@@ -52,13 +57,13 @@ async fn statement(
     let mut named = told.clocks.iter().filter(|clock| clock.name == name);
     let due = named.find_map(|clock| clock.due_if_extended);
     let due = due.and_then(|due| Timestamp::from_unix_seconds(due.timestamp()));
-    let over = || Problem::malformed("this time cannot be made longer, or not any more");
+    let over = || mend("longer", "mend-longer");
     let body = CaseExtension {
         case: SubmissionId(case),
         due: due.ok_or_else(over)?,
         after: read("where the case is", typed.get("after"))?,
         deadline: read("the time", name)?,
-        reason: read("the reason", typed.get("longer"))?,
+        reason: read("longer", typed.get("longer"))?,
     };
     official(app, key, body).await
 }

@@ -67,7 +67,8 @@ where
 
 /// Reads what was typed in a field, or says what is wrong with it.
 pub(super) fn read<T: FromStr<Err: Display>>(field: &str, text: &str) -> Result<T, Problem> {
-    text.parse().map_err(|error| Problem::malformed(format!("{field}: {error}")))
+    text.parse()
+        .map_err(|error| Problem::malformed(format!("{field}: {error}")).in_field(field, None))
 }
 
 /// The id of a case or hold in an address.
@@ -240,7 +241,7 @@ struct CasePage<'a> {
     history: Vec<(&'static str, Time)>,
     /// What was typed and cannot be noted, and why.
     typed: Typed,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 impl CasePage<'_> {
@@ -316,7 +317,7 @@ async fn show_case(
     let (mine, others): (Vec<&CaseApprovalRecord>, Vec<&CaseApprovalRecord>) =
         told.approvals.iter().filter(is_about_it).partition(|it| it.officer == own);
     let status = refused.as_ref().map_or(StatusCode::OK, |refused| refused.problem.status());
-    let trouble = refused.as_ref().map(|refused| refused.problem.detail().to_owned());
+    let trouble = refused.as_ref().map(|refused| refused.problem.clone());
     let page = CasePage {
         f,
         id: id.to_string(),

@@ -32,7 +32,7 @@ use crate::{
     web::{
         frame::{Frame, Kept},
         session::to_sign_in,
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -48,7 +48,9 @@ struct SearchPage<'a> {
     found: Option<Results>,
     /// Steps of the case that can name what was found.
     steps: Vec<&'static str>,
-    trouble: Option<String>,
+    /// What was chosen for such a step on earlier pages, or named by its number.
+    ticked: Vec<Uuid>,
+    trouble: Option<Problem>,
 }
 
 impl<'a> SearchPage<'a> {
@@ -61,8 +63,22 @@ impl<'a> SearchPage<'a> {
             states: findable_states().collect(),
             found: None,
             steps: Vec::new(),
+            ticked: typed.all("concerned").filter_map(|id| id.parse().ok()).collect(),
             trouble: None,
         }
+    }
+
+    /// What can be chosen for a step, and whether it is.
+    fn choices(&self) -> Vec<(Uuid, bool)> {
+        let found = self.found.iter().flat_map(|found| &found.rows).map(|row| row.id);
+        let found = found.filter(|id| !self.ticked.contains(id)).map(|id| (id, false));
+        let all = self.ticked.iter().map(|id| (*id, true)).chain(found);
+        all.filter(|_| !self.steps.is_empty()).collect()
+    }
+
+    /// Where the search goes on.
+    fn further(&self) -> Option<&str> {
+        self.found.as_ref()?.next.as_deref()
     }
 }
 
@@ -110,12 +126,26 @@ pub(in crate::web) async fn find(
     let typed = Typed::new(pairs);
     let caller = acts(&app, &headers, typed.get("csrf_token")).await?;
     let Some(caller) = caller else { return Ok(to_sign_in(&f)) };
-    // Whoever has the number needs no search.
-    if let Some(id) = typed.filled("words").and_then(|words| words.parse::<Uuid>().ok()) {
-        return Ok(Redirect::to(&format!("/submissions/{id}")).into_response());
-    }
     let case = typed.filled("case").map(matter_id).transpose()?;
     let mut page = SearchPage::new(&f, &typed, case);
+    if let Some(case) = case {
+        let steps = app.service.next_steps(&caller.key, case).await?.into_iter();
+        page.steps = steps.filter(names_concerned).map(|step| step.to.as_str()).collect();
+        if let Some(to) = page.steps.iter().find(|to| typed.is("to", to)) {
+            let named: Vec<String> =
+                page.ticked.iter().map(|id| format!("concerned={id}")).collect();
+            let step = format!("/cases/{case}/steps/{to}?{}", named.join("&"));
+            return Ok(Redirect::to(&step).into_response());
+        }
+    }
+    // Whoever has the number needs no search.
+    if let Some(id) = typed.filled("words").and_then(|words| words.parse::<Uuid>().ok()) {
+        if page.steps.is_empty() {
+            return Ok(Redirect::to(&format!("/submissions/{id}")).into_response());
+        }
+        page.ticked.push(id);
+        return Ok(f.show(&page));
+    }
     let can_mend = |problem: &Problem| match problem.status() {
         StatusCode::BAD_REQUEST => true,
         // A program that nobody opened, or a key that nobody has.
@@ -125,14 +155,10 @@ pub(in crate::web) async fn find(
     match search(&app, &caller, &typed, case).await {
         Ok(searched) => page.found = Some(results(searched)),
         Err(problem) if can_mend(&problem) => {
-            page.trouble = Some(problem.detail().to_owned());
+            page.trouble = Some(problem.clone());
             return Ok(f.show_as(problem.status(), Kept::No, &page));
         }
         Err(problem) => return Err(problem),
-    }
-    if let Some(case) = case {
-        let steps = app.service.next_steps(&caller.key, case).await?.into_iter();
-        page.steps = steps.filter(names_concerned).map(|step| step.to.as_str()).collect();
     }
     Ok(f.show(&page))
 }
@@ -146,30 +172,31 @@ async fn search(
     let purpose = if case.is_some() { AccessPurpose::Case } else { AccessPurpose::Legal };
     let session = session_method(caller.session.as_ref());
     let stated = Stated { purpose: Some(purpose), note: None, session };
-    let kept_by = whose(app, &caller.key, typed).await?;
+    let kept_by = match typed.filled("who") {
+        Some(who) => Some(whose(app, &caller.key, ("who", who)).await?),
+        None => None,
+    };
     let looked_for = LookedFor { kept_by, ..looked_for(typed, case)? };
     Ok(app.service.search_sealed(&caller.key, &looked_for, &stated).await?)
 }
 
-/// Whose work is looked for: a person by name or address, or the holder of a key.
-async fn whose(
+/// Whom a field names: a person by name or address, or the holder of a key.
+pub(super) async fn whose(
     app: &AppState,
     officer: &KeyRecord,
-    typed: &Typed,
-) -> Result<Option<Thumbprint>, Problem> {
-    let Some(who) = typed.filled("who") else { return Ok(None) };
-    if let Ok(KeyId(key)) = who.parse::<KeyId>() {
-        return Ok(Some(key));
+    (field, who): (&str, &str),
+) -> Result<Thumbprint, Problem> {
+    if let Ok(KeyId(key)) = who.trim().parse::<KeyId>() {
+        return Ok(key);
     }
-    let keys = app.service.keys_called(officer, who).await?;
-    let numbers: Vec<String> = keys.iter().map(ToString::to_string).collect();
-    match numbers.len() {
-        0 => Err(Problem::malformed(format!("nobody in this program is called {who:?}"))),
-        1 => Ok(keys.first().copied()),
+    let keys = Vec::from_iter(app.service.keys_called(officer, who).await?);
+    match keys[..] {
+        [] => Err(mend(field, "mend-nobody")),
+        [key] => Ok(key),
         _ => {
-            let numbers = numbers.join(", ");
+            let numbers = keys.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
             let detail = format!("{who:?} has several keys; enter the number of one: {numbers}");
-            Err(Problem::malformed(detail))
+            Err(Problem::malformed(detail).in_field(field, None))
         }
     }
 }

@@ -28,7 +28,7 @@ use crate::{
         frame::{Frame, Kept},
         session::to_sign_in,
         sign,
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -68,7 +68,7 @@ struct StepPage<'a> {
     must_prove: bool,
     evidence: &'a str,
     conditions: Vec<&'static str>,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 /// A case, and the step of it that an address names.
@@ -222,7 +222,7 @@ pub(in crate::web) async fn draft(
         }
         Err(problem) if problem.status().is_client_error() => {
             let mut page = asked.page(&f, &typed, &Titles::of(&app)?);
-            page.trouble = Some(problem.detail().to_owned());
+            page.trouble = Some(problem.clone());
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
         Err(problem) => Err(problem),
@@ -286,7 +286,7 @@ async fn approval(
     told: &CaseTold,
     (approves, note): (Digest, Option<Passage>),
 ) -> Result<Payload, Problem> {
-    let unnamed = || Problem::malformed("nobody has named yet what the case concerns");
+    let unnamed = || mend("concerned", "mend-unnamed");
     let body = CaseApproval {
         case: SubmissionId(told.record.id),
         approves,

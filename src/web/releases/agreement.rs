@@ -20,7 +20,7 @@ use crate::{
         office::{official, read},
         session::to_sign_in,
         sign,
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -62,7 +62,7 @@ pub(super) async fn draft(
     app.service.authorize(Some(key), Action::StateUse, Thing::Program(&key.program))?;
     let told = app.service.agreement(key, &key.program, Party::Caller).await?;
     if !Typed::new(pairs).is("shown", &told.sha256.to_hex()) {
-        return Err(Problem::malformed("the agreement was changed meanwhile: read it again"));
+        return Err(mend("shown", "mend-agreement"));
     }
     let body = AgreementAccepted {
         subject: SubmissionId(told.number),

@@ -51,6 +51,8 @@ struct ReleasePage<'a> {
     taken_back: Vec<TakenBack>,
     /// Where the log has to be looked at for more.
     further: Option<u64>,
+    /// Whether all of the log since the release was looked at.
+    is_whole: bool,
     runs: Vec<used::Run>,
 }
 
@@ -102,6 +104,7 @@ pub(super) async fn show(
         is_due: agreement::told(&app, key).await?.is_some_and(|told| told.is_due),
         may_state: may(Action::StateUse),
         taken_back: taken_back.iter().map(|it| row(&f, it)).collect(),
+        is_whole: page.from.is_none() && further.is_none(),
         further: further.map(|index| index.0),
         runs: used::runs_of(&app, &f, key, record).await?,
     }))

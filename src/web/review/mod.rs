@@ -154,7 +154,7 @@ struct ReviewPage<'a> {
     topics: &'a [ReviewTopic],
     codes: &'a [SendBackCode],
     typed: &'a Typed,
-    trouble: Option<String>,
+    trouble: Option<Problem>,
 }
 
 impl ReviewPage<'_> {
@@ -252,7 +252,7 @@ pub(super) async fn draft(
         Err(problem) if problem.status().is_client_error() => {
             let told = app.service.for_review(key, id, &stated(&member.caller)).await?;
             let mut page = page(&app, &f, &member.caller, (&told, 0), &typed).await;
-            page.trouble = Some(problem.detail().to_owned());
+            page.trouble = Some(problem.clone());
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
         Err(problem) => Err(problem),

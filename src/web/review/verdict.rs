@@ -12,7 +12,7 @@ use crate::{
     store::ledger::KeyRecord,
     web::{
         office::{official, read},
-        typed::Typed,
+        typed::{Typed, mend},
     },
 };
 
@@ -44,7 +44,7 @@ fn findings(typed: &Typed) -> Result<Vec<ReviewedFinding>, Problem> {
         .map(|(finding, reason)| {
             Ok(ReviewedFinding {
                 finding: read("finding", finding)?,
-                reason: read("why it may stay", reason)?,
+                reason: read("because", reason)?,
             })
         })
         .collect()
@@ -54,13 +54,13 @@ fn findings(typed: &Typed) -> Result<Vec<ReviewedFinding>, Problem> {
 fn reasons(typed: &Typed) -> Result<Vec<SendBackReason>, Problem> {
     let rows = typed.all("about").zip(typed.all("code")).zip(typed.all("text").map(str::trim));
     let written = rows.filter(|(_, text)| !text.is_empty());
-    let choose = || Problem::malformed("choose what it is about, and what is wrong with it");
+    let choose = || mend("about", "mend-about");
     written
         .map(|((about, code), text)| {
             Ok(SendBackReason {
                 about: ReviewTopic::parse(about).ok_or_else(choose)?,
                 code: SendBackCode::parse(code).ok_or_else(choose)?,
-                text: read("what has to change", text)?,
+                text: read("text", text)?,
             })
         })
         .collect()

@@ -350,7 +350,7 @@ fn it_is_found_by_person_file_and_number(site: &Site, id: &str) {
     browser.click("main form button");
     browser.wait("return document.querySelector('.summary') !== null");
     site.refused(400, "/search");
-    assert!(site.words().contains("nobody in this program is called"), "{}", site.words());
+    assert!(site.words().contains("Nobody in this program has this name"), "{}", site.words());
     let typed = "return ['who', 'file'].map(it => document.getElementById(it).value)";
     assert_eq!(browser.run(typed), json!(["nobody", HOSTILE]));
     // What was refused is there to be mended.

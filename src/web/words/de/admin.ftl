@@ -13,6 +13,7 @@ program-key = Schlüssel
 program-nobody = Name nicht bekannt
 program-ended = Beendet
 program-more = Weitere Mitglieder
+program-more-invited = Weitere Einladungen
 program-invited = Offene Einladungen
 program-invited-none = Zurzeit ist niemand eingeladen.
 program-until = Gilt bis

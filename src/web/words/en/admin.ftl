@@ -13,6 +13,7 @@ program-key = Key
 program-nobody = Name not known
 program-ended = Ended
 program-more = More members
+program-more-invited = More invitations
 program-invited = Open invitations
 program-invited-none = Nobody is invited at the moment.
 program-until = Good until
