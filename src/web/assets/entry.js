@@ -2,8 +2,8 @@
 // Follows the path of one entry to the root that the log signed, and draws it.
 async function checkEntry(place) {
   const { index, leaf, key } = place.dataset;
-  const answer = await fetch(`/api/v1/entries/${index}/proof?wait=true`);
-  require(answer.ok, "there is no proof");
+  const answer = await fetch(`/api/v1/entries/${index}/proof?wait=true`).catch(() => null);
+  if (!answer?.ok) throw new Missing();
   const proof = parseLogProof(new Uint8Array(await answer.arrayBuffer()), "the proof");
   require(proof.index === Number(index), "the proof is for another entry");
   const checkpoint = parseCheckpoint(proof.checkpoint, "the checkpoint");
@@ -16,13 +16,15 @@ async function checkEntry(place) {
 
 const place = document.getElementById("path");
 const status = place.querySelector(".status");
+status.textContent = place.dataset.busy;
 try {
   const drawing = await checkEntry(place);
   place.querySelector(".drawn").append(drawing);
   status.textContent = place.dataset.holds;
   status.dataset.holds = "yes";
 } catch (error) {
-  status.textContent = place.dataset.fails;
-  status.dataset.holds = "no";
+  const isMissing = error instanceof Missing;
+  status.textContent = isMissing ? place.dataset.offline : place.dataset.fails;
+  status.dataset.holds = isMissing ? "unknown" : "no";
   place.querySelector(".drawn").textContent = error instanceof Fault ? error.message : "";
 }

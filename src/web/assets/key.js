@@ -34,8 +34,11 @@ async function signIn(key, service) {
   const body = JSON.stringify({ thumbprint: key.thumbprint });
   const { nonce } = await post("/api/v1/sessions/challenges", { body });
   const path = "/api/v1/sessions";
-  await post(path, { authorization: await token(key, service, path, { nonce }) });
-  await keepKey(key);
+  // No page takes the key for one that an earlier session left (site.js).
+  await navigator.locks.request("session", async () => {
+    await post(path, { authorization: await token(key, service, path, { nonce }) });
+    await keepKey(key);
+  });
   location.assign(service.next);
 }
 

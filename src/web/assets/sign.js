@@ -3,7 +3,7 @@
 const toSign = document.getElementById("to-sign");
 const at = (id) => document.getElementById(id);
 const { audience, receiptKey, thumbprint, offline } = toSign.dataset;
-let key = await keptKey(thumbprint).catch(() => undefined);
+let key;
 // What some pages do once everything is signed, and before the log gets it.
 let beforeLog = async () => {};
 // And once all of it is in the log, by receipts that were checked.
@@ -11,13 +11,25 @@ let afterLog = async () => {};
 
 function showKey() {
   at("key-needed").hidden = key !== undefined;
-  at("sign").disabled = key === undefined;
+  at("sign").disabled = key === undefined || toSign.dataset.signing !== undefined;
 }
+
+async function takeUpKey() {
+  key ??= await keptKey(thumbprint).catch(() => undefined);
+  showKey();
+}
+
+// Whoever signs out in another tab leaves no page behind that signs for them.
+addEventListener("emptied", () => {
+  key = undefined;
+  showKey();
+});
 
 async function signed(shown) {
   const payload = utf8(shown.querySelector(".payload").textContent);
   const digest = hex(await sha256(payload));
   require(digest === shown.dataset.sha256, toSign.dataset.changed);
+  require(key !== undefined, toSign.dataset.noKey);
   return signStatement(key, { subject: shown.dataset.subject, audience, payload });
 }
 
@@ -97,5 +109,5 @@ at("sign").addEventListener("click", async () => {
   at("sign-status").textContent = "";
 });
 
-showKey();
+await takeUpKey();
 toSign.dataset.ready = "yes";

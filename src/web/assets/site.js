@@ -47,6 +47,20 @@ document.querySelector("form[action='/sign-out']")?.addEventListener("submit", (
   sessionStorage.clear();
 });
 
+// Nor where the session ran out. A page that another site linked to is made without the cookie, so the service is
+// asked once more: it leads whoever is signed in away from signing in. Nobody signs in meanwhile (key.js).
+async function forgetKeys() {
+  if (!(await indexedDB.databases()).some(({ name }) => name === "attestry")) return;
+  if (!(await fetch("/sign-in", { redirect: "manual" })).ok) return;
+  const database = await new Promise((resolve, reject) => {
+    Object.assign(indexedDB.open("attestry"), { onsuccess: ({ target }) => resolve(target.result), onerror: reject });
+  });
+  if (database.objectStoreNames.contains("keys")) database.transaction("keys", "readwrite").objectStore("keys").clear();
+  database.close();
+}
+
+if (document.querySelector(".top a[href='/sign-in']")) navigator.locks?.request("session", forgetKeys).catch(() => {});
+
 addEventListener("beforeprint", () => {
   for (const item of document.querySelectorAll("main details")) item.open = true;
 });

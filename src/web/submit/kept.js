@@ -19,20 +19,31 @@ async function remove(id) {
   }
 }
 
+// What was said when the work was handed in before; nothing for new work.
+const { files: handedIn, ...said } = JSON.parse(form.dataset.before);
+
+// Whether answers belong on this page. Those of which the log may have a part are finished where work is corrected:
+// on the page for new work, other files would take the place of the earlier ones.
+async function belongsHere({ page, submission: id, isSent }) {
+  if (said.submission !== null) return id === said.submission;
+  if (page !== location.pathname) return false;
+  if (!isSent || (await fetch(`/api/v1/submissions/${id}`).catch(() => null))?.status === 404) return true;
+  at("unfinished").hidden = false;
+  at("unfinished").querySelector("a").href = `/submissions/${id}`;
+  return false;
+}
+
 // What the same person left on this page last; null if there is nothing.
 async function takeUp() {
   const all = await inStore("drafts", "readonly", (drafts) => drafts.getAll()).catch(() => []);
   const oldest = Date.now() - 1000 * Number(form.dataset.keptSeconds);
   for (const draft of all.sort((one, other) => other.changed - one.changed)) {
-    const isOurs = draft.thumbprint === thumbprint && draft.page === location.pathname;
     if (draft.changed < oldest) await remove(draft.id);
-    else if (isOurs && (await claim(draft))) return draft;
+    else if (draft.thumbprint === thumbprint && (await belongsHere(draft)) && (await claim(draft))) return draft;
   }
   return null;
 }
 
-// What was said when the work was handed in before; nothing for new work.
-const { files: handedIn, ...said } = JSON.parse(form.dataset.before);
 const restored = await takeUp();
 const kept = restored ?? { ...said, id: crypto.randomUUID(), thumbprint, page: location.pathname };
 if (restored === null) await claim(kept);
@@ -62,14 +73,13 @@ async function writeAnswers() {
   } catch {
     isKept = false;
   }
-  writing = null;
   showKept();
 }
 
 // Writes what is answered now. What is typed while that takes comes next.
 function keepAnswers() {
   isBehind = true;
-  writing ??= writeAnswers();
+  writing ??= writeAnswers().finally(() => (writing = null));
   return writing;
 }
 

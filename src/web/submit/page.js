@@ -66,7 +66,7 @@ async function gather() {
 // Puts statements on the page, unless there is a newer draft meanwhile.
 async function draft(isNewest) {
   const matter = await gather();
-  // What was signed already stays as it is.
+  // What was signed already stays as it is. Other answers make statements that take the place of what is in the log.
   if (matter.asked === drafted?.asked) return;
   const made = await askForStatements(matter.asked);
   if (!isNewest()) return;
@@ -98,8 +98,7 @@ function explain({ message, place: where = "" }) {
 }
 
 async function read() {
-  // Nothing is said twice: what is in the log in part is finished as it was begun.
-  if (toSign.dataset.signing !== undefined || toSign.querySelector(".statement[data-entry]")) return;
+  if (toSign.dataset.signing !== undefined || isOver) return;
   const open = questions.find((question) => problems(question).length > 0);
   if (open) {
     location.hash = open.id;
@@ -136,6 +135,8 @@ beforeLog = async () => {
   for (const { commitment, sha256: openings } of lists) {
     await askJson(place(`manifests/${commitment}`), { openings }, "PUT");
   }
+  kept.isSent = true;
+  await keepAnswers();
   at("sign-status").textContent = toSign.dataset.busy;
   at("next").href = `/submissions/${submission}`;
 };

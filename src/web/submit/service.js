@@ -16,6 +16,7 @@ async function takeUpSession() {
   // Whoever signed out is back: their answers are kept as before.
   isEmptied = false;
   at("signed-out").hidden = true;
+  takeUpKey();
   keepFiles();
   keepAnswers();
 }
@@ -31,6 +32,15 @@ function pause(attempt) {
   return new Promise((resolve) => setTimeout(resolve, FIRST_PAUSE * 2 ** attempt));
 }
 
+// Browsers send no file that was saved again since it was chosen, and fail as if the line were cut.
+async function requireUnchanged() {
+  for (const side of sides) {
+    for (const { file } of side.files.values()) {
+      await file.slice(0, 1).arrayBuffer().catch(() => fail(`${file.name}: ${side.chooser.dataset.gone}`));
+    }
+  }
+}
+
 // The answer to a request that went well, or had one of these outcomes.
 async function ask(path, { method = "POST", headers = {}, body, outcomes = [], attempts = ATTEMPTS }) {
   let isRenewed = false;
@@ -38,6 +48,7 @@ async function ask(path, { method = "POST", headers = {}, body, outcomes = [], a
     const all = { accept: "application/json", "x-csrf-token": csrfToken, ...headers };
     const answer = await fetch(path, { method, headers: all, body }).catch(() => null);
     if (answer !== null && (answer.ok || outcomes.includes(answer.status))) return answer;
+    if (answer === null && attempt === 1 && typeof body === "object") await requireUnchanged();
     if ([401, 403].includes(answer?.status) && !isRenewed) {
       isRenewed = true;
       await takeUpSession();
