@@ -8,11 +8,16 @@ use std::sync::LazyLock;
 
 use attestry_proof::hash::Hash;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
+use serde_json::Value;
 
 const PAGE: &str = include_str!("verifier/page.html");
 const STYLE: &str = include_str!("verifier/style.css");
+/// What it says, by language. `verify.html` speaks the first alone.
+const CATALOGUES: [(&str, &str); 2] =
+    [("en", include_str!("verifier/words/en.ftl")), ("de", include_str!("verifier/words/de.ftl"))];
 /// In the order in which they use each other.
-const SCRIPT: [&str; 19] = [
+const SCRIPT: [&str; 20] = [
+    include_str!("verifier/words.js"),
     include_str!("verifier/bytes.js"),
     include_str!("verifier/zip.js"),
     include_str!("verifier/digest.js"),
@@ -56,14 +61,23 @@ pub fn content_policy() -> &'static str {
 /// The same script as a module of its own, for pages whose policy has none inline.
 #[must_use]
 pub fn script() -> String {
-    SCRIPT.join("\n")
+    speaking(&CATALOGUES, &SCRIPT)
 }
 
 /// What checks and draws, without the page around it.
 #[must_use]
 pub fn library() -> String {
     let (_page, parts) = SCRIPT.split_last().unwrap_or((&"", &[]));
-    parts.join("\n")
+    speaking(&CATALOGUES, parts)
+}
+
+/// Parts of the script behind the lines of these catalogues.
+fn speaking(catalogues: &[(&str, &str)], parts: &[&str]) -> String {
+    let lines = |text: &str| {
+        text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect::<Value>()
+    };
+    let catalogues: Value = catalogues.iter().map(|(code, text)| (*code, lines(text))).collect();
+    format!("const CATALOGUES = {catalogues:#};\n\n{}", parts.join("\n"))
 }
 
 /// What knows keys: bytes, digests, Ed25519.
@@ -90,7 +104,10 @@ pub fn list_library() -> String {
 
 impl Verifier {
     fn assemble() -> Self {
-        let script = format!("\n\"use strict\";\n(() => {{\n{}}})();\n", SCRIPT.join("\n"));
+        let script = format!(
+            "\n\"use strict\";\n(() => {{\n{}}})();\n",
+            speaking(&CATALOGUES[..1], &SCRIPT)
+        );
         let source =
             |text: &str| format!("'sha256-{}'", STANDARD.encode(Hash::of(text.as_bytes()).0));
         let policy = format!(
@@ -125,6 +142,25 @@ mod tests {
         let page = page.replace("ase64url(", "");
         for way in ["src=", "@import", "url(", "import(", "fetch(", "XMLHttpRequest", "WebSocket"] {
             assert!(!page.contains(way), "{way}");
+        }
+    }
+
+    #[test]
+    fn every_catalogue_has_what_the_script_says_and_nothing_else() {
+        let ids = |text: &'static str| -> Vec<&str> {
+            text.lines().filter_map(|line| line.split_once(" = ")).map(|(id, _)| id).collect()
+        };
+        let (script, known) = (SCRIPT.concat(), ids(CATALOGUES[0].1));
+        for (code, text) in CATALOGUES {
+            assert!(fluent_bundle::FluentResource::try_new(text.to_owned()).is_ok(), "{code}");
+            assert_eq!(ids(text), known, "{code}");
+        }
+        for (at, call) in script.match_indices("say(\"") {
+            let (id, _) = script[at + call.len()..].split_once('"').unwrap();
+            assert!(known.contains(&id), "{id}");
+        }
+        for id in known {
+            assert!(script.contains(&format!("\"{}\"", id.trim_start_matches("lane-"))), "{id}");
         }
     }
 

@@ -53,20 +53,20 @@ function drawPath({ index, leaf, root, provenAt, steps }) {
     return step.side === "left" ? PATH_SIDES.right : PATH_SIDES.left;
   };
   const edges = [];
-  const boxes = [hashBox(place(0), top(0), `entry ${index}`, leaf, "own")];
+  const boxes = [hashBox(place(0), top(0), say("entry", { index }), leaf, "own")];
   for (const [level, { side, sibling, parent }] of steps.entries()) {
     const [from, to] = [top(level), top(level + 1) + BOX_HEIGHT];
     edges.push(edge(PATH_SIDES[side], from, place(level + 1), to, "beside"));
     edges.push(edge(place(level), from, place(level + 1), to, "own"));
-    boxes.push(hashBox(PATH_SIDES[side], top(level), "given", sibling, "beside"));
+    boxes.push(hashBox(PATH_SIDES[side], top(level), say("path-given"), sibling, "beside"));
     const isRoot = level === steps.length - 1;
-    const [label, kind] = isRoot ? [`root of ${provenAt}`, "root"] : ["computed", "own"];
+    const [label, kind] = isRoot ? [say("path-root", { size: provenAt }), "root"] : [say("path-computed"), "own"];
     boxes.push(hashBox(place(level + 1), top(level + 1), label, parent, kind));
   }
-  const description = `Leaf ${hex(leaf)}. ` +
-    steps.map(({ side, sibling, parent }) => `With ${hex(sibling)} on the ${side}: ${hex(parent)}. `).join("") +
-    `That is the root ${hex(root)}, which the log signed.`;
-  const label = `Path of entry ${index} through ${steps.length} hashes to the root of ${provenAt} entries`;
+  const told = ({ side, sibling, parent }) =>
+    say(side === "left" ? "path-left" : "path-right", { sibling: hex(sibling), parent: hex(parent) });
+  const description = [`${say("leaf")} ${hex(leaf)}.`, ...steps.map(told), say("path-end", { root: hex(root) })].join(" ");
+  const label = say("path-picture", { index, steps: steps.length, size: provenAt });
   const drawn = picture(PATH_WIDTH, height, label, description, ...edges, ...boxes);
   drawn.setAttribute("class", "path");
   return drawn;
@@ -101,7 +101,7 @@ function drawCustody(record, statements, width) {
   const x = (number) => LANE_LABEL + 12 + number * step;
   const rows = lanes.flatMap((lane) => [
     svg("line", { x1: LANE_LABEL, x2: width, y1: y(lane), y2: y(lane), class: "lane" }),
-    svg("text", { x: 0, y: y(lane) + 4, class: "lane-label" }, lane),
+    svg("text", { x: 0, y: y(lane) + 4, class: "lane-label" }, say(`lane-${lane}`)),
   ]);
   const last = new Map();
   const [links, marks] = [[], []];
@@ -111,7 +111,7 @@ function drawCustody(record, statements, width) {
     if (before) links.push(svg("line", { x1: before.x, y1: before.y, x2: place.x, y2: place.y, class: "link" }));
     last.set(event.subject, place);
     const mark = eventMark(place.x, place.y, event.payload);
-    mark.prepend(svg("title", {}, `entry ${event.index}: ${event.event}, ${event.logged_at}`));
+    mark.prepend(svg("title", {}, `${say("entry", event)}: ${event.event}, ${event.logged_at}`));
     marks.push(mark);
   }
   const ends = [record.events[0], record.events.at(-1)].map((event) => event?.logged_at.slice(0, 10) ?? "");
@@ -119,8 +119,8 @@ function drawCustody(record, statements, width) {
     svg("text", { x: LANE_LABEL, y: height - 6, class: "axis" }, ends[0]),
     svg("text", { x: width, y: height - 6, class: "axis end" }, ends[1]),
   ];
-  const label = `Chain of custody: ${record.events.length} events`;
-  const drawn = picture(width, height, label, "The same events follow as a list.", ...rows, ...links, ...marks, ...axis);
+  const label = say("custody-picture", { count: record.events.length });
+  const drawn = picture(width, height, label, say("custody-listed"), ...rows, ...links, ...marks, ...axis);
   drawn.setAttribute("class", "custody");
   return drawn;
 }

@@ -76,21 +76,21 @@ async function committedBy(lists, { statement: bytes, payload: beside }) {
     const list = lists.find((it) => isCommittedTo(it, [statement]));
     if (list !== undefined) return { bytes: one, list, kind: statement.payload.kind };
   }
-  if (unread !== null) throw new Missing(`what the statement says, the file payloads/${unread}.json`);
+  if (unread !== null) throw new Missing(say("need-payload", { digest: unread }));
   return fail("the statement commits to other files than those of the opening");
 }
 
 // From the bytes to the signed root. The first thing that fails, or is not there, ends it.
 async function examineFile(given, policy, passed) {
   const { file, opening, statement } = given;
-  need(opening, "the opening of the file, a list like openings/deliverable.json, or openings.jsonl of a release");
-  need(file, "the file itself");
+  need(opening, say("need-opening"));
+  need(file, say("need-file"));
   const opened = await openedBy(file, opening);
-  const places = opened.map(({ role, record }) => `${role}/${record.path}`).join(" and ");
-  passed.push(`The opening has a file of exactly these bytes: ${places}`);
-  need(statement, "the statement that commits to the opening, like …-manifest.cose, or attestations.cose of a release");
+  const places = inWords(opened.map(({ role, record }) => `${role}/${record.path}`));
+  passed.push(say("passed-opening", { places }));
+  need(statement, say("need-manifest"));
   const { bytes, list, kind } = await committedBy(opened, given);
-  passed.push(`The statement (${kind}) commits to the opening, so to these bytes and no others`);
+  passed.push(say("passed-commitment", { kind }));
   const found = await examineStatement(bytes, given, policy, passed);
   return { ...found, list, file };
 }

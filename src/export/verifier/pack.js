@@ -53,8 +53,7 @@ class Examination {
     await this.checkPosition();
     await this.checkStatements();
     const unknown = checkSpeakers(this.statements, this.identity);
-    this.pass("No key had ended where it signed, and each had the role for what can be read" +
-      (unknown > 0 ? `; of ${unknown} statements the enrolment of the key is not in the pack` : ""));
+    this.pass(say(unknown > 0 ? "passed-keys-unknown" : "passed-keys", { unknown }));
     checkErasures(this.statements);
     await this.checkSignature(await readEntry(this.file, found.get("pack.cose")));
     await this.checkDerived();
@@ -86,8 +85,7 @@ class Examination {
       if (number % 50 === 0) await this.progress("Reading files", number, files.length);
     }
     const natives = files.filter(({ path }) => path.startsWith("files/")).length;
-    this.pass(`Each of ${files.length} files has the size and SHA-256 that the index names` +
-      (natives > 0 ? `, ${natives} files of the submission among them` : ""));
+    this.pass(say(natives > 0 ? "passed-files-natives" : "passed-files", { count: files.length, natives }));
   }
 
   fileAt(path) {
@@ -170,9 +168,7 @@ class Examination {
     const isOne = isForm && (await isConsistent(firstSize, first.root, size, newest.root, path));
     require(isOne, "consistency.json does not show that the newest checkpoint continues the first one");
     this.newest = newest;
-    this.pass(`The checkpoint of ${size} entries is signed by the log` +
-      (newest.isWitnessed ? " and was seen by the witnesses that you demand" : "") +
-      `, and continues the one of ${firstSize} entries`);
+    this.pass(say(newest.isWitnessed ? "passed-checkpoint-witnessed" : "passed-checkpoint", { size, first: firstSize }));
   }
 
   async checkStatements() {
@@ -181,7 +177,7 @@ class Examination {
       if (number % 10 === 0) await this.progress("Checking statements", number, this.statements.length);
     }
     const count = this.statements.length;
-    this.pass(`Each of ${count} statements was signed by the key that it names, and is in the log at its position`);
+    this.pass(say("passed-statements", { count }));
   }
 
   // Signature, path to the root of a checkpoint, receipts.
@@ -223,7 +219,7 @@ class Examination {
     const isOver = sameBytes(signature.digest, await sha256(this.indexBytes));
     require(isOver, "pack.cose is not the signature of the log's service over pack.json: it is over another index");
     await verifyStatement(signature, this.identity.serviceKey);
-    this.pass("The index is signed by the log's service");
+    this.pass(say("passed-index"));
   }
 
   async checkDerived() {
@@ -233,7 +229,7 @@ class Examination {
     for (const [path, required] of Object.entries(derived)) {
       require(sameBytes(required, this.fileAt(path)), `${path} is not what follows from the statements`);
     }
-    this.pass("The chain of custody has no gap: each event names the one before it and leaves no statement out");
+    this.pass(say("passed-custody"));
     this.lists = [];
     for (const [path, bytes] of this.bytes) {
       if (!path.startsWith("openings/")) continue;
@@ -244,11 +240,11 @@ class Examination {
     }
     checkNatives(index, this.lists);
     if (this.lists.some((list) => list.isCommitted)) {
-      this.pass("The lists of files are those that the statements commit to");
+      this.pass(say("passed-lists"));
     }
     checkLoadFile(this.fileAt("loadfile.dat"), index, this.lists, this.custody);
     checkPolicies(index, statements);
-    this.pass("The rules and clause texts are those that were in force and shown");
+    this.pass(say("passed-rules"));
   }
 
   // Numbers of events whose payload is readable, withheld and erased.

@@ -4,14 +4,11 @@ const PROOF_BEGINS = utf8("c2sp.org/tlog-proof@v1\n");
 const LISTED_MAX = 500;
 const OPENED_FOR_PRINT_MAX = 200;
 const NOT_CHECKED = [
-  "Clearance decisions were not made again from the rules in the pack. " +
-    "The program does that: attestry verify pack.zip --trust FILE.",
-  "MD5 in the load file was not computed. SHA-256 of the same files was.",
-  "Notes, purposes and times of logging in the chain of custody are the service’s word, signed with the index.",
-  "Time stamps of authorities were not judged. The program does that under certificates that you trust: " +
-    "attestry verify pack.zip --trust FILE --timestamp-trust CERTIFICATES.",
-  "That there are no other statements about the submission is the service’s word. " +
-    "What was withdrawn or revoked after this position is not in the pack.",
+  say("not-decisions"),
+  say("not-md5"),
+  say("not-notes"),
+  say("not-stamps"),
+  say("not-others"),
 ];
 
 // How keys of logs are written: in a trust file behind a word, or alone.
@@ -53,10 +50,6 @@ function facts(list) {
   return html("dl", {}, ...list.flatMap(([name, ...value]) => [html("dt", {}, name), html("dd", {}, ...value)]));
 }
 
-function plural(count, one, many) {
-  return `${count.toLocaleString()} ${count === 1 ? one : many}`;
-}
-
 function verdict(kind, word, ...sentences) {
   const panel = page.at("verdict");
   panel.dataset.verdict = kind;
@@ -68,24 +61,24 @@ async function fingerprint(vkey) {
 }
 
 function nameOfKey({ kid, roles }) {
-  const who = roles.length > 0 ? roles.join(", ") : "a key whose enrolment is not in the pack";
-  return html("span", {}, `${who}, key `, code(kid.slice(0, 12)));
+  const who = roles.length > 0 ? roles.join(", ") : say("key-unknown");
+  return html("span", {}, say("key-of", { who }), " ", code(kid.slice(0, 12)));
 }
 
 function eventItem(event, statement) {
   const attributes = { class: "gutter", viewBox: "0 0 20 20", "aria-hidden": "true" };
   const gutter = svg("svg", attributes, eventMark(10, 10, event.payload));
-  const said = { readable: "", withheld: "withheld from this reader", erased: "erased: nobody can read it any more" }[event.payload];
+  const said = { readable: "", withheld: say("event-withheld"), erased: say("event-erased") }[event.payload];
   const lines = [
-    html("h3", {}, event.event === "unreadable" ? "Statement that cannot be read here" : event.event),
-    html("p", { class: "meta" }, `Entry ${event.index} · `, times(event.logged_at)),
+    html("h3", {}, event.event === "unreadable" ? say("event-unreadable") : event.event),
+    html("p", { class: "meta" }, say("event-entry", { index: event.index }), " · ", times(event.logged_at)),
     html("p", {}, nameOfKey(statement)),
   ];
   if (said !== "") lines.push(html("p", { class: `state ${event.payload}` }, said));
   if (event.note) lines.push(html("p", {}, event.note));
-  if (event.purpose) lines.push(html("p", {}, `Purpose: ${event.purpose}`));
-  if (event.authority) lines.push(html("p", {}, `Ground: ${event.authority}`));
-  const previous = event.previous ? `follows ${event.previous.slice(0, 12)}` : "first of its chain";
+  if (event.purpose) lines.push(html("p", {}, say("event-purpose", { purpose: event.purpose })));
+  if (event.authority) lines.push(html("p", {}, say("event-ground", { ground: event.authority })));
+  const previous = event.previous ? say("event-follows", { leaf: event.previous.slice(0, 12) }) : say("event-first");
   lines.push(html("p", { class: "meta" }, code(event.leaf.slice(0, 12)), ` ${previous}`));
   return html("li", {}, gutter, html("div", {}, ...lines));
 }
@@ -101,26 +94,26 @@ function custodySection({ custody, statements }) {
   };
   new ResizeObserver(draw).observe(frame);
   const items = custody.events.slice(0, LISTED_MAX).map((event) => eventItem(event, byIndex.get(event.index)));
-  const parts = [html("h2", {}, "Chain of custody"), frame, html("ol", { class: "events" }, ...items)];
+  const parts = [html("h2", {}, say("custody")), frame, html("ol", { class: "events" }, ...items)];
   const left = custody.events.length - items.length;
-  if (left > 0) parts.push(html("p", {}, `${plural(left, "more event is", "more events are")} in custody.json.`));
+  if (left > 0) parts.push(html("p", {}, say("more-events", { count: left })));
   return html("section", {}, ...parts);
 }
 
 function statementItem(statement) {
   const { index, payload, type, leaf, root, kid, issuedAt, receipts, provenAt } = statement;
-  const kind = payload?.kind ?? (type === SEALED_TYPE ? "sealed statement" : type);
-  const summary = html("summary", {}, html("span", { class: "kind" }, kind), html("span", { class: "meta" }, `entry ${index}`));
+  const kind = payload?.kind ?? (type === SEALED_TYPE ? say("sealed") : type);
+  const summary = html("summary", {}, html("span", { class: "kind" }, kind), html("span", { class: "meta" }, say("entry", { index })));
   const item = html("details", {}, summary);
   item.addEventListener("toggle", () => {
     if (!item.open || item.childElementCount > 1) return;
     item.append(
       facts([
-        ["Signed by", code(kid)],
-        ["Signer's clock", times(utcTime(issuedAt))],
-        ["Receipts that verify", String(receipts)],
-        ["Leaf", code(hex(leaf))],
-        [`Root of ${provenAt}`, code(hex(root))],
+        [say("signer"), code(kid)],
+        [say("signed-at"), times(utcTime(issuedAt))],
+        [say("receipts"), String(receipts)],
+        [say("leaf"), code(hex(leaf))],
+        [say("root-of", { size: provenAt }), code(hex(root))],
       ]),
       drawPath(statement),
     );
@@ -129,30 +122,28 @@ function statementItem(statement) {
 }
 
 function statementsSection({ statements }) {
-  const words = "Each statement is a leaf of the log’s tree. The hashes beside its path are given; " +
-    "the others are computed, up to the root that the log signed.";
-  const head = [html("h2", {}, "Statements and their paths"), html("p", {}, words)];
+  const words = say("statements-hint");
+  const head = [html("h2", {}, say("statements")), html("p", {}, words)];
   return html("section", {}, ...head, ...statements.map(statementItem));
 }
 
 // What is there of the files of a list.
 function filesThere(list, index) {
-  if (!index.natives) return "The files themselves are not in the pack.";
+  if (!index.natives) return say("files-elsewhere");
   const erased = list.files.filter(({ sha256: digest }) => index.erased_files.includes(digest)).length;
-  if (erased === list.files.length) return "All files of this list were erased.";
-  const are = "are in the pack and are those of the list.";
-  return erased > 0 ? `${plural(erased, "file was", "files were")} erased. All others ${are}` : `The files ${are}`;
+  if (erased === list.files.length) return say("files-erased");
+  return erased > 0 ? say("files-some-erased", { count: erased }) : say("files-there");
 }
 
 function fileRows(list, index) {
   const rows = list.files.slice(0, LISTED_MAX).map(({ path, size, sha256: digest }) => html("tr", {},
     html("td", {}, path), html("td", { class: "number" }, size.toLocaleString()), html("td", {}, code(digest.slice(0, 12)))));
-  const head = html("tr", {}, ...["File", "Bytes", "SHA-256"].map((name) => html("th", { scope: "col" }, name)));
+  const head = html("tr", {}, ...[say("file-name"), say("file-bytes"), "SHA-256"].map((name) => html("th", { scope: "col" }, name)));
   const left = list.files.length - rows.length;
-  const proof = list.isCommitted ? "A statement commits to this list." : "No readable statement commits to this list.";
+  const proof = list.isCommitted ? say("list-committed") : say("list-uncommitted");
   const words = [filesThere(list, index), proof];
-  if (left > 0) words.push(`${plural(left, "more file is", "more files are")} in ${list.path}.`);
-  const count = html("span", { class: "meta" }, plural(list.count, "file", "files"));
+  if (left > 0) words.push(say("more-files", { count: left, path: list.path }));
+  const count = html("span", { class: "meta" }, say("files", { count: list.count }));
   const summary = html("summary", {}, html("span", { class: "kind" }, list.role), count);
   const table = html("table", {}, html("thead", {}, head), html("tbody", {}, ...rows));
   return html("details", {}, summary, html("p", {}, words.join(" ")), table);
@@ -163,90 +154,84 @@ function compareSection(lists) {
   const input = html("input", { type: "file", id: "own-file" });
   const said = html("p", { id: "compared", role: "status" });
   page.compare = async (file) => {
-    said.textContent = "Reading the file.";
+    said.textContent = say("compare-busy");
     said.scrollIntoView({ block: "nearest" });
     const bytes = await file.arrayBuffer().catch(() => null);
     if (bytes === null) {
-      said.textContent = "This browser cannot read the file as a whole. Compare its SHA-256 with the lists.";
+      said.textContent = say("compare-unable");
       return;
     }
     const digest = hex(await sha256(new Uint8Array(bytes)));
     const named = ({ role, files }) => files.filter((it) => it.sha256 === digest).map(({ path }) => `${role}/${path}`);
     const places = lists.flatMap(named);
     said.textContent = places.length > 0
-      ? `${file.name} is the same, byte for byte, as ${places.join(" and ")}.`
-      : `${file.name} is none of these files, or it was changed.`;
+      ? say("compare-same", { name: file.name, places: inWords(places) })
+      : say("compare-other", { name: file.name });
   };
   input.addEventListener("change", () => input.files.length > 0 && page.compare(input.files[0]));
-  const label = html("label", { class: "button quiet", for: "own-file" }, "Choose the file");
-  return html("div", {}, html("p", {}, "Is a file of yours one of them?"), label, input, said);
+  const label = html("label", { class: "button quiet", for: "own-file" }, say("compare-choose"));
+  return html("div", {}, html("p", {}, say("compare")), label, input, said);
 }
 
 function filesSection({ lists, index }) {
   const parts = lists.map((list) => fileRows(list, index));
   if (parts.length > 0) parts.push(compareSection(lists));
   if (parts.length === 0) {
-    parts.push(html("p", {}, "The pack has no list of files: it was left out for this reader, or erased."));
+    parts.push(html("p", {}, say("files-unlisted")));
   }
-  return html("section", {}, html("h2", {}, "Files of the submission"), ...parts);
+  return html("section", {}, html("h2", {}, say("files-title")), ...parts);
 }
 
 function left({ withheld, erased }, reader) {
   const words = [];
-  if (withheld > 0) {
-    words.push(`${plural(withheld, "payload was", "payloads were")} withheld: the pack was made for ${reader}. ` +
-      "What was signed is still proven, by its digest.");
-  }
-  if (erased > 0) {
-    words.push(`${plural(erased, "payload was", "payloads were")} erased and can be read by nobody. ` +
-      "That something was signed, and where it is in the log, is still proven.");
-  }
-  return words.length > 0 ? words.join(" ") : "No payload was withheld or erased.";
+  if (withheld > 0) words.push(say("left-withheld", { count: withheld, reader }), say("left-withheld-proven"));
+  if (erased > 0) words.push(say("left-erased", { count: erased }), say("left-erased-proven"));
+  return words.length > 0 ? words.join(" ") : say("left-nothing");
 }
 
 // The files of time stamps, which name how many entries each is over.
 function timestamps({ files }) {
   const tokens = files.filter(({ path }) => path.startsWith("timestamps/") && path.endsWith(".tst"));
   return tokens.length === 0
-    ? ["none in the pack"]
-    : [...tokens.map(({ path }) => html("span", { class: "line" }, code(path))), "not judged here"];
+    ? [say("stamps-none")]
+    : [...tokens.map(({ path }) => html("span", { class: "line" }, code(path))), say("stamps-unjudged")];
 }
 
 async function aboutSection(found, isTrusted) {
   const { index, newest } = found;
   const counts = found.counts();
   const witnesses = newest.seen.map(({ name, time }) => html("span", { class: "line" }, `${name}, `, times(utcTime(time))));
-  const known = isTrusted ? " which you trust" : " not confirmed: compare it with one that you got elsewhere";
-  return html("section", {}, html("h2", {}, "What this pack is"), facts([
-    ["Submission", code(index.subject)],
-    ["Log", index.origin],
-    ["Key of the log", code(await fingerprint(newest.log)), known],
-    ["Position", plural(index.size, "entry", "entries")],
-    ["Root", code(index.root)],
-    ["Witnesses", ...(witnesses.length > 0 ? witnesses : ["none that you asked for"])],
-    ["Time stamps", ...timestamps(index)],
-    ["Made for", index.reader],
-    ["Events", `${counts.readable} readable, ${counts.withheld} withheld, ${counts.erased} erased`],
-    ["Left out", left(counts, index.reader)],
+  const known = isTrusted ? say("log-key-trusted") : say("log-key-unconfirmed");
+  return html("section", {}, html("h2", {}, say("pack")), facts([
+    [say("submission"), code(index.subject)],
+    [say("log"), index.origin],
+    [say("log-key"), code(await fingerprint(newest.log)), " ", known],
+    [say("position"), say("entries", { count: index.size })],
+    [say("root"), code(index.root)],
+    [say("witnesses"), ...(witnesses.length > 0 ? witnesses : [say("witnesses-none")])],
+    [say("stamps"), ...timestamps(index)],
+    [say("reader"), index.reader],
+    [say("events"), say("events-counted", counts)],
+    [say("left"), left(counts, index.reader)],
   ]));
 }
 
 function checksSection(passed, unchecked) {
   const list = (kind, sentences) => html("ul", { class: kind }, ...sentences.map((sentence) => html("li", {}, sentence)));
-  const checked = [html("h2", {}, "What was checked"), list("passed", passed)];
-  return html("section", {}, ...checked, html("h3", {}, "What was not"), list("unchecked", unchecked));
+  const checked = [html("h2", {}, say("checked")), list("passed", passed)];
+  return html("section", {}, ...checked, html("h3", {}, say("not-checked")), list("unchecked", unchecked));
 }
 
 async function showFound(found, isTrusted) {
   const { size } = found.index;
   if (isTrusted) {
     const seen = found.newest.isWitnessed
-      ? "The witnesses that you demand saw the log at this size."
-      : "You asked for no witnesses: that the log shows everybody the same is its own word.";
-    verdict("verified", "Verified", `Everything holds for the log that you trust, at ${size} entries.`, seen);
+      ? say("witnessed")
+      : say("unwitnessed");
+    verdict("verified", say("verified"), say("pack-verified", { size }), seen);
   } else {
-    verdict("unconfirmed", "Consistent, log not confirmed", "Everything was checked but who the log is.",
-      "Give a trust file or the log’s key above, from somewhere else than this pack.");
+    verdict("unconfirmed", say("unconfirmed"), say("pack-unconfirmed"),
+      say("pack-trust"));
   }
   const sections = [custodySection(found), filesSection(found), statementsSection(found)];
   show("found", await aboutSection(found, isTrusted), checksSection(found.passed, NOT_CHECKED), ...sections);
@@ -256,68 +241,68 @@ function showFault(error, passed) {
   const isFault = error instanceof Fault;
   const sentence = isFault ? error.message : `the page could not read it (${error?.name ?? "error"})`;
   if (error instanceof Missing) {
-    verdict("unconfirmed", "Not complete", "Nothing is wrong so far. Choose next:", `${sentence}.`);
+    verdict("unconfirmed", say("incomplete"), say("choose-next"), `${sentence}.`);
   } else {
-    verdict("failed", "Not verified", "The first thing that fails:", `${sentence}.`, "Do not rely on it.");
+    verdict("failed", say("failed"), say("first-fault"), html("span", { lang: "en" }, `${sentence}.`), say("do-not-rely"));
   }
   const list = html("ul", { class: "passed" }, ...passed.map((it) => html("li", {}, it)));
-  const before = html("section", {}, html("h2", {}, "What was found in order before that"), list);
+  const before = html("section", {}, html("h2", {}, say("checked-before")), list);
   show("found", ...(passed.length > 0 ? [before] : []));
 }
 
 const NOT_CHECKED_ALONE = [
-  "What the statement says: its words are not in the file, only their digest.",
-  "Whether the key had the role for it, and whether it had ended. A pack shows that.",
-  "Receipts attached to it: the proof shows the same.",
+  say("not-words"),
+  say("not-role"),
+  say("not-receipts"),
 ];
 
 const NOT_CHECKED_OF_FILES = [
-  "Whether what its contractor said of the file is true.",
-  "Whether the key had the role for it, and whether it had ended. A pack shows that.",
-  "Whether the file was withdrawn since.",
+  say("not-truth"),
+  say("not-role"),
+  say("not-withdrawn"),
 ];
 
 // What was found in a statement alone.
 function showStatement(statement) {
   const { index, verdict: judged, leaf, root, kid, issuedAt, provenAt, subject, digest } = statement;
   if (judged === null) {
-    verdict("unconfirmed", "Consistent, log not confirmed", "Signature and path hold. Who signed the log was not checked.",
-      "Give a trust file or the log’s key, from somewhere else than this proof.");
+    verdict("unconfirmed", say("unconfirmed"), say("statement-unconfirmed"),
+      say("statement-trust"));
   } else {
-    verdict("verified", "Verified", `This statement is entry ${index} of the log that you trust.`);
+    verdict("verified", say("verified"), say("statement-verified", { index }));
   }
-  const about = html("section", {}, html("h2", {}, "The statement"), facts([
-    ["About", code(subject)],
-    ["Signed by", code(kid)],
-    ["Signer’s clock", times(utcTime(issuedAt))],
-    ["Digest of its words", code(hex(digest))],
-    ["Leaf", code(hex(leaf))],
-    [`Root of ${provenAt}`, code(hex(root))],
+  const about = html("section", {}, html("h2", {}, say("statement")), facts([
+    [say("subject"), code(subject)],
+    [say("signer"), code(kid)],
+    [say("signed-at"), times(utcTime(issuedAt))],
+    [say("digest"), code(hex(digest))],
+    [say("leaf"), code(hex(leaf))],
+    [say("root-of", { size: provenAt }), code(hex(root))],
   ]));
-  const path = html("section", {}, html("h2", {}, "Its path to the root"), drawPath(statement));
+  const path = html("section", {}, html("h2", {}, say("path")), drawPath(statement));
   show("found", checksSection(statement.passed, NOT_CHECKED_ALONE), about, path);
 }
 
 // What was found of a file and its opening.
 function showFile(found) {
   const { file, list, index, verdict: judged, kid, issuedAt, subject, provenAt, root } = found;
-  const words = `${file.name} is, byte for byte, what entry ${index} of the log commits to.`;
+  const words = say("file-verified", { name: file.name, index });
   if (judged === null) {
-    verdict("unconfirmed", "Consistent, log not confirmed", words,
-      "Who signed the log was not checked: give a trust file or the log’s key, from somewhere else than this opening.");
+    verdict("unconfirmed", say("unconfirmed"), words,
+      say("file-trust"));
   } else {
-    verdict("verified", "Verified", words, "You trust this log.");
+    verdict("verified", say("verified"), words, say("file-trusted"));
   }
-  const about = html("section", {}, html("h2", {}, "The file"), facts([
-    ["Committed to as", `${list.role}/${list.record.path}`],
-    ["Bytes", list.record.size.toLocaleString()],
+  const about = html("section", {}, html("h2", {}, say("file-title")), facts([
+    [say("file-committed"), `${list.role}/${list.record.path}`],
+    [say("file-bytes"), list.record.size.toLocaleString()],
     ["SHA-256", code(list.record.sha256)],
-    ["Submission", code(subject)],
-    ["Signed by", code(kid)],
-    ["Signer’s clock", times(utcTime(issuedAt))],
-    [`Root of ${provenAt}`, code(hex(root))],
+    [say("submission"), code(subject)],
+    [say("signer"), code(kid)],
+    [say("signed-at"), times(utcTime(issuedAt))],
+    [say("root-of", { size: provenAt }), code(hex(root))],
   ]));
-  const path = html("section", {}, html("h2", {}, "The statement’s path to the root"), drawPath(found));
+  const path = html("section", {}, html("h2", {}, say("path-of-statement")), drawPath(found));
   show("found", checksSection(found.passed, NOT_CHECKED_OF_FILES), about, path);
 }
 
@@ -329,7 +314,7 @@ async function examineParts(run, policy) {
       given[kind] = kind === "file" ? file : await wholeOf(file);
     }
     const isOfFile = given.file !== undefined || given.opening !== undefined;
-    if (!isOfFile) need(given.statement, "the statement that this belongs to, a file whose name ends in .cose");
+    if (!isOfFile) need(given.statement, say("need-statement"));
     const found = await (isOfFile
       ? examineFile(given, policy, passed)
       : examineStatement(given.statement, given, policy, passed));
@@ -366,10 +351,10 @@ async function examine() {
   page.at("pack-name").textContent = given.map(({ name }) => name).join(", ");
   if (policy === undefined) {
     show("found");
-    const words = "What you gave to say whom you trust cannot be used. Correct it above, or remove it.";
-    return verdict("failed", "Not checked", words);
+    const words = say("trust-unusable");
+    return verdict("failed", say("unchecked"), words);
   }
-  verdict("running", "Checking", "Nothing leaves this machine.");
+  verdict("running", say("running"), say("running-here"));
   show("found");
   const bar = page.at("progress");
   bar.hidden = page.pack === null;
@@ -416,7 +401,7 @@ function refuseBoth(one, other) {
   page.at("progress").hidden = true;
   page.at("pack-name").textContent = `${one.name}, ${other.name}`;
   show("found");
-  verdict("failed", "Not checked", `${one.name} and ${other.name} cannot be checked together. Give one at a time.`);
+  verdict("failed", say("unchecked"), say("one-at-a-time", { one: one.name, other: other.name }));
   page.at("verdict").focus();
 }
 
@@ -452,7 +437,7 @@ function keep(parts) {
 
 async function isAble() {
   if (!globalThis.isSecureContext || !globalThis.crypto?.subtle) {
-    return "Open this page from a file or over HTTPS: elsewhere browsers do not let it compute digests.";
+    return say("unable-here");
   }
   try {
     const point = Uint8Array.of(0x58, ...new Array(31).fill(0x66));
@@ -460,8 +445,7 @@ async function isAble() {
     new DecompressionStream("deflate-raw");
     return null;
   } catch {
-    return "This browser cannot check Ed25519 signatures. Use a newer one: " +
-      "Chrome or Edge 137, Firefox 129, Safari 17, or later.";
+    return say("unable-old");
   }
 }
 
@@ -469,7 +453,7 @@ async function begin() {
   const unable = await isAble();
   if (unable !== null) {
     page.at("result").hidden = false;
-    return verdict("failed", "This browser cannot do it", unable);
+    return verdict("failed", say("unable"), unable);
   }
   page.at("pack-file").addEventListener("change", ({ target }) => take(target.files));
   page.at("trust-file").addEventListener("change", async ({ target }) => {

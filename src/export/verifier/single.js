@@ -13,8 +13,8 @@ async function provenBy(statement, { proof: given, checkpoint: note }) {
   const attached = given ?? statement.unprotected.get("attestry-tlog-proof");
   const [receipt] = attachedReceipts(statement);
   if (attached === undefined) {
-    need(receipt, "the proof that the statement is in the log, its .tlog-proof file");
-    need(note, "the file checkpoint, which came along with the statement");
+    need(receipt, say("need-proof"));
+    need(note, say("need-checkpoint"));
     const place = await followReceipt(receipt, statement, statement.audience);
     const checkpoint = parseCheckpoint(note, "the checkpoint");
     const isOfSize = checkpoint.size === place.size;
@@ -40,13 +40,12 @@ async function examineStatement(bytes, beside, policy, passed) {
   const key = await attachedKey(statement);
   require(key !== null, "the key that signed the statement is not attached to it, so nothing can be checked");
   await verifyStatement(statement, key);
-  passed.push("The statement was signed by the key that it names, and is as it was signed");
+  passed.push(say("passed-signature"));
   const { index, root, steps, checkpoint } = await provenBy(statement, beside);
-  passed.push(`Its path leads to the root of ${checkpoint.size} entries, as entry ${index}`);
+  passed.push(say("passed-path", { size: checkpoint.size, index }));
   const verdict = policy === null ? null : await judgeCheckpoint(checkpoint, policy, "the checkpoint of the proof");
   if (verdict !== null) {
-    passed.push("That root is signed by the log that you trust" +
-      (verdict.isWitnessed ? " and was seen by the witnesses that you demand" : ""));
+    passed.push(say(verdict.isWitnessed ? "passed-root-witnessed" : "passed-root"));
   }
   return { ...statement, index, steps, root, provenAt: checkpoint.size, verdict };
 }

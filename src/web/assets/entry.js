@@ -26,5 +26,5 @@ try {
   const isMissing = error instanceof Missing;
   status.textContent = isMissing ? place.dataset.offline : place.dataset.fails;
   status.dataset.holds = isMissing ? "unknown" : "no";
-  place.querySelector(".drawn").textContent = error instanceof Fault ? error.message : "";
+  place.querySelector(".drawn").append(html("p", { lang: "en" }, error instanceof Fault ? error.message : ""));
 }

@@ -9,7 +9,7 @@ use crate::{
     support::names,
 };
 
-fn judged(site: &Site, file: &Path, verdict: &str) -> String {
+pub fn judged(site: &Site, file: &Path, verdict: &str) -> String {
     let browser = &site.browser;
     browser.run("delete document.getElementById('verdict').dataset.verdict");
     browser.choose("#pack-file", file);
@@ -64,6 +64,17 @@ fn packs_and_statements_are_checked_in_the_page() {
     }
     site.is_sound("verify-pack");
     a_file_is_held_against_its_opening(&site, &scene, &statement);
+
+    site.press("button[value=de]", "Einen Beweis prüfen");
+    browser.wait("return document.documentElement.dataset.ready === 'yes'");
+    let said = judged(&site, Path::new(&pack), "unconfirmed");
+    for words in
+        ["Stimmig, Register nicht bestätigt", "Die Verwahrkette ist lückenlos", " Einträge\n"]
+    {
+        assert!(said.contains(words), "{words}: {said}");
+    }
+    assert!(!said.contains("undefined") && !said.contains("{ $"), "{said}");
+    site.is_sound("de-verify-pack");
 }
 
 /// A contractor asks whether the log has exactly this file, with what they kept of handing it in.

@@ -232,6 +232,7 @@ verify-file-hint = Ein Prüfpaket (.zip) oder eine unterschriebene Erklärung (.
 verify-choose = Datei wählen
 verify-drop = oder irgendwo auf dieser Seite ablegen
 verify-same = Ist das die Datei, die im Register steht?
+verify-progress = Fortschritt der Prüfung
 verify-same-hint = Wählen Sie die Datei und dann, einzeln oder auf einmal, was mit ihr kam. Die Seite sagt, was noch fehlt.
 verify-same-handed-in = Wenn Sie die Datei eingereicht haben:
 verify-same-release = Wenn sie aus einer Freigabe ist:

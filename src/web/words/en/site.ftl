@@ -232,6 +232,7 @@ verify-file-hint = An audit pack (.zip), or a signed statement (.cose). If its p
 verify-choose = Choose a file
 verify-drop = or drop it anywhere on this page
 verify-same = Is this file the one that the log has?
+verify-progress = Progress of the check
 verify-same-hint = Choose the file, and then, one after the other or all at once, what came with it. The page says what is still missing.
 verify-same-handed-in = If you handed it in:
 verify-same-release = If it is from a release:

@@ -1,0 +1,19 @@
+// Messages in the language of the page, from the catalogues that stand before this script. Why something fails is said
+// in English, as the program says it.
+
+const LANGUAGE = document.documentElement.lang in CATALOGUES ? document.documentElement.lang : "en";
+const MESSAGES = new Map(
+  [...CATALOGUES[LANGUAGE].join("\n").matchAll(/^([\w-]+) = (.*(?:\n .*)*)/gm)].map(([, id, text]) => [id, text]),
+);
+
+function say(id, blanks = {}) {
+  const message = MESSAGES.get(id);
+  const forms = new Map([...message.matchAll(/^ +\*?\[(\w+)\] (.*)/gm)].map(([, form, text]) => [form, text]));
+  const chosen = forms.size > 0 && forms.get(new Intl.PluralRules(LANGUAGE).select(blanks.count));
+  const filled = (_, name) => (name === "count" ? blanks.count.toLocaleString(LANGUAGE) : blanks[name]);
+  return (chosen || forms.get("other") || message).replace(/\{ \$(\w+) \}/g, filled);
+}
+
+function inWords(list) {
+  return new Intl.ListFormat(LANGUAGE).format(list);
+}
