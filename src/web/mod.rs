@@ -101,6 +101,7 @@ fn pages() -> Router<AppState> {
             "/submissions/{id}/cases/{case}",
             get(office::counter::form).post(office::counter::draft),
         )
+        .route("/submissions/{id}/statements", get(submission::statements))
         .route("/submissions/{id}/withdraw", get(withdraw::form).post(withdraw::draft))
         .merge(releases::routes())
         .merge(admin::routes());

@@ -11,6 +11,7 @@ use attestry_proof::{
 };
 use axum::{
     extract::{Path, Query, State},
+    http::header,
     response::{IntoResponse as _, Redirect, Response},
 };
 use uuid::Uuid;
@@ -102,6 +103,22 @@ async fn row(app: &AppState, f: &Frame, record: &SubmissionRecord) -> Result<Row
     })
 }
 
+/// `GET /submissions/{id}/statements`: what the reader signed about it, to keep.
+pub(super) async fn statements(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+) -> Result<Response, Problem> {
+    let id = submission_id(&id)?;
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let sequence = app.service.own_statements(&member.caller.key, id).await?;
+    let headers = [
+        (header::CONTENT_TYPE, "application/cbor-seq"),
+        (header::CACHE_CONTROL, "private, no-store"),
+    ];
+    Ok((headers, sequence).into_response())
+}
+
 #[derive(Template)]
 #[template(path = "submission.html")]
 struct SubmissionPage<'a> {
@@ -117,6 +134,8 @@ struct SubmissionPage<'a> {
     reads_files: bool,
     /// For which purpose the reader can take the record along with its proofs.
     pack_for: Option<&'static str>,
+    /// Whether they can take along what they signed.
+    keeps_own: bool,
     state: &'static str,
     purposes: Vec<&'static str>,
     missing: Vec<&'static str>,
@@ -144,6 +163,8 @@ struct Files {
     role: &'static str,
     files: u64,
     bytes: String,
+    /// SHA-256 of the list itself.
+    openings: String,
     /// Those that the reader handed in and can open.
     listed: Vec<Listed>,
     /// How many come after these.
@@ -237,6 +258,7 @@ pub(super) async fn show(
         may_amend,
         is_unfinished: [Standing::Received, Standing::SentBack].contains(&standing),
         reads_files: reads && !is_own,
+        keeps_own: reads && is_own,
         pack_for: stated.purpose.filter(|_| exports).map(AccessPurpose::as_str),
         older: older.map(|first| first.index.0),
         purpose: stated.purpose.map(AccessPurpose::as_str),
@@ -276,6 +298,7 @@ async fn files(
             role: manifest.role.as_str(),
             files: manifest.files,
             bytes: size(manifest.bytes),
+            openings: manifest.openings.to_hex(),
             listed: part.into_iter().map(listed).collect(),
             more: all.len().saturating_sub(from).saturating_sub(LISTED),
         });

@@ -184,3 +184,21 @@ async fn a_wrong_code_writes_nothing() {
         call.send().await.refused(INVITATION);
     }
 }
+
+#[tokio::test]
+async fn invitations_of_other_programs_fill_no_page() {
+    let server = clock::start().await;
+    server.open_program("other").await;
+    let admin = server.member_of("other", &["admin"]).await;
+    for _ in 0..30 {
+        invite(&server, &server.admin, "contractor").await;
+    }
+    let own = json!({ "program": "other", "roles": ["contractor"] });
+    for _ in 0..3 {
+        server.post("/api/v1/invitations").json(&own).by(&admin).send().await.status(201);
+    }
+    let key = server.service.key(admin.thumbprint()).await.unwrap();
+    let first = server.service.invitations(&key, None, 2).await.unwrap();
+    let rest = server.service.invitations(&key, Some(first[1].code_digest), 2).await.unwrap();
+    assert_eq!((first.len(), rest.len()), (2, 1));
+}

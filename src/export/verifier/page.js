@@ -313,7 +313,9 @@ async function examineParts(run, policy) {
     for (const [kind, file] of Object.entries(page.parts)) {
       given[kind] = kind === "file" ? file : await wholeOf(file);
     }
-    const isOfFile = given.file !== undefined || given.opening !== undefined;
+    // Of several statements in a row, a file and its opening say which one is meant.
+    const isSeveral = given.statement !== undefined && statementsIn(given.statement).length > 1;
+    const isOfFile = isSeveral || given.file !== undefined || given.opening !== undefined;
     if (!isOfFile) need(given.statement, say("need-statement"));
     const found = await (isOfFile
       ? examineFile(given, policy, passed)

@@ -5,7 +5,7 @@ const STATEMENT_MAX = 256 << 10;
 const THUMBPRINT_URI = "urn:ietf:params:oauth:ckt:sha-256:";
 const UUID_URI = /^urn:uuid:[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 const MEDIA_TYPE = /^application\/vnd\.attestry\.([a-z-]+)\+json$/;
-const PUBLIC_TYPES = ["genesis", "policy", "key-enrolled", "key-rotated", "key-revoked", "status"];
+const PUBLIC_TYPES = ["genesis", "policy", "key-enrolled", "key-rotated", "key-revoked", "release", "status"];
 const SEALED_TYPE = "statement";
 const PACK_TYPE = "pack";
 

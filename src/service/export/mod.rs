@@ -1,6 +1,7 @@
 //! Audit packs: everything about one submission, gathered as of one position of the log.
 
 mod gather;
+mod own;
 mod stream;
 
 use attestry_proof::{
@@ -44,12 +45,12 @@ impl PackRequest {
 }
 
 /// What a pack is made of. Its lists of files count against the budget for them until this is dropped.
-pub struct Gathered {
+pub struct PackContent {
     dossier: Dossier,
     turn: ListsTurn,
 }
 
-impl Gathered {
+impl PackContent {
     /// All of it.
     #[must_use]
     pub const fn dossier(&self) -> &Dossier {
@@ -68,7 +69,7 @@ impl Service {
         submission: Uuid,
         request: PackRequest,
         stated: &Stated,
-    ) -> Result<Gathered, ServiceError> {
+    ) -> Result<PackContent, ServiceError> {
         self.submission_for(caller, Action::ExportContent, submission).await?;
         // The position first: that somebody exported is no part of what they export.
         let snapshot = self.position(request.at).await?;

@@ -33,7 +33,7 @@ use crate::{
 };
 
 /// What a consumer is shown of what contractors said.
-const SHOWN: [AttestationKind; 4] = [
+pub(super) const SHOWN: [AttestationKind; 4] = [
     AttestationKind::RequestManifest,
     AttestationKind::DeliverableManifest,
     AttestationKind::OwnWork,
@@ -85,9 +85,9 @@ impl Download {
 }
 
 /// A statement with its proofs, under the name that it is kept by.
-pub(super) struct Proven {
+pub(in crate::service) struct Proven {
     pub(super) name: String,
-    pub(super) bytes: Vec<u8>,
+    pub(in crate::service) bytes: Vec<u8>,
 }
 
 impl Service {
@@ -187,14 +187,15 @@ impl Service {
     }
 
     /// What the contractor of a member said about it, one statement after the other, and the keys that
-    /// signed it.
-    pub(super) async fn attestations(
+    /// signed it. `with_checkpoint`, each needs no checkpoint beside it.
+    pub(in crate::service) async fn attestations(
         &self,
         submission: Uuid,
-        snapshot: &Snapshot,
+        kinds: &[AttestationKind],
+        (snapshot, with_checkpoint): (&Snapshot, bool),
     ) -> Result<(Vec<u8>, HashSet<Thumbprint>), ServiceError> {
         let about = self.statements_about(submission).await?;
-        let positions = about.positions(&SHOWN);
+        let positions = about.positions(kinds);
         let indices: Vec<LeafIndex> = positions.iter().map(|(index, _)| *index).collect();
         let payloads = self.payloads_of(submission, &indices).await?;
         let mut sequence = Vec::new();
@@ -202,15 +203,16 @@ impl Service {
             if index.0 < snapshot.head.size.0 {
                 let payload = payload.map(|(bytes, _)| bytes);
                 let entry = self.entry(*index).await?;
-                // The checkpoint beside it proves the receipt, so it needs no other proof.
-                sequence.extend(self.transparent_entry(&entry, snapshot, payload, false).await?);
+                sequence.extend(
+                    self.transparent_entry(&entry, snapshot, payload, with_checkpoint).await?,
+                );
             }
         }
         Ok((sequence, positions.into_iter().map(|(_, issuer)| issuer).collect()))
     }
 
     /// How a key came into the log and left it, and the keys before it.
-    pub(super) async fn key_evidence(
+    pub(in crate::service) async fn key_evidence(
         &self,
         key: Thumbprint,
         snapshot: &Snapshot,
@@ -246,7 +248,7 @@ impl Service {
         Ok(statements)
     }
 
-    async fn public_statement(
+    pub(in crate::service) async fn public_statement(
         &self,
         index: LeafIndex,
         snapshot: &Snapshot,

@@ -25,7 +25,7 @@ use uuid::Uuid;
 
 use super::{
     MEMBERS_PER_PAGE,
-    evidence::{Download, Proven},
+    evidence::{Download, Proven, SHOWN},
 };
 use crate::{
     service::{
@@ -149,7 +149,8 @@ impl Service {
     ) -> io::Result<()> {
         let id = member.submission;
         let (openings, _turn) = archive.wait(self.openings_of(member))?;
-        let (attestations, keys) = archive.wait(self.attestations(id, &download.snapshot))?;
+        let (attestations, keys) =
+            archive.wait(self.attestations(id, &SHOWN, (&download.snapshot, false)))?;
         for key in keys {
             if known.insert(key) {
                 let statements = self.key_evidence(key, &download.snapshot);

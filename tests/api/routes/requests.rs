@@ -186,6 +186,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /submissions/new/statements", WRITTEN),
     ("GET /submissions/{id}", WORK),
     ("GET /submissions/{id}/amend", WORK),
+    ("GET /submissions/{id}/statements", WORK),
     ("GET /submissions/{id}/certificate", WORK),
     ("POST /submissions/{id}/certificate", WORK),
     ("GET /submissions/{id}/withdraw", WORK),

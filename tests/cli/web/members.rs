@@ -214,22 +214,22 @@ fn a_line_that_is_cut_is_spoken_of(site: &Site) {
     site.complaints().retain(|complaint| !is_cut(complaint));
 }
 
+/// Of each key that the browser keeps, its kind and whether it can be taken out.
+pub const KEYS_KEPT: &str = "return new Promise(resolve => {\
+        const opening = indexedDB.open('attestry');\
+        opening.onsuccess = () => {\
+            const { result } = opening;\
+            const keys = result.transaction('keys').objectStore('keys').getAll();\
+            keys.onsuccess = () => {\
+                result.close();\
+                resolve(keys.result.map(it => [it.privateKey.type, it.privateKey.extractable]));\
+            };\
+        };\
+    })";
+
 /// What the browser keeps signs there, and nowhere else.
 fn the_key_cannot_be_taken_out(site: &Site) {
-    let kept = site.browser.run(
-        "return new Promise(resolve => {\
-             const opening = indexedDB.open('attestry');\
-             opening.onsuccess = () => {\
-                 const { result } = opening;\
-                 const keys = result.transaction('keys').objectStore('keys').getAll();\
-                 keys.onsuccess = () => {\
-                     result.close();\
-                     resolve(keys.result.map(it => [it.privateKey.type, it.privateKey.extractable]));\
-                 };\
-             };\
-         })",
-    );
-    assert_eq!(kept, json!([["private", false]]));
+    assert_eq!(site.browser.run(KEYS_KEPT), json!([["private", false]]));
 }
 
 /// With the new key, which finds what the lost one handed in. Nothing is guessed where answers contradict each

@@ -1,8 +1,10 @@
 //! The pages in a real browser: each journey from the first click to its result.
 
 mod admin;
+mod detours;
 mod keyboard;
 mod members;
+mod mishaps;
 mod notice;
 mod office;
 mod pictures;

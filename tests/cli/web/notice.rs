@@ -288,7 +288,7 @@ fn what_was_told_by_telephone_is_entered(site: &Site) {
     site.is_sound("enter-faulty");
     browser.run("document.getElementById('contact-email').value = ''");
     browser.click("main form button");
-    browser.wait("return document.body.innerText.includes('choose how it came')");
+    browser.wait("return document.body.innerText.includes('Choose how it came')");
     site.refused(422, "/cases/new/gdpr-erasure");
     assert_eq!(browser.text("return document.getElementById('claimant').value"), HOSTILE);
     browser.click("#came-telephone");

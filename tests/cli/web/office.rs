@@ -296,7 +296,8 @@ fn a_hold_can_be_on_the_work_of_somebody_who_left() {
     browser.write("#matter", "A v. B");
     browser.write("#authority", "A letter.");
     browser.click("#covers-contractor");
-    browser.run(&format!("document.getElementById('contractor').value = '{cara}'"));
+    // By name, as in a program that has too many members for a list.
+    browser.run("document.getElementById('contractor').selectedOptions[0].value = 'Cara'");
     browser.click("main form button");
     sign(&site, "Hold");
     assert!(site.words().contains("cara"), "{}", site.words());

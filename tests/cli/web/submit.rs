@@ -16,15 +16,15 @@ use crate::{
     support::{DONE, attestry},
 };
 
-const NEW: &str = "/submissions/new";
+pub const NEW: &str = "/submissions/new";
 const SHA256: &str = include_str!("../../../src/web/submit/sha256.js");
 const SIGNED_OUT: &str = "You signed out in another tab";
-const HOSTILE: &str = "<img src=x onerror=alert(1)>\"'&";
-const SECRET: &str = "-----BEGIN PRIVATE KEY-----\n\
+pub const HOSTILE: &str = "<img src=x onerror=alert(1)>\"'&";
+pub const SECRET: &str = "-----BEGIN PRIVATE KEY-----\n\
     MC4CAQAwBQYDK2VwBCIEIJ1hsZ3v/VpguoRK9JLsLMREScVpezJpGXA7rAMcrn9g\n\
     -----END PRIVATE KEY-----\n";
 
-const FILES_ARE_READ: &str = "
+pub const FILES_ARE_READ: &str = "
     const isRead = (side) => !side.querySelector('.chosen').hidden && side.querySelector('progress').hidden;
     return [...document.querySelectorAll('[data-role]')].every(isRead)";
 /// Drops a folder with another one in it, as browsers hand them to a page: they tell a part at a time.
@@ -42,7 +42,7 @@ const DROP_FOLDER: &str = "
 type Answers = &'static [(&'static str, &'static str)];
 
 /// Each topic with the title of the next one, and what is answered. Clauses are answered yes.
-const TOPICS: [(&str, &str, Answers); 13] = [
+pub const TOPICS: [(&str, &str, Answers); 13] = [
     (
         "you",
         "About the files",
@@ -178,7 +178,7 @@ const TOPICS: [(&str, &str, Answers); 13] = [
 ];
 
 /// Answers one question, as a click or somebody who types does.
-fn answer(browser: &Browser, (name, value): (&str, &str)) {
+pub fn answer(browser: &Browser, (name, value): (&str, &str)) {
     let script = format!(
         "const all = [...document.getElementsByName({})].filter(it => !it.matches(':disabled'));\
          const one = all.find(it => it.type !== 'radio' && it.type !== 'checkbox') ?? all.find(it => it.value === {value});\
@@ -192,7 +192,7 @@ fn answer(browser: &Browser, (name, value): (&str, &str)) {
     assert_eq!(browser.run(&script), json!(true), "{name} = {value}");
 }
 
-fn agree_to_clauses(browser: &Browser, topic: &str) {
+pub fn agree_to_clauses(browser: &Browser, topic: &str) {
     browser.run(&format!(
         "document.querySelectorAll('#{topic} .clause-asked > .tick > [value=yes]').forEach(it => it.click())"
     ));
@@ -210,7 +210,7 @@ fn agree_by_keys(site: &Site, topic: &str) {
 }
 
 /// Chooses a file on each side, the second of which is this one.
-fn choose_files(site: &Site, scene: &Scene, (name, content): (&str, &str)) {
+pub fn choose_files(site: &Site, scene: &Scene, (name, content): (&str, &str)) {
     let work = scene.path(name);
     fs::write(&work, content).unwrap();
     // A browser adds to what was chosen before.
@@ -222,12 +222,12 @@ fn choose_files(site: &Site, scene: &Scene, (name, content): (&str, &str)) {
 }
 
 /// Waits until the page for files is there, with its scripts.
-fn begins(site: &Site) {
+pub fn begins(site: &Site) {
     site.shows("Choose your files");
     site.browser.wait("return document.querySelector('form').dataset.ready === 'yes'");
 }
 
-fn says(site: &Site, text: &str) {
+pub fn says(site: &Site, text: &str) {
     site.browser.wait(&format!("return document.body.innerText.includes({})", json!(text)));
 }
 
@@ -274,6 +274,9 @@ fn work_is_handed_in_without_leaving_the_browser() {
         if topic == "time" {
             site.sign_out_beside();
             says(&site, SIGNED_OUT);
+            // They type on, and the page has no key any more.
+            answer(browser, answers[0]);
+            browser.wait("return !document.getElementById('key-needed').hidden");
         }
         site.is_sound(&format!("submit-{topic}"));
         site.enter(&format!("#{topic} > a.button"), next);

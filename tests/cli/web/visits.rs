@@ -65,6 +65,24 @@ fn entries_are_proven(site: &Site) {
     let drawn = "return document.querySelectorAll('#path svg .root').length";
     assert_eq!(site.browser.run(drawn), json!(1));
     site.is_sound("entry-proven");
+    // A path with another hash, a checkpoint that somebody else signed, and no answer.
+    for (answer, holds) in [
+        ("text.replace(/(index \\d+\\n).{8}/, '$1AAAAAAAA')", "no"),
+        ("text.replace(/.{8}(.{40}\\n)$/, 'AAAAAAAA$1')", "no"),
+        ("await Promise.reject(new TypeError('cut'))", "unknown"),
+    ] {
+        let source = format!(
+            "{{ const asIs = fetch;\
+             fetch = async (path) => {{ const text = await (await asIs(path)).text(); return new Response({answer}) }} }}"
+        );
+        let added = site
+            .browser
+            .devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
+        site.go("/log/1");
+        site.browser
+            .wait(&format!("return document.querySelector('.status').dataset.holds === '{holds}'"));
+        site.browser.devtools("Page.removeScriptToEvaluateOnNewDocument", added);
+    }
 }
 
 /// Each ground asks questions of its own, and says with each what is meant.

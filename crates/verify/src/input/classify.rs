@@ -6,7 +6,7 @@ use std::path::Path;
 
 use attestry_proof::cose::Receipt;
 use attestry_proof::cose::key::{MAX_COSE_KEY_BYTES, MAX_KEY_SET_KEYS, parse_key, parse_key_set};
-use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
+use attestry_proof::cose::statement::{MAX_STATEMENT_BYTES, split_statements};
 use attestry_proof::hash::Hash;
 use attestry_proof::key::PublicKey;
 use attestry_proof::log::checkpoint::SignedCheckpoint;
@@ -23,6 +23,9 @@ use crate::arguments::InputError;
 
 /// First byte of a tagged `COSE_Sign1` message.
 const SIGN1: u8 = 0xd2;
+/// Most statements in a row in one file, and most bytes of them: what a contractor keeps of a submission.
+const SEQUENCE_STATEMENTS_MAX: usize = 256;
+const SEQUENCE_BYTES_MAX: usize = 4 * MAX_STATEMENT_BYTES;
 const PROOF_HEADER: &[u8] = b"c2sp.org/tlog-proof@";
 const OPENINGS_SCHEMA: &str = "attestry/openings/v1";
 
@@ -48,6 +51,8 @@ impl ConsistencyPath {
 #[derive(Debug)]
 pub(super) enum Content {
     Statement(Vec<u8>),
+    /// Several in a row (RFC 8742).
+    Statements(Vec<Vec<u8>>),
     Receipt(Vec<u8>),
     Keys(Vec<PublicKey>),
     Payload(Vec<u8>),
@@ -73,6 +78,7 @@ impl Content {
             | Self::Payload(bytes)
             | Self::LogProof(bytes)
             | Self::Checkpoint(bytes) => bytes.len(),
+            Self::Statements(all) => all.iter().map(Vec::len).sum(),
             Self::Openings(manifest) => manifest.files().len() * size_of::<Hash>() * 8,
             _ => 0,
         }
@@ -98,14 +104,25 @@ pub(super) fn read(found: &Found) -> Result<Content, InputError> {
             Ok(Content::Unknown)
         };
     }
-    Ok(classify(&found.name, &bytes))
+    Ok(sequence(&bytes).unwrap_or_else(|| classify(&found.name, &bytes)))
+}
+
+/// The statements of a file that has several, and nothing else.
+fn sequence(bytes: &[u8]) -> Option<Content> {
+    let is_message = |item: &[u8]| item.first() == Some(&SIGN1);
+    if !is_message(bytes) || bytes.len() > SEQUENCE_BYTES_MAX {
+        return None;
+    }
+    let items = split_statements(bytes, SEQUENCE_STATEMENTS_MAX).ok()?;
+    let is_one = items.len() > 1 && items.iter().copied().all(is_message);
+    is_one.then(|| Content::Statements(items.into_iter().map(Vec::from).collect()))
 }
 
 /// Most bytes of a file that begins like this; `None` for packs, which have limits of their own.
 const fn size_limit(head: &[u8]) -> Option<usize> {
     match head {
         [b'P', b'K', 3 | 5, 4 | 6, ..] => None,
-        [SIGN1, ..] => Some(MAX_STATEMENT_BYTES),
+        [SIGN1, ..] => Some(SEQUENCE_BYTES_MAX),
         [b'{', ..] => Some(MAX_OPENINGS_BYTES),
         [0x80..=0xbf, ..] => Some(MAX_KEY_SET_KEYS * MAX_COSE_KEY_BYTES),
         _ => Some(MAX_LOG_PROOF_BYTES),
@@ -201,7 +218,7 @@ mod tests {
 
     fn kind(name: &str, bytes: &[u8]) -> &'static str {
         match classify(name, bytes) {
-            Content::Statement(_) => "statement",
+            Content::Statement(_) | Content::Statements(_) => "statement",
             Content::Receipt(_) => "receipt",
             Content::Keys(_) => "keys",
             Content::Payload(_) => "payload",
@@ -240,6 +257,17 @@ mod tests {
     }
 
     #[test]
+    fn statements_in_a_row_have_nothing_between_or_behind_them() {
+        let one = b"\xd2\x84\x40\xa0\x40\x40";
+        assert!(
+            matches!(sequence(&one.repeat(3)), Some(Content::Statements(all)) if all.len() == 3)
+        );
+        for behind in [&b""[..], b"\x00", &one[..5]] {
+            assert!(sequence(&[one, behind].concat()).is_none(), "{behind:?}");
+        }
+    }
+
+    #[test]
     fn the_name_decides_where_the_content_says_nothing() {
         let digest = Hash::of(b"x");
         for (name, expected) in [
@@ -262,6 +290,7 @@ mod tests {
             let _ = classify(&name, &bytes);
             let begin = [SIGN1, b'P', b'{', 0x81, 0xa1, b'c'][first];
             bytes.insert(0, begin);
+            let _ = sequence(&bytes);
             let _ = classify(&name, &bytes);
         }
     }

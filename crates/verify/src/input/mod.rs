@@ -128,6 +128,10 @@ impl Inputs {
     fn add(&mut self, name: String, content: Content, files: Option<PathBuf>) {
         match content {
             Content::Statement(bytes) => self.statements.push(Item { name, bytes }),
+            Content::Statements(all) => {
+                let item = |(number, bytes)| Item { name: format!("{name}/{number}"), bytes };
+                self.statements.extend((1..).zip(all).map(item));
+            }
             Content::Receipt(bytes) => self.receipts.push(Item { name, bytes }),
             Content::LogProof(bytes) => self.proofs.push(Item { name, bytes }),
             Content::Checkpoint(bytes) => self.checkpoints.push(Item { name, bytes }),
