@@ -35,22 +35,20 @@ const OBSERVE = `
     observed.shown = performance.now();
   })));
 `;
-// The page itself comes uncompressed from the service; proxies compress it. Previews are not counted.
+// Previews are not counted, and the script of two workers once.
 const READ = `
   const [page] = performance.getEntriesByType("navigation");
   const parts = performance.getEntriesByType("resource").filter((it) => it.initiatorType !== "img");
-  const partBytes = parts.reduce((sum, it) => sum + it.encodedBodySize, 0);
-  const packed = new Blob([document.documentElement.outerHTML]).stream().pipeThrough(new CompressionStream("gzip"));
-  return new Response(packed).arrayBuffer().then(({ byteLength }) => ({
+  const sizes = new Map(parts.map((it) => [it.name, it.encodedBodySize]));
+  return {
     is_page: page.responseStatus === 200 && document.contentType === "text/html",
-    compressed_bytes: partBytes + byteLength,
-    transferred_bytes: partBytes + page.encodedBodySize,
+    transferred_bytes: [...sizes.values()].reduce((sum, size) => sum + size, page.encodedBodySize),
     interactive_ms: page.domInteractive,
     scripts_ready_ms: page.domContentLoadedEventEnd,
     answer_ms: page.responseStart - page.requestStart,
     render_ms: observed.shown - page.responseStart,
     longest_task_ms: Math.max(0, ...observed.tasks),
-  }));
+  };
 `;
 const LINKS = `return [...document.querySelectorAll("a[href]:not([download])")].map((it) => it.href)`;
 // Looks at a record over and over; each look is an event of it.
@@ -142,13 +140,13 @@ async function measureTimeline(browser, { url, doors }, { rounds, events }) {
     const path = `/api/v1/submissions/${id}/custody?purpose=legal&from=${2 ** 40}`;
     // What was erased has no record to add to.
     if (!(await browser.run(LOOK, path, events))) continue;
-    const { render_ms, answer_ms, longest_task_ms } = await measure(
+    const { transferred_bytes, render_ms, answer_ms, longest_task_ms } = await measure(
       browser,
       `${url}/submissions/${id}?purpose=legal`,
       rounds,
     );
     const shown = await browser.run(`return document.querySelectorAll(".timeline > li").length`);
-    return { events: shown, render_ms, answer_ms, longest_task_ms };
+    return { events: shown, transferred_bytes, render_ms, answer_ms, longest_task_ms };
   }
   throw new Error("there is no submission that an officer can look at");
 }
@@ -213,15 +211,15 @@ async function measureFolder(browser, { url, doors }, { mib, files }, folder) {
 }
 
 function print({ machine, pages, timeline, folder }) {
-  const row = (name, ...cells) => console.log(`  ${name.padEnd(44)}${cells.map((it) => it.padStart(14)).join("")}`);
+  const row = (name, ...cells) => console.log(`  ${name.padEnd(44)}${cells.map((it) => it.padStart(16)).join("")}`);
   const kib = (bytes) => (bytes / 1024).toFixed(1);
   console.log(`${machine.cpu}, ${machine.cores} cores, browser and service together`);
   if (pages) {
     console.log(`\n${pages.length} kinds of pages, the heaviest first`);
-    row("", "KiB packed", "KiB as sent", "interactive ms", "scripts ms", "long task ms");
-    for (const it of pages.toSorted((a, b) => b.compressed_bytes - a.compressed_bytes)) {
+    row("", "KiB as sent", "interactive ms", "scripts ms", "long task ms");
+    for (const it of pages.toSorted((a, b) => b.transferred_bytes - a.transferred_bytes)) {
       const times = [it.interactive_ms, it.scripts_ready_ms, it.longest_task_ms].map((time) => time.toFixed(0));
-      row(it.page, kib(it.compressed_bytes), kib(it.transferred_bytes), ...times);
+      row(it.page, kib(it.transferred_bytes), ...times);
     }
   }
   for (const [title, numbers] of Object.entries({ timeline, folder })) {
@@ -273,6 +271,8 @@ try {
   [demo, site] = await started(options.program, parameters, announced);
   browser = await Browser.start();
   await browser.devtools("Page.addScriptToEvaluateOnNewDocument", { source: OBSERVE });
+  // Elsewhere than in UTC scripts write each time anew.
+  await browser.devtools("Emulation.setTimezoneOverride", { timezoneId: "America/New_York" });
   // Each visit is like the first one.
   await browser.devtools("Network.enable", {});
   await browser.devtools("Network.setCacheDisabled", { cacheDisabled: true });

@@ -1,7 +1,7 @@
 //! Style sheets, scripts and pictures, built in. Their names hold a digest of what they are, so that
 //! browsers keep them for good.
 
-use std::{io::Write as _, sync::LazyLock};
+use std::sync::LazyLock;
 
 use attestry_proof::hash::Hash;
 use axum::{
@@ -10,8 +10,9 @@ use axum::{
     http::{HeaderMap, HeaderValue, header},
     response::{IntoResponse as _, Response},
 };
-use flate2::{Compression, write::GzEncoder};
+use flate2::Compression;
 
+use super::packed;
 use crate::{export::verifier, http::problem::Problem};
 
 /// Letters of a digest in a name.
@@ -124,10 +125,7 @@ impl Asset {
         let digest = Hash::of(text.as_bytes()).to_hex();
         let (stem, end) = name.split_once('.').unwrap_or((name, ""));
         let path = format!("/assets/{stem}-{}.{end}", &digest[..DIGEST_LETTERS]);
-        let mut packer = GzEncoder::new(Vec::new(), Compression::best());
-        // Writing into memory does not fail.
-        let _written = packer.write_all(text.as_bytes());
-        let packed = packer.finish().unwrap_or_default().into();
+        let packed = packed::gzip(&text, Compression::best()).into();
         Self { name, path, kind, plain: text.into(), packed }
     }
 }
@@ -154,8 +152,7 @@ pub(super) async fn serve(
     let asset = ASSETS.iter().find(asked);
     let asset =
         asset.ok_or_else(|| Problem::not_found("no such file; the pages name those there are"))?;
-    let accepts = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok());
-    let is_packed = accepts.is_some_and(|accepts| accepts.contains("gzip"));
+    let is_packed = packed::is_accepted(&headers);
     let body = if is_packed { &asset.packed } else { &asset.plain };
     let mut response = body.clone().into_response();
     let mut set =

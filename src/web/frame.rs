@@ -9,9 +9,10 @@ use axum::{
     http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts},
     response::{IntoResponse as _, Response},
 };
+use flate2::Compression;
 
 use super::{
-    asset,
+    asset, packed,
     words::{Language, Time},
 };
 use crate::{
@@ -58,6 +59,7 @@ pub struct Frame {
     member: Option<Member>,
     origin: String,
     is_https: bool,
+    is_packed: bool,
 }
 
 /// Somebody who is signed in.
@@ -92,6 +94,7 @@ impl Frame {
             member,
             origin: app.service.log().origin().to_owned(),
             is_https: app.base_url.starts_with("https:"),
+            is_packed: packed::is_safe_for_page(&parts.headers),
         }
     }
 
@@ -220,7 +223,12 @@ impl Frame {
                 return StatusCode::INTERNAL_SERVER_ERROR.into_response();
             }
         };
-        let mut response = (status, text).into_response();
+        let mut response = if self.is_packed {
+            let coding = [(header::CONTENT_ENCODING, "gzip")];
+            (status, coding, packed::gzip(&text, Compression::default())).into_response()
+        } else {
+            (status, text).into_response()
+        };
         self.guard(response.headers_mut(), kept);
         response
     }
@@ -235,7 +243,7 @@ impl Frame {
         set(header::X_CONTENT_TYPE_OPTIONS, "nosniff");
         set(header::CONTENT_LANGUAGE, self.language.code());
         set(header::CACHE_CONTROL, cache);
-        set(header::VARY, "accept-language, cookie");
+        set(header::VARY, "accept-encoding, accept-language, cookie");
         set(header::CONTENT_SECURITY_POLICY, CONTENT_POLICY);
         set(header::REFERRER_POLICY, "no-referrer");
         set(header::HeaderName::from_static("cross-origin-opener-policy"), "same-origin");

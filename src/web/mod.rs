@@ -13,6 +13,7 @@ mod frame;
 mod log;
 mod notice;
 mod office;
+mod packed;
 mod register;
 mod releases;
 mod review;

@@ -37,6 +37,9 @@ use crate::{
 
 /// Submissions on one page.
 const SUBMISSIONS: u32 = 25;
+/// Lines of statements that the page has already, or that tell people nothing.
+const NOT_TOLD: [&str; 7] =
+    ["Statement", "Submission", "Act", "Object", "Accessed at", "Salt", "Schema"];
 /// Why others than the owner open a record, the most frequent first.
 const PURPOSES: [AccessPurpose; 5] = [
     AccessPurpose::Legal,
@@ -209,6 +212,8 @@ struct Event {
     lines: Vec<(&'static str, String)>,
     /// Whether that is shown without asking: it is the review that sent the work back.
     is_told: bool,
+    /// Whether somebody only looked: most events of a long record, which take one line.
+    is_look: bool,
 }
 
 /// `GET /submissions/{id}`.
@@ -352,7 +357,14 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
             PayloadState::Withheld => "withheld",
             PayloadState::Erased => "erased",
         },
-        lines: full.summary.clone().unwrap_or_default(),
+        lines: full
+            .summary
+            .iter()
+            .flatten()
+            .filter(|(label, _)| !NOT_TOLD.contains(label))
+            .cloned()
+            .collect(),
+        is_look: kind == Some(StatementKind::Access) && full.summary.is_some(),
         is_told: told == Some(full.index),
     }
 }

@@ -34,13 +34,17 @@ const AXE: &str =
 const NARROW: u32 = 360;
 /// Most bytes that a page takes on its way: its text, styles and scripts, compressed.
 const PAGE_BYTES_MAX: u64 = 60 << 10;
-/// Weighs the open page, without what it shows of files, and everything that it loaded.
+/// Weighs the open page as it came, or without what it shows of files, and everything that it loaded.
 const WEIGH: &str = "
     const page = document.documentElement.cloneNode(true);
     page.querySelectorAll('.shown').forEach(it => it.remove());
     const packed = new Blob([page.outerHTML]).stream().pipeThrough(new CompressionStream('gzip'));
     const loaded = performance.getEntriesByType('resource').filter(it => /\\.(css|js)$/.test(it.name));
-    const files = loaded.reduce((sum, it) => sum + it.encodedBodySize, 0);
+    // Two workers have one script.
+    const sizes = new Map(loaded.map(it => [it.name, it.encodedBodySize]));
+    const files = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+    const [came] = performance.getEntriesByType('navigation');
+    if (document.querySelector('.shown') === null) return [came.encodedBodySize, files];
     return new Response(packed).blob().then(it => [it.size, files])";
 /// Longest time until the browser complains.
 const PATIENCE: Duration = Duration::from_secs(20);
