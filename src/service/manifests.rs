@@ -27,6 +27,8 @@ static LONG_LISTS: Semaphore = Semaphore::const_new(1);
 /// have a budget of their own and keep no page waiting.
 const SENT_LISTS_MIB_MAX: u32 = 512;
 static SENT_LISTS: Semaphore = Semaphore::const_new(SENT_LISTS_MIB_MAX as usize);
+/// The same for whoever has a link: nobody knows who that is, so they take nothing from others.
+static SENT_LISTS_BY_LINK: Semaphore = Semaphore::const_new(SENT_LISTS_MIB_MAX as usize);
 /// Longest wait for a share of it: less than a request has.
 const SENT_LISTS_WAIT_MAX: Duration = Duration::from_secs(20);
 
@@ -53,12 +55,13 @@ impl ListsTurn {
     ///
     /// # Errors
     /// [`ServiceError::Busy`].
-    pub(super) async fn to_send(bytes: u64) -> Result<Self, ServiceError> {
+    pub(super) async fn to_send(bytes: u64, by_link: bool) -> Result<Self, ServiceError> {
         if bytes <= SHORT_LISTS_BYTES_MAX {
             return Ok(Self::default());
         }
         let mib = u32::try_from(bytes >> 20).unwrap_or(u32::MAX).min(SENT_LISTS_MIB_MAX);
-        match tokio::time::timeout(SENT_LISTS_WAIT_MAX, SENT_LISTS.acquire_many(mib)).await {
+        let budget = if by_link { &SENT_LISTS_BY_LINK } else { &SENT_LISTS };
+        match tokio::time::timeout(SENT_LISTS_WAIT_MAX, budget.acquire_many(mib)).await {
             Ok(Ok(share)) => Ok(Self { _turn: Some(Arc::new(share)) }),
             _ => Err(ServiceError::Busy),
         }
@@ -243,10 +246,11 @@ mod tests {
     #[tokio::test]
     async fn lists_on_their_way_share_a_budget() {
         let half = u64::from(SENT_LISTS_MIB_MAX / 2) << 20;
-        let one = ListsTurn::to_send(half).await.unwrap();
-        let other = ListsTurn::to_send(half).await.unwrap();
-        ListsTurn::to_send(SHORT_LISTS_BYTES_MAX).await.unwrap();
-        let mut longest = std::pin::pin!(ListsTurn::to_send(u64::MAX));
+        let one = ListsTurn::to_send(half, false).await.unwrap();
+        let other = ListsTurn::to_send(half, false).await.unwrap();
+        ListsTurn::to_send(SHORT_LISTS_BYTES_MAX, false).await.unwrap();
+        ListsTurn::to_send(half, true).await.unwrap();
+        let mut longest = std::pin::pin!(ListsTurn::to_send(u64::MAX, false));
         drop(one);
         assert!(longest.as_mut().now_or_never().is_none());
         drop(other);

@@ -132,6 +132,9 @@ fn a_hold_on_one_member_passes_and_keeps_no_other() {
     assert_eq!((code, &report["releases"][0]["members_read"]), (DONE, &json!(1)), "{report}");
     assert_eq!(purge()["cleared_anew"], json!([]));
     assert_eq!(released.export("1.0", "meanwhile").1["usable_again"], json!([held]));
+    // The lab has it in the other directory, so it is not said to be gone.
+    let purged = scene.run("lab", &["purge", &scene.at("meanwhile")]).exits(DONE).json();
+    assert_eq!(purged["taken_back"], json!([other]));
 }
 
 #[test]

@@ -77,3 +77,10 @@ def test_nobody_takes_a_part_for_the_whole(held: Path) -> None:
     next(pairs)
     with pytest.raises(attestry.NotVerified, match="unreadable"):
         next(pairs)
+
+
+@pytest.mark.parametrize("name", ["openings.jsonl", "attestations.cose"])
+def test_lists_that_end_early_are_no_short_release(held: Path, name: str) -> None:
+    (held / "release" / name).write_bytes(b"")
+    with pytest.raises(attestry.NotVerified, match="-missing"):
+        list(attestry.pairs("release", "log.policy"))

@@ -7,6 +7,7 @@ use attestry_proof::cose::receipt::Position;
 use attestry_proof::hash::Hash;
 use attestry_proof::key::Thumbprint;
 use attestry_proof::payload::StatementKind;
+use attestry_proof::payload::envelope::ManifestCommitment;
 use attestry_proof::payload::genesis::Genesis;
 use attestry_proof::payload::key_event::MemberRole;
 use attestry_proof::payload::manifest::Manifest;
@@ -136,14 +137,21 @@ pub struct Withdrawn {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
     Genesis(Box<Genesis>),
-    Enrolled { key: Thumbprint, terms: Option<Terms> },
-    Rotated { previous: Thumbprint, next: Option<(Thumbprint, Terms)> },
+    Enrolled {
+        key: Thumbprint,
+        terms: Option<Terms>,
+    },
+    Rotated {
+        previous: Thumbprint,
+        next: Option<(Thumbprint, Terms)>,
+    },
     Revoked(Thumbprint),
     Withdrawn(Scope),
     Status(Status),
     Release(Box<Release>),
     Manifest(Manifest),
-    Consented(PurposeConsent),
+    /// For the files of these lists.
+    Consented(PurposeConsent, Vec<ManifestCommitment>),
 }
 
 /// A root that a receipt leads to, for later comparison with checkpoints.

@@ -409,7 +409,9 @@ fn announced(
             Some(Event::Release(Box::new(release.body().clone())))
         }
         (_, _, Some(Payload::Manifest(manifest))) => Some(Event::Manifest(manifest.body().clone())),
-        (_, _, Some(Payload::OwnWork(own))) => Some(Event::Consented(own.body().consent)),
+        (_, _, Some(Payload::OwnWork(own))) => {
+            Some(Event::Consented(own.body().consent, own.envelope().manifests.clone()))
+        }
         (ContentType::KeyEnrolled, Subject::Key(key), payload) => {
             let terms = match payload {
                 Some(Payload::KeyEnrolled(enrolled)) => Some(Terms::from(enrolled.body())),

@@ -120,7 +120,7 @@ impl Folder {
         }
         let (purpose, from) = (self.said.purpose, LeafIndex(self.said.judged_at));
         let came_at = taken_along_at(&self.path);
-        let mut spoken = Spoken::default();
+        let (mut spoken, listed) = (Spoken::default(), self.listed()?);
         for submission in self.members.iter().copied() {
             let Some(word) = known.words().get(&submission) else { continue };
             let Some(by) = word.taken_back(purpose, from) else { continue };
@@ -129,12 +129,14 @@ impl Folder {
             }
             // A download brings the word that clears a member only if that is for other files.
             let has_other_files = self.word_at(LeafIndex(word.index)).exists();
-            // One that an earlier attempt moved out is taken out to the end.
-            if word.allows(Some(purpose)) && self.has(submission) && !has_other_files {
-                spoken.cleared_anew.push(TakenBack { submission, by });
-            } else {
-                spoken.taken_back.push(TakenBack { submission, by });
-            }
+            let is_usable = word.allows(Some(purpose)) && !has_other_files;
+            let among = match (is_usable, self.has(submission)) {
+                (true, true) => &mut spoken.cleared_anew,
+                // One that an earlier attempt moved out is still listed, and is taken out to the end.
+                (true, false) if !listed.contains(&submission) => &mut spoken.returned,
+                _ => &mut spoken.taken_back,
+            };
+            among.push(TakenBack { submission, by });
         }
         Ok(spoken)
     }

@@ -83,9 +83,9 @@ pub(super) async fn purge(
     let staging = Staging::beside(folder.path())?;
     let known = follow(client, &folder, state).await?;
     let mut spoken = folder.taken_back(&known, client.origin())?;
-    spoken.heed_cases(client, folder.release().0).await?;
+    let still_asked = spoken.heed_cases(client, folder.release().0).await?;
     spoken.heed_holds(client, &staging).await?;
-    let Spoken { taken_back, cleared_anew, held } = &spoken;
+    let Spoken { taken_back, cleared_anew, held, .. } = &spoken;
     keep_words(client, &folder, &[&taken_back[..], held].concat()).await?;
     let removed = take_out(&folder, &staging, taken_back)?;
     require_verified(client, &folder, (&staging, &spoken), output)?;
@@ -116,6 +116,12 @@ pub(super) async fn purge(
     let confirmed = confirmation.state(client, folder.release(), gone, output).await?;
     if !confirmed.is_empty() {
         staging.signed()?;
+    }
+    if let Some(submission) = still_asked {
+        return Err(Failure::refused(format!(
+            "a case asks you to remove {submission}, which is cleared anew: export the release again, which tells \
+             whether that is for your files, and run the same command again"
+        )));
     }
     Ok(serde_json::json!({
         "directory": folder.path(),

@@ -32,27 +32,30 @@ pub(super) struct Spoken {
     pub(super) taken_back: Vec<TakenBack>,
     /// Those that are here and may be used again, as after a hold; the files that were cleared may be others.
     pub(super) cleared_anew: Vec<TakenBack>,
+    /// Those that may be used again and are not here. Nobody says that they are gone: another directory may have them.
+    pub(super) returned: Vec<TakenBack>,
     /// Those that a hold has the caller keep.
     pub(super) held: Vec<TakenBack>,
 }
 
 impl Spoken {
-    /// What a case took down goes although its submission is cleared again: that is for other files.
+    /// A case may still wait for what is cleared again, with other files. What is gone of that is confirmed. Answers
+    /// with one that is here, if there is any: the service's word alone deletes nothing.
     pub(super) async fn heed_cases(
         &mut self,
         client: &Client,
         release: Uuid,
-    ) -> Result<(), Failure> {
-        if self.cleared_anew.is_empty() {
-            return Ok(());
+    ) -> Result<Option<Uuid>, Failure> {
+        if self.cleared_anew.is_empty() && self.returned.is_empty() {
+            return Ok(None);
         }
-        let removals =
-            client.removals().await?.into_iter().filter(|it| it.asked.release == release);
-        let asked: BTreeSet<Uuid> = removals.flat_map(|it| it.submissions).collect();
-        self.taken_back
-            .extend(self.cleared_anew.extract_if(.., |it| asked.contains(&it.submission)));
+        let removals = client.removals().await?.into_iter();
+        let waiting =
+            removals.filter(|it| it.asked.release == release && it.asked.confirmed_index.is_none());
+        let asked: BTreeSet<Uuid> = waiting.flat_map(|it| it.submissions).collect();
+        self.taken_back.extend(self.returned.extract_if(.., |it| asked.contains(&it.submission)));
         self.taken_back.sort_by_key(|it| it.submission);
-        Ok(())
+        Ok(ids(&self.cleared_anew).into_iter().find(|id| asked.contains(id)))
     }
 
     /// What is held is not cleared any more, and looks like anything that was taken back. Whoever a hold names keeps
@@ -62,7 +65,7 @@ impl Spoken {
         client: &Client,
         staging: &Staging,
     ) -> Result<(), Failure> {
-        if self.taken_back.is_empty() {
+        if self.taken_back.is_empty() && !staging.exists() {
             return Ok(());
         }
         for hold in client.holds(true).await?.iter().filter(|hold| hold.released_index.is_none()) {

@@ -47,7 +47,8 @@ pub(super) fn settle(directory: &Path, brought: &HashSet<String>) -> io::Result<
     Ok(absent)
 }
 
-/// What a word is about, unless it is final: no service makes anybody forget a withdrawal by keeping silent.
+/// What a word is about, unless it is final. That any other is over is the service's word, as it would be in a new
+/// directory; `--status` holds it against the log.
 fn for_a_while(word: &[u8]) -> Option<Uuid> {
     let (_, attachments) = SignedStatement::parse(word).ok()?;
     let Payload::Status(said) = Payload::parse(&attachments.payload?, false).ok()? else {

@@ -349,7 +349,8 @@ impl Service {
             }
         }
         let commitments: Vec<Hash> = newest.values().copied().collect();
-        let turn = ListsTurn::to_send(self.bytes_of_lists(submission, &commitments).await?).await?;
+        let turn =
+            ListsTurn::to_send(self.bytes_of_lists(submission, &commitments).await?, false).await?;
         for side in [Role::Deliverable, Role::Request] {
             let Some(commitment) = newest.get(side.as_str()) else { continue };
             let record = self.ledger.manifest(submission, *commitment).await?;

@@ -148,7 +148,7 @@ impl Service {
         archive: &mut Archive<impl Write>,
     ) -> io::Result<()> {
         let id = member.submission;
-        let (openings, _turn) = archive.wait(self.openings_of(member))?;
+        let (openings, _turn) = archive.wait(self.openings_of(member, download.is_by_link))?;
         let (attestations, keys) =
             archive.wait(self.attestations(id, &SHOWN, (&download.snapshot, false)))?;
         for key in keys {
@@ -179,10 +179,12 @@ impl Service {
     async fn openings_of(
         &self,
         member: &Member,
+        by_link: bool,
     ) -> Result<(MemberOpenings, ListsTurn), ServiceError> {
         let lists = [member.request, member.deliverable];
         let turn =
-            ListsTurn::to_send(self.bytes_of_lists(member.submission, &lists).await?).await?;
+            ListsTurn::to_send(self.bytes_of_lists(member.submission, &lists).await?, by_link)
+                .await?;
         let request = self.openings(member.submission, Role::Request, member.request).await?;
         let deliverable =
             self.openings(member.submission, Role::Deliverable, member.deliverable).await?;

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use attestry_proof::cose::Subject;
 use attestry_proof::manifest::Role;
+use attestry_proof::payload::envelope::ManifestCommitment;
 use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::Member;
 use uuid::Uuid;
@@ -64,6 +65,10 @@ impl Attested {
             tally.fault(ReleaseFault::AttestationCount { submission, limit: STATEMENTS_MAX });
         }
         Ok(taken)
+    }
+
+    pub(super) const fn is_over(&self) -> bool {
+        self.next.is_none()
     }
 
     /// Whatever is left is about no member.
@@ -128,17 +133,20 @@ impl Judge<'_> {
                 tally.fault(ReleaseFault::NotStated { submission, role });
             }
         }
-        if !grants(&verdicts, self.purpose) {
+        if !grants(&verdicts, member, self.purpose) {
             tally.fault(ReleaseFault::NoConsent { submission, purpose: self.purpose });
         }
         verified
     }
 }
 
-/// Whether the consent that stands last in the log, of these, is to this purpose.
-fn grants(verdicts: &[StatementVerdict], purpose: Purpose) -> bool {
-    let consents = verdicts.iter().filter_map(|verdict| match verdict.event {
-        Some(Event::Consented(consent)) => {
+/// Whether the consent that stands last in the log, of those for the files of the member, is to this purpose.
+fn grants(verdicts: &[StatementVerdict], member: &Member, purpose: Purpose) -> bool {
+    let is_released = |list: &ManifestCommitment| {
+        [member.request, member.deliverable].contains(&list.commitment.0)
+    };
+    let consents = verdicts.iter().filter_map(|verdict| match &verdict.event {
+        Some(Event::Consented(consent, lists)) if lists.iter().all(is_released) => {
             Some((verdict.finding.position().map(|position| position.index), consent))
         }
         _ => None,

@@ -47,6 +47,8 @@ pub(super) struct Listed {
     pub(super) taken_back: usize,
     /// Members whose file lists are here, in ascending order.
     pub(super) here: Vec<Uuid>,
+    /// Whether file lists or statements ended before a member that has to be here.
+    pub(super) ended_early: bool,
 }
 
 /// How many members have a list of files here.
@@ -172,6 +174,7 @@ impl Lists {
         if words.was_taken_back(submission) {
             self.listed.left_out += 1;
         } else {
+            self.listed.ended_early |= self.next_is_of.is_none();
             tally.fault(ReleaseFault::MemberMissing { submission });
         }
     }
@@ -179,6 +182,7 @@ impl Lists {
     fn take(&mut self, member: Member, tally: &Tally) -> Result<Found, Unreadable> {
         self.listed.here.push(member.submission);
         let openings = std::mem::take(&mut self.next);
+        self.listed.ended_early |= self.attested.as_ref().is_some_and(Attested::is_over);
         let attested = self.attested.as_mut().map(|it| it.take(member.submission, tally));
         let statements = attested.transpose().map_err(|error| (ATTESTATIONS, error))?;
         self.advance()?;

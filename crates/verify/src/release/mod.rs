@@ -196,6 +196,8 @@ struct Stated<'v> {
     release: &'v Release,
     index: LeafIndex,
     leaf: Hash,
+    /// Size of the checkpoint that proves it.
+    proven_at: TreeSize,
 }
 
 /// The one release that the statements make, by a key that had not ended as far as a log says that was followed.
@@ -233,7 +235,8 @@ fn the_release<'v>(
     let index = verdict.finding.position().map_or(LeafIndex(0), |position| position.index);
     // A statement whose payload was read has a leaf.
     let leaf = verdict.described.as_ref()?.leaf;
-    Some(Stated { release, index, leaf })
+    let proven_at = verdict.finding.position().map_or(TreeSize(0), |position| position.size);
+    Some(Stated { release, index, leaf, proven_at })
 }
 
 /// Whether the key behind a statement had ended before it.
@@ -264,7 +267,9 @@ fn words_about(
 ) -> Words {
     let Some(followed) = followed else { return words_since(own, stated.release, as_of) };
     let mut words = words_since(own, stated.release, None);
-    words.add_followed(stated.release, followed, taken_along_at(directory));
+    // A download brings the statement anew too: a newer checkpoint alone is none.
+    let came_at = taken_along_at(directory).min(stated.proven_at);
+    words.add_followed(stated.release, followed, came_at);
     words
 }
 

@@ -217,7 +217,8 @@ impl Pairs {
             }
         }
         if is_end {
-            read.is_cut_short |= lists.listed.members.count() < self.committed.count();
+            read.is_cut_short |=
+                lists.listed.ended_early || lists.listed.members.count() < self.committed.count();
             read.findings.extend(self.others(&lists));
         } else {
             self.lists = Some(lists);

@@ -124,7 +124,7 @@ impl ReleaseReport {
 
     pub(super) fn new(
         directory: &Path,
-        Stated { release, index, leaf }: &Stated<'_>,
+        Stated { release, index, leaf, .. }: &Stated<'_>,
         listed: &Listed,
         (options, cache): (Options<'_>, Option<CacheState>),
         tally: Tally,

@@ -135,6 +135,11 @@ fn members_that_were_taken_back_since_are_flagged_until_they_are_gone() {
     assert!(verify(&released, (&state, None), |_| {}).unwrap().verified, "it came after that");
     let report = judge(before.path(), &released.world, (&state, None)).unwrap();
     assert_eq!((codes(&report), report.verified), (vec!["cleared-anew"], false));
+    let checkpoint = before.path().join("checkpoint");
+    fs::rename(&checkpoint, before.path().join("statements/old.checkpoint")).unwrap();
+    fs::write(checkpoint, released.world.checkpoint(released.world.size(), &[])).unwrap();
+    let report = judge(before.path(), &released.world, (&state, None)).unwrap();
+    assert_eq!(codes(&report), ["cleared-anew"], "a newer checkpoint is no export");
 }
 
 #[test]

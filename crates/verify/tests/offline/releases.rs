@@ -221,6 +221,9 @@ fn a_member_comes_with_consent_to_the_purpose() {
     let mut released = Released::new();
     let granted = released.attested[0].pop().unwrap();
     assert_eq!(codes(&released.verified(|_| {})), ["attestation-missing"]);
+    let others = manifest(TASKS[1], Role::Deliverable);
+    released.attested[0].push(released.world.consent(ALICE, TASKS[0], &others, "granted"));
+    assert_eq!(codes(&released.verified(|_| {})), ["attestation-missing"]);
     // What was said later counts, wherever it lies.
     let files = manifest(TASKS[0], Role::Deliverable);
     let refused = released.world.consent(ALICE, TASKS[0], &files, "refused");
