@@ -5,8 +5,8 @@ use std::{collections::BTreeSet, fmt::Write as _};
 use super::timeline::escape;
 
 /// Widths of a box, of the space between columns, and of the whole.
-const BOX: u32 = 272;
-const BETWEEN: u32 = 72;
+const BOX: u32 = 300;
+const BETWEEN: u32 = 48;
 const WIDTH: u32 = 3 * BOX + 2 * BETWEEN + 2 * MARGIN;
 const MARGIN: u32 = 16;
 /// Height of a box, and of a box with the space below it.
@@ -25,7 +25,7 @@ const STYLE: &str = "
 svg { background: light-dark(#ffffff, #14171a); font: 13px system-ui, sans-serif; }
 text { fill: light-dark(#1b1f24, #e6e8eb); }
 .head { font-weight: 700; font-size: 14px; }
-.label { font-weight: 600; }
+.label { font: 600 12.5px ui-monospace, monospace; }
 .detail { fill: light-dark(#59636e, #9aa4af); font-size: 11.5px; }
 rect { fill: light-dark(#f6f8fa, #1e2328); stroke-width: 1.5; }
 .work rect { stroke: light-dark(#0b5cad, #6cb2ff); }

@@ -264,9 +264,15 @@ fn difference(before: &[FileRecord], now: &[FileRecord]) -> Difference {
     Difference { changes: told.collect(), more, same, has_history }
 }
 
+/// Whether git keeps earlier versions in this file.
+#[must_use]
+pub fn is_history(file: &FileRecord) -> bool {
+    file.path.split('/').any(|name| name == ".git")
+}
+
 /// The files that people work on.
 fn without_history(files: &[FileRecord]) -> Vec<&FileRecord> {
-    files.iter().filter(|file| !file.path.split('/').any(|name| name == ".git")).collect()
+    files.iter().filter(|file| !is_history(file)).collect()
 }
 
 /// The name of a file within a folder, or whole if it is elsewhere.

@@ -31,7 +31,12 @@ const QUESTIONS: &str = include_str!("assets/questions.js");
 
 /// What signs statements and checks receipts.
 fn signing() -> String {
-    let parts = [MEMBER, include_str!("assets/statement.js"), include_str!("assets/sign.js")];
+    let parts = [
+        MEMBER,
+        include_str!("assets/statement.js"),
+        include_str!("assets/clause.js"),
+        include_str!("assets/sign.js"),
+    ];
     verifier::statement_library() + &parts.concat()
 }
 

@@ -4,6 +4,8 @@ const toSign = document.getElementById("to-sign");
 const at = (id) => document.getElementById(id);
 const { audience, receiptKey, thumbprint, offline } = toSign.dataset;
 let key;
+// Whether its file was chosen on this page. One that was kept is good as long as the session.
+let isKeyChosen = false;
 // What some pages do once everything is signed, and before the log gets it.
 let beforeLog = async () => {};
 // And once all of it is in the log, by receipts that were checked.
@@ -29,7 +31,6 @@ async function signed(shown) {
   const payload = utf8(shown.querySelector(".payload").textContent);
   const digest = hex(await sha256(payload));
   require(digest === shown.dataset.sha256, toSign.dataset.changed);
-  require(key !== undefined, toSign.dataset.noKey);
   return signStatement(key, { subject: shown.dataset.subject, audience, payload });
 }
 
@@ -50,6 +51,9 @@ async function registered(shown) {
 }
 
 async function signAll() {
+  // The service leads whoever is signed in away from there.
+  if (!isKeyChosen && (await fetch("/sign-in", { redirect: "manual" }).catch(() => null))?.ok) key = undefined;
+  require(key !== undefined, toSign.dataset.over);
   const all = [...toSign.querySelectorAll(".statement")];
   for (const shown of all) {
     if (!statements.has(shown)) statements.set(shown, await signed(shown));
@@ -83,7 +87,7 @@ at("key-file").addEventListener("change", async ({ target }) => {
     const read = await readKey(target.files[0], toSign.dataset.noKey);
     require(read.thumbprint === thumbprint, toSign.dataset.otherKey);
     await keepKey(read);
-    key = read;
+    [key, isKeyChosen] = [read, true];
   } catch (error) {
     at("key-problem").textContent = error.message;
     target.value = "";
@@ -101,13 +105,15 @@ at("sign").addEventListener("click", async () => {
     await signAll();
   } catch (error) {
     at("sign-problem").textContent = error.message;
-    at("sign").disabled = false;
+    delete toSign.dataset.signing;
+    showKey();
     // A button that is disabled loses the keyboard.
-    if (document.activeElement === document.body) at("sign").focus();
+    if (document.activeElement === document.body) at(key === undefined ? "key-file" : "sign").focus();
   }
   delete toSign.dataset.signing;
   at("sign-status").textContent = "";
 });
 
+for (const clause of toSign.querySelectorAll("pre.clause")) typeset(clause);
 await takeUpKey();
 toSign.dataset.ready = "yes";

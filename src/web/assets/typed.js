@@ -22,6 +22,7 @@ function recall(name) {
 
 let kept = recall(TYPED);
 const asked = recall(ASKED);
+let isFilledIn = false;
 
 function fieldsOf(form) {
   const fields = [...form.elements].filter((field) => field.id !== "" && field.matches(FIELDS));
@@ -35,6 +36,7 @@ function fillIn(fields) {
     const state = typeof was === "boolean" ? "checked" : "value";
     if (!field?.matches(FIELDS) || field[state] === was) continue;
     field[state] = was;
+    isFilledIn = true;
     const group = field.closest("details");
     if (group) group.open = true;
   }

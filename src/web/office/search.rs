@@ -143,6 +143,7 @@ pub(in crate::web) async fn find(
         if page.steps.is_empty() {
             return Ok(Redirect::to(&format!("/submissions/{id}")).into_response());
         }
+        page.ticked.retain(|known| *known != id);
         page.ticked.push(id);
         return Ok(f.show(&page));
     }

@@ -42,6 +42,7 @@ use crate::{
         ServiceError,
         access::Stated,
         authorize::Action,
+        compare::is_history,
         review::{Attested, ForReview, FoundInFile, ScanTold},
     },
     store::{ledger::Role, people::WorkFilter},
@@ -297,9 +298,14 @@ fn side(manifest: &Manifest, from: usize) -> Side {
     let files = manifest.files();
     // What fits on one page is on each of them, to be compared with every part of the other side.
     let from = if files.len() > LISTED { from } else { 0 };
+    // The work itself comes before the history that git keeps of it.
+    let ordered = files
+        .iter()
+        .filter(|file| !is_history(file))
+        .chain(files.iter().filter(|file| is_history(file)));
     Side {
         role: manifest.role().as_str(),
-        files: files.iter().skip(from).take(LISTED).map(listed).collect(),
+        files: ordered.skip(from).take(LISTED).map(listed).collect(),
         more: files.len().saturating_sub(from).saturating_sub(LISTED),
     }
 }

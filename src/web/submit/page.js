@@ -20,6 +20,7 @@ function articleOf({ title: heading, subject, texts, lines, sha256: digest, byte
     shown.open = NOTICES.includes(set);
     shown.querySelector("summary span").textContent = set;
     shown.querySelector("pre").textContent = content;
+    typeset(shown.querySelector("pre"));
     text.before(shown);
   }
   text.remove();

@@ -40,6 +40,8 @@ fn what_is_written_outlives_a_search() {
     says(&site, &id);
     site.fill_in("concerned", &id);
     site.is_sound("search-in-case");
+    site.keys("#words", &format!("nowhere{ENTER}"));
+    says(&site, "Nothing found");
     site.enter("button[value=triaged]", "Being looked at");
     let typed = "return ['text', 'concerned'].map(id => document.getElementById(id).value)";
     assert_eq!(browser.run(typed), json!(["It is their memo.", id]));
@@ -53,6 +55,12 @@ fn what_is_written_outlives_a_search() {
     browser.wait("return document.activeElement.id === 'evidence'");
     browser.run("document.activeElement.value = ''");
     site.enter("main form button", "Read, then sign");
+    browser.wait("return !document.getElementById('sign').disabled");
+    // Whoever finds the page open after the session signs nothing without the key file.
+    site.end_session();
+    site.keys("#sign", ENTER);
+    browser.wait("return !document.getElementById('key-needed').hidden");
+    browser.choose("#key-file", scene.key("lena").as_ref());
     browser.wait("return !document.getElementById('sign').disabled");
     site.keys("#sign", ENTER);
     assert!(comes_to("triaged").to_string().contains(&id));

@@ -167,6 +167,7 @@ search-program = Programm
 search-program-hint = Lassen Sie das leer, um in allen Programmen zu suchen. Für Wörter in Dateien, oder nur nach Tag oder Stand, nennen Sie eines.
 search-take = Wählen Sie, worum es in dem Einwand geht, und dann den nächsten Schritt:
 search-more = Weitersuchen
+search-again = Neu suchen
 search-words = Wörter
 search-words-hint = Sie stehen in dem, was zu einer Einreichung gesagt wurde, oder in Namen ihrer Dateien. Auch die Nummer einer Einreichung geht.
 search-file = Fingerabdruck einer Datei

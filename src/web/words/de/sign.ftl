@@ -11,6 +11,7 @@ sign-busy = Unterschreibt und prüft die Quittungen …
 sign-other-key = Das ist ein anderer Schlüssel als der, mit dem Sie angemeldet sind. Wählen Sie jenen.
 sign-changed = Diese Seite wurde nach dem Laden verändert. Laden Sie sie neu.
 sign-done = Unterschrieben
+sign-over = Sie sind nicht mehr angemeldet. Wählen Sie zum Unterschreiben Ihre Schlüsseldatei.
 sign-done-hint = Ihr Browser hat jede Quittung bis zur Wurzel verfolgt, die das Register unterschrieben hat.
 
 # Taking consent back

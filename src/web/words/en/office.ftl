@@ -167,6 +167,7 @@ search-program = Program
 search-program-hint = Leave this empty to look into every program. To look for words inside files, or only by date or state, name one.
 search-take = Choose what the objection is about, then the next step:
 search-more = Search on
+search-again = Search again
 search-words = Words
 search-words-hint = They stand in what was said about a submission or in the names of its files. You can also enter the number of a submission.
 search-file = Fingerprint of a file

@@ -11,6 +11,7 @@ sign-busy = Signing, and checking the receipts …
 sign-other-key = This is another key than the one that you signed in with. Choose that one.
 sign-changed = This page was changed after it was loaded. Load it again.
 sign-done = Signed
+sign-over = You are not signed in any more. Choose your key file to sign.
 sign-done-hint = Your browser followed each receipt to the root that the log signed.
 
 # Taking consent back
