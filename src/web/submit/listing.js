@@ -4,7 +4,27 @@
 // so take a sixteenth of the device's memory at most. Not every browser says how much that is.
 const MEMORY_GIB = navigator.deviceMemory ?? 4;
 const WHOLE_MAX = (MEMORY_GIB * 2 ** 30) / 64;
-const PIECE = 8 * 2 ** 20;
+const PIECE = 2 ** 20;
+// Each word has the page draw its progress anew, on a core that is wanted here.
+const TOLD_EVERY = 16 * PIECE;
+
+// The browser reads ahead while a piece is hashed. Each piece takes the place of the one before it, where a browser
+// can do that; the others take no notice of the buffer.
+async function* piecesOf(file) {
+  const stream = file.stream();
+  let reader;
+  try {
+    reader = stream.getReader({ mode: "byob" });
+  } catch {
+    reader = stream.getReader();
+  }
+  for (let buffer = new ArrayBuffer(PIECE); ; ) {
+    const { done, value: piece } = await reader.read(new Uint8Array(buffer));
+    if (done) return;
+    yield piece;
+    buffer = piece.buffer;
+  }
+}
 
 async function digestOf(file, told) {
   if (file.size <= WHOLE_MAX) {
@@ -13,11 +33,15 @@ async function digestOf(file, told) {
     return digest;
   }
   const running = new Sha256();
-  for (let from = 0; from < file.size; from += PIECE) {
-    const piece = new Uint8Array(await file.slice(from, from + PIECE).arrayBuffer());
+  let untold = 0;
+  for await (const piece of piecesOf(file)) {
     running.update(piece);
-    told(piece.length);
+    untold += piece.length;
+    if (untold < TOLD_EVERY) continue;
+    told(untold);
+    untold = 0;
   }
+  told(untold);
   return running.finish();
 }
 

@@ -18,6 +18,7 @@ use crate::{
 
 pub const NEW: &str = "/submissions/new";
 const SHA256: &str = include_str!("../../../src/web/submit/sha256.js");
+const LISTING: &str = include_str!("../../../src/web/submit/listing.js");
 const SIGNED_OUT: &str = "You signed out in another tab";
 pub const HOSTILE: &str = "<img src=x onerror=alert(1)>\"'&";
 pub const SECRET: &str = "-----BEGIN PRIVATE KEY-----\n\
@@ -539,4 +540,12 @@ fn digests_taken_in_pieces_are_those_of_the_standard() {
     let digests = lengths.map(|length| json!(Hash::of(&letters(length)).to_hex()));
     let expected = [digests.clone(), digests].concat();
     assert_eq!(browser.run(&script), Value::Array(expected));
+
+    // On a device with so little memory, a file of three million bytes is a large one.
+    let script = format!(
+        "const navigator = {{ deviceMemory: 0.1 }};\n{SHA256}\n{LISTING}\n\
+         const file = new Blob([Uint8Array.from({{ length: 3e6 }}, (_, at) => 97 + at % 26)]);\
+         return digestOf(file, () => {{}}).then(digest => [...digest])"
+    );
+    assert_eq!(browser.run(&script), json!(Hash::of(&letters(3_000_000)).0));
 }
