@@ -3,7 +3,7 @@
 use std::{fmt, str::FromStr};
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use chrono::{DateTime, NaiveDate, NaiveDateTime, Utc};
+use chrono::{DateTime, Datelike as _, NaiveDate, SecondsFormat, Utc};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -63,7 +63,7 @@ impl Timestamp {
     #[must_use]
     pub fn from_unix_seconds(seconds: i64) -> Option<Self> {
         let instant = Self(DateTime::from_timestamp(seconds, 0)?);
-        (instant.to_string().len() == "YYYY-MM-DDThh:mm:ssZ".len()).then_some(instant)
+        (0..=9999).contains(&instant.0.year()).then_some(instant)
     }
 
     /// Seconds since 1970-01-01T00:00:00Z.
@@ -75,7 +75,7 @@ impl Timestamp {
 
 impl fmt::Display for Timestamp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.format("%Y-%m-%dT%H:%M:%SZ").fmt(f)
+        f.pad(&self.0.to_rfc3339_opts(SecondsFormat::Secs, true))
     }
 }
 
@@ -83,9 +83,9 @@ impl FromStr for Timestamp {
     type Err = ValueError;
 
     fn from_str(text: &str) -> Result<Self, ValueError> {
-        NaiveDateTime::parse_from_str(text, "%Y-%m-%dT%H:%M:%SZ")
+        DateTime::parse_from_rfc3339(text)
             .ok()
-            .and_then(|instant| Self::new(instant.and_utc()))
+            .and_then(|instant| Self::new(instant.to_utc()))
             .filter(|instant| instant.to_string() == text)
             .ok_or(ValueError::Form { required: "a UTC time such as 2026-01-31T09:30:00Z" })
     }
@@ -93,7 +93,7 @@ impl FromStr for Timestamp {
 
 impl fmt::Display for Date {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.format("%Y-%m-%d").fmt(f)
+        f.pad(&self.0.to_string())
     }
 }
 
@@ -101,7 +101,7 @@ impl FromStr for Date {
     type Err = ValueError;
 
     fn from_str(text: &str) -> Result<Self, ValueError> {
-        NaiveDate::parse_from_str(text, "%Y-%m-%d")
+        text.parse::<NaiveDate>()
             .ok()
             .map(Self)
             .filter(|date| date.to_string() == text)

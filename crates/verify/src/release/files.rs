@@ -14,9 +14,20 @@ use super::finding::FileFault;
 use crate::digest::ContentHasher;
 
 /// Bytes read at once: most files are one read, and what was read is still near the processor when it is hashed.
-pub(super) const CHUNK_BYTES: usize = 1 << 17;
+const CHUNK_BYTES: usize = 1 << 17;
 /// Deepest directory; paths of a manifest cannot be deeper.
 const DEPTH_MAX: usize = 2048;
+
+/// What files are read into. It begins at a page of memory, as the system's copy of a file does: into anything a few
+/// bytes behind that, some processors (AMD Zen 3) copy five times as slowly.
+#[repr(align(4096))]
+pub(super) struct Buffer(pub(super) [u8; CHUNK_BYTES]);
+
+impl Buffer {
+    pub(super) fn new() -> Box<Self> {
+        Box::new(Self([0; CHUNK_BYTES]))
+    }
+}
 
 /// A name and what is wrong with what goes by it.
 pub(super) type Wrong = (String, FileFault);

@@ -18,7 +18,7 @@ use uuid::Uuid;
 use super::SUBMISSIONS;
 use super::attested::Judge;
 use super::cache::{self, Memory};
-use super::files::{self, CHUNK_BYTES};
+use super::files::{self, Buffer};
 use super::finding::{FileFault, ReleaseFault};
 use super::lists::{self, Found, Listed, Lists, Unreadable};
 use super::queue::Queue;
@@ -82,8 +82,8 @@ impl Scan<'_> {
         thread::scope(|scope| {
             for _ in 0..self.jobs.get() {
                 scope.spawn(|| {
-                    let mut buffer = vec![0; CHUNK_BYTES];
-                    queue.work(|job| self.work(job, &queue, &mut buffer));
+                    let mut buffer = Buffer::new();
+                    queue.work(|job| self.work(job, &queue, &mut buffer.0));
                 });
             }
             let listed = self.read_lists(&queue);
@@ -190,10 +190,10 @@ impl Scan<'_> {
 
     /// Verifies one member on this thread; answers with its files if their lists are the released ones.
     pub(super) fn alone(&self, found: &Found) -> Option<Arc<MemberOpenings>> {
-        let (queue, mut buffer) = (Queue::new(1), vec![0; CHUNK_BYTES]);
-        let openings = self.member(found, &queue, &mut buffer);
+        let (queue, mut buffer) = (Queue::new(1), Buffer::new());
+        let openings = self.member(found, &queue, &mut buffer.0);
         queue.close();
-        queue.work(|job| self.work(job, &queue, &mut buffer));
+        queue.work(|job| self.work(job, &queue, &mut buffer.0));
         openings
     }
 
