@@ -152,6 +152,12 @@ pub trait People: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'a, Result<Vec<SubmissionRecord>, StoreError>>;
 
+    /// Those of these submissions that there are, in this order; a few hundred at most.
+    fn submissions_among<'a>(
+        &'a self,
+        ids: &'a [Uuid],
+    ) -> BoxFuture<'a, Result<Vec<SubmissionRecord>, StoreError>>;
+
     /// Submissions whose public word is not the one that was published, at most `limit`.
     fn submissions_due(
         &self,

@@ -37,8 +37,8 @@ use crate::store::{
 
 /// Most submissions of one answer.
 const FOUND_MAX: usize = 50;
-/// Submissions in one question.
-const PAGE: u32 = 200;
+/// Submissions in one question: a few more than an answer has.
+const PAGE: u32 = 64;
 /// Most submissions looked at for one answer: words are shared by all programs.
 const LOOKED_AT_MAX: usize = 5_000;
 /// Most submissions, and bytes of them, whose files are read for one answer.
@@ -285,18 +285,18 @@ impl Service {
                 Some(holder) => self.ledger.custodians().kept_by(holder, after, PAGE).await?,
                 None => self.ledger.search().find(&search.terms, after, PAGE).await?,
             };
-            if page.is_empty() {
-                return Ok(());
-            }
-            for id in page {
+            for record in self.ledger.people().submissions_among(&page).await? {
                 if search.is_full() {
                     search.answer.next = after.map(Place::Submission);
                     return Ok(());
                 }
-                after = Some(id);
-                let Some(record) = self.ledger.submission(id).await? else { continue };
+                after = Some(record.id);
                 self.look_at(search, record).await?;
             }
+            if page.len() < PAGE as usize {
+                return Ok(());
+            }
+            after = page.last().copied();
         }
     }
 

@@ -1,7 +1,7 @@
 //! Reads the log after it was written and notes by what each submission can be found.
 
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::HashMap,
     sync::Weak,
     time::{Duration, Instant},
 };
@@ -65,6 +65,14 @@ pub async fn keep_finding(service: Weak<Service>) {
     }
 }
 
+/// What was said about a submission, under its own key.
+struct Sealed {
+    submission: Uuid,
+    index: LeafIndex,
+    digest: Hash,
+    body: Vec<u8>,
+}
+
 /// Terms of submissions, as they are collected.
 struct Collected<'a> {
     key: &'a SubmissionKey,
@@ -89,23 +97,15 @@ impl Service {
         next = LeafIndex(last.index.0 + 1);
         let more = entries.len() == PAGE as usize;
         let mut collected = Collected { key: &key, terms: Vec::new(), known: HashMap::new() };
-        let sealed = |it: &&EntryRecord| it.content_type == ContentType::Sealed.as_str();
-        let entries: Vec<&EntryRecord> = entries.iter().filter(sealed).collect();
-        let indices: Vec<LeafIndex> = entries.iter().map(|entry| entry.index).collect();
-        let subjects = entries.iter().filter_map(|entry| Uuid::from_slice(&entry.subject).ok());
-        self.vault.remember_keys(&BTreeSet::from_iter(subjects)).await?;
-        for (entry, stored) in entries.iter().zip(self.ledger.payloads(&indices).await?) {
-            let (Ok(submission), Some((digest, stored))) =
-                (Uuid::from_slice(&entry.subject), stored)
-            else {
-                continue;
-            };
-            match self.collect(submission, (digest, stored), &mut collected).await {
+        let said = self.searchable(&entries).await?;
+        self.vault.remember_keys(&said.iter().map(|it| it.submission).collect()).await?;
+        for Sealed { submission, index, digest, body } in said {
+            match self.collect(submission, (digest, &body), &mut collected).await {
                 Ok(()) => {}
                 Err(error @ ServiceError::Store(_)) => return Err(error),
                 // What is damaged is found by `fsck`; nothing after it waits for that.
                 Err(error) => {
-                    tracing::error!(%submission, index = %entry.index, %error, "is not searched");
+                    tracing::error!(%submission, %index, %error, "is not searched");
                 }
             }
             if collected.terms.len() >= TERMS_AT_ONCE {
@@ -116,6 +116,21 @@ impl Service {
         let progress = Progress { next, last_leaf, made_with: made_with(&key) };
         self.ledger.search().note_progress(progress).await?;
         Ok(more)
+    }
+
+    /// What of these entries is searched. Reviews, decisions, accesses and cases are the record of others, and are not.
+    async fn searchable(&self, entries: &[EntryRecord]) -> Result<Vec<Sealed>, ServiceError> {
+        let sealed = entries.iter().filter(|it| it.content_type == ContentType::Sealed.as_str());
+        let indices: Vec<LeafIndex> = sealed.clone().map(|entry| entry.index).collect();
+        let stored = self.ledger.payloads(&indices).await?;
+        let said = sealed.zip(stored).filter_map(|(entry, stored)| {
+            let (digest, StoredPayload::Sealed { under, body }) = stored? else { return None };
+            let submission = Uuid::from_slice(&entry.subject).ok()?;
+            let is_own =
+                under.is_none_or(|under| under == submission) && submission.get_version_num() != 8;
+            is_own.then_some(Sealed { submission, index: entry.index, digest, body })
+        });
+        Ok(said.collect())
     }
 
     /// The first entry that was not read. What was made from another log, or with another key, begins
@@ -174,21 +189,16 @@ impl Service {
     async fn collect(
         &self,
         submission: Uuid,
-        (digest, stored): (Hash, StoredPayload),
+        (digest, body): (Hash, &[u8]),
         collected: &mut Collected<'_>,
     ) -> Result<(), ServiceError> {
-        let StoredPayload::Sealed { under, body } = stored else { return Ok(()) };
-        // Reviews, decisions and cases are the record of others, and are not searched.
-        if under.is_some_and(|under| under != submission) || submission.get_version_num() == 8 {
-            return Ok(());
-        }
         let key = match self.vault.existing_key(submission).await {
             Ok(key) => key,
             // Erased meanwhile.
             Err(KeysError::Destroyed { .. } | KeysError::Unknown { .. }) => return Ok(()),
             Err(error) => return Err(error.into()),
         };
-        let bytes = open_payload(&key, submission, &digest, &body)?;
+        let bytes = open_payload(&key, submission, &digest, body)?;
         let payload = Payload::parse(&bytes, true)?;
         for (_, text) in payload.summary().into_iter().filter(|(label, _)| !RANDOM.contains(label))
         {

@@ -285,6 +285,16 @@ impl People for SqliteLedger {
         .boxed()
     }
 
+    fn submissions_among<'a>(
+        &'a self,
+        ids: &'a [Uuid],
+    ) -> BoxFuture<'a, Result<Vec<SubmissionRecord>, StoreError>> {
+        async move {
+            super::standing::submissions_among(&mut *self.readers().acquire().await?, ids).await
+        }
+        .boxed()
+    }
+
     fn submissions_due(
         &self,
         limit: u32,

@@ -50,7 +50,8 @@ pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error
         .foreign_keys(true)
         .statement_cache_capacity(STATEMENTS_KEPT)
         .pragma("temp_store", "memory")
-        .pragma("wal_autocheckpoint", "4000");
+        // Whoever commits past this many pages waits until they are all in their places.
+        .pragma("wal_autocheckpoint", "1000");
     // Page caches in KiB, each for one connection.
     let (options, connections) = match role {
         PoolRole::Writer => {

@@ -13,6 +13,7 @@ use sqlx::{Row as _, SqliteConnection, sqlite::SqliteRow};
 use uuid::Uuid;
 
 use super::{
+    append::placeholders,
     legal::facts::is_held,
     read::{corrupt, index_of, number},
 };
@@ -132,6 +133,23 @@ pub(super) async fn submission(
         .fetch_optional(connection)
         .await?;
     row.as_ref().map(submission_of).transpose()
+}
+
+pub(super) async fn submissions_among(
+    connection: &mut SqliteConnection,
+    ids: &[Uuid],
+) -> Result<Vec<SubmissionRecord>, StoreError> {
+    if ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    let (columns, among) = (submission_columns(), placeholders(ids.len(), 1));
+    let sql = format!("SELECT {columns} FROM submissions WHERE id IN {among}");
+    let query = sqlx::query(sqlx::AssertSqlSafe(sql));
+    let query = ids.iter().fold(query, |query, id| query.bind(id.as_bytes().as_slice()));
+    let rows = query.fetch_all(connection).await?;
+    let mut records = rows.iter().map(submission_of).collect::<Result<Vec<_>, _>>()?;
+    records.sort_by_cached_key(|record| ids.iter().position(|id| *id == record.id));
+    Ok(records)
 }
 
 pub(super) async fn submissions_of(
