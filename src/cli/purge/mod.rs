@@ -13,13 +13,18 @@ mod staging;
 use std::{
     path::{Path, PathBuf},
     process::ExitCode,
+    time::Duration,
 };
 
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     log::{tree::verify_consistency, trust::TrustedCheckpoint},
 };
-use attestry_verify::{Arguments as Verification, follow::Follower, release::SUBMISSIONS};
+use attestry_verify::{
+    Arguments as Verification,
+    follow::Follower,
+    release::{SUBMISSIONS, taken_along_at},
+};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::Value;
 use uuid::Uuid;
@@ -42,6 +47,9 @@ use super::{
 
 /// Statements fetched at once.
 const REQUESTS_AT_ONCE: usize = 8;
+/// How often, and after which pause, a log is asked again whose checkpoint is older than that of the release.
+const LOOKS_AGAIN: usize = 10;
+const LOOK_PAUSE: Duration = Duration::from_millis(500);
 
 /// Which release.
 #[derive(clap::Args)]
@@ -168,7 +176,15 @@ async fn follow(
         Some(path) => sync::read(path, client)?,
         None => Follower::new(client.pin()?.origin()),
     };
-    let (known, trusted) = sync::follow(client, before).await?;
+    let (mut known, mut trusted) = sync::follow(client, before).await?;
+    // A download has its checkpoint at once, everybody else within a second.
+    for _ in 0..LOOKS_AGAIN {
+        if known.size() >= taken_along_at(folder.path()) {
+            break;
+        }
+        tokio::time::sleep(LOOK_PAUSE).await;
+        (known, trusted) = sync::follow(client, known).await?;
+    }
     require_same_past(client, folder, &trusted).await?;
     if let Some(path) = state {
         sync::keep(path, &known)?;
