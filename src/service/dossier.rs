@@ -62,6 +62,11 @@ pub(super) struct StatementsAbout {
 }
 
 impl StatementsAbout {
+    /// Whether consent to this one purpose was withdrawn after a position.
+    pub(super) fn is_taken_back_since(&self, purpose: Purpose, since: LeafIndex) -> bool {
+        self.taken_back.iter().any(|(at, purposes)| *at > since && purposes.contains(purpose))
+    }
+
     /// Whether the leaf is a statement about the submission.
     pub(super) fn contains(&self, leaf: Hash) -> bool {
         self.leaves.contains_key(&leaf)

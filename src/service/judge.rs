@@ -192,7 +192,13 @@ impl Service {
         let program = key.program.clone();
         let owned =
             Precondition::SubmissionOf { submission, owner, program, may_be_withdrawn: withdrawal };
-        Ok((vec![owned], effect.into_iter().collect()))
+        let mut effects = Vec::from_iter(effect);
+        if let Payload::Withdrawal(said) = payload
+            && let Scope::Purposes(purposes) = &said.body().scope
+        {
+            effects.extend(self.notices_of_narrowing(submission, purposes).await?);
+        }
+        Ok((vec![owned], effects))
     }
 
     /// What a statement takes the place of must be a statement of its kind about the submission.

@@ -28,6 +28,7 @@ use crate::store::{
     ledger::KeyRecord,
     outbox::NewMessage,
     recipients::{RecipientRecord, RecipientState},
+    releases::ReleaseRecord,
 };
 
 /// Recipients written to in one round, and entries read at once.
@@ -103,6 +104,9 @@ pub struct Removal {
     /// Submissions, the first of them.
     pub submissions: Vec<Uuid>,
 }
+
+/// A release, and the submissions in it that a notice is about.
+pub(super) type Copies<'a> = (&'a ReleaseRecord, &'a [Uuid]);
 
 impl Service {
     /// Who has copies of what a case takes down, for its officers.
@@ -289,7 +293,9 @@ impl Service {
     async fn write_to(&self, case: Uuid, recipient: Thumbprint) -> Result<(), ServiceError> {
         let asked = self.ledger.recipients().asked_in((case, recipient)).await?;
         let removals = self.removals_of(asked).await?;
-        let notices = self.notices(case, recipient, &removals).await?;
+        let copies: Vec<_> =
+            removals.iter().map(|it| (&it.record.release, &it.submissions[..])).collect();
+        let notices = self.notices((case, Occasion::RecipientAsked), recipient, &copies).await?;
         let written = match notices.is_empty() {
             true => Err("nobody knows where to write to"),
             false => Ok(&notices[..]),
@@ -297,13 +303,15 @@ impl Service {
         Ok(self.ledger.recipients().note_written((case, recipient), self.now(), written).await?)
     }
 
-    async fn notices(
+    /// The call and the letter to a recipient about a case or release, as far as it is known where they go.
+    pub(super) async fn notices(
         &self,
-        case: Uuid,
+        (about, occasion): (Uuid, Occasion),
         recipient: Thumbprint,
-        removals: &[Removal],
+        copies: &[Copies<'_>],
     ) -> Result<Vec<NewMessage>, ServiceError> {
-        let mut notices = Vec::from_iter(self.call_about(case, recipient, removals).await?);
+        let mut notices =
+            Vec::from_iter(self.call_about((about, occasion), recipient, copies).await?);
         let profile = match self.key(recipient).await?.person {
             Some(person) => self.profile(person).await?,
             None => None,
@@ -311,14 +319,14 @@ impl Service {
         let Some(profile) = profile else { return Ok(notices) };
         let to = Addressee { address: profile.email, name: Some(profile.name) };
         let value = |blank| match blank {
-            Blank::Number => case.to_string(),
-            Blank::Submissions => named(removals),
+            Blank::Number => about.to_string(),
+            Blank::Submissions => named(copies),
             Blank::Log => self.log.origin().to_owned(),
             Blank::Ground | Blank::Source | Blank::Link | Blank::Statement | Blank::Due => {
                 String::new()
             }
         };
-        notices.extend(self.message(case, Occasion::RecipientAsked, to, value).await?);
+        notices.extend(self.message(about, occasion, to, value).await?);
         Ok(notices)
     }
 
@@ -382,11 +390,11 @@ fn escalation_bound(recipient: Thumbprint) -> Hash {
 }
 
 /// Releases, and what to remove from each.
-fn named(removals: &[Removal]) -> String {
+fn named(copies: &[Copies<'_>]) -> String {
     let mut text = String::new();
-    for Removal { record, submissions } in removals {
+    for (release, submissions) in copies {
         // Writing into a string does not fail.
-        let _written = writeln!(text, "  {} {}:", record.release.program, record.release.version);
+        let _written = writeln!(text, "  {} {}:", release.program, release.version);
         for id in submissions.iter().take(NAMED_IN_LETTER) {
             let _written = writeln!(text, "    {id}");
         }

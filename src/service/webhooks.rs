@@ -15,7 +15,7 @@ use super::{
     Service, ServiceError,
     authorize::{Action, Thing},
     outbox::{GIVE_UP_AFTER_S, noted, open_beside, wait},
-    recipients::Removal,
+    recipients::Copies,
     rounds::{LOOK_EVERY, next_round},
     sealing::sealed_under,
 };
@@ -31,8 +31,6 @@ use crate::{
 
 /// Calls of one round, all at once: one that nobody answers keeps no other waiting.
 const PAGE: u32 = 20;
-/// Why somebody is called, as `type` of what is sent: the standard joins words by dots.
-const ASKED: &str = "recipient.asked";
 /// Submissions of one release that a call names; the standard wants calls small.
 const NAMED_MAX: usize = 100;
 
@@ -128,38 +126,41 @@ impl Service {
         open_beside(&key, record.under, &webhook_bound(record.under), &record.sealed)
     }
 
-    /// What a recipient is told by webhook, if they have one.
+    /// What a recipient is told by webhook, if they have one; sealed under the key of the case or release that it is
+    /// `about`.
     pub(super) async fn call_about(
         &self,
-        case: Uuid,
+        (about, occasion): (Uuid, Occasion),
         recipient: Thumbprint,
-        removals: &[Removal],
+        copies: &[Copies<'_>],
     ) -> Result<Option<NewMessage>, ServiceError> {
         if self.ledger.webhooks().webhook(recipient).await?.is_none() {
             return Ok(None);
         }
-        let releases: Vec<_> = removals
+        let releases: Vec<_> = copies
             .iter()
-            .map(|Removal { record, submissions }| {
+            .map(|(release, submissions)| {
                 json!({
-                    "program": record.release.program, "version": record.release.version,
-                    "release": record.release.id,
+                    "program": release.program, "version": release.version,
+                    "release": release.id,
                     "submissions": submissions.iter().take(NAMED_MAX).collect::<Vec<_>>(),
                     "names_all": submissions.len() <= NAMED_MAX,
                 })
             })
             .collect();
         let at = self.clock.now();
+        let case = (occasion == Occasion::RecipientAsked).then_some(about);
         let body = json!({
-            "type": ASKED,
+            // The standard joins words by dots.
+            "type": occasion.as_str().replace('-', "."),
             "timestamp": at.to_rfc3339_opts(chrono::SecondsFormat::Secs, true),
             "data": { "log": self.log.origin(), "case": case, "releases": releases },
         });
         let written = Written { recipient: recipient.to_string(), body: body.to_string() };
         let id = random_uuid(&*self.entropy);
-        let sealed = self.seal_beside(case, &call_bound(id), &written).await?;
-        let (occasion, channel) = (Occasion::RecipientAsked.as_str().to_owned(), Channel::Webhook);
-        Ok(Some(NewMessage { id, about: case, occasion, channel, sealed, at: at.timestamp() }))
+        let sealed = self.seal_beside(about, &call_bound(id), &written).await?;
+        let (occasion, channel) = (occasion.as_str().to_owned(), Channel::Webhook);
+        Ok(Some(NewMessage { id, about, occasion, channel, sealed, at: at.timestamp() }))
     }
 
     /// Makes the calls whose time has come.

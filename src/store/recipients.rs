@@ -137,6 +137,13 @@ pub trait Recipients: Send + Sync {
         of: (Uuid, Thumbprint),
     ) -> BoxFuture<'_, Result<Vec<RecipientRecord>, StoreError>>;
 
+    /// Who took which release with this submission along, at most `limit` pairs.
+    fn with_copies(
+        &self,
+        submission: Uuid,
+        limit: u32,
+    ) -> BoxFuture<'_, Result<Vec<(ReleaseRecord, Thumbprint)>, StoreError>>;
+
     /// What a case concerns among the members of a release, in order, at most `limit`.
     fn concerned_in(
         &self,

@@ -1,6 +1,10 @@
 //! Recipients who want to be called are, at public addresses only, until they answer.
 
-use attestry::webhook::{Caller, Reach};
+use attestry::{
+    store::outbox::Channel,
+    webhook::{Caller, Reach},
+};
+use attestry_proof::payload::withdrawal::{Purpose, Scope};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -72,6 +76,26 @@ async fn a_recipient_is_called_again_until_they_take_it() {
     clock::wait(server, 3_600);
     call(server, Reach::Loopback).await;
     receiver.is_left_alone();
+}
+
+#[tokio::test]
+async fn whoever_loses_the_purpose_of_a_release_is_told_once() {
+    let taken = Taken::new().await;
+    let (server, work) = (taken.server(), taken.works[0].id);
+    let mut receiver = Receiver::start(&[]).await;
+    let webhook = register(server, &taken.lab, &receiver.url).await;
+    let letters_after = async |purposes: &[Purpose]| {
+        taken.officers.withdraw_for(work, Scope::Purposes(purposes.to_vec())).await;
+        server.service.ledger().outbox().due(Channel::Mail, i64::MAX, 9).await.unwrap().len()
+    };
+    assert_eq!(letters_after(&[Purpose::Training]).await, 0, "the release is for evaluation");
+    assert_eq!(letters_after(&[Purpose::Evaluation]).await, 1);
+    assert_eq!(letters_after(&[Purpose::Training, Purpose::Evaluation]).await, 1);
+    call(server, Reach::Loopback).await;
+    let said = receiver.next().await.verified(webhook["secret"].as_str().unwrap());
+    assert_eq!((&said["type"], &said["data"]["case"]), (&json!("consent.narrowed"), &Value::Null));
+    assert_eq!(said["data"]["releases"][0]["submissions"], json!([work]), "{said}");
+    crate::support::fsck(taken.officers.server).await;
 }
 
 #[tokio::test]

@@ -63,6 +63,8 @@ words! {
         HoldReleased = "hold-released",
         /// Somebody has copies of what may not be used any more.
         RecipientAsked = "recipient-asked",
+        /// They have copies of what may not be used any more for the purpose of its release.
+        ConsentNarrowed = "consent-narrowed",
     }
 }
 
@@ -106,6 +108,7 @@ impl Occasion {
             | Self::SubmitterRestored
             | Self::SubmitterErased
             | Self::RecipientAsked => &[Blank::Number, Blank::Submissions],
+            Self::ConsentNarrowed => &[Blank::Submissions],
             Self::HoldPlaced | Self::HoldReminder => &[Blank::Number, Blank::Statement],
             Self::Countered | Self::Restored | Self::Closed | Self::HoldReleased => {
                 &[Blank::Number]

@@ -3,6 +3,7 @@
 mod create;
 mod evidence;
 mod links;
+mod narrowed;
 mod select;
 mod stream;
 

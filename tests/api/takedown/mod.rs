@@ -57,8 +57,12 @@ impl Scene {
     }
 
     pub async fn withdraw(&self, submission: Uuid) {
+        self.withdraw_for(submission, Scope::Everything).await;
+    }
+
+    pub async fn withdraw_for(&self, submission: Uuid, scope: Scope) {
         let policies = self.server.service.policies();
-        let payload = withdrawal(policies.clauses(), submission, Scope::Everything).to_bytes();
+        let payload = withdrawal(policies.clauses(), submission, scope).to_bytes();
         let draft = crate::support::Draft::new(&self.owner, submission, payload, self.server.now());
         self.server.send(&draft, &self.owner).await.status(201);
     }

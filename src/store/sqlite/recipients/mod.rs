@@ -19,10 +19,16 @@ use crate::store::{
     ledger::StoreError,
     outbox::{NewMessage, OutboxChange},
     recipients::{RecipientRecord, RecipientState, Recipients},
+    releases::ReleaseRecord,
 };
 
 const COLUMNS: &str = "releases.id, program, version, purpose, leaf_index, leaf_hash,
     case_id, recipient, state, changed_at, problem, confirmed, remains, escalation";
+
+const WITH_COPIES: &str = "SELECT DISTINCT releases.id, program, version, purpose, releases.leaf_index, leaf_hash, recipient
+     FROM release_members CROSS JOIN releases ON releases.id = release_members.release
+     CROSS JOIN release_downloads ON release_downloads.release = releases.id
+     WHERE submission = ? LIMIT ?";
 
 fn of_case() -> String {
     format!(
@@ -247,6 +253,21 @@ impl Recipients for SqliteLedger {
             let query = sqlx::query(sqlx::AssertSqlSafe(asked_in())).bind(recipient.0.0.to_vec());
             let rows = query.bind(case.as_bytes().to_vec()).fetch_all(self.readers()).await?;
             rows.iter().map(recipient_of).collect()
+        }
+        .boxed()
+    }
+
+    fn with_copies(
+        &self,
+        submission: Uuid,
+        limit: u32,
+    ) -> BoxFuture<'_, Result<Vec<(ReleaseRecord, Thumbprint)>, StoreError>> {
+        async move {
+            let query = sqlx::query(WITH_COPIES).bind(submission.as_bytes().to_vec()).bind(limit);
+            let rows = query.fetch_all(self.readers()).await?;
+            rows.iter()
+                .map(|row| Ok((release_of(row)?, key_of(row.try_get("recipient")?)?)))
+                .collect()
         }
         .boxed()
     }

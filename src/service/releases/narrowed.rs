@@ -1,0 +1,44 @@
+//! Consent that is withdrawn for single purposes. No case follows, since the work stays for the others; whoever took it
+//! along for such a purpose is told, in the transaction of the withdrawal.
+
+use attestry_policy::letters::Occasion;
+use attestry_proof::payload::withdrawal::Purpose;
+use uuid::Uuid;
+
+use crate::{
+    service::{Service, ServiceError},
+    store::{ledger::Effect, outbox::OutboxChange},
+};
+
+/// Most pairs of a release and a recipient that are written to; the feed and the log tell everybody.
+const COPIES_MAX: u32 = 10_000;
+
+impl Service {
+    /// The notices that go with such a withdrawal. One that cannot be written keeps nobody from withdrawing.
+    pub(in crate::service) async fn notices_of_narrowing(
+        &self,
+        submission: Uuid,
+        purposes: &[Purpose],
+    ) -> Result<Vec<Effect>, ServiceError> {
+        let mut copies = self.ledger.recipients().with_copies(submission, COPIES_MAX).await?;
+        copies.retain(|(release, _)| purposes.contains(&release.purpose));
+        if !copies.is_empty() {
+            // Saying it again writes to nobody again.
+            let about = self.statements_about(submission).await?;
+            copies
+                .retain(|(release, _)| !about.is_taken_back_since(release.purpose, release.index));
+        }
+        let mut messages = Vec::new();
+        for (release, recipient) in copies {
+            let about = (release.id, Occasion::ConsentNarrowed);
+            match self.notices(about, recipient, &[(&release, &[submission])]).await {
+                Ok(notices) => messages.extend(notices),
+                Err(error) => {
+                    tracing::error!(%submission, %recipient, %error, "a recipient is not told")
+                }
+            }
+        }
+        let queued = |message| Effect::Outbox(OutboxChange::Queue(Box::new(message)));
+        Ok(messages.into_iter().map(queued).collect())
+    }
+}
