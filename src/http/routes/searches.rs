@@ -67,7 +67,7 @@ pub struct FoundInfo {
 /// One answer.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SearchAnswer {
-    /// What was found, at most 50.
+    /// What was found, at most 20.
     pub found: Vec<FoundInfo>,
     /// How many submissions had their files read for the excerpt.
     pub read: u64,

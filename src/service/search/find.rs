@@ -35,10 +35,10 @@ use crate::store::{
     search::Term,
 };
 
-/// Most submissions of one answer.
-const FOUND_MAX: usize = 50;
+/// Most submissions of one answer. Each is a statement in the log, whether or not the officer reads that far.
+const FOUND_MAX: usize = 20;
 /// Submissions in one question: a few more than an answer has.
-const PAGE: u32 = 64;
+const PAGE: u32 = 32;
 /// Most submissions looked at for one answer: words are shared by all programs.
 const LOOKED_AT_MAX: usize = 5_000;
 /// Most submissions, and bytes of them, whose files are read for one answer.
