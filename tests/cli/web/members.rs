@@ -255,7 +255,9 @@ fn consent_is_taken_back(site: &Site, id: &str) {
     nothing_is_signed_without_a_receipt(site);
     let letters = |text: &str| text.replace(|it: char| !it.is_alphanumeric(), "");
     let typeset = browser.text("return document.querySelector('div.clause').textContent");
-    assert_eq!(letters(&typeset), letters(include_str!("../../../policies/clauses/en/e-sign.md")));
+    let source = include_str!("../../../policies/clauses/en/withdrawal.md");
+    let unanchored: String = source.lines().filter_map(|line| line.split(" {#").next()).collect();
+    assert_eq!(letters(&typeset), letters(&unanchored));
     let shown = browser.text("return document.querySelector('.payload').textContent");
     sign(site, "Your submission");
     let logged = browser.run(
