@@ -387,7 +387,7 @@ async fn a_rotation_whose_rewrap_fails_destroys_nothing() {
         assert!(rig.vault.rotate_keys().await.is_err());
         assert_eq!(rig.vault.parts().kek.epochs().await.unwrap(), [Epoch(1), Epoch(2)]);
         let moved_to = if how == PERSISTED { Epoch(2) } else { Epoch(1) };
-        assert_eq!(keyring.epoch_samples().await.unwrap()[0].epoch, moved_to);
+        assert_eq!(rig.vault.keyring().epoch_samples().await.unwrap()[0].epoch, moved_to);
         assert_eq!(rig.vault.rotate_keys().await.unwrap(), Epoch(3));
         let rig = rig.restart().await;
         assert_eq!(rig.vault.existing_key(SUBJECT).await.unwrap().as_bytes(), key.as_bytes());
