@@ -21,6 +21,8 @@ print(verified[0]["verdict"])
 
 INTERRUPTED = """
 import os, signal, threading, attestry
+# Whatever a shell starts in the background inherits that Ctrl-C is ignored.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 threading.Timer(0.2, os.kill, [os.getpid(), signal.SIGINT]).start()
 try:
     attestry.verify_dir("release", "pipe")
