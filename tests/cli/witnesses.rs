@@ -61,7 +61,6 @@ fn what_witnesses_signed_meets_a_policy_that_demands_them() {
     let settings = ["--witnesses", text(&asked), "--witnesses-every", "1"];
     let scene = reviewed_program_with(&settings);
     let log = VerifierKey::parse(scene.service.announced()["log_key"].as_str().unwrap()).unwrap();
-    witness.know(&log);
     let demanding = |name: &str, witness: &Witness| {
         let path = scene.at(name);
         fs::write(&path, format!("log {log}\n{}", quorum(&[witness], 1))).unwrap();
@@ -71,6 +70,11 @@ fn what_witnesses_signed_meets_a_policy_that_demands_them() {
     scene.join("pilot", "legal", "lena");
     let id = scene.submission_of("cara");
 
+    // As with most packs, no witness saw the checkpoint under which the submission began.
+    until("a checkpoint of all of it", || {
+        (measured(&scene, "attestry_checkpoint_waiting_entries") == 0.0).then_some(())
+    });
+    witness.know(&log);
     let size = cosigned(&scene, scene.entries()).to_string();
     let made = export(&scene, &id, "pack.zip", &["--at", &size]);
     let report = attestry(&["--json", "verify", &made, "--trust", &trust]).exits(DONE).json();

@@ -173,6 +173,17 @@ impl CheckpointBook {
         }
     }
 
+    /// For a checkpoint that lacks nothing but witnesses: its size, and one that meets the policy and proves it.
+    pub(crate) fn vouching_for(
+        &self,
+        judged: &Judged,
+    ) -> Option<(TreeSize, Arc<TrustedCheckpoint>)> {
+        let Judged::Unwitnessed { checkpoint, .. } = judged else { return None };
+        let (trusted, _) =
+            self.proving(checkpoint.origin(), checkpoint.size(), checkpoint.root())?;
+        Some((checkpoint.size(), trusted))
+    }
+
     /// Trees of checkpoints that lack nothing but witnesses.
     pub(crate) fn unwitnessed(&self) -> Vec<(Place, Hash)> {
         let roots = self.roots.read().unwrap_or_else(PoisonError::into_inner);

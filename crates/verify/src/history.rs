@@ -68,6 +68,11 @@ impl Histories {
         Self { trusted, continued_by }
     }
 
+    /// Where a checkpoint is among the trusted ones.
+    pub(crate) fn place_of(&self, checkpoint: &TrustedCheckpoint) -> Option<usize> {
+        self.trusted.binary_search_by(|trusted| id(trusted).cmp(&id(checkpoint))).ok()
+    }
+
     /// Logs with a checkpoint that is not proven to be a beginning of the largest. If all are, they
     /// agree with each other too; that one continues an older one which two do would not show it.
     pub(crate) fn unlinked(&self) -> Vec<Unlinked> {

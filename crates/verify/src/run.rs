@@ -147,7 +147,7 @@ pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
     let mut report = Report {
         keys_from,
         statements: statements.map(|(item, v)| StatementReport::new(&item.name, v)).collect(),
-        checkpoints: checkpoint_reports(&histories, &notes),
+        checkpoints: checkpoint_reports(&verifier, &histories, &notes),
         forks: verifier.checkpoints.forks(),
         forked_entries: places(settled.forked_entries),
         unlinked: histories.unlinked(),
@@ -309,7 +309,10 @@ fn is_earlier(name: &str, judged: &Judged, folders: &[ReleaseFolder]) -> bool {
     matches!(judged, Judged::Unwitnessed { .. }) && folders.iter().any(|it| it.has_statement(name))
 }
 
+/// The trusted checkpoints, then those that nothing vouches for. Witnesses sign few of a log's checkpoints, so one
+/// that lacks them is told with the one that they signed, if that is proven to continue it.
 fn checkpoint_reports(
+    verifier: &Verifier,
     histories: &Histories,
     notes: &[(&str, Arc<Judged>)],
 ) -> Vec<CheckpointReport> {
@@ -323,8 +326,16 @@ fn checkpoint_reports(
             }
         }
     }
-    let rest = notes.iter().filter_map(|(name, judged)| CheckpointReport::untrusted(name, judged));
-    reports.extend(rest);
+    for (name, judged) in notes {
+        let continued = verifier
+            .checkpoints
+            .vouching_for(judged)
+            .and_then(|(size, newer)| Some((size, reports.get_mut(histories.place_of(&newer)?)?)));
+        match continued {
+            Some((size, newer)) => newer.continues(size),
+            None => reports.extend(CheckpointReport::untrusted(name, judged)),
+        }
+    }
     reports
 }
 

@@ -6,7 +6,7 @@ use attestry_proof::hash::Hash;
 use attestry_proof::size::LeafIndex;
 use attestry_verify::{Report, Unlinked, Verdict, exit_code};
 
-use crate::world::{ALICE, BOB, ORIGIN, OTHER_TASK, TASK, World, verify, write};
+use crate::world::{ALICE, BOB, ORIGIN, OTHER_TASK, TASK, WITNESSES, World, verify, write};
 
 /// Two copies of one log, of sizes 8 and 10, that part after entry 4.
 fn parted() -> (World, World) {
@@ -188,4 +188,25 @@ fn a_shared_beginning_links_nothing() {
     write_consistency(root, "other.json", &other, 5);
     let report = verify(&[root], &trust).expect("usable input");
     assert_eq!(report.unlinked, [unlinked(10, vec![8])]);
+}
+
+#[test]
+fn a_checkpoint_needs_no_witnesses_if_they_saw_one_that_continues_it() {
+    let (forked, world) = parted();
+    let directory = tempfile::tempdir().expect("a directory");
+    let root = directory.path();
+    let trust = write(root, "trust.policy", &world.witnessed_policy());
+    let proof = world.proof(5, world.size(), &WITNESSES);
+    write(root, "entry.cose", &world.attach(5, vec![], Some(proof)));
+    let judged = || verify(&[root], &trust).expect("usable input");
+    assert!(judged().verified);
+
+    write(root, "first.checkpoint", &world.checkpoint(7, &[]));
+    assert!(!judged().verified, "nothing links the two");
+    write_consistency(root, "consistency.json", &world, 7);
+    let text = judged().to_text(false);
+    assert!(judged().verified && text.contains("proven to continue size 7"), "{text}");
+
+    write(root, "first.checkpoint", &forked.checkpoint(7, &[]));
+    assert!(!judged().verified, "the proof is of another history");
 }
