@@ -23,7 +23,10 @@ const GROUPS: [(&str, &[&str]); 10] = [
         ],
     ),
     ("hold", &["list", "show", "place", "acknowledge", "release"]),
-    ("release", &["create", "list", "accept", "export", "link", "fetch", "received", "diff"]),
+    (
+        "release",
+        &["create", "list", "accept", "export", "link", "fetch", "received", "prove", "diff"],
+    ),
     ("removals", &["list", "acknowledge"]),
     ("webhook", &["add", "list", "remove"]),
 ];

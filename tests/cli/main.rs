@@ -33,6 +33,7 @@ mod keys;
 mod links;
 mod mail;
 mod members;
+mod membership;
 mod page;
 mod page_attacked;
 mod pins;

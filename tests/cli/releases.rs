@@ -83,7 +83,7 @@ impl Released {
 }
 
 /// What a script beside this file prints.
-fn python(script: &str, arguments: &[&Path]) -> String {
+pub fn python(script: &str, arguments: &[&Path]) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut python = std::process::Command::new(root.join("tests/.tools/venv/bin/python"));
     let run = python.arg("-B").arg(root.join("tests/cli").join(script)).args(arguments).output();

@@ -79,6 +79,7 @@ fuzz_tests! {
     manifest_proof, fuzz_manifest_proof, Corpus::proofs("manifests", "attestry/manifest-proof/v1");
     release_members, fuzz_release_members, Corpus::vectors("releases").text(&["line"]);
     release_proof, fuzz_release_proof, Corpus::proofs("releases", "attestry/release-proof/v1");
+    membership_proof, fuzz_membership_proof, Corpus::folder("membership");
     payload, fuzz_payload, Corpus::folder("payload");
     pack_index, fuzz_pack_index, Corpus::folder("pack");
     custody_record, fuzz_custody_record, Corpus::folder("custody");

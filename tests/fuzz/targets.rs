@@ -29,7 +29,7 @@ use attestry_proof::manifest::{Manifest, ManifestProof};
 use attestry_proof::pack::{PackFault, PackIndex, check_files};
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::clearance_facts::ClearanceFacts;
-use attestry_proof::release::{LINE_BYTES, MemberList, ReleaseProof};
+use attestry_proof::release::{LINE_BYTES, MemberList, MembershipProof, ReleaseProof};
 use attestry_proof::size::{LeafIndex, TreeSize};
 use attestry_timestamp::{Certificate, Response, verify};
 use attestry_verify::follow::Follower;
@@ -216,6 +216,12 @@ pub fn fuzz_release_proof(data: &[u8]) {
     let Ok(proof) = ReleaseProof::parse(data) else { return };
     assert_eq!(ReleaseProof::parse(&proof.to_json()).as_ref(), Ok(&proof));
     assert!(proof.verify(&Hash::of(b"commitment"), 4, &[]).is_err(), "nothing was shown");
+}
+
+pub fn fuzz_membership_proof(data: &[u8]) {
+    let Ok(proof) = MembershipProof::parse(data) else { return };
+    assert_eq!(proof.to_bytes().as_deref(), Ok(data));
+    assert!(proof.verify(&Hash::of(b"commitment"), 2).is_err(), "it is of another release");
 }
 
 pub fn fuzz_payload(data: &[u8]) {

@@ -33,6 +33,9 @@ pub struct Arguments {
     /// Directory whose files are compared with the openings.
     #[arg(long, value_name = "DIR", requires = "openings")]
     pub files: Option<PathBuf>,
+    /// Files to find in a release, by their content; PATH is then the proof that `attestry release prove` made.
+    #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["sample", "cache"])]
+    pub released: Vec<PathBuf>,
     /// For releases: the size of the log as of which members have to be usable [default: the one that
     /// the release was judged at].
     #[arg(long, value_name = "SIZE")]
@@ -83,6 +86,7 @@ impl Arguments {
             keys: None,
             openings: None,
             files: None,
+            released: Vec::new(),
             as_of: None,
             status: None,
             sample: None,
@@ -225,6 +229,17 @@ pub enum InputError {
         /// The directory.
         path: PathBuf,
     },
+    /// A proof for some files came without any.
+    #[error("{}: a proof for single files and no release; name them with --released", path.display())]
+    ProofWithoutFiles {
+        /// The directory.
+        path: PathBuf,
+    },
+    /// Files came without a proof, or with several.
+    #[error(
+        "--released takes one proof that `attestry release prove` made, and no release beside it"
+    )]
+    FilesWithoutProof,
     /// There is no statement in the input.
     #[error("the input has no statement, so there is nothing to verify")]
     NoStatement,

@@ -74,6 +74,7 @@ pub fn run_showing(arguments: &Arguments, progress: &Progress) -> Result<Report,
     if memory.is_some() && folders.len() != 1 {
         return Err(InputError::CacheOfSeveral { found: folders.len() });
     }
+    require_proof_with_files(&folders, &arguments.released)?;
     let options = Options {
         jobs: arguments.jobs.unwrap_or_else(pool::all_cores),
         as_of: arguments.as_of,
@@ -86,8 +87,10 @@ pub fn run_showing(arguments: &Arguments, progress: &Progress) -> Result<Report,
         if let Some(followed) = &followed {
             require_followed(arguments, folder, named(), followed)?;
         }
-        let judged = folder.judge(&verifier, named(), options, memory.as_mut(), progress);
-        report.releases.push(judged);
+        report.releases.push(match arguments.released.as_slice() {
+            [] => folder.judge(&verifier, named(), options, memory.as_mut(), progress),
+            files => folder.judge_files(files, named(), options),
+        });
     }
     report.unmatched.extend(releases_not_read(&arguments.paths, &folders, named()));
     report.decide();
@@ -95,6 +98,19 @@ pub fn run_showing(arguments: &Arguments, progress: &Progress) -> Result<Report,
         write_cache(path, &memory.into_cache().to_bytes())?;
     }
     Ok(report)
+}
+
+/// Whoever expects a release is not answered about a proof for some files, nor the other way round.
+fn require_proof_with_files(
+    folders: &[ReleaseFolder],
+    files: &[PathBuf],
+) -> Result<(), InputError> {
+    match (folders.iter().find(|folder| folder.is_proof()), files) {
+        (None, []) => Ok(()),
+        (Some(proof), []) => Err(InputError::ProofWithoutFiles { path: proof.path.clone() }),
+        (Some(_), _) if folders.len() == 1 => Ok(()),
+        _ => Err(InputError::FilesWithoutProof),
+    }
 }
 
 /// Everything that was given, judged, but for the lists and files of releases.

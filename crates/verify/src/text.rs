@@ -283,16 +283,9 @@ impl Text {
         let text = |text: &Option<String>| plain(text.as_deref().unwrap_or("unknown"));
         let (program, version) = (text(&release.program), text(&release.version));
         let what = format!("{program} {version}, cleared for {}", text(&release.purpose));
-        self.item("Release", &format!("{verdict} {}: {what}", plain(&release.directory)));
-        let ReleaseReport { members, members_read, members_left_out, files, bytes, .. } = release;
-        let sampled = if release.sampled { ", chosen at random" } else { "" };
-        self.item(
-            "Members",
-            &format!(
-                "{members}: {members_read} read{sampled}, {members_left_out} no longer usable and \
-                 not here; {files} files as released, {bytes} bytes"
-            ),
-        );
+        let label = if release.proven_files.is_some() { "Proof" } else { "Release" };
+        self.item(label, &format!("{verdict} {}: {what}", plain(&release.directory)));
+        self.members(release);
         if let Some(cache) = &release.cache {
             self.item("Cache", &cache.sentence());
         }
@@ -318,6 +311,26 @@ impl Text {
             self.item("Finding", &format!("{}: {count}", self.paint(code, RED)));
         }
         self.list("finding", release.findings.iter().map(|it| plain(&it.reason)));
+    }
+
+    fn members(&mut self, release: &ReleaseReport) {
+        if let Some(proven) = &release.proven_files {
+            self.item(
+                "Members",
+                &format!("{}, of which the proof shows single files", release.members),
+            );
+            let places = proven.iter().map(|it| plain(&format!("{} is {}", it.file, it.path)));
+            return self.list("file", places);
+        }
+        let ReleaseReport { members, members_read, members_left_out, files, bytes, .. } = release;
+        let sampled = if release.sampled { ", chosen at random" } else { "" };
+        self.item(
+            "Members",
+            &format!(
+                "{members}: {members_read} read{sampled}, {members_left_out} no longer usable and \
+                 not here; {files} files as released, {bytes} bytes"
+            ),
+        );
     }
 
     fn files(&mut self, files: &FilesReport) {

@@ -6,6 +6,7 @@ mod connect;
 pub(super) mod documents;
 pub(super) mod export;
 mod link;
+mod prove;
 pub(super) mod received;
 pub(super) mod returned;
 mod unpack;
@@ -44,6 +45,8 @@ pub enum Command {
     Fetch(link::FetchArguments),
     /// Verify a release where it was put, and state that it arrived (consumers).
     Received(received::Arguments),
+    /// Prove that some files are in a release, without showing the others.
+    Prove(prove::Arguments),
     /// Show which members came, went or changed between two versions.
     Diff(compare::Arguments),
 }
@@ -88,6 +91,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Link(arguments) => link::link(&arguments, output),
         Command::Fetch(arguments) => link::fetch(&arguments, output),
         Command::Received(arguments) => received::run(&arguments, output),
+        Command::Prove(arguments) => prove::run(arguments, output),
         Command::Diff(arguments) => compare::run(&arguments, output),
     }
 }

@@ -9,7 +9,7 @@
 
 pub mod cbor;
 pub mod content_type;
-mod item;
+pub(crate) mod item;
 pub mod key;
 pub mod message;
 pub mod receipt;

@@ -48,6 +48,11 @@ pub enum ManifestProofError {
 }
 
 impl ManifestProof {
+    /// Of parts that came in another document.
+    pub(crate) const fn of_parts(indices: Vec<usize>, lemmas: Vec<Hash>) -> Self {
+        Self { indices, lemmas }
+    }
+
     pub(super) fn build(leaves: &[Hash], indices: &[usize]) -> Result<Self, ManifestProofError> {
         let mut indices = indices.to_vec();
         indices.sort_unstable();

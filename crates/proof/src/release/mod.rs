@@ -9,6 +9,7 @@
 
 mod list;
 mod member;
+mod membership;
 mod openings;
 mod proof;
 #[cfg(test)]
@@ -16,5 +17,8 @@ mod tests;
 
 pub use list::{ListError, MAX_MEMBERS, MemberList};
 pub use member::{LINE_BYTES, Member, MemberError};
+pub use membership::{
+    MAX_MEMBERSHIP_BYTES, MembershipError, MembershipProof, ReleasedFile, ShownMember,
+};
 pub use openings::{MAX_OPENINGS_LINE_BYTES, MemberOpenings, MemberOpeningsError};
 pub use proof::{MAX_PROOF_BYTES, ReleaseProof, ReleaseProofError};

@@ -7,13 +7,12 @@ use super::*;
 use crate::{
     hash::Hash,
     manifest::{
-        FileRecord, Manifest, Role,
         batch::{self, BatchProofError, FILES},
         document::DocumentError,
     },
 };
 
-fn member(number: u64) -> Member {
+pub(super) fn member(number: u64) -> Member {
     let digest = |what: &str| Hash::of_parts(&[what.as_bytes(), &number.to_be_bytes()]);
     Member {
         submission: Uuid::from_u128(u128::from(number) << 64 | 7),
@@ -128,13 +127,7 @@ fn proofs_of_a_large_release_are_small() {
     let one = members.prove(&[654_321]).unwrap();
     assert_eq!(one.verify(&commitment, MEMBERS, &[member(654_321)]), Ok(()));
     let size = one.to_json().len();
-    let (path, media_type) = ("memo.pdf".to_owned(), "application/pdf".to_owned());
-    let file = FileRecord { path, size: 4096, media_type, sha256: Hash([1; 32]), salt: [2; 32] };
-    // Whoever has the file lacks its name, type and salt; size and digest they work out.
-    let record = file.path.len() + file.media_type.len() + 2 * file.salt.len();
-    let files = Manifest::new(Role::Deliverable, vec![file]).unwrap();
-    let whole = record + files.prove(&[0]).unwrap().to_json().len() + LINE_BYTES + size;
-    assert!(whole <= 2048, "{whole} bytes");
+    assert!(LINE_BYTES + size <= 2048, "{size} bytes");
     // Spread over the release without a pattern: multiples of a prime.
     let some: Vec<usize> = (1..=1000).map(|n| n * 7_368_787 % 1_000_000).collect();
     let many = members.prove(&some).unwrap();

@@ -11,7 +11,8 @@ use attestry_proof::log::note::MAX_NOTE_BYTES;
 use super::finding::{FileFault, ReleaseFault};
 use super::tally::Tally;
 use super::{
-    ATTESTATIONS, CHECKPOINT, DOCUMENTS, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, TASKS,
+    ATTESTATIONS, CHECKPOINT, DOCUMENTS, MEMBERS, MEMBERSHIP, OPENINGS, STATEMENTS, SUBMISSIONS,
+    TASKS,
 };
 use crate::input::ConsistencyPath;
 
@@ -24,6 +25,17 @@ const SIGN1: u8 = 0xd2;
 
 /// Looks at everything but submissions.
 pub(super) fn look(directory: &Path, tally: &Tally) {
+    look_in(directory, "", is_part, tally);
+    look_in(&directory.join(STATEMENTS), "statements/", is_statement, tally);
+}
+
+/// The same for a proof of single files.
+pub(super) fn look_in_proof(directory: &Path, tally: &Tally) {
+    let is_part = |entry: &DirEntry, kind: FileType| match entry.file_name().to_str() {
+        Some(STATEMENTS) => kind.is_dir(),
+        Some(CHECKPOINT | MEMBERSHIP) => kind.is_file(),
+        _ => false,
+    };
     look_in(directory, "", is_part, tally);
     look_in(&directory.join(STATEMENTS), "statements/", is_statement, tally);
 }

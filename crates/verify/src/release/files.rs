@@ -145,7 +145,7 @@ pub(super) fn content(
 }
 
 /// Reads as much as there was: what came since shows in the file's times.
-fn hash(file: &mut File, size: u64, buffer: &mut [u8]) -> io::Result<(Hash, u64)> {
+pub(super) fn hash(file: &mut File, size: u64, buffer: &mut [u8]) -> io::Result<(Hash, u64)> {
     let (mut hasher, mut length) = (ContentHasher::default(), 0);
     while length < size {
         match file.read(buffer) {

@@ -7,11 +7,11 @@ use attestry_proof::log::trust::TrustError;
 use attestry_proof::manifest::Role;
 use attestry_proof::payload::status::SubmissionStatus;
 use attestry_proof::payload::withdrawal::Purpose;
-use attestry_proof::release::{ListError, MemberOpeningsError};
+use attestry_proof::release::{ListError, MemberOpeningsError, MembershipError};
 use attestry_proof::size::LeafIndex;
 use uuid::Uuid;
 
-use super::SUBMISSIONS;
+use super::member_at;
 use crate::verdict::Verdict;
 
 /// One thing that keeps a release from being verified.
@@ -51,6 +51,9 @@ pub enum ReleaseFault {
     /// `members.jsonl` is no list of members, or ends in the middle of one.
     #[error("members.jsonl: {0}")]
     Members(#[from] ListError),
+    /// A proof for some files is malformed, or not one of this release.
+    #[error("membership.cbor: {0}")]
+    Membership(#[from] MembershipError),
     /// Members were added or cut off.
     #[error("members.jsonl has {found} members, the release {required}")]
     Count {
@@ -163,6 +166,9 @@ pub enum FileFault {
     /// It is there, and not listed.
     #[error("not in the release")]
     Extra,
+    /// A proof for some files has none with its content.
+    #[error("the proof shows no file with this content")]
+    NotShown,
     /// It has another length.
     #[error("changed: {found} bytes, the release has {required}")]
     Size {
@@ -222,6 +228,7 @@ impl ReleaseFault {
             Self::QuorumNotMet { .. } => "quorum-not-met",
             Self::Unreadable { .. } => "unreadable",
             Self::Members(_) => "members-malformed",
+            Self::Membership(_) => "membership-invalid",
             Self::Count { .. } => "members-count",
             Self::Commitment { .. } => "members-commitment",
             Self::Openings { .. } => "openings-invalid",
@@ -254,11 +261,7 @@ impl ReleaseFault {
     #[must_use]
     pub fn submission(&self) -> Option<Uuid> {
         match self {
-            Self::File { path, .. } => {
-                let inner = path.strip_prefix(SUBMISSIONS)?.strip_prefix('/')?;
-                let (id, _file) = inner.split_once('/').unwrap_or((inner, ""));
-                Uuid::try_parse(id).ok()
-            }
+            Self::File { path, .. } => member_at(path),
             Self::Openings { submission, .. } | Self::QuorumNotMet { submission, .. } => {
                 *submission
             }
@@ -280,6 +283,7 @@ impl FileFault {
         match self {
             Self::Missing => "file-missing",
             Self::Extra => "file-extra",
+            Self::NotShown => "file-not-shown",
             Self::Size { .. } | Self::Content { .. } | Self::Tasks => "file-changed",
             Self::Unsteady => "file-unsteady",
             Self::SymbolicLink => "symbolic-link",

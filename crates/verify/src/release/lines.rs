@@ -18,6 +18,13 @@ pub(super) fn open(path: &Path) -> io::Result<BufReader<File>> {
     }
 }
 
+/// Reads an ordinary file and one byte more than it may have, for its parser to refuse.
+pub(super) fn read_up_to(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    open(path)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
 /// Lines of a file, each with its line feed.
 pub(crate) struct Lines {
     file: BufReader<File>,

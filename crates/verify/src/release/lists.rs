@@ -192,7 +192,7 @@ impl Lists {
 }
 
 /// The submission that a line of file lists begins with.
-fn submission_of(line: &[u8]) -> Option<Uuid> {
+pub(super) fn submission_of(line: &[u8]) -> Option<Uuid> {
     let rest = line.strip_prefix(br#"{"submission":""#)?;
     Uuid::try_parse_ascii(rest.get(..36)?).ok()
 }

@@ -11,7 +11,9 @@ mod files;
 mod finding;
 pub(crate) mod lines;
 mod lists;
+mod membership;
 mod pairs;
+mod prove;
 mod queue;
 mod report;
 mod scan;
@@ -20,13 +22,13 @@ mod tally;
 mod tasks;
 mod words;
 
-use std::io::Read as _;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 use attestry_proof::hash::Hash;
 use attestry_proof::log::checkpoint::SignedCheckpoint;
+use attestry_proof::manifest::Role;
 use attestry_proof::payload::release::Release;
 use attestry_proof::release::MemberList;
 use attestry_proof::size::{LeafIndex, TreeSize};
@@ -37,7 +39,9 @@ use self::cache::Memory;
 pub use self::cache::{Cache, CacheError, CacheReport, CacheState};
 pub use self::finding::{FileFault, ReleaseFault};
 pub use self::lines::Statements;
+pub use self::membership::ProvenFile;
 pub use self::pairs::{Pair, PairFile, Pairs, PairsError, PairsRead};
+pub use self::prove::{ProofFiles, prove};
 pub use self::report::{ReleaseFinding, ReleaseReport, StatusReport};
 use self::scan::Scan;
 pub use self::status::StatusError;
@@ -68,6 +72,19 @@ pub const SUBMISSIONS: &str = "submissions";
 pub const TASKS: &str = "tasks.jsonl";
 /// Documents beside the evidence. They prove nothing, and nothing rests on them.
 pub const DOCUMENTS: [&str; 4] = ["README.md", "SHA256SUMS", "croissant.json", "provenance.json"];
+/// A proof for some files. It comes with statements and checkpoint, in place of all other parts.
+pub const MEMBERSHIP: &str = "membership.cbor";
+
+/// Where a file of a member is in the directory.
+fn place_of(submission: Uuid, role: Role, path: &str) -> String {
+    format!("{SUBMISSIONS}/{submission}/{}/{path}", role.as_str())
+}
+
+/// The member that a path in the directory belongs to.
+fn member_at(path: &str) -> Option<Uuid> {
+    let inner = path.strip_prefix(SUBMISSIONS)?.strip_prefix('/')?;
+    Uuid::try_parse(inner.split('/').next()?).ok()
+}
 
 /// How a release is verified.
 #[derive(Clone, Copy, Debug)]
@@ -102,7 +119,7 @@ impl ReleaseFolder {
     /// A directory that has any part of a release: if others were taken away, that is to be found.
     pub(crate) fn at(path: &Path) -> Option<Self> {
         let has = |name: &&str| path.join(name).exists();
-        let is_one = [MEMBERS, OPENINGS, ATTESTATIONS].iter().any(has)
+        let is_one = [MEMBERS, OPENINGS, ATTESTATIONS, MEMBERSHIP].iter().any(has)
             || (path.join(STATEMENTS).exists() && has_work(&path.join(SUBMISSIONS)));
         is_one.then(|| Self { path: path.to_owned() })
     }
@@ -138,7 +155,8 @@ impl ReleaseFolder {
         if let Some(memory) = &mut memory {
             memory.begin(stated.leaf);
         }
-        let words = words_about(&self.path, &own, &stated, (options.followed, options.as_of));
+        let came_at = taken_along_at(&self.path);
+        let words = words_about(came_at, &own, &stated, (options.followed, options.as_of));
         progress.begin(release.count);
         let keys = keys_known(verifier, &own, options.followed);
         let scan = Scan {
@@ -250,17 +268,15 @@ fn had_ended(verdict: &StatementVerdict, followed: Option<&Follower>) -> bool {
 /// the released files any more. That the checkpoint is the log's is judged with the other evidence.
 #[must_use]
 pub fn taken_along_at(directory: &Path) -> TreeSize {
-    let mut note = Vec::new();
-    let file = lines::open(&directory.join(CHECKPOINT));
-    let read = file.and_then(|file| file.take(MAX_STATEMENT_BYTES as u64).read_to_end(&mut note));
-    let signed = read.ok().and_then(|_| SignedCheckpoint::parse(&note).ok());
+    let note = lines::read_up_to(&directory.join(CHECKPOINT), MAX_STATEMENT_BYTES);
+    let signed = note.ok().and_then(|note| SignedCheckpoint::parse(&note).ok());
     signed.map_or(TreeSize(0), |signed| signed.checkpoint().size())
 }
 
 /// What is known of members since the release was judged: all that a log says that was followed, or what lies
-/// in the directory up to the size asked about.
+/// in the directory up to the size asked about. It was last taken along when the log had the size `came_at`.
 fn words_about(
-    directory: &Path,
+    came_at: TreeSize,
     own: &[&StatementVerdict],
     stated: &Stated<'_>,
     (followed, as_of): (Option<&Follower>, Option<u64>),
@@ -268,8 +284,7 @@ fn words_about(
     let Some(followed) = followed else { return words_since(own, stated.release, as_of) };
     let mut words = words_since(own, stated.release, None);
     // A download brings the statement anew too: a newer checkpoint alone is none.
-    let came_at = taken_along_at(directory).min(stated.proven_at);
-    words.add_followed(stated.release, followed, came_at);
+    words.add_followed(stated.release, followed, came_at.min(stated.proven_at));
     words
 }
 

@@ -23,7 +23,8 @@ use super::scan::Scan;
 use super::tally::{Progress, Tally};
 use super::words::Words;
 use super::{
-    MEMBERS, ReleaseFolder, SUBMISSIONS, keys_known, require_all, the_release, words_about,
+    MEMBERS, ReleaseFolder, SUBMISSIONS, keys_known, place_of, require_all, taken_along_at,
+    the_release, words_about,
 };
 use crate::arguments::{Arguments, InputError};
 use crate::pool;
@@ -164,7 +165,7 @@ impl Pairs {
         folder.look_beside(&beside);
         Ok(Self {
             folder: directory.to_owned(),
-            words: words_about(directory, &own, &stated, (followed.as_ref(), None)),
+            words: words_about(taken_along_at(directory), &own, &stated, (followed.as_ref(), None)),
             keys: keys_known(&verifier, &own, followed.as_ref()),
             release: stated.release.clone(),
             verifier,
@@ -319,9 +320,8 @@ impl Pair {
 
 impl PairFile {
     fn all(submission: Uuid, manifest: &Manifest) -> Vec<Self> {
-        let side = format!("{SUBMISSIONS}/{submission}/{}", manifest.role().as_str());
         let files = manifest.files().iter().map(|file| Self {
-            path: format!("{side}/{}", file.path),
+            path: place_of(submission, manifest.role(), &file.path),
             name: file.path.clone(),
             media_type: file.media_type.clone(),
             size: file.size,

@@ -9,6 +9,7 @@ use serde::Serialize;
 use super::cache::{CacheReport, CacheState};
 use super::finding::ReleaseFault;
 use super::lists::Listed;
+use super::membership::ProvenFile;
 use super::tally::Tally;
 use super::{Options, Stated};
 use crate::verdict::Verdict;
@@ -47,6 +48,9 @@ pub struct ReleaseReport {
     pub files: u64,
     /// Bytes of them.
     pub bytes: u64,
+    /// With a proof for some files, where those are in the release. No member is read then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub proven_files: Option<Vec<ProvenFile>>,
     /// What was taken from a cache instead of reading it; `null` if none was asked for.
     pub cache: Option<CacheReport>,
     /// Statements of contractors that are verified; `null` if they were not looked at.
@@ -112,6 +116,7 @@ impl ReleaseReport {
             sampled: false,
             files: 0,
             bytes: 0,
+            proven_files: None,
             cache: None,
             attestations: None,
             status: StatusReport::default(),

@@ -6,8 +6,8 @@ use attestry_proof::release::MemberOpenings;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::SUBMISSIONS;
 use super::pairs::effort;
+use super::place_of;
 
 /// What was asked for, and the work that answered it. Paths are relative to the directory.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -47,8 +47,7 @@ impl Task {
 }
 
 fn paths(submission: Uuid, manifest: &Manifest) -> Vec<String> {
-    let side = format!("{SUBMISSIONS}/{submission}/{}", manifest.role().as_str());
-    manifest.files().iter().map(|file| format!("{side}/{}", file.path)).collect()
+    manifest.files().iter().map(|file| place_of(submission, manifest.role(), &file.path)).collect()
 }
 
 /// Whether a line is the one of a member. `statements` are its contractor's, unless they are left alone.
