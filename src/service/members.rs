@@ -90,6 +90,25 @@ impl Service {
         Ok(members)
     }
 
+    /// Names of those who hold these keys, as far as they are members of the caller's program and have one.
+    ///
+    /// # Errors
+    /// As for [`Service::members`].
+    pub async fn names_of(
+        &self,
+        caller: &KeyRecord,
+        keys: BTreeSet<Thumbprint>,
+    ) -> Result<BTreeMap<Thumbprint, String>, ServiceError> {
+        self.authorize(Some(caller), Action::ReadMembers, Thing::Program(&caller.program))?;
+        let mut names = BTreeMap::new();
+        for key in keys {
+            let member = self.ledger.key(key).await?.filter(|it| it.program == caller.program);
+            let Some(person) = member.and_then(|member| member.person) else { continue };
+            names.extend(self.profile(person).await?.map(|profile| (key, profile.name)));
+        }
+        Ok(names)
+    }
+
     /// Keys of the members of the caller's program who have this name or e-mail address, whatever its capitals: of
     /// each the one that took the place of those before it.
     ///

@@ -259,6 +259,16 @@ struct Custodian {
 /// Names by key, as far as the reader may know them.
 type Names = BTreeMap<Thumbprint, String>;
 
+/// Of the officer's program, those whom a hold is on or names.
+async fn names_in(app: &AppState, officer: &KeyRecord, hold: &HoldTold) -> Result<Names, Problem> {
+    let contractor = match hold.said.as_ref().map(|said| &said.scope) {
+        Some(HoldScope::Contractor(key)) => Some(key.0),
+        _ => None,
+    };
+    let keys = hold.custodians.iter().map(|custodian| custodian.key).chain(contractor);
+    Ok(app.service.names_of(officer, keys.collect()).await?)
+}
+
 fn name_of(names: &Names, key: Thumbprint) -> String {
     names.get(&key).cloned().unwrap_or_else(|| key.to_string())
 }
@@ -290,8 +300,7 @@ pub(in crate::web) async fn show(
     let is_asked = |it: &CustodianTold| it.key == own && it.acknowledged.is_none();
     let is_in_place = hold.record.released.is_none();
     let is_officer = may_place(&app, key) && hold.record.program == key.program;
-    let known = if is_officer { members(&app, key).await?.known } else { Vec::new() };
-    let names: Names = known.into_iter().map(|holder| (holder.key, holder.name)).collect();
+    let names = if is_officer { names_in(&app, key, &hold).await? } else { Names::new() };
     let custodian = |it: &CustodianTold| Custodian {
         name: name_of(&names, it.key),
         reached: it.reached.as_str(),
