@@ -8,6 +8,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
 use crate::{
@@ -15,10 +16,12 @@ use crate::{
     releases::{Released, codes, copied},
     scene::Scene,
     support::{DONE, REFUSED, Run, Service, USAGE, attestry, finish, names, program},
+    takedown::{reaches, step, until},
 };
 
 /// What somebody says who has nothing left.
-const ALL_GONE: [&str; 7] = ["--copies", "gone", "--backups", "none", "--derived", "none", "--yes"];
+pub const ALL_GONE: [&str; 7] =
+    ["--copies", "gone", "--backups", "none", "--derived", "none", "--yes"];
 
 /// Longest wait for the service to publish a word.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -79,7 +82,7 @@ impl Taken {
 }
 
 /// Waits until the log says of so many submissions that they may not be used.
-fn published(scene: &Scene, not_usable: u32) {
+pub fn published(scene: &Scene, not_usable: u32) {
     let (state, end) = (scene.at("log.state"), Instant::now() + PATIENCE);
     while Instant::now() < end {
         let sync = ["sync", "--state", &state, "--purpose", "evaluation"];
@@ -137,23 +140,71 @@ fn a_hold_on_one_member_passes_and_keeps_no_other() {
     assert_eq!(purged["taken_back"], json!([other]));
 }
 
+fn clear_with_another_request(scene: &Scene, id: &str) {
+    fs::write(scene.path("request/mail.txt"), "Another request.\n").unwrap();
+    let amends = |member: &&str| scene.amend(member, id, &format!("{member}-again")).code == DONE;
+    assert!(["cara", "carl"].iter().any(amends));
+    published(scene, 1);
+    crate::review::accept(scene, "rosa", id);
+    published(scene, 0);
+}
+
 #[test]
 fn what_is_cleared_again_with_other_files_goes() {
     let released = Released::taken_along();
     let Released { scene, ids: [changed, _] } = &released;
-    fs::write(scene.path("request/mail.txt"), "Another request.\n").unwrap();
-    let amends =
-        |member: &&str| scene.amend(member, changed, &format!("{member}-again")).code == DONE;
-    assert!(["cara", "carl"].iter().any(amends));
-    published(scene, 1);
-    crate::review::accept(scene, "rosa", changed);
-    published(scene, 0);
+    clear_with_another_request(scene, changed);
     assert_eq!(codes(&released.export("1.0", "release").1["report"]), ["cleared-anew"]);
     let (state, _) = followed(scene);
     let verified = || released.verify(&scene.path("release"), &["--status", &state]);
     assert_eq!(codes(&verified().1), ["cleared-anew"]);
     let purged = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
     assert_eq!((&purged["removed"], verified().0), (&json!([changed]), DONE));
+}
+
+/// Has two officers erase one file of a submission, and close the case while the lab still has it.
+fn erase_file(scene: &Scene, submission: &str, file: &Path) {
+    scene.join("pilot", "legal", "lena");
+    scene.join("pilot", "legal", "leo");
+    let letter = scene.at("letter.txt");
+    fs::write(&letter, "That mail is about me.\n").unwrap();
+    let open = ["case", "open", "--received", &letter, "--ground", "gdpr-erasure"];
+    let opened = scene.run("lena", &open).exits(DONE).json();
+    let case = opened["case"].as_str().unwrap();
+    reaches(scene, case, "acknowledged");
+    let concerns = format!("{submission}:{}", Hash::of(&fs::read(file).unwrap()));
+    step(scene, case, "triaged", "content-identified", &["--concerns", &concerns]);
+    step(scene, case, "quarantined", "content-locked", &[]);
+    step(scene, case, "reviewing", "review-begun", &[]);
+    step(scene, case, "upheld", "erasure-due", &["--because", "It is about you."]);
+    scene.run("leo", &["case", "approve", case, "--yes"]).exits(DONE);
+    step(scene, case, "remediating", "erasure-approved", &[]);
+    reaches(scene, case, "propagating");
+    let (lab, because) = (scene.thumbprint("lab"), ["--because", "Counsel wrote to them."]);
+    let escalate = [&["case", "escalate", case, "--recipient", &lab][..], &because].concat();
+    until("the lab is asked", || (scene.run("lena", &escalate).code == DONE).then_some(()));
+    step(scene, case, "closed", "recipients-escalated", &because);
+}
+
+#[test]
+fn a_case_still_gets_what_was_cleared_again_without_the_erased_file() {
+    let released = Released::taken_along();
+    let taken = Taken { directory: released.scene.path("release"), released };
+    let (scene, changed) = (&taken.released.scene, &taken.released.ids[1]);
+    erase_file(scene, changed, &scene.path("request/mail.txt"));
+    assert_eq!(taken.removals()[0]["submissions"], json!([changed]));
+    clear_with_another_request(scene, changed);
+
+    let before = names(&taken.directory);
+    let refused = taken.purge(&ALL_GONE).exits(REFUSED).json();
+    assert!(refused["error"].as_str().unwrap().contains("export the release again"), "{refused}");
+    assert_eq!(names(&taken.directory), before);
+    assert_eq!(taken.removals()[0]["confirmed_index"], json!(null));
+    taken.released.export("1.0", "release");
+    assert_eq!(taken.purge(&[]).exits(DONE).json()["removed"], json!([changed]));
+    taken.purge(&ALL_GONE).exits(DONE);
+    assert_eq!(taken.removals()[0]["state"], "purge-confirmed");
+    taken.require_purged();
 }
 
 #[test]

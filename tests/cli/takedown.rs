@@ -51,7 +51,7 @@ fn shown(scene: &Scene, case: &str) -> Value {
     scene.run("lena", &["case", "show", case]).exits(DONE).json()
 }
 
-fn reaches(scene: &Scene, case: &str, state: &str) -> Value {
+pub fn reaches(scene: &Scene, case: &str, state: &str) -> Value {
     until(state, || Some(shown(scene, case)).filter(|shown| shown["case"]["state"] == state))
 }
 
@@ -68,7 +68,7 @@ fn case_of(scene: &Scene, submission: &str) -> String {
     })
 }
 
-fn step(scene: &Scene, case: &str, to: &str, reason: &str, more: &[&str]) {
+pub fn step(scene: &Scene, case: &str, to: &str, reason: &str, more: &[&str]) {
     let command = ["case", "step", case, to, "--reason", reason, "--yes"];
     scene.run("lena", &[&command[..], more].concat()).exits(DONE);
 }

@@ -116,10 +116,15 @@ async fn first_an_invitation_for_the_roles_given_then_a_session_for_the_key() {
     call.send().await.refused(KEY_NEEDED);
     // Nor does a form of a page do it.
     let path = format!("/program/members/{}", member.thumbprint());
-    let call = browser.call(server, Method::POST, path);
-    let call = call.header("content-type", "application/x-www-form-urlencoded");
-    let form = format!("csrf_token={}&reason=lost", browser.csrf);
-    call.body(form).send().await.refused(KEY_NEEDED);
+    let form = || {
+        let call = browser.call(server, Method::POST, &path);
+        let call = call.header("content-type", "application/x-www-form-urlencoded");
+        call.body(format!("csrf_token={}&reason=lost", browser.csrf))
+    };
+    form().send().await.refused(KEY_NEEDED);
+    let page = form().header("accept", "text/html,application/xhtml+xml").send().await.status(403);
+    let page = String::from_utf8(page.body).unwrap();
+    assert!(page.contains("This needs your key") && page.contains("/sign-in?anew=yes"), "{page}");
     // Signing out works as from any other session.
     let end = browser.call(server, Method::DELETE, "/api/v1/sessions/current");
     end.send().await.status(204);
