@@ -85,7 +85,7 @@ pub struct Arguments {
     /// Witnesses that cosign checkpoints as the log grows: a trust policy that has their addresses.
     #[arg(long, value_name = "FILE")]
     witnesses: Option<PathBuf>,
-    /// Least time from one cosignature of a witness to the next, in seconds.
+    /// Least time from one checkpoint that witnesses are shown to the next, in seconds.
     #[arg(long, value_name = "SECONDS", default_value = "60")]
     witnesses_every: NonZeroU32,
 }

@@ -124,6 +124,8 @@ pub struct Service {
     disk: Option<Disk>,
     /// Who is asked to cosign checkpoints.
     witnesses: OnceLock<Vec<Arc<Witness>>>,
+    /// What they are shown.
+    witness_round: witnesses::Round,
     /// What draws pages of PDF files.
     drawer: Option<PageDrawer>,
     /// What makes PDF files of Office documents.
@@ -184,6 +186,7 @@ impl Service {
             pictures: None,
             disk: None,
             witnesses: OnceLock::new(),
+            witness_round: witnesses::Round::default(),
             drawer: None,
             documents: None,
             looks: Mutex::new(LruCache::new(show::LOOKS_MAX)),

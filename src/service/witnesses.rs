@@ -1,11 +1,11 @@
-//! Cosignatures: each checkpoint is shown to witnesses, and theirs stand beside the log's own signature.
+//! Cosignatures: one checkpoint in each interval is shown to witnesses, and theirs stand beside the log's own signature.
 //!
 //! Whoever trusts one of them knows that the log shows everybody the same past. Each witness is asked on its
 //! own, so one that is silent or wrong holds up nobody. Nothing here can disturb the log.
 
 use std::{
     cmp::Reverse,
-    sync::{Arc, Weak},
+    sync::{Arc, Mutex, PoisonError, Weak},
 };
 
 use attestry_proof::{
@@ -40,6 +40,22 @@ pub struct WitnessTold {
     pub is_late: bool,
     /// Since when it is known that it saw or signed something that is not in this log, Unix seconds.
     pub conflict_since: Option<i64>,
+}
+
+/// The checkpoint that all witnesses are shown for an interval, and since when, Unix seconds. A quorum has to sign
+/// the same one: were each shown the newest in its own time, those of a busy log would never meet.
+#[derive(Default)]
+pub(super) struct Round(Mutex<Option<(Arc<Published>, i64)>>);
+
+impl Round {
+    /// The next round begins with `newest`, once the interval is over and the log has grown.
+    fn checkpoint(&self, newest: Arc<Published>, now: i64, every_s: i64) -> Arc<Published> {
+        let mut round = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        round.take_if(|(shown, since)| {
+            newest.head.size > shown.head.size && (now - *since).abs() >= every_s
+        });
+        Arc::clone(&round.get_or_insert((newest, now)).0)
+    }
 }
 
 /// Has a witness cosign until the service closes.
@@ -94,7 +110,7 @@ impl Service {
         Ok(false)
     }
 
-    /// Shows the newest checkpoint to a witness if the log has grown since it cosigned and the time has come.
+    /// Shows the checkpoint of this round to a witness, unless it has cosigned that or failed a moment ago.
     ///
     /// # Errors
     /// A failing store. A witness that fails is noted, and asked again later.
@@ -113,8 +129,8 @@ impl Service {
         metrics::gauge!("attestry_witness_conflict", "witness" => name.to_owned())
             .set(f64::from(u8::from(conflict.is_some())));
         let every_s = every_s(witness);
-        let due = last.map_or(now, |last| last.stored_at.saturating_add(every_s));
-        if checkpoint.head.size <= covered || now < due.max(attempts.not_before()) {
+        let checkpoint = self.witness_round.checkpoint(checkpoint, now, every_s);
+        if checkpoint.head.size <= covered || now < attempts.not_before() {
             return Ok(());
         }
         let outcome = self.cosign(witness, &checkpoint, covered).await?;

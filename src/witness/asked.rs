@@ -163,7 +163,7 @@ impl Witness {
         &self.address.key
     }
 
-    /// Least time from one cosignature to the next.
+    /// Least time from one checkpoint that witnesses are shown to the next.
     #[must_use]
     pub const fn every(&self) -> Duration {
         self.every

@@ -22,7 +22,7 @@ pub const WITNESSES_MAX: usize = 15;
 pub struct WitnessSettings {
     /// Each witness of the file, in its order.
     pub witnesses: Vec<WitnessAddress>,
-    /// Least time from one cosignature of a witness to the next.
+    /// Least time from one checkpoint that witnesses are shown to the next.
     pub every: Duration,
 }
 

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use attestry::{service::timestamps::Attempts, witness::settings::WitnessSettings};
 use attestry_proof::{
     log::{
         proof_file::LogProof,
@@ -94,6 +95,27 @@ async fn a_checkpoint_is_trusted_under_a_quorum_of_witnesses() {
     // What was cosigned before stays as it was.
     assert_eq!(server.get(kept).send().await.status(200).body, note);
     fsck(server).await;
+}
+
+#[tokio::test]
+async fn witnesses_that_are_asked_at_different_times_sign_the_same_checkpoint() {
+    let [one, other] =
+        ["one.example", "other.example"].map(|name| Witness::start(name, Manner::Honest));
+    let (server, both) = (Server::start().await, [&one, &other]);
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(file.path(), quorum(&both, 2)).unwrap();
+    let settings = WitnessSettings::read(file.path(), Duration::from_secs(3600)).unwrap();
+    let log = server.service.log();
+    for (witness, asked) in both.iter().zip(attestry::witness::Witness::all(settings).unwrap()) {
+        witness.know(log.verifier_key());
+        grow(&server).await;
+        log.checkpoint_beyond(TreeSize(server.size().0 - 1)).await;
+        server.service.cosign_due(&asked, &mut Attempts::default()).await.unwrap();
+    }
+    let listed = server.get("/api/v1/cosignatures").send().await.status(200).json();
+    let path = format!("/api/v1/cosignatures/{}/checkpoint", listed[0]["size"]);
+    let note = server.get(path).send().await.status(200).body;
+    demands(&server, &both, 2).evaluate(&note).unwrap();
 }
 
 #[tokio::test]
