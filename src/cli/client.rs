@@ -12,7 +12,6 @@ use std::{
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
-    log::trust::{TrustError, TrustPolicy},
     size::{LeafIndex, TreeSize},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -30,7 +29,6 @@ use crate::{
         auth::{Claims, TOKEN_LIFETIME_S_MAX, TOKEN_TYPE, content_digest},
         routes::{
             clearance::{ClearAnswer, ClearRequest},
-            cosignatures::CosignedCheckpoint,
             key_changes::RevokeRequest,
             keys::{
                 EnrollAnswer, EnrollRequest, InviteAnswer, InviteRequest, KeyInfo, PersonRequest,
@@ -50,8 +48,6 @@ pub use files::Part;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Longest wait for the service to answer anything.
 const READ_TIMEOUT: Duration = Duration::from_secs(60);
-/// Cosigned checkpoints that are tried: some may lack the witnesses that are demanded.
-const CHECKPOINTS_TRIED: usize = 10;
 
 /// A connection to a service, with or without a key.
 pub struct Client {
@@ -313,32 +309,6 @@ impl Client {
         self.get_bytes("/checkpoint").await
     }
 
-    /// The newest checkpoint of at least `size` entries that meets a policy: the witnesses that one demands may
-    /// not have signed the newest yet. If none does, the newest, for whoever judges it to say why.
-    ///
-    /// # Errors
-    /// As [`Client::about`].
-    pub async fn checkpoint_for(
-        &self,
-        policy: &TrustPolicy,
-        size: TreeSize,
-    ) -> Result<Vec<u8>, Failure> {
-        let newest = self.checkpoint().await?;
-        if !matches!(policy.evaluate(&newest), Err(TrustError::QuorumNotMet { .. })) {
-            return Ok(newest);
-        }
-        let cosigned: Vec<CosignedCheckpoint> = self.get("/api/v1/cosignatures").await?;
-        let sizes = cosigned.iter().map(|it| it.size).filter(|found| *found >= size.0);
-        for found in sizes.take(CHECKPOINTS_TRIED) {
-            let path = format!("/api/v1/cosignatures/{found}/checkpoint");
-            let note = self.get_bytes(&path).await?;
-            if policy.evaluate(&note).is_ok() {
-                return Ok(note);
-            }
-        }
-        Ok(newest)
-    }
-
     /// The exact text of a clause set.
     ///
     /// # Errors
@@ -441,11 +411,12 @@ impl Client {
         json(self.send(request).await?).await
     }
 
-    /// The transparent statement at a position, once a checkpoint covers it.
+    /// The transparent statement at a position, once a checkpoint covers it that has the witnesses which the pin demands.
     ///
     /// # Errors
-    /// As [`Client::about`].
+    /// As [`Client::witnessed`].
     pub async fn transparent_statement(&self, index: LeafIndex) -> Result<Vec<u8>, Failure> {
+        self.witnessed(TreeSize(index.0.saturating_add(1))).await?;
         let path = format!("/api/v1/entries/{index}/statement?wait=true");
         match self.identity {
             Some(_) => bytes(self.send(self.signed(Method::GET, &path, None)?).await?).await,

@@ -5,7 +5,7 @@ use std::{
     process::ExitCode,
 };
 
-use attestry_proof::{cose::Subject, pack::Reader};
+use attestry_proof::{cose::Subject, pack::Reader, size::TreeSize};
 use tempfile::NamedTempFile;
 use uuid::Uuid;
 
@@ -57,9 +57,15 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let bytes = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
         let reader = arguments.redact_for.as_deref();
-        let path = pack_path(arguments.subject, arguments.natives, reader, arguments.at);
+        let at = match arguments.at {
+            None => {
+                client.witnessed(TreeSize(client.about().await?.size)).await?.map(|size| size.0)
+            }
+            asked => asked,
+        };
+        let path = pack_path(arguments.subject, arguments.natives, reader, at);
         let bytes = client.pack(&path, pack.as_file()).await?;
-        require_asked(arguments, pack.path(), client.pin()?)?;
+        require_asked(arguments, at, pack.path(), client.pin()?)?;
         Ok(bytes)
     })?;
     pack.as_file().sync_all().map_err(unusable)?;
@@ -71,7 +77,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 }
 
 /// Verifies the pack, makes its decisions again, and holds it against what was asked for.
-fn require_asked(arguments: &Arguments, pack: &Path, pin: &Pin) -> Result<(), Failure> {
+fn require_asked(
+    arguments: &Arguments,
+    at: Option<u64>,
+    pack: &Path,
+    pin: &Pin,
+) -> Result<(), Failure> {
     let verified = attestry_verify::Arguments::of(vec![pack.to_owned()], pin.path().to_owned());
     let report = judge(&verified)?;
     let refused = |what: &str| {
@@ -85,7 +96,7 @@ fn require_asked(arguments: &Arguments, pack: &Path, pin: &Pin) -> Result<(), Fa
     let reader = arguments.redact_for.as_deref().unwrap_or(Reader::Legal.as_str());
     let other = found.subject != subject
         || found.reader != Some(reader.to_owned())
-        || arguments.at.is_some_and(|size| size != found.size);
+        || at.is_some_and(|size| size != found.size);
     match other {
         true => Err(refused("another pack than the one asked for")),
         false => Ok(()),

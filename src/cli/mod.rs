@@ -39,6 +39,7 @@ mod uses;
 mod verify;
 mod webhook;
 mod withdraw;
+mod witnessed;
 
 use std::process::ExitCode;
 

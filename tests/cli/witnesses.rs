@@ -9,6 +9,7 @@ use serde_json::json;
 use crate::{
     export::export,
     page,
+    purge::{ALL_GONE, published},
     releases::codes,
     review::{accept, reviewed_program_with},
     scene::Scene,
@@ -51,22 +52,69 @@ fn lacks_witnesses(folder: &str, trust: &str) -> bool {
     lacks
 }
 
+/// A program whose service asks a witness each so many seconds, and the key of its log.
+fn asking(witness: &Witness, every: &str) -> (Scene, VerifierKey) {
+    let asked = tempfile::NamedTempFile::new().unwrap();
+    fs::write(asked.path(), quorum(&[witness], 1)).unwrap();
+    let scene =
+        reviewed_program_with(&["--witnesses", text(asked.path()), "--witnesses-every", every]);
+    let log = VerifierKey::parse(scene.service.announced()["log_key"].as_str().unwrap()).unwrap();
+    (scene, log)
+}
+
+/// Writes a trust policy that demands a witness; answers with its path.
+fn demanding(scene: &Scene, log: &VerifierKey, witness: &Witness) -> String {
+    let path = scene.at(&format!("{}.policy", witness.name));
+    fs::write(&path, format!("log {log}\n{}", quorum(&[witness], 1))).unwrap();
+    path
+}
+
+#[test]
+fn commands_wait_for_the_witnesses_that_their_pin_demands() {
+    let witness = Witness::start("w.example", Manner::Honest);
+    let (scene, log) = asking(&witness, "3");
+    witness.know(&log);
+    let trust = demanding(&scene, &log, &witness);
+    for (role, name) in [("legal", "lena"), ("admin", "eve"), ("consumer", "lab")] {
+        scene.join("pilot", role, name);
+    }
+    cosigned(&scene, 1);
+    for name in ["cara", "rosa", "lena"] {
+        fs::copy(&trust, format!("{}.log", scene.key(name))).unwrap();
+    }
+    let id = scene.submission_of("cara");
+    attestry(&["verify", &scene.at("cara"), "--trust", &trust]).exits(DONE);
+    accept(&scene, "rosa", &id);
+    release(&scene, "1.0");
+    attestry(&["verify", &export(&scene, &id, "pack.zip", &[]), "--trust", &trust]).exits(DONE);
+
+    // A directory that came between two cosignatures is no sign of a fork.
+    let folder = taken_along(&scene, "1.0");
+    witness.turn(Manner::Rubbish);
+    scene.run("cara", &["withdraw", &id, "--yes", "--trust", &scene.trust()]).exits(DONE);
+    published(&scene, 1);
+    let again = || scene.run("lab", &["release", "export", "pilot", "1.0", &folder]).exits(REFUSED);
+    let purge =
+        |more: &[&str]| scene.run("lab", &[&["purge", &folder, "--trust", &trust], more].concat());
+    again();
+    witness.turn(Manner::Honest);
+    cosigned(&scene, scene.entries());
+    let refused = purge(&[]).exits(REFUSED).json();
+    assert!(refused["error"].as_str().unwrap().contains("export the release again"), "{refused}");
+    let purged = until("a purge under a checkpoint that has all words", || {
+        again();
+        Some(purge(&ALL_GONE)).filter(|run| run.code == DONE).map(|run| run.json())
+    });
+    assert_eq!(purged["removed"], json!([id]));
+    assert_eq!(purged["confirmed"][0]["kind"], "purge-confirmed", "{purged}");
+}
+
 #[test]
 fn what_witnesses_signed_meets_a_policy_that_demands_them() {
-    let folder = tempfile::tempdir().unwrap();
     let witness = Witness::start("w.example", Manner::Honest);
     let stranger = Witness::start("x.example", Manner::Honest);
-    let asked = folder.path().join("witnesses.policy");
-    fs::write(&asked, quorum(&[&witness], 1)).unwrap();
-    let settings = ["--witnesses", text(&asked), "--witnesses-every", "1"];
-    let scene = reviewed_program_with(&settings);
-    let log = VerifierKey::parse(scene.service.announced()["log_key"].as_str().unwrap()).unwrap();
-    let demanding = |name: &str, witness: &Witness| {
-        let path = scene.at(name);
-        fs::write(&path, format!("log {log}\n{}", quorum(&[witness], 1))).unwrap();
-        path
-    };
-    let (trust, other) = (demanding("w.policy", &witness), demanding("x.policy", &stranger));
+    let (scene, log) = asking(&witness, "1");
+    let (trust, other) = (demanding(&scene, &log, &witness), demanding(&scene, &log, &stranger));
     scene.join("pilot", "legal", "lena");
     let id = scene.submission_of("cara");
 

@@ -18,7 +18,10 @@ use std::{
 
 use attestry_proof::{
     cose::{SignedStatement, Subject},
-    log::{tree::verify_consistency, trust::TrustedCheckpoint},
+    log::{
+        tree::verify_consistency,
+        trust::{TrustError, TrustedCheckpoint},
+    },
 };
 use attestry_verify::{
     Arguments as Verification,
@@ -205,7 +208,14 @@ async fn require_same_past(
         ))
     };
     let then = client.pin()?.policy().evaluate(&folder.checkpoint()?);
-    let then = then.map_err(|error| refused(&error))?;
+    let then = then.map_err(|error| match error {
+        TrustError::QuorumNotMet { .. } => Failure::refused(format!(
+            "{} came before witnesses had signed, so nothing was changed: {error}; export the release again, and run \
+             the same command again",
+            folder.path().display()
+        )),
+        error => refused(&error),
+    })?;
     let (then, now) = (then.checkpoint(), now.checkpoint());
     if now.size() < then.size() {
         let (found, required) = (now.size(), then.size());
