@@ -15,6 +15,7 @@ use tokio::runtime::Runtime;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const STEP: Duration = Duration::from_millis(40);
+const STARTS_MAX: usize = 5;
 /// Key of an element in answers, by the standard.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
@@ -25,21 +26,28 @@ pub struct Browser {
     session: String,
 }
 
+/// Starts `chromedriver`; answers with its port. It takes one that is free for IPv6 and ends if that is taken for
+/// IPv4, as by another test: `None` then.
+fn driver() -> Option<(Child, String)> {
+    let mut command = Command::new("chromedriver");
+    let driver = command.arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
+    let mut driver = driver.expect("chromedriver is missing (Debian: chromium-driver)");
+    let mut said = String::new();
+    for line in BufReader::new(driver.stdout.take().unwrap()).lines().map_while(Result::ok) {
+        if let Some((_, port)) = line.split_once("started successfully on port ") {
+            return Some((driver, port.trim_end_matches('.').to_owned()));
+        }
+        said.push_str(&line);
+    }
+    let status = driver.wait().unwrap();
+    assert!(said.contains("port not available"), "chromedriver ended with {status}: {said}");
+    None
+}
+
 impl Browser {
     /// Starts one; both programs are needed.
     pub fn start() -> Self {
-        let driver = Command::new("chromedriver")
-            .arg("--port=0")
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn();
-        let mut driver = driver.expect("chromedriver is missing (Debian: chromium-driver)");
-        let lines = BufReader::new(driver.stdout.take().unwrap()).lines();
-        let port = lines.map_while(Result::ok).find_map(|line| {
-            let (_, port) = line.split_once("started successfully on port ")?;
-            Some(port.trim_end_matches('.').to_owned())
-        });
-        let port = port.expect("chromedriver does not say its port");
+        let (driver, port) = (0..STARTS_MAX).find_map(|_| driver()).expect("no port is free");
         let runtime = Runtime::new().unwrap();
         let session = format!("http://127.0.0.1:{port}/session");
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
