@@ -269,6 +269,15 @@ fn printing(sources: &[Source]) -> Vec<Violation> {
 }
 
 #[test]
+fn keys_are_destroyed_in_one_place() {
+    let words = ["erase_submission", "erase_submissions", "erase_files", "destroy_unrecorded_keys"];
+    let allowed = |path: &str| path.starts_with("src/vault/") || path.ends_with("/destruction.rs");
+    let found = |sources: &[Source]| uses(sources, &words, "use the Destroyer", allowed);
+    require_none(&found(&tree()));
+    assert_eq!(found(&[Source::new("src/service/a.rs", "vault.erase_files(id, &[])")]).len(), 1);
+}
+
+#[test]
 fn sql_and_printing_stay_where_they_belong() {
     let sources = tree();
     require_none(&sql(&sources));

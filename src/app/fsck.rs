@@ -239,7 +239,7 @@ impl Keyring {
             return Ok(none);
         }
         match SqliteKeyringAudit::open(&path).await {
-            Ok(audit) => match SqliteKeyring::open(&path).await {
+            Ok(audit) => match SqliteKeyring::open(audit.upgraded_copy().unwrap_or(&path)).await {
                 Ok(keys) => Ok(Self { audit: Some(audit), keys: Some(Arc::new(keys)) }),
                 Err(error) => {
                     report.findings.report(Place::whole("keyring.db"), error);

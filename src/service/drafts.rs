@@ -10,6 +10,7 @@ use uuid::Uuid;
 use super::{
     Service, ServiceError,
     authorize::{Action, Thing},
+    destruction::Destroyer,
     own_ids::require_submission_id,
 };
 use crate::{
@@ -223,7 +224,7 @@ impl Rooms {
     }
 
     async fn delete_draft(&self, submission: Uuid) -> Result<(), ServiceError> {
-        self.vault.erase_submission(submission).await?;
+        Destroyer { ledger: &*self.ledger, vault: &self.vault }.abandoned_draft(submission).await?;
         Ok(self.ledger.clear_draft(submission).await?)
     }
 

@@ -107,6 +107,7 @@ impl Service {
                     |it: &ErasureRecord| retries.get(&it.ordered).is_none_or(|at| *at <= now);
                 orders.into_iter().partition(is_due)
             };
+            let due = self.destroyer().not_held(due).await?;
             tracing::debug!(due = due.len(), stuck = stuck.len(), "orders to erase");
             if !due.is_empty() {
                 done += self.erase(&due).await?;
@@ -329,11 +330,8 @@ impl Service {
         files: &[Hash],
     ) -> Result<(), ServiceError> {
         let fingerprints = self.fingerprints(Some(submission), files).await?;
-        let refused = self.ledger.legal().refused(&fingerprints).await?;
-        let known = files.iter().zip(&fingerprints).filter(|(_, it)| refused.contains(it));
-        let back: Vec<Hash> = known.map(|(file, _)| *file).collect();
+        let back = self.destroyer().uploaded_again(submission, files, &fingerprints).await?;
         let Some(first) = back.first() else { return Ok(()) };
-        self.vault.erase_files(submission, &back).await?;
         self.ledger.legal().settle().await?;
         Err(ServiceError::FileErased { sha256: *first })
     }
@@ -363,19 +361,10 @@ impl Service {
         &self,
         targets: impl Iterator<Item = &ConcernedSubmission>,
     ) -> Result<HashSet<Uuid>, ServiceError> {
-        let (mut whole, mut files) = (Vec::new(), Vec::new());
-        for target in targets {
-            match &target.files {
-                None => whole.push(target.submission),
-                Some(some) => files.push((target.submission, some)),
-            }
-        }
-        let mut left = self.vault.erase_submissions(&whole).await?;
-        for (submission, some) in files {
-            if let Err(error) = self.vault.erase_files(submission, some).await {
-                left.push((submission, error));
-            }
-        }
+        let targets: Vec<&ConcernedSubmission> = targets.collect();
+        let left = self.destroyer().ordered(&self.log.journal().records()?, &targets).await?;
+        let whole = targets.iter().filter(|target| target.files.is_none());
+        let whole: Vec<Uuid> = whole.map(|target| target.submission).collect();
         self.forget_documents();
         for (submission, error) in &left {
             tracing::error!(%submission, %error, "is not erased in full; see to it that it can be");
@@ -444,9 +433,7 @@ impl Service {
         // and objects without a record may be left.
         journal.note_replaying(true)?;
         let left = self.destroy(targets.iter()).await?;
-        let singly = records.iter().filter(|record| record.files.is_some());
-        let singly: BTreeSet<Uuid> = singly.map(|record| record.submission).collect();
-        self.vault.destroy_unrecorded_keys(&Vec::from_iter(singly)).await?;
+        self.destroyer().restored_keys(&records).await?;
         self.vault.rotate_keys().await?;
         let objects = self.vault.delete_unrecorded().await?;
         if left.is_empty() {

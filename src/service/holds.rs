@@ -111,6 +111,7 @@ impl Service {
             let reason = "there is a hold with this id; choose a new one".into();
             return Err(ServiceError::Malformed { what: "hold", reason });
         }
+        self.require_unused_id("hold", said.hold.0).await?;
         // Refuses those whom the officer cannot name; they are told with the statement.
         self.custodians_of(Some(key), said).await?;
         let program = program.to_owned();

@@ -3,14 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint, size::LeafIndex};
+use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::{
     Service, ServiceError,
     authorize::{Action, Thing},
-    sealing::sealed_under,
 };
 use crate::store::{
     ledger::{Invitation, KeyRecord},
@@ -201,18 +200,10 @@ impl Service {
         for key in &keys {
             self.authorize(Some(caller), Action::ForgetPerson, Thing::Key(key))?;
         }
-        for key in &keys {
-            if self.ledger.legal().is_holder_held(key.key.thumbprint()).await? {
-                return Err(ServiceError::OwnerOnHold);
-            }
-        }
+        let thumbprints: Vec<Thumbprint> = keys.iter().map(|key| key.key.thumbprint()).collect();
         // The link first: a crash afterwards leaves a name that nothing leads to and that the next
         // call finds gone from here.
-        self.vault.erase_submission(person).await?;
-        for key in &keys {
-            let approvals = sealed_under(Subject::Key(key.key.thumbprint()));
-            self.vault.erase_submission(approvals).await?;
-        }
+        self.destroyer().person(person, &thumbprints).await?;
         self.ledger.people().forget_person(person).await?;
         for key in &keys {
             self.forget_key(key.key.thumbprint());

@@ -12,6 +12,7 @@ pub mod clear;
 pub mod compare;
 pub mod custodians;
 pub mod custody;
+mod destruction;
 mod documents;
 mod dossier;
 pub mod drafts;

@@ -4,6 +4,7 @@
 //! version 8 (RFC 9562 §5.8), which no submission may have: nobody reaches the key of a person by
 //! beginning a submission of the same name, or has it destroyed by leaving that one behind.
 
+use attestry_proof::{cose::Subject, size::LeafIndex};
 use uuid::{Builder, Uuid, Version};
 
 use super::{Service, ServiceError};
@@ -51,6 +52,20 @@ impl Service {
     /// A fresh id of the service's own.
     pub(super) fn new_own_id(&self) -> Uuid {
         own_id(self.random())
+    }
+
+    /// Refuses an id that a caller chose if it belongs to a person, or to anything in the log. The two would
+    /// share a key and a custody record.
+    pub(super) async fn require_unused_id(
+        &self,
+        what: &'static str,
+        id: Uuid,
+    ) -> Result<(), ServiceError> {
+        let entries = self.ledger.entries_about(Subject::Submission(id), LeafIndex(0), 1).await?;
+        if entries.is_empty() && self.ledger.people().person(id).await?.is_none() {
+            return Ok(());
+        }
+        Err(ServiceError::Malformed { what, reason: "this id is in use; choose a new one".into() })
     }
 }
 

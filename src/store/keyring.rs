@@ -2,10 +2,23 @@
 //!
 //! Nothing here can read a key: wrapping and unwrapping belong to the vault.
 
+use std::sync::Arc;
+
+use attestry_proof::hash::Hash;
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::files::ObjectId;
+
+const FILES_KEY_LABEL: &[u8] = b"attestry/files-key/v1";
+
+/// The id of a submission's files key. It is unique among files keys only: a submission can have the same id.
+pub(crate) fn files_key_id(subject: Uuid) -> Uuid {
+    let digest = Hash::of_parts(&[FILES_KEY_LABEL, subject.as_bytes()]);
+    let mut id = [0; 16];
+    id.copy_from_slice(&digest.0[..16]);
+    Uuid::from_bytes(id)
+}
 
 /// Number of a key-encryption key; a later one has a larger number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -97,6 +110,13 @@ pub enum KeyringError {
 
 /// What the keyring must do. Every change is durable when its future resolves.
 pub trait Keyring: Send + Sync {
+    /// The same keyring, with its "submission keys" being files keys: a separate namespace, in which an id never
+    /// names a submission's own key. Object keys are common to both. With `None`, the default, the two kinds share
+    /// one namespace, which is safe only if nobody can choose the id of a submission.
+    fn files_keys(&self) -> Option<Arc<dyn Keyring>> {
+        None
+    }
+
     /// Adds the keys of subjects that have none, in one transaction, and answers with the state
     /// that counts for each subject, in the order given: the key offered, an older one, or
     /// destroyed.

@@ -8,7 +8,7 @@ use attestry_proof::hash::Hash;
 use futures_util::{StreamExt as _, future::join_all};
 use uuid::Uuid;
 
-use super::{KeysError, StoredPart, Vault, VaultError, object_keys::files_key_id};
+use super::{KeysError, StoredPart, Vault, VaultError};
 use crate::store::{
     files::ObjectId,
     keyring::{Epoch, SubmissionKeyState},
@@ -44,9 +44,7 @@ impl Vault {
         &self,
         subjects: &[Uuid],
     ) -> Result<Vec<(Uuid, VaultError)>, VaultError> {
-        let keys: Vec<Uuid> =
-            subjects.iter().flat_map(|subject| [*subject, files_key_id(*subject)]).collect();
-        self.inner.submission_keys.destroy(&keys).await?;
+        self.inner.submission_keys.destroy(subjects).await?;
         // What still arrives is refused from here on; what was recorded before is found below.
         drop(self.inner.records.write().await);
         let mut left = Vec::new();

@@ -47,7 +47,12 @@ pub use self::{
     submissions::KeysError,
     upload::{FILE_BYTES_MAX, PART_BYTES_MAX, PARTS_MAX, UploadError, UploadState},
 };
-use self::{object::Objects, read::Content, submissions::SubmissionKeys, upload::RunningHashes};
+use self::{
+    object::Objects,
+    read::Content,
+    submissions::{KeyId, SubmissionKeys},
+    upload::RunningHashes,
+};
 use crate::{
     entropy::Entropy,
     store::{
@@ -185,7 +190,7 @@ impl Vault {
     /// # Errors
     /// [`KeysError::Destroyed`] if it had one that was destroyed.
     pub async fn submission_key(&self, subject: Uuid) -> Result<SubmissionKey, KeysError> {
-        self.inner.submission_keys.ensure(subject).await
+        self.inner.submission_keys.ensure(KeyId::subject(subject)).await
     }
 
     /// The key of a submission that has one.
@@ -193,7 +198,7 @@ impl Vault {
     /// # Errors
     /// [`KeysError::Unknown`], [`KeysError::Destroyed`].
     pub async fn existing_key(&self, subject: Uuid) -> Result<SubmissionKey, KeysError> {
-        self.inner.submission_keys.existing(subject).await
+        self.inner.submission_keys.existing(KeyId::subject(subject)).await
     }
 
     /// Has the keys of these submissions at hand, with one question to the keyring, for whoever asks for each in turn.

@@ -10,7 +10,6 @@
 
 use std::collections::HashSet;
 
-use attestry_proof::hash::Hash;
 use tokio::sync::RwLockReadGuard;
 use uuid::Uuid;
 
@@ -18,21 +17,12 @@ use super::{
     KeysError, Vault, VaultError,
     envelope::EnvelopeError,
     keys::{ObjectKey, SubmissionKey},
+    submissions::KeyId,
 };
 use crate::{
     entropy::random_uuid,
     store::{files::ObjectId, keyring::WrappedObjectKey},
 };
-
-const FILES_KEY_LABEL: &[u8] = b"attestry/files-key/v1";
-
-/// Under which number, in the place of a submission's, the keyring has its files key.
-pub(super) fn files_key_id(subject: Uuid) -> Uuid {
-    let digest = Hash::of_parts(&[FILES_KEY_LABEL, subject.as_bytes()]);
-    let mut id = [0; 16];
-    id.copy_from_slice(&digest.0[..16]);
-    Uuid::from_bytes(id)
-}
 
 impl Vault {
     /// The files key of a submission, made if it has none. It is not replaced before the guard is
@@ -44,7 +34,7 @@ impl Vault {
         // Nothing is wrapped for a submission whose own key was destroyed.
         self.submission_key(subject).await?;
         let stays = self.inner.files_keys.read().await;
-        let key = self.inner.submission_keys.ensure(files_key_id(subject)).await?;
+        let key = self.inner.submission_keys.ensure(KeyId::files(subject)).await?;
         Ok((stays, key))
     }
 
@@ -98,7 +88,7 @@ impl Vault {
         let _not_rotated = keys.rewrapping().await;
         let _alone = self.inner.files_keys.write().await;
         let files_key = self.existing_files_key(subject).await?;
-        let (successor, wrapping) = keys.successor(files_key_id(subject)).await?;
+        let (successor, wrapping) = keys.successor(KeyId::files(subject)).await?;
         let mut left = self.keyring().object_keys_of(subject).await?;
         left.retain(|row| !destroyed.contains(&row.object));
         for row in &mut left {
@@ -109,13 +99,16 @@ impl Vault {
                 .wrap(&successor, self.entropy(), subject, object)
                 .map_err(|source| VaultError::ObjectKey { object, source })?;
         }
-        let replaced = self.keyring().replace_object_keys(subject, &wrapping, &left).await;
-        keys.forget(&[wrapping.subject]);
-        Ok(replaced?)
+        Ok(keys.replace_files_key(subject, &wrapping, &left).await?)
+    }
+
+    /// Checks that the files key of a subject opens, if it has one.
+    pub(crate) async fn check_files_key(&self, subject: Uuid) -> Result<(), KeysError> {
+        self.existing_files_key(subject).await.map(drop)
     }
 
     async fn existing_files_key(&self, subject: Uuid) -> Result<Option<SubmissionKey>, KeysError> {
-        match self.inner.submission_keys.existing(files_key_id(subject)).await {
+        match self.inner.submission_keys.existing(KeyId::files(subject)).await {
             Ok(key) => Ok(Some(key)),
             // All its files are from before there were such keys.
             Err(KeysError::Unknown { .. }) => Ok(None),

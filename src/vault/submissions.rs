@@ -23,7 +23,8 @@ use super::{
 use crate::{
     entropy::Entropy,
     store::keyring::{
-        Epoch, Keyring, KeyringError, Rewrapped, SubmissionKeyState, WrappedSubmissionKey,
+        Epoch, Keyring, KeyringError, Rewrapped, SubmissionKeyState, WrappedObjectKey,
+        WrappedSubmissionKey, files_key_id,
     },
     thread::OwnThread,
 };
@@ -93,19 +94,52 @@ impl From<KekError> for KeysError {
     }
 }
 
+/// What a key is for. Each kind has its own namespace of ids.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum KeyKind {
+    /// Seals the payloads of a submission, a case, a person or another subject.
+    Subject,
+    /// Wraps the object keys of a subject.
+    Files,
+}
+
+impl KeyKind {
+    const ALL: [Self; 2] = [Self::Subject, Self::Files];
+}
+
+/// Identifies a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct KeyId {
+    kind: KeyKind,
+    id: Uuid,
+}
+
+impl KeyId {
+    /// The subject's own key.
+    pub(super) const fn subject(id: Uuid) -> Self {
+        Self { kind: KeyKind::Subject, id }
+    }
+
+    /// The subject's files key.
+    pub(super) fn files(subject: Uuid) -> Self {
+        Self { kind: KeyKind::Files, id: files_key_id(subject) }
+    }
+}
+
 type Reply = oneshot::Sender<Result<SubmissionKey, KeysError>>;
 
 /// Every submission key, as far as the keyring knows it.
 pub(super) struct SubmissionKeys {
     shared: Arc<Shared>,
-    queue: mpsc::Sender<(Uuid, Reply)>,
+    queue: mpsc::Sender<(KeyId, Reply)>,
 }
 
 struct Shared {
-    keyring: Arc<dyn Keyring>,
+    subject_keys: Arc<dyn Keyring>,
+    files_keys: Arc<dyn Keyring>,
     kek: Arc<dyn KeyEncryption>,
     entropy: Arc<dyn Entropy>,
-    cache: Mutex<LruCache<Uuid, SubmissionKey>>,
+    cache: Mutex<LruCache<KeyId, SubmissionKey>>,
     /// Raised after each destruction: a key read before it must not enter the cache after it.
     destructions: AtomicU64,
     /// Held shared from choosing an epoch to the commit under it, and alone while the epoch
@@ -124,7 +158,8 @@ impl SubmissionKeys {
         entropy: Arc<dyn Entropy>,
     ) -> Result<Self, KeysError> {
         let epochs = kek.epochs().await?;
-        let samples = keyring.epoch_samples().await?;
+        let files_keys = keyring.files_keys().unwrap_or_else(|| Arc::clone(&keyring));
+        let samples = [keyring.epoch_samples().await?, files_keys.epoch_samples().await?].concat();
         for sample in &samples {
             if !epochs.contains(&sample.epoch) {
                 return Err(KeysError::EpochMissing { epoch: sample.epoch });
@@ -135,7 +170,8 @@ impl SubmissionKeys {
             kek.new_epoch().await?;
         }
         let shared = Arc::new(Shared {
-            keyring,
+            subject_keys: keyring,
+            files_keys,
             kek,
             entropy,
             cache: Mutex::new(LruCache::new(CACHED_KEYS)),
@@ -149,51 +185,72 @@ impl SubmissionKeys {
         Ok(Self { shared, queue })
     }
 
-    /// The key of `subject`, made if there is none.
-    pub(super) async fn ensure(&self, subject: Uuid) -> Result<SubmissionKey, KeysError> {
-        if let Some(key) = self.shared.cached(subject) {
+    /// The key, made if there is none.
+    pub(super) async fn ensure(&self, id: KeyId) -> Result<SubmissionKey, KeysError> {
+        if let Some(key) = self.shared.cached(id) {
             return Ok(key);
         }
         let (reply, answer) = oneshot::channel();
-        self.queue.send((subject, reply)).await.map_err(|_| KeysError::Closed)?;
+        self.queue.send((id, reply)).await.map_err(|_| KeysError::Closed)?;
         answer.await.map_err(|_| KeysError::Closed)?
     }
 
-    /// The key of `subject`, if it has one.
-    pub(super) async fn existing(&self, subject: Uuid) -> Result<SubmissionKey, KeysError> {
-        if let Some(key) = self.shared.cached(subject) {
+    /// The key, if there is one.
+    pub(super) async fn existing(&self, id: KeyId) -> Result<SubmissionKey, KeysError> {
+        if let Some(key) = self.shared.cached(id) {
             return Ok(key);
         }
         let seen = self.shared.destructions.load(Ordering::SeqCst);
-        let state = self.shared.keyring.submission_key(subject).await?;
-        self.shared.open_state(state.ok_or(KeysError::Unknown { subject })?, seen).await
+        let state = self.shared.keyring(id.kind).submission_key(id.id).await?;
+        let state = state.ok_or(KeysError::Unknown { subject: id.id })?;
+        self.shared.open_state(id.kind, state, seen).await
     }
 
     /// Opens the keys that these subjects have, and keeps them in memory as any other.
     pub(super) async fn remember_all(&self, subjects: &BTreeSet<Uuid>) -> Result<(), KeysError> {
-        let unknown = subjects.iter().filter(|subject| self.shared.cached(**subject).is_none());
+        let unknown = subjects
+            .iter()
+            .filter(|subject| self.shared.cached(KeyId::subject(**subject)).is_none());
         let unknown: Vec<Uuid> = unknown.copied().collect();
         let seen = self.shared.destructions.load(Ordering::SeqCst);
-        for state in self.shared.keyring.submission_keys(&unknown).await? {
+        for state in self.shared.subject_keys.submission_keys(&unknown).await? {
             // What cannot be opened is told to whoever asks for it.
-            let _opened = self.shared.open_state(state, seen).await;
+            let _opened = self.shared.open_state(KeyKind::Subject, state, seen).await;
         }
         Ok(())
     }
 
-    /// Destroys keys for ever, in the keyring and in memory.
+    /// Permanently destroys the keys of these subjects, of every kind, in the keyring and in memory.
     pub(super) async fn destroy(&self, subjects: &[Uuid]) -> Result<(), KeysError> {
-        let destroyed = self.shared.keyring.destroy_submission_keys(subjects).await;
-        self.forget(subjects);
-        Ok(destroyed?)
+        let own = self.shared.subject_keys.destroy_submission_keys(subjects).await;
+        self.forget(subjects.iter().copied().map(KeyId::subject));
+        own?;
+        let ids: Vec<Uuid> = subjects.iter().copied().map(files_key_id).collect();
+        let files = self.shared.files_keys.destroy_submission_keys(&ids).await;
+        self.forget(subjects.iter().copied().map(KeyId::files));
+        Ok(files?)
+    }
+
+    /// Puts a [successor](SubmissionKeys::successor) in the place of a subject's files key, with the object keys that
+    /// it wraps.
+    pub(super) async fn replace_files_key(
+        &self,
+        subject: Uuid,
+        successor: &WrappedSubmissionKey,
+        objects: &[WrappedObjectKey],
+    ) -> Result<(), KeyringError> {
+        let replaced =
+            self.shared.files_keys.replace_object_keys(subject, successor, objects).await;
+        self.forget([KeyId::files(subject)]);
+        replaced
     }
 
     /// Forgets keys in memory, after the keyring did or may have.
-    pub(super) fn forget(&self, subjects: &[Uuid]) {
+    fn forget(&self, ids: impl IntoIterator<Item = KeyId>) {
         self.shared.destructions.fetch_add(1, Ordering::SeqCst);
         let mut cache = self.shared.cache();
-        for subject in subjects {
-            cache.pop(subject);
+        for id in ids {
+            cache.pop(&id);
         }
     }
 
@@ -202,40 +259,26 @@ impl SubmissionKeys {
         self.shared.rewrapping.lock().await
     }
 
-    /// A new key and its row, to be put in the place of the one that `subject` has, while
+    /// A new key and its row, to be put in the place of the one with this id, while
     /// [`SubmissionKeys::rewrapping`] is held.
     pub(super) async fn successor(
         &self,
-        subject: Uuid,
+        id: KeyId,
     ) -> Result<(SubmissionKey, WrappedSubmissionKey), KeysError> {
-        self.shared.new_key(subject, self.shared.kek.current_epoch().await?).await
+        self.shared.new_key(id.id, self.shared.kek.current_epoch().await?).await
     }
 
     /// Makes a new epoch, moves every key to it and destroys all older epochs. A crash leaves
     /// several epochs and every key readable; doing it again finishes the work.
     pub(super) async fn rotate(&self) -> Result<Epoch, KeysError> {
-        let Shared { keyring, kek, epoch_choice, .. } = &*self.shared;
+        let Shared { kek, epoch_choice, .. } = &*self.shared;
         let _nothing_is_replaced = self.rewrapping().await;
         let newest = {
             let _alone = epoch_choice.write().await;
             kek.new_epoch().await?
         };
-        let (mut after, mut moved) = (None, Vec::new());
-        loop {
-            let page = keyring.keys_before(newest, after, REWRAP_PAGE).await?;
-            // One page is written while the next is wrapped.
-            let write = async {
-                if moved.is_empty() { Ok(()) } else { keyring.rewrap(&moved).await.map(drop) }
-            };
-            let (written, next) = join(write, self.shared.rewrap_all(&page, newest)).await;
-            written?;
-            moved = next?;
-            let Some(last) = page.last() else { break };
-            after = Some(last.subject);
-        }
-        keyring.settle().await?;
-        if let Some(left) = keyring.epoch_samples().await?.iter().find(|key| key.epoch < newest) {
-            return Err(KeysError::EpochStillUsed { epoch: left.epoch });
+        for kind in KeyKind::ALL {
+            self.shared.move_to(kind, newest).await?;
         }
         for epoch in kek.epochs().await?.into_iter().filter(|epoch| *epoch < newest) {
             kek.destroy_epoch(epoch).await?;
@@ -245,23 +288,31 @@ impl SubmissionKeys {
 }
 
 impl Shared {
-    fn cache(&self) -> MutexGuard<'_, LruCache<Uuid, SubmissionKey>> {
+    fn keyring(&self, kind: KeyKind) -> &dyn Keyring {
+        match kind {
+            KeyKind::Subject => &*self.subject_keys,
+            KeyKind::Files => &*self.files_keys,
+        }
+    }
+
+    fn cache(&self) -> MutexGuard<'_, LruCache<KeyId, SubmissionKey>> {
         self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn cached(&self, subject: Uuid) -> Option<SubmissionKey> {
-        self.cache().get(&subject).cloned()
+    fn cached(&self, id: KeyId) -> Option<SubmissionKey> {
+        self.cache().get(&id).cloned()
     }
 
-    fn remember(&self, subject: Uuid, key: &SubmissionKey, seen: u64) {
+    fn remember(&self, id: KeyId, key: &SubmissionKey, seen: u64) {
         let mut cache = self.cache();
         if self.destructions.load(Ordering::SeqCst) == seen {
-            cache.put(subject, key.clone());
+            cache.put(id, key.clone());
         }
     }
 
     async fn open_state(
         &self,
+        kind: KeyKind,
         state: SubmissionKeyState,
         seen: u64,
     ) -> Result<SubmissionKey, KeysError> {
@@ -271,7 +322,7 @@ impl Shared {
                 let id = row.subject.as_bytes();
                 let key = self.kek.unwrap_key(row.epoch, id, &row.wrapped).await?;
                 let key = SubmissionKey::new(key);
-                self.remember(row.subject, &key, seen);
+                self.remember(KeyId { kind, id: row.subject }, &key, seen);
                 Ok(key)
             }
         }
@@ -285,6 +336,29 @@ impl Shared {
         let key = SubmissionKey::random(&*self.entropy);
         let wrapped = self.kek.wrap_key(epoch, subject.as_bytes(), key.as_bytes()).await?;
         Ok((key, WrappedSubmissionKey { subject, epoch, wrapped }))
+    }
+
+    /// Moves every key of one kind to the newest epoch.
+    async fn move_to(&self, kind: KeyKind, newest: Epoch) -> Result<(), KeysError> {
+        let keyring = self.keyring(kind);
+        let (mut after, mut moved) = (None, Vec::new());
+        loop {
+            let page = keyring.keys_before(newest, after, REWRAP_PAGE).await?;
+            // One page is written while the next is wrapped.
+            let write = async {
+                if moved.is_empty() { Ok(()) } else { keyring.rewrap(&moved).await.map(drop) }
+            };
+            let (written, next) = join(write, self.rewrap_all(&page, newest)).await;
+            written?;
+            moved = next?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.subject);
+        }
+        keyring.settle().await?;
+        match keyring.epoch_samples().await?.iter().find(|key| key.epoch < newest) {
+            Some(left) => Err(KeysError::EpochStillUsed { epoch: left.epoch }),
+            None => Ok(()),
+        }
     }
 
     async fn rewrap_all(
@@ -307,12 +381,16 @@ impl Shared {
     }
 
     /// Answers everybody in the batch. Only an error of the whole batch is returned.
-    async fn answer(&self, waiting: &mut HashMap<Uuid, Vec<Reply>>) -> Result<(), KeysError> {
+    async fn answer(
+        &self,
+        kind: KeyKind,
+        waiting: &mut HashMap<Uuid, Vec<Reply>>,
+    ) -> Result<(), KeysError> {
         let seen = self.destructions.load(Ordering::SeqCst);
         let subjects: Vec<Uuid> = waiting.keys().copied().collect();
-        for state in self.keyring.submission_keys(&subjects).await? {
+        for state in self.keyring(kind).submission_keys(&subjects).await? {
             let subject = state.subject();
-            reply(waiting, subject, &self.open_state(state, seen).await);
+            reply(waiting, subject, &self.open_state(kind, state, seen).await);
         }
         if waiting.is_empty() {
             return Ok(());
@@ -327,14 +405,14 @@ impl Shared {
             rows.push(row);
             keys.push(key);
         }
-        let states = self.keyring.ensure_submission_keys(&rows).await?;
+        let states = self.keyring(kind).ensure_submission_keys(&rows).await?;
         for ((row, key), state) in rows.into_iter().zip(keys).zip(states) {
             let subject = row.subject;
             let answer = if state == SubmissionKeyState::Live(row) {
-                self.remember(subject, &key, seen);
+                self.remember(KeyId { kind, id: subject }, &key, seen);
                 Ok(key)
             } else {
-                self.open_state(state, seen).await
+                self.open_state(kind, state, seen).await
             };
             reply(waiting, subject, &answer);
         }
@@ -342,16 +420,18 @@ impl Shared {
     }
 }
 
-async fn make_keys(shared: Arc<Shared>, mut requests: mpsc::Receiver<(Uuid, Reply)>) {
+async fn make_keys(shared: Arc<Shared>, mut requests: mpsc::Receiver<(KeyId, Reply)>) {
     let mut batch = Vec::with_capacity(BATCH_KEYS_MAX);
     while requests.recv_many(&mut batch, BATCH_KEYS_MAX).await > 0 {
-        let mut waiting = HashMap::<Uuid, Vec<Reply>>::new();
-        for (subject, reply) in batch.drain(..) {
-            waiting.entry(subject).or_default().push(reply);
+        let mut by_kind = HashMap::<KeyKind, HashMap<Uuid, Vec<Reply>>>::new();
+        for (key, reply) in batch.drain(..) {
+            by_kind.entry(key.kind).or_default().entry(key.id).or_default().push(reply);
         }
-        if let Err(error) = shared.answer(&mut waiting).await {
-            for subject in waiting.keys().copied().collect::<Vec<_>>() {
-                reply(&mut waiting, subject, &Err(error.clone()));
+        for (kind, mut waiting) in by_kind {
+            if let Err(error) = shared.answer(kind, &mut waiting).await {
+                for subject in waiting.keys().copied().collect::<Vec<_>>() {
+                    reply(&mut waiting, subject, &Err(error.clone()));
+                }
             }
         }
     }

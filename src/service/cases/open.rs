@@ -121,7 +121,7 @@ impl Service {
         if is_open || !matches!(self.ledger.legal().case(case).await, Ok(None)) {
             return;
         }
-        if let Err(error) = self.vault.erase_submission(case).await {
+        if let Err(error) = self.destroyer().unopened_case(case).await {
             tracing::warn!(%case, %error, "something is left of a case that was not opened");
         }
     }

@@ -67,7 +67,7 @@ impl Service {
     async fn destroy_unnamed(&self, case: Uuid, files: &[Hash]) -> Result<usize, ServiceError> {
         let destroyed = match self.ledger.legal().case(case).await? {
             None => {
-                self.vault.erase_submission(case).await?;
+                self.destroyer().unopened_case(case).await?;
                 files.len()
             }
             Some(record) => {
@@ -75,7 +75,7 @@ impl Service {
                 let unnamed: Vec<Hash> =
                     files.iter().copied().filter(|file| !named.contains(file)).collect();
                 if !unnamed.is_empty() {
-                    self.vault.erase_files(case, &unnamed).await?;
+                    self.destroyer().unstated_files(case, &unnamed).await?;
                 }
                 unnamed.len()
             }

@@ -68,6 +68,12 @@ impl Check<'_> {
                             Ok(_) | Err(KeysError::Destroyed { .. }) => {}
                             Err(error) => self.findings.report(place(), error),
                         }
+                        match vault.check_files_key(id).await {
+                            Ok(()) | Err(KeysError::Destroyed { .. }) => {}
+                            Err(error) => {
+                                self.findings.report(Place::bytes("files_keys", subject), error);
+                            }
+                        }
                     }
                 }
             }

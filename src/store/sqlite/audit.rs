@@ -2,6 +2,7 @@
 
 mod cosignatures;
 mod matters;
+mod open;
 mod people;
 mod releases;
 mod timestamps;
@@ -13,11 +14,12 @@ use futures_util::{FutureExt as _, future::BoxFuture};
 use sqlx::{
     FromRow, SqlitePool,
     migrate::Migrator,
-    sqlite::{SqliteConnectOptions, SqlitePoolOptions, SqliteRow},
+    sqlite::{SqlitePoolOptions, SqliteRow},
 };
 use tokio::sync::OnceCell;
 use uuid::Uuid;
 
+use self::open::{UpgradedCopy, open};
 use super::{
     files, migrations,
     read::{corrupt, number},
@@ -31,9 +33,6 @@ use crate::store::{
     files::{FilesError, ObjectId},
     ledger::StoreError,
 };
-
-/// Connections to one file: one streams rows, others look things up meanwhile.
-const CONNECTIONS: u32 = 3;
 
 /// Why a database file cannot be checked.
 #[derive(Debug, thiserror::Error)]
@@ -56,11 +55,13 @@ pub enum AuditError {
 /// A ledger's file, for reading only.
 pub struct SqliteLedgerAudit {
     pool: SqlitePool,
+    _copy: Option<UpgradedCopy>,
 }
 
 /// A keyring's file, for reading only.
 pub struct SqliteKeyringAudit {
     pool: SqlitePool,
+    copy: Option<UpgradedCopy>,
 }
 
 impl SqliteLedgerAudit {
@@ -69,8 +70,8 @@ impl SqliteLedgerAudit {
     /// # Errors
     /// See [`AuditError`].
     pub async fn open(path: &Path) -> Result<Self, AuditError> {
-        let pool = open(path, &migrations::ledger()).await?;
-        Ok(Self { pool })
+        let (pool, copy) = open(path, &migrations::ledger()).await?;
+        Ok(Self { pool, _copy: copy })
     }
 
     /// The connections, for the other stores kept in the same file.
@@ -142,39 +143,19 @@ impl SqliteKeyringAudit {
     /// # Errors
     /// See [`AuditError`].
     pub async fn open(path: &Path) -> Result<Self, AuditError> {
-        let pool = open(path, &migrations::keyring()).await?;
-        Ok(Self { pool })
+        let (pool, copy) = open(path, &migrations::keyring()).await?;
+        Ok(Self { pool, copy })
+    }
+
+    /// The temporary copy that is checked in place of a file with an earlier schema.
+    pub(crate) fn upgraded_copy(&self) -> Option<&Path> {
+        self.copy.as_ref().map(UpgradedCopy::path)
     }
 
     /// Waits for every connection to close.
     pub async fn close(&self) {
         self.pool.close().await;
     }
-}
-
-async fn open(path: &Path, schema: &Migrator) -> Result<SqlitePool, AuditError> {
-    let options = SqliteConnectOptions::new()
-        .filename(path)
-        .create_if_missing(false)
-        .read_only(true)
-        .statement_cache_capacity(128);
-    let pool = SqlitePoolOptions::new()
-        .max_connections(CONNECTIONS)
-        .idle_timeout(None)
-        .max_lifetime(None)
-        .connect_with(options)
-        .await?;
-    let steps: Vec<(i64, Vec<u8>)> =
-        sqlx::query_as("SELECT version, checksum FROM _sqlx_migrations ORDER BY version")
-            .fetch_all(&pool)
-            .await?;
-    let known: Vec<(i64, Vec<u8>)> =
-        schema.iter().map(|step| (step.version, step.checksum.to_vec())).collect();
-    if steps == known {
-        return Ok(pool);
-    }
-    pool.close().await;
-    Err(AuditError::Schema { found: steps.len(), required: known.len() })
 }
 
 /// The engine's own check, which says `ok` when it finds nothing; and the text of the schema, which the engine believes.

@@ -1,6 +1,10 @@
 //! The keyring in a SQLite file of its own.
 
-use std::path::Path;
+#[cfg(test)]
+mod tests;
+mod upgrade;
+
+use std::{path::Path, sync::Arc};
 
 use futures_util::future::BoxFuture;
 use sqlx::{
@@ -26,10 +30,16 @@ const ROWS_PER_INSERT: usize = 256;
 /// Values in one IN list, well below SQLite's limit on parameters.
 const VALUES_PER_QUERY: usize = 8192;
 
+/// The table of each kind of key.
+const SUBMISSION_KEYS: &str = "submission_keys";
+const FILES_KEYS: &str = "files_keys";
+
 /// Keys in the file at `keyring.db`.
 #[derive(Clone, Debug)]
 pub struct SqliteKeyring {
     pool: SqlitePool,
+    /// Which kind of key this handle is for.
+    table: &'static str,
 }
 
 impl SqliteKeyring {
@@ -40,7 +50,8 @@ impl SqliteKeyring {
     pub async fn open(path: &Path) -> Result<Self, KeyringError> {
         let pool = pool::open(path, PoolRole::Keyring).await?;
         migrations::keyring().run(&pool).await?;
-        Ok(Self { pool })
+        upgrade::move_files_keys(&pool).await?;
+        Ok(Self { pool, table: SUBMISSION_KEYS })
     }
 
     /// Closes the file.
@@ -55,9 +66,10 @@ impl SqliteKeyring {
         let mut states = Vec::with_capacity(keys.len());
         let mut transaction = self.pool.begin_with("BEGIN IMMEDIATE").await?;
         for chunk in keys.chunks(ROWS_PER_INSERT) {
-            let mut insert = QueryBuilder::<Sqlite>::new(
-                "INSERT INTO submission_keys (subject, epoch, wrapped) ",
-            );
+            let mut insert = QueryBuilder::<Sqlite>::new(format!(
+                "INSERT INTO {} (subject, epoch, wrapped) ",
+                self.table
+            ));
             insert.push_values(chunk, |mut row, key| {
                 row.push_bind(&key.subject.as_bytes()[..])
                     .push_bind(i64::from(key.epoch.0))
@@ -70,7 +82,7 @@ impl SqliteKeyring {
                 continue;
             }
             let subjects: Vec<Uuid> = chunk.iter().map(|key| key.subject).collect();
-            let winners = select_submission_keys(&mut transaction, &subjects).await?;
+            let winners = select_keys(&mut transaction, self.table, &subjects).await?;
             for subject in subjects {
                 let winner = winners.iter().find(|state| state.subject() == subject);
                 states.push(winner.cloned().ok_or(KeyringError::Corrupt { what: "missing row" })?);
@@ -94,11 +106,12 @@ impl SqliteKeyring {
         keys: &[WrappedObjectKey],
     ) -> Result<(), KeyringError> {
         let mut transaction = self.pool.begin_with("BEGIN IMMEDIATE").await?;
-        let replaced = sqlx::query(
-            "INSERT INTO submission_keys (subject, epoch, wrapped) VALUES (?, ?, ?) \
+        let replaced = sqlx::query(AssertSqlSafe(format!(
+            "INSERT INTO {0} (subject, epoch, wrapped) VALUES (?, ?, ?) \
              ON CONFLICT (subject) DO UPDATE SET epoch = excluded.epoch, wrapped = excluded.wrapped \
-             WHERE submission_keys.wrapped IS NOT NULL",
-        )
+             WHERE {0}.wrapped IS NOT NULL",
+            self.table
+        )))
         .bind(&wrapping.subject.as_bytes()[..])
         .bind(i64::from(wrapping.epoch.0))
         .bind(&wrapping.wrapped[..])
@@ -140,13 +153,18 @@ impl SqliteKeyring {
     async fn destroy_submissions(&self, subjects: &[Uuid]) -> Result<(), KeyringError> {
         let mut transaction = self.pool.begin_with("BEGIN IMMEDIATE").await?;
         for subject in subjects {
-            sqlx::query(
-                "INSERT INTO submission_keys (subject) VALUES (?) \
+            sqlx::query(AssertSqlSafe(format!(
+                "INSERT INTO {} (subject) VALUES (?) \
                  ON CONFLICT (subject) DO UPDATE SET epoch = NULL, wrapped = NULL",
-            )
+                self.table
+            )))
             .bind(&subject.as_bytes()[..])
             .execute(&mut *transaction)
             .await?;
+            // Object keys are listed by submission, which the id of a files key does not name.
+            if self.table == FILES_KEYS {
+                continue;
+            }
             sqlx::query("DELETE FROM object_keys WHERE subject = ?")
                 .bind(&subject.as_bytes()[..])
                 .execute(&mut *transaction)
@@ -168,7 +186,7 @@ impl SqliteKeyring {
         let from_one_epoch = keys.chunk_by(|one, next| one.from == next.from);
         for chunk in from_one_epoch.flat_map(|keys| keys.chunks(ROWS_PER_INSERT)) {
             // Every key has its row, so this only updates; an UPDATE that joins the values may read all rows for each chunk.
-            let insert = "INSERT INTO submission_keys (subject, epoch, wrapped) ";
+            let insert = format!("INSERT INTO {} (subject, epoch, wrapped) ", self.table);
             let mut update = QueryBuilder::<Sqlite>::new(insert);
             update.push_values(chunk, |mut row, key| {
                 row.push_bind(&key.subject.as_bytes()[..])
@@ -176,7 +194,7 @@ impl SqliteKeyring {
                     .push_bind(&key.wrapped[..]);
             });
             update.push(" ON CONFLICT (subject) DO UPDATE SET epoch = excluded.epoch, ");
-            update.push("wrapped = excluded.wrapped WHERE submission_keys.epoch = ");
+            update.push(format_args!("wrapped = excluded.wrapped WHERE {}.epoch = ", self.table));
             update.push_bind(i64::from(chunk[0].from.0));
             update.build().execute(&mut *transaction).await?;
         }
@@ -187,10 +205,10 @@ impl SqliteKeyring {
         let mut samples = Vec::new();
         let mut after = 0_i64;
         loop {
-            let row = sqlx::query(
-                "SELECT subject, epoch, wrapped FROM submission_keys \
-                 WHERE epoch > ? ORDER BY epoch LIMIT 1",
-            )
+            let row = sqlx::query(AssertSqlSafe(format!(
+                "SELECT subject, epoch, wrapped FROM {} WHERE epoch > ? ORDER BY epoch LIMIT 1",
+                self.table
+            )))
             .bind(after)
             .fetch_optional(&self.pool)
             .await?;
@@ -203,6 +221,10 @@ impl SqliteKeyring {
 }
 
 impl Keyring for SqliteKeyring {
+    fn files_keys(&self) -> Option<Arc<dyn Keyring>> {
+        Some(Arc::new(Self { pool: self.pool.clone(), table: FILES_KEYS }))
+    }
+
     fn ensure_submission_keys<'a>(
         &'a self,
         keys: &'a [WrappedSubmissionKey],
@@ -218,7 +240,7 @@ impl Keyring for SqliteKeyring {
             let mut connection = self.pool.acquire().await?;
             let mut states = Vec::with_capacity(subjects.len());
             for chunk in subjects.chunks(VALUES_PER_QUERY) {
-                states.extend(select_submission_keys(&mut connection, chunk).await?);
+                states.extend(select_keys(&mut connection, self.table, chunk).await?);
             }
             Ok(states)
         })
@@ -230,7 +252,7 @@ impl Keyring for SqliteKeyring {
     ) -> BoxFuture<'_, Result<Option<SubmissionKeyState>, KeyringError>> {
         Box::pin(async move {
             let mut connection = self.pool.acquire().await?;
-            Ok(select_submission_keys(&mut connection, &[subject]).await?.pop())
+            Ok(select_keys(&mut connection, self.table, &[subject]).await?.pop())
         })
     }
 
@@ -302,10 +324,11 @@ impl Keyring for SqliteKeyring {
             let after = after.map_or_else(Vec::new, |subject| subject.as_bytes().to_vec());
             // In the order of rows, so that keys which move together lie together: subjects are random, and each
             // key would cost a page of the file. The plus keeps the index of epochs out.
-            sqlx::query(
-                "SELECT subject, epoch, wrapped FROM submission_keys WHERE +epoch < ? AND rowid > \
-                 coalesce((SELECT rowid FROM submission_keys WHERE subject = ?), 0) ORDER BY rowid LIMIT ?",
-            )
+            sqlx::query(AssertSqlSafe(format!(
+                "SELECT subject, epoch, wrapped FROM {0} WHERE +epoch < ? AND rowid > \
+                 coalesce((SELECT rowid FROM {0} WHERE subject = ?), 0) ORDER BY rowid LIMIT ?",
+                self.table
+            )))
             .bind(i64::from(epoch.0))
             .bind(after)
             .bind(i64::from(limit))
@@ -360,13 +383,14 @@ async fn insert_object_keys(
     Ok(())
 }
 
-async fn select_submission_keys(
+async fn select_keys(
     connection: &mut SqliteConnection,
+    table: &str,
     subjects: &[Uuid],
 ) -> Result<Vec<SubmissionKeyState>, KeyringError> {
-    let mut select = QueryBuilder::<Sqlite>::new(
-        "SELECT subject, epoch, wrapped FROM submission_keys WHERE subject IN (",
-    );
+    let mut select = QueryBuilder::<Sqlite>::new(format!(
+        "SELECT subject, epoch, wrapped FROM {table} WHERE subject IN ("
+    ));
     let mut values = select.separated(", ");
     for subject in subjects {
         values.push_bind(&subject.as_bytes()[..]);
@@ -405,196 +429,4 @@ fn object_key(row: &SqliteRow) -> Result<WrappedObjectKey, KeyringError> {
 
 fn subject(row: &SqliteRow) -> Result<Uuid, KeyringError> {
     Uuid::from_slice(row.try_get("subject")?).map_err(|_| KeyringError::Corrupt { what: "subject" })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const LIVE: fn(WrappedSubmissionKey) -> SubmissionKeyState = SubmissionKeyState::Live;
-
-    fn subject_of(number: u128) -> Uuid {
-        Uuid::from_u128(number)
-    }
-
-    fn wrapped(number: u128, epoch: u32, fill: u8) -> WrappedSubmissionKey {
-        WrappedSubmissionKey {
-            subject: subject_of(number),
-            epoch: Epoch(epoch),
-            wrapped: vec![fill; 73],
-        }
-    }
-
-    fn object_key(object: u128, number: u128, fill: u8) -> WrappedObjectKey {
-        let object = ObjectId(Uuid::from_u128(object));
-        WrappedObjectKey { object, subject: subject_of(number), wrapped: vec![fill; 73] }
-    }
-
-    async fn keyring() -> (tempfile::TempDir, SqliteKeyring) {
-        let dir = tempfile::tempdir().unwrap();
-        let keyring = SqliteKeyring::open(&dir.path().join("keyring.db")).await.unwrap();
-        (dir, keyring)
-    }
-
-    /// Whether any file of the keyring holds the bytes.
-    fn on_disk(dir: &tempfile::TempDir, needle: &[u8]) -> bool {
-        std::fs::read_dir(dir.path()).unwrap().any(|file| {
-            let bytes = std::fs::read(file.unwrap().path()).unwrap();
-            bytes.windows(needle.len()).any(|window| window == needle)
-        })
-    }
-
-    #[tokio::test]
-    async fn the_first_key_of_a_subject_wins() {
-        let (_dir, keyring) = keyring().await;
-        let first: Vec<_> = (0..600).map(|number| wrapped(number, 1, 1)).collect();
-        let states = keyring.ensure_submission_keys(&first).await.unwrap();
-        assert_eq!(states, first.iter().cloned().map(LIVE).collect::<Vec<_>>());
-
-        let second: Vec<_> = (590..700).map(|number| wrapped(number, 1, 2)).collect();
-        let states = keyring.ensure_submission_keys(&second).await.unwrap();
-        let expected: Vec<_> = (590..700)
-            .map(|number| LIVE(wrapped(number, 1, if number < 600 { 1 } else { 2 })))
-            .collect();
-        assert_eq!(states, expected);
-
-        let known = keyring.submission_keys(&[subject_of(0), subject_of(9999)]).await.unwrap();
-        assert_eq!(known, vec![LIVE(wrapped(0, 1, 1))]);
-        assert_eq!(keyring.submission_key(subject_of(9999)).await.unwrap(), None);
-    }
-
-    #[tokio::test]
-    async fn keys_survive_reopening() {
-        let (dir, keyring) = keyring().await;
-        keyring.ensure_submission_keys(&[wrapped(1, 1, 1)]).await.unwrap();
-        keyring.insert_object_keys(&[object_key(5, 1, 3)]).await.unwrap();
-        keyring.close().await;
-        let keyring = SqliteKeyring::open(&dir.path().join("keyring.db")).await.unwrap();
-        let state = keyring.submission_key(subject_of(1)).await.unwrap();
-        assert_eq!(state, Some(LIVE(wrapped(1, 1, 1))));
-        let key = keyring.object_key(ObjectId(Uuid::from_u128(5))).await.unwrap();
-        assert_eq!(key, Some(object_key(5, 1, 3)));
-    }
-
-    #[tokio::test]
-    async fn a_destroyed_submission_key_is_gone_from_disk_and_stays_gone() {
-        let (dir, keyring) = keyring().await;
-        let keys: Vec<_> = (0..50).map(|number| wrapped(number, 1, number as u8 + 1)).collect();
-        keyring.ensure_submission_keys(&keys).await.unwrap();
-        keyring.insert_object_keys(&[object_key(5, 7, 201), object_key(6, 8, 202)]).await.unwrap();
-        assert!(on_disk(&dir, &[8; 73]) && on_disk(&dir, &[201; 73]));
-
-        keyring.destroy_submission_keys(&[subject_of(7)]).await.unwrap();
-        assert!(!on_disk(&dir, &[8; 73]), "submission key left behind");
-        assert!(!on_disk(&dir, &[201; 73]), "object key left behind");
-        assert!(on_disk(&dir, &[9; 73]) && on_disk(&dir, &[202; 73]), "a survivor was lost");
-
-        let gone = SubmissionKeyState::Destroyed { subject: subject_of(7) };
-        let states = keyring.ensure_submission_keys(&[wrapped(7, 1, 99)]).await.unwrap();
-        assert_eq!(states, vec![gone.clone()]);
-        assert_eq!(keyring.submission_key(subject_of(7)).await.unwrap(), Some(gone));
-        assert!(!on_disk(&dir, &[99; 73]));
-    }
-
-    #[tokio::test]
-    async fn a_subject_without_key_can_be_barred_too() {
-        let (_dir, keyring) = keyring().await;
-        keyring.destroy_submission_keys(&[subject_of(1)]).await.unwrap();
-        let states = keyring.ensure_submission_keys(&[wrapped(1, 1, 1)]).await.unwrap();
-        assert_eq!(states, vec![SubmissionKeyState::Destroyed { subject: subject_of(1) }]);
-    }
-
-    #[tokio::test]
-    async fn destroying_one_object_key_keeps_its_neighbours() {
-        let (dir, keyring) = keyring().await;
-        keyring.insert_object_keys(&[object_key(5, 1, 201), object_key(6, 1, 202)]).await.unwrap();
-        keyring.destroy_object_keys(&[ObjectId(Uuid::from_u128(5))]).await.unwrap();
-        assert!(!on_disk(&dir, &[201; 73]));
-        assert_eq!(keyring.object_key(ObjectId(Uuid::from_u128(5))).await.unwrap(), None);
-        let survivor = keyring.object_key(ObjectId(Uuid::from_u128(6))).await.unwrap();
-        assert_eq!(survivor, Some(object_key(6, 1, 202)));
-    }
-
-    #[tokio::test]
-    async fn replaced_object_keys_leave_nothing_of_the_old_ones() {
-        let (dir, keyring) = keyring().await;
-        let old = [object_key(5, 1, 201), object_key(6, 1, 202)];
-        keyring.ensure_submission_keys(&[wrapped(9, 1, 91)]).await.unwrap();
-        keyring.insert_object_keys(&old).await.unwrap();
-        keyring.insert_object_keys(&[object_key(7, 2, 203)]).await.unwrap();
-        let new = [object_key(6, 1, 212)];
-        keyring.replace_object_keys(subject_of(1), &wrapped(9, 1, 92), &new).await.unwrap();
-        assert_eq!(keyring.object_keys_of(subject_of(1)).await.unwrap(), new);
-        assert_eq!(keyring.object_keys_of(subject_of(2)).await.unwrap(), [object_key(7, 2, 203)]);
-        let state = keyring.submission_key(subject_of(9)).await.unwrap();
-        assert_eq!(state, Some(LIVE(wrapped(9, 1, 92))));
-        for gone in [201, 202, 91] {
-            assert!(!on_disk(&dir, &[gone; 73]), "{gone}");
-        }
-
-        keyring.destroy_submission_keys(&[subject_of(1), subject_of(9)]).await.unwrap();
-        keyring.replace_object_keys(subject_of(1), &wrapped(9, 1, 93), &new).await.unwrap();
-        assert_eq!(keyring.object_keys_of(subject_of(1)).await.unwrap(), []);
-        let state = keyring.submission_key(subject_of(9)).await.unwrap();
-        assert_eq!(state, Some(SubmissionKeyState::Destroyed { subject: subject_of(9) }));
-    }
-
-    #[tokio::test]
-    async fn the_number_of_orders_is_in_the_file() {
-        let (dir, keyring) = keyring().await;
-        assert_eq!(keyring.orders_carried_out().await.unwrap(), 0);
-        keyring.note_carried_out(70_000).await.unwrap();
-        keyring.close().await;
-        let keyring = SqliteKeyring::open(&dir.path().join("keyring.db")).await.unwrap();
-        assert_eq!(keyring.orders_carried_out().await.unwrap(), 70_000);
-    }
-
-    #[tokio::test]
-    async fn a_checkpoint_that_another_reader_blocks_is_reported() {
-        let (dir, keyring) = keyring().await;
-        keyring.insert_object_keys(&[object_key(5, 1, 201)]).await.unwrap();
-        let other =
-            pool::open(&dir.path().join("keyring.db"), PoolRole::Readers { connections: 1 })
-                .await
-                .unwrap();
-        let mut reader = other.begin().await.unwrap();
-        sqlx::query("SELECT * FROM object_keys").fetch_all(&mut *reader).await.unwrap();
-        sqlx::query("PRAGMA busy_timeout = 50").execute(&keyring.pool).await.unwrap();
-
-        let refused = keyring.destroy_object_keys(&[ObjectId(Uuid::from_u128(5))]).await;
-        assert!(matches!(refused, Err(KeyringError::NotSettled)), "{refused:?}");
-        drop(reader);
-        other.close().await;
-        keyring.settle().await.unwrap();
-        assert!(!on_disk(&dir, &[201; 73]));
-    }
-
-    #[tokio::test]
-    async fn keys_move_between_epochs_page_by_page() {
-        let (dir, keyring) = keyring().await;
-        // Not in the order of subjects: these are random.
-        let keys = [4, 1, 5, 2, 3].map(|number| wrapped(number, 1, number as u8));
-        for key in &keys {
-            keyring.ensure_submission_keys(std::slice::from_ref(key)).await.unwrap();
-        }
-        keyring.ensure_submission_keys(&[wrapped(6, 2, 6)]).await.unwrap();
-
-        let page = keyring.keys_before(Epoch(2), None, 3).await.unwrap();
-        assert_eq!(page, keys[..3]);
-        let rest = keyring.keys_before(Epoch(2), Some(page[2].subject), 3).await.unwrap();
-        assert_eq!(rest, keys[3..]);
-
-        let moved = |number, from, fill| Rewrapped {
-            subject: subject_of(number),
-            from: Epoch(from),
-            to: Epoch(3),
-            wrapped: vec![fill; 73],
-        };
-        // The second names an epoch the key has left: it must not overwrite.
-        keyring.rewrap(&[moved(1, 1, 101), moved(6, 1, 106)]).await.unwrap();
-        keyring.settle().await.unwrap();
-        assert!(!on_disk(&dir, &[1; 73]), "the old wrapping is still readable");
-        let samples = keyring.epoch_samples().await.unwrap();
-        assert_eq!(samples, vec![wrapped(4, 1, 4), wrapped(6, 2, 6), wrapped(1, 3, 101)]);
-    }
 }

@@ -49,7 +49,7 @@ pub(super) fn ledger() -> Migrator {
 
 /// Steps of `keyring.db`.
 pub(super) fn keyring() -> Migrator {
-    steps!("keyring": "0001_keyring")
+    steps!("keyring": "0001_keyring", "0002_files_keys")
 }
 
 /// Steps of `tokens.db`.

@@ -7,6 +7,7 @@ mod counter;
 mod custodians;
 mod custody;
 pub mod damage;
+pub mod destruction;
 mod erasure;
 pub mod holds;
 mod kill;

@@ -1,0 +1,161 @@
+//! The one place that destroys keys. Each function names the authority for a destruction, and checks it and the
+//! legal holds against the ledger instead of trusting its caller. `tests/tidy.rs` keeps other code from calling the
+//! vault's erasing functions.
+
+use std::collections::HashSet;
+
+use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint};
+use uuid::Uuid;
+
+use super::{Service, ServiceError, own_ids::is_own_id, sealing::sealed_under};
+use crate::{
+    log::journal::JournalRecord,
+    store::{
+        ledger::Ledger,
+        legal::{ConcernedSubmission, ErasureRecord},
+    },
+    vault::{Vault, VaultError},
+};
+
+/// Destroys keys, and with them everything that they encrypt.
+#[derive(Clone, Copy)]
+pub(super) struct Destroyer<'a> {
+    pub ledger: &'a dyn Ledger,
+    pub vault: &'a Vault,
+}
+
+impl Service {
+    pub(super) fn destroyer(&self) -> Destroyer<'_> {
+        Destroyer { ledger: &*self.ledger, vault: &self.vault }
+    }
+}
+
+impl Destroyer<'_> {
+    /// The orders that may enter the erasure journal, which is the point of no return: a legal hold that was placed
+    /// after an order suspends it until then.
+    pub(super) async fn not_held(
+        self,
+        orders: Vec<ErasureRecord>,
+    ) -> Result<Vec<ErasureRecord>, ServiceError> {
+        let mut free = Vec::with_capacity(orders.len());
+        for order in orders {
+            if order.journalled || !self.is_held(order.target.submission).await? {
+                free.push(order);
+            }
+        }
+        Ok(free)
+    }
+
+    /// Destroys what journalled erasure orders name. Returns the submissions of which an object is left.
+    pub(super) async fn ordered(
+        self,
+        journal: &[JournalRecord],
+        targets: &[&ConcernedSubmission],
+    ) -> Result<Vec<(Uuid, VaultError)>, ServiceError> {
+        let ordered: HashSet<(Uuid, bool)> =
+            journal.iter().map(|record| (record.submission, record.files.is_some())).collect();
+        for target in targets {
+            let is_ordered = ordered.contains(&(target.submission, target.files.is_some()));
+            require(is_ordered, target.submission, "the erasure journal has no order for it")?;
+        }
+        let whole = targets.iter().filter(|target| target.files.is_none());
+        let whole: Vec<Uuid> = whole.map(|target| target.submission).collect();
+        let mut left = self.vault.erase_submissions(&whole).await?;
+        for target in targets {
+            let Some(files) = &target.files else { continue };
+            if let Err(error) = self.vault.erase_files(target.submission, files).await {
+                left.push((target.submission, error));
+            }
+        }
+        Ok(left)
+    }
+
+    /// Destroys keys of erased files that a restored keyring brought back.
+    pub(super) async fn restored_keys(self, journal: &[JournalRecord]) -> Result<(), ServiceError> {
+        let singly = journal.iter().filter(|record| record.files.is_some());
+        let singly: HashSet<Uuid> = singly.map(|record| record.submission).collect();
+        Ok(self.vault.destroy_unrecorded_keys(&Vec::from_iter(singly)).await?)
+    }
+
+    /// Destroys those of these files that an order erased from the submission while they were being uploaded. Each
+    /// comes with its fingerprint within the submission. Returns the destroyed files.
+    pub(super) async fn uploaded_again(
+        self,
+        submission: Uuid,
+        files: &[Hash],
+        fingerprints: &[Hash],
+    ) -> Result<Vec<Hash>, ServiceError> {
+        let erased = self.ledger.legal().refused(fingerprints).await?;
+        let back = files.iter().zip(fingerprints).filter(|(_, it)| erased.contains(it));
+        let back: Vec<Hash> = back.map(|(file, _)| *file).collect();
+        if !back.is_empty() {
+            self.vault.erase_files(submission, &back).await?;
+        }
+        Ok(back)
+    }
+
+    /// Destroys a draft that the ledger marked as abandoned, which it does only while no legal hold covers it.
+    pub(super) async fn abandoned_draft(self, draft: Uuid) -> Result<(), ServiceError> {
+        let is_abandoned = self.ledger.draft(draft).await?.is_some_and(|draft| draft.abandoned);
+        require(is_abandoned && !is_own_id(draft), draft, "it is not an abandoned draft")?;
+        self.require_unlogged(draft).await?;
+        Ok(self.vault.erase_submission(draft).await?)
+    }
+
+    /// Destroys what was stored for a case that was never logged.
+    pub(super) async fn unopened_case(self, case: Uuid) -> Result<(), ServiceError> {
+        require(is_own_id(case), case, "it is not the id of a case")?;
+        self.require_unlogged(case).await?;
+        Ok(self.vault.erase_submission(case).await?)
+    }
+
+    /// Destroys files that were stored for a case and that none of its statements names.
+    pub(super) async fn unstated_files(
+        self,
+        case: Uuid,
+        files: &[Hash],
+    ) -> Result<(), ServiceError> {
+        require(self.ledger.legal().case(case).await?.is_some(), case, "it is not a case")?;
+        Ok(self.vault.erase_files(case, files).await?)
+    }
+
+    /// Destroys a person's name and address, and what was stated about their signing keys.
+    pub(super) async fn person(
+        self,
+        person: Uuid,
+        keys: &[Thumbprint],
+    ) -> Result<(), ServiceError> {
+        for key in keys {
+            if self.ledger.legal().is_holder_held(*key).await? {
+                return Err(ServiceError::OwnerOnHold);
+            }
+        }
+        let about_keys = keys.iter().map(|key| sealed_under(Subject::Key(*key)));
+        for subject in std::iter::once(person).chain(about_keys) {
+            // An officer chooses the id of a hold, and could have chosen this one before it was in use.
+            if self.ledger.legal().hold(subject).await?.is_none() {
+                self.vault.erase_submission(subject).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn is_held(self, submission: Uuid) -> Result<bool, ServiceError> {
+        Ok(self.ledger.legal().matters_on(submission).await?.holds > 0)
+    }
+
+    /// What the log has a statement about is destroyed by an order only.
+    async fn require_unlogged(self, id: Uuid) -> Result<(), ServiceError> {
+        let first = attestry_proof::size::LeafIndex(0);
+        let entries = self.ledger.entries_about(Subject::Submission(id), first, 1).await?;
+        require(entries.is_empty(), id, "the log has statements about it")
+    }
+}
+
+fn require(allowed: bool, id: Uuid, why_not: &str) -> Result<(), ServiceError> {
+    if allowed {
+        return Ok(());
+    }
+    let reason = format!("the key of {id} is not destroyed: {why_not}");
+    Err(ServiceError::Malformed { what: "erasure", reason })
+}
