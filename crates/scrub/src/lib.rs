@@ -63,6 +63,7 @@ pub use kind::Kind;
 pub use limits::Limits;
 pub use ocr::Ocr;
 pub use page::meaning;
+pub use read::git::tracked;
 pub use report::{Partial, Report};
 pub use rules::{RuleError, RuleSet};
 pub use scan::Scanner;

@@ -63,13 +63,14 @@ const VALUES: [&str; 8] = [
 /// Columns from which their numbers do not matter.
 const COLUMNS_MAX: u32 = 1 << 14;
 
-/// One part without what is hidden in it.
+/// One part without what is hidden in it; with `keeps_cells`, hidden sheets, rows and columns stay.
 pub(super) fn fix(
     text: &str,
     objects_gone: &BTreeSet<String>,
+    keeps_cells: bool,
     tally: &mut Tally,
 ) -> Result<String, Reason> {
-    let survey = Survey::of(text)?;
+    let survey = Survey::of(text, keeps_cells)?;
     let mut edits = Edits::default();
     let mut story = Story {
         survey: &survey,
@@ -95,6 +96,7 @@ pub(super) fn fix(
 #[derive(Default)]
 struct Survey {
     styles: Styles,
+    keeps_cells: bool,
     /// Something with cells in it goes, so no formula may be worked out again.
     is_frozen: bool,
     /// Sheets and slides that stay to be seen.
@@ -105,8 +107,8 @@ struct Survey {
 }
 
 impl Survey {
-    fn of(text: &str) -> Result<Self, Reason> {
-        let mut survey = Self { styles: Styles::new(text), ..Self::default() };
+    fn of(text: &str, keeps_cells: bool) -> Result<Self, Reason> {
+        let mut survey = Self { styles: Styles::new(text), keeps_cells, ..Self::default() };
         let (mut open, mut is_book) = (Vec::new(), false);
         steps(text, |step| match step {
             Step::Open(element, at) => {
@@ -139,6 +141,7 @@ impl Survey {
         match element.name() {
             "p" | "h" | "span" => by_style(Channel::HiddenText),
             "section" => element.get("display").as_deref() == Some("none"),
+            "table" | "table-row" | "table-column" if self.keeps_cells => false,
             "table" => by_style(Channel::HiddenSheet),
             "page" => by_style(Channel::HiddenSlide),
             "table-row" | "table-column" => {
@@ -324,7 +327,7 @@ mod tests {
 
     fn fixed(text: &str) -> String {
         let text = format!("<office:body>{text}</office:body>");
-        let fixed = fix(&text, &BTreeSet::new(), &mut Tally::new()).expect("sound");
+        let fixed = fix(&text, &BTreeSet::new(), false, &mut Tally::new()).expect("sound");
         fixed.replace("<office:body>", "").replace("</office:body>", "")
     }
 

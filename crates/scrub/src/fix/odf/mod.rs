@@ -9,9 +9,9 @@ use std::io::{Cursor, Write as _};
 use ::zip::write::SimpleFileOptions;
 use ::zip::{CompressionMethod, ZipWriter};
 
-use super::Job;
 use super::ooxml::edit::{Edits, Step, apply, steps};
 use super::zip::{parts, plain};
+use super::{Job, blackout};
 use crate::finding::Channel;
 use crate::read::odf::is_sealed;
 use crate::read::zip::Archive;
@@ -53,6 +53,8 @@ pub(super) fn fix(
         return Err(Reason::Broken);
     }
     let plan = Plan::new(&parts);
+    let part = |name: &str| parts.get(name).map(|bytes| text_of(bytes)).unwrap_or_default();
+    let keeps_cells = blackout::is_in_open_document(&part("content.xml"), &part("styles.xml"))?;
     job.removed(path, None, Channel::Comment, comments);
     let mut copy = ZipWriter::new(Cursor::new(Vec::new()));
     // Programs look at the first bytes, so this part comes first and as it is.
@@ -61,7 +63,7 @@ pub(super) fn fix(
     for (name, bytes) in parts.iter().filter(|(name, _)| plan.kept.contains(*name)) {
         let content = if name.ends_with(".xml") {
             let mut tally = Tally::new();
-            let text = content::fix(&text_of(bytes), &plan.objects_gone, &mut tally)?;
+            let text = content::fix(&text_of(bytes), &plan.objects_gone, keeps_cells, &mut tally)?;
             note(job, path, Some(name), tally);
             text.into_bytes()
         } else {
@@ -84,7 +86,9 @@ pub(super) fn fix(
 /// Fixes a document that is one XML file.
 pub(super) fn fix_flat(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8>, Reason> {
     let mut tally = Tally::new();
-    let text = content::fix(&text_of(bytes), &BTreeSet::new(), &mut tally)?;
+    let text = text_of(bytes);
+    let keeps_cells = blackout::is_in_open_document(&text, "")?;
+    let text = content::fix(&text, &BTreeSet::new(), keeps_cells, &mut tally)?;
     note(job, path, None, tally);
     Ok(text.into_bytes())
 }
@@ -148,7 +152,9 @@ impl Plan {
             });
             let shown = name.strip_prefix("ObjectReplacements/");
             let is_shown = shown.is_some_and(|object| objects_gone.contains(object));
-            own || drawn_part || is_shown || name.starts_with("Pictures/")
+            // LibreOffice keeps pictures in the one folder, Microsoft Office in the other.
+            let is_picture = name.starts_with("Pictures/") || name.starts_with("media/");
+            own || drawn_part || is_shown || is_picture
         };
         let kept = parts.keys().filter(|name| is_kept(name)).cloned().collect();
         Self { kept, objects_gone }

@@ -117,6 +117,7 @@ struct Frame {
     is_hidden: bool,
     offset: Option<(i64, i64)>,
     extent: Option<(i64, i64)>,
+    is_rotated: bool,
     has_object: bool,
     /// Extent of the picture of an object within the text.
     picture: Option<(usize, usize)>,
@@ -151,6 +152,9 @@ impl Slide<'_> {
             ("cNvPr", _, Some(shape)) => {
                 shape.is_hidden |= element.get("hidden").is_some_and(|v| is_on(Some(&v)));
                 shape.ids.extend(element.get("id"));
+            }
+            ("xfrm", _, Some(shape)) => {
+                shape.is_rotated |= number(element, "rot").is_some_and(|angle| angle != 0);
             }
             ("off", "xfrm", Some(shape)) => {
                 shape.offset = shape.offset.or(number(element, "x").zip(number(element, "y")));
@@ -214,10 +218,12 @@ impl Slide<'_> {
         else {
             return false;
         };
-        x >= slide.0
-            || y >= slide.1
-            || x.saturating_add(width) <= 0
-            || y.saturating_add(height) <= 0
+        // A rotated shape may reach further, and cover something there.
+        let reach = if shape.is_rotated { width.max(height) / 2 } else { 0 };
+        x.saturating_sub(reach) >= slide.0
+            || y.saturating_sub(reach) >= slide.1
+            || x.saturating_add(width).saturating_add(reach) <= 0
+            || y.saturating_add(height).saturating_add(reach) <= 0
     }
 
     fn finish(self) {

@@ -4,6 +4,7 @@
 
 mod clean;
 mod comments;
+mod copies;
 mod edits;
 mod pictures;
 
@@ -13,14 +14,17 @@ use lopdf::{Object, ObjectId, Stream};
 
 use super::Job;
 use crate::finding::Channel;
-use crate::read::pdf::canvas::{Brush, Canvas};
+use crate::read::pdf::annotation::path_of;
+use crate::read::pdf::canvas::Canvas;
 use crate::read::pdf::content::{Fonts, Shared};
 use crate::read::pdf::cover::Standing;
 use crate::read::pdf::document::Pdf;
+use crate::read::pdf::geometry::Area;
 use crate::read::pdf::layers::Layers;
 use crate::read::pdf::page::{Looked, view};
 use crate::read::pdf::pages::standing_of;
 use crate::report::Reason;
+use copies::Copies;
 use edits::Edits;
 use pictures::Covered;
 
@@ -34,6 +38,7 @@ struct Plan {
     /// Pictures that are seen somewhere, wholly or in part.
     seen: BTreeSet<ObjectId>,
     covered: BTreeSet<ObjectId>,
+    copies: Copies,
     removed: BTreeMap<Channel, u64>,
 }
 
@@ -42,6 +47,8 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
     let mut pdf = Pdf::open(bytes, limits, job.budget.left())?;
     let plan = plan(&pdf)?;
     job.budget.spent(pdf.spent());
+    let repeated = plan.copies.remove(&mut pdf.doc);
+    job.removed(path, None, Channel::CoveredText, repeated);
     let is_redacted = !plan.removed.is_empty();
     for (channel, count) in &plan.removed {
         job.removed(path, None, *channel, *count);
@@ -83,6 +90,7 @@ fn plan(pdf: &Pdf) -> Result<Plan, Reason> {
         let mut own = Edits::default();
         plan.text(&looked, &mut own);
         plan.pictures(pdf, &looked.canvas, &mut own);
+        plan.copies.note(&pdf.doc, &page, &looked);
         let boxes = boxes(&looked);
         if !own.is_empty() || !boxes.is_empty() {
             let content = pdf.content(&page).content;
@@ -125,8 +133,11 @@ impl Plan {
                 (Covered::Not, id, _) => self.seen.extend(id),
                 (_, None, _) => {
                     // A picture in the content goes with its operator, in part or not.
-                    if picture.source == 0 {
-                        own.drop_operator(&picture.range);
+                    match canvas.sources.get(picture.source as usize).copied().flatten() {
+                        Some(form) => {
+                            self.forms.entry(form).or_default().drop_operator(&picture.range)
+                        }
+                        None => own.drop_operator(&picture.range),
                     }
                     *self.removed.entry(Channel::CoveredText).or_default() += 1;
                 }
@@ -148,23 +159,27 @@ impl Plan {
     }
 }
 
-/// Operators that paint the boxes of annotations, which go themselves.
+/// Operators that paint what annotations cover, since those go themselves.
 fn boxes(looked: &Looked) -> Vec<u8> {
     let mut out = String::new();
-    for cover in &looked.canvas.covers {
-        let is_annotation = matches!(cover.brush, Brush::Annotation | Brush::Redaction);
-        let area = cover.area.bounds().meet(&cover.clip).meet(&looked.shown);
-        if !is_annotation || area.is_empty() {
+    for cover in looked.canvas.covers.iter().filter(|cover| cover.brush.is_markup()) {
+        let within = cover.bounds().meet(&looked.shown);
+        if within.is_empty() {
             continue;
         }
         let [red, green, blue] = cover.colour.unwrap_or([0.0; 3]);
-        out += &format!(
-            "q {red:.3} {green:.3} {blue:.3} rg {:.3} {:.3} {:.3} {:.3} re f Q\n",
-            area.left,
-            area.bottom,
-            area.right - area.left,
-            area.top - area.bottom,
-        );
+        let within = path_of(&[within.corners().to_vec()]);
+        let painted = match &cover.area {
+            Area::Box(_) => format!("{within}f"),
+            Area::Outline { outlines, is_even_odd, .. } => {
+                format!(
+                    "{within}W n {}{}",
+                    path_of(outlines),
+                    if *is_even_odd { "f*" } else { "f" }
+                )
+            }
+        };
+        out += &format!("q {red:.3} {green:.3} {blue:.3} rg {painted} Q\n");
     }
     out.into_bytes()
 }

@@ -1,14 +1,19 @@
 //! Pictures under boxes: what is wholly covered goes, what is partly covered loses its points there.
 
+use std::ops::Range;
+
 use lopdf::{Dictionary, Document, Object, Stream};
 
 use crate::limits::Limits;
 use crate::read::pdf::canvas::{Brush, Canvas, Cover, Picture};
-use crate::read::pdf::geometry::{Matrix, Point};
+use crate::read::pdf::geometry::{Matrix, Rect};
 use crate::read::pdf::pictures::{Samples, file_of, samples};
 
 /// Points of a picture in each direction that decide whether it is wholly covered.
 const STEPS: u32 = 24;
+
+/// Pixels that are looked at under all covers of one picture; beyond that the picture goes.
+const CLEARED_PIXELS_MAX: usize = 1 << 30;
 
 /// How a picture is covered.
 pub(super) enum Covered {
@@ -72,11 +77,16 @@ pub(super) fn without(
     };
     let place = placement(picture);
     let Samples { width, height, parts, ref mut bytes } = samples;
-    for line in 0..height {
-        let y = 1.0 - (line as f64 + 0.5) / height as f64;
-        for column in 0..width {
-            let point: Point = place.apply(((column as f64 + 0.5) / width as f64, y));
-            if covers.iter().any(|cover| cover.holds(point)) {
+    let mut work = 0_usize;
+    for cover in covers {
+        let (columns, lines) = pixels_within(&place, cover.bounds(), (width, height));
+        work = work.saturating_add(columns.len() * lines.len());
+        if work > CLEARED_PIXELS_MAX {
+            return None;
+        }
+        for (line, column) in lines.flat_map(|line| columns.clone().map(move |at| (line, at))) {
+            let y = 1.0 - (line as f64 + 0.5) / height as f64;
+            if cover.holds(place.apply(((column as f64 + 0.5) / width as f64, y))) {
                 let at = (line * width + column) * parts;
                 bytes.get_mut(at..at + parts)?.fill(0);
             }
@@ -87,6 +97,27 @@ pub(super) fn without(
         out.dict.set("SMask", mask.clone());
     }
     Some(out)
+}
+
+/// The columns and lines of a picture that a rectangle of the page may touch.
+fn pixels_within(
+    place: &Matrix,
+    bounds: Rect,
+    (width, height): (usize, usize),
+) -> (Range<usize>, Range<usize>) {
+    let [a, b, c, d, e, f] = place.0;
+    let determinant = a * d - b * c;
+    if !determinant.is_normal() {
+        return (0..width, 0..height);
+    }
+    let unit = Rect::of(&bounds.corners().map(|(x, y)| {
+        ((d * (x - e) - c * (y - f)) / determinant, (a * (y - f) - b * (x - e)) / determinant)
+    }));
+    // Casts of floats stop at the ends of the range.
+    let span = |from: f64, to: f64, all: usize| {
+        (from * all as f64) as usize..((to * all as f64).ceil() as usize).min(all)
+    };
+    (span(unit.left, unit.right, width), span(1.0 - unit.top, 1.0 - unit.bottom, height))
 }
 
 /// Samples of a picture that a picture format packs.

@@ -142,8 +142,10 @@ impl Gathered {
 /// Who makes the one commit of a repository without history.
 pub(crate) const NOBODY: &str = "Redacted <redacted>";
 
-/// Names that a repository tracks; `None` if it does not say.
-pub(crate) fn tracked(files: &BTreeMap<String, Vec<u8>>) -> Option<BTreeSet<String>> {
+/// The paths that a git repository tracks, given its files `index` and `config`; `None` if the index is missing or
+/// damaged.
+#[must_use]
+pub fn tracked(files: &BTreeMap<String, Vec<u8>>) -> Option<BTreeSet<String>> {
     let config = Config::of(files.get("config").map_or(&[], Vec::as_slice));
     let staged = index::staged(files.get("index")?, config.hash)?;
     Some(staged.into_iter().map(|(name, _)| name).collect())

@@ -86,10 +86,19 @@ pub(crate) struct Show {
 pub(crate) enum Brush {
     Shape,
     Image,
-    /// The appearance of an annotation.
+    /// The appearance of an annotation that a fixed copy does not have.
     Annotation,
+    /// That of a form field or a link, which stay.
+    Field,
     /// The place of an annotation that asks for redaction.
     Redaction,
+}
+
+impl Brush {
+    /// Whether it is of an annotation that a fixed copy does not have.
+    pub(crate) const fn is_markup(self) -> bool {
+        matches!(self, Self::Annotation | Self::Redaction)
+    }
 }
 
 /// Something that hides what was painted before.
@@ -103,6 +112,10 @@ pub(crate) struct Cover {
 }
 
 impl Cover {
+    pub(crate) fn bounds(&self) -> Rect {
+        self.area.bounds().meet(&self.clip)
+    }
+
     pub(crate) fn holds(&self, point: Point) -> bool {
         self.clip.holds(point) && self.area.holds(point)
     }
@@ -133,6 +146,8 @@ pub(crate) struct Canvas {
     pub(crate) shows: Vec<Show>,
     pub(crate) covers: Vec<Cover>,
     pub(crate) pictures: Vec<Picture>,
+    /// Annotations that cover a part of one of the page's pictures.
+    pub(crate) covered_pictures: u64,
     /// Texts that stand for content: `ActualText`, `Alt`, `E` of marked content.
     pub(crate) alternates: Vec<String>,
     /// Fonts with glyphs that nobody can tell.
@@ -151,15 +166,22 @@ impl Canvas {
     }
 
     pub(crate) fn cover(&mut self, cover: Cover) {
-        if cover.clip.meet(cover.area.bounds()).is_empty() {
-            return;
+        if self.has_room_for(&cover, self.covers.len()) {
+            self.covers.push(cover);
+        }
+    }
+
+    /// Counts a cover that would join so many others; `false` if it is empty or beyond the limits.
+    pub(crate) fn has_room_for(&mut self, cover: &Cover, others: usize) -> bool {
+        if cover.bounds().is_empty() {
+            return false;
         }
         self.points = self.points.saturating_add(cover.area.weight());
-        if self.covers.len() >= COVERS_MAX || self.points > POINTS_MAX {
+        let is_full = others >= COVERS_MAX || self.points > POINTS_MAX;
+        if is_full {
             self.troubles.insert(Reason::TooLarge);
-            return;
         }
-        self.covers.push(cover);
+        !is_full
     }
 
     pub(crate) fn text_of(&self, glyph: &Glyph) -> &str {

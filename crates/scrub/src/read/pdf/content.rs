@@ -6,7 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use lopdf::{Dictionary, Object, ObjectId};
 
-use super::canvas::{Brush, Canvas, Cover, OPERATORS_MAX, POINTS_MAX};
+use super::annotation::{Thin, Tint};
+use super::canvas::{Brush, COVERS_MAX, Canvas, Cover, OPERATORS_MAX, POINTS_MAX};
 use super::document::{Pdf, dict_of, dictionary, get, name_of, numbers};
 use super::font::Font;
 use super::geometry::{Area, Matrix, Point, Rect};
@@ -29,7 +30,7 @@ const SAVED_MAX: usize = 512;
 const OPERANDS_MAX: usize = 1_000_000;
 
 /// Lines thinner than this, in points, hide no text.
-const BAND_MIN: f64 = 3.0;
+pub(super) const BAND_MIN: f64 = 3.0;
 
 /// Fonts that were read, by object; only ever asked by object, so its order does not matter.
 #[derive(Default)]
@@ -78,7 +79,10 @@ pub(crate) struct Runner<'d> {
     is_form_off: bool,
     forms: Vec<ObjectId>,
     form_runs: usize,
-    brush: Brush,
+    pub(super) brush: Brush,
+    /// What annotations paint that may hide something, though not by itself.
+    pub(super) thin: Vec<Thin>,
+    pub(super) tints: Vec<Tint>,
     /// Fonts of this page by the place of their dictionary and name.
     named: BTreeMap<(usize, Vec<u8>), Option<Arc<Font>>>,
     pub(super) source: u32,
@@ -105,6 +109,8 @@ impl<'d> Runner<'d> {
             forms: Vec::new(),
             form_runs: 0,
             brush: Brush::Shape,
+            thin: Vec::new(),
+            tints: Vec::new(),
             named: BTreeMap::new(),
             source: 0,
             solid: BTreeMap::new(),
@@ -185,7 +191,8 @@ impl<'d> Runner<'d> {
             b"sh" => {
                 let clip = self.state.clip;
                 let order = self.canvas.next_order();
-                if self.state.hides(&self.state.fill) && clip != Rect::EVERYTHING && !self.is_off {
+                let shading = Paint { colour: None, ..self.state.fill };
+                if self.hides(&shading) && clip != Rect::EVERYTHING && !self.is_off {
                     self.cover(Area::Box(clip), order, None);
                 }
             }
@@ -360,17 +367,33 @@ impl<'d> Runner<'d> {
         let fills = matches!(word, b"f" | b"F" | b"f*" | b"B" | b"B*" | b"b" | b"b*");
         let width = self.state.line_width * self.state.ctm.scale();
         let is_shown = !self.is_off && !outlines.is_empty();
-        let strokes = !matches!(word, b"f" | b"F" | b"f*" | b"n") && width >= BAND_MIN;
-        if is_shown && strokes && self.state.hides(&self.state.stroke) {
-            let bands = Area::of(bands(&outlines, width), false);
-            self.cover(bands, order, self.state.stroke.colour);
+        if is_shown && !matches!(word, b"f" | b"F" | b"f*" | b"n") {
+            self.stroke(&outlines, width, order);
         }
-        if is_shown && fills && self.state.hides(&self.state.fill) {
-            let area = Area::of(outlines, word.ends_with(b"*"));
-            self.cover(area, order, self.state.fill.colour);
+        if is_shown && fills {
+            self.paint_over(Area::of(outlines, word.ends_with(b"*")), order, self.state.fill);
         }
         if let Some(clip) = next_clip {
             self.state.clip = clip;
+        }
+    }
+
+    fn stroke(&mut self, outlines: &[Vec<Point>], width: f64, order: u32) {
+        let (paint, is_markup) = (self.state.stroke, self.brush == Brush::Annotation);
+        if width >= BAND_MIN && is_markup {
+            // One by one, since the copy is cleared and painted by the bounds of each.
+            for band in bands(outlines, width) {
+                self.paint_over(Area::of(vec![band], false), order, paint);
+            }
+        } else if width >= BAND_MIN {
+            self.paint_over(Area::of(bands(outlines, width), false), order, paint);
+        } else if is_markup && self.hides(&paint) && self.thin.len() < COVERS_MAX {
+            let thin = |outline: &Vec<Point>| Thin {
+                outline: outline.clone(),
+                width,
+                colour: paint.colour,
+            };
+            self.thin.extend(outlines.iter().map(thin));
         }
     }
 
@@ -449,7 +472,10 @@ impl<'d> Runner<'d> {
             let corners = Rect::between(corners).corners().map(|corner| ctm.apply(corner));
             self.state.clip = self.state.clip.meet(&Rect::of(&corners));
         }
-        self.state.is_group_blended = !before.hides(&Paint { space: Space::Grey, ..before.fill });
+        if stream.dict.has(b"Group") {
+            self.state.group = before.mix(&before.fill);
+            self.state.is_group_masked |= before.is_masked;
+        }
         let (source, path) = (self.source, std::mem::take(&mut self.path));
         let matrices = (self.text_matrix, self.line_matrix);
         self.source = self.source_of(id);
@@ -497,9 +523,7 @@ impl<'d> Runner<'d> {
             place.bottom - turned.bottom * upright,
         ]);
         self.state = State::new(fit, Rect::EVERYTHING);
-        self.brush = Brush::Annotation;
         self.form(id, stream, None);
-        self.brush = Brush::Shape;
     }
 }
 

@@ -156,8 +156,7 @@ pub(crate) fn look(canvas: &Canvas, shown: Rect) -> Sight {
         hiding: BTreeMap::new(),
         is_cut: false,
     };
-    let bounds = |cover: &Cover| cover.area.bounds().meet(&cover.clip);
-    let grid = Grid::new(shown, canvas.covers.iter().map(bounds).enumerate());
+    let grid = Grid::new(shown, canvas.covers.iter().map(Cover::bounds).enumerate());
     sight.is_cut |= grid.is_full;
     let has_scan = canvas.pictures.iter().any(|picture| is_scan(&picture.bounds, &shown));
     let mut work = 0;
@@ -209,7 +208,7 @@ impl Question<'_> {
                     Standing::Ocr
                 }
                 Brush::Image => Standing::UnderImage,
-                Brush::Shape | Brush::Annotation => Standing::Covered,
+                Brush::Shape | Brush::Annotation | Brush::Field => Standing::Covered,
             };
         }
         if glyph.height() < TINY_POINTS {

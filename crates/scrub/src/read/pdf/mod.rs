@@ -1,6 +1,7 @@
 //! PDF (ISO 32000-2): the text of its pages with what hides it, and everything else that it keeps:
 //! metadata, comments, forms, attachments, pictures, earlier revisions, what nothing points to.
 
+pub(crate) mod annotation;
 pub(crate) mod canvas;
 pub(crate) mod cmap;
 pub(crate) mod content;

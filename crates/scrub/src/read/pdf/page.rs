@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use lopdf::{Dictionary, Object, ObjectId};
+use lopdf::{Dictionary, Object};
 
-use super::canvas::{Brush, Canvas, Cover, Glyph};
+use super::canvas::{Canvas, Glyph};
 use super::content::{Runner, Shared};
 use super::cover::{Sight, Standing, look};
-use super::document::{PageDict, get, name_of, numbers};
-use super::geometry::{Area, Rect};
+use super::document::{PageDict, get};
+use super::geometry::Rect;
 
 /// A gap of this share of the size is a space.
 const SPACE: f64 = 0.17;
@@ -35,9 +35,7 @@ pub(crate) fn view(shared: &Shared<'_>, page: &PageDict<'_>) -> Looked {
     let content = shared.pdf.content(page);
     let mut runner = Runner::new(shared);
     runner.run(&content.content, page.resources);
-    for annotation in annotations(shared, page) {
-        appear(shared, &mut runner, annotation);
-    }
+    runner.annotate(&annotations(shared, page));
     let mut canvas = runner.finish();
     canvas.troubles.extend(content.trouble);
     let sight = look(&canvas, page.shown);
@@ -59,69 +57,6 @@ pub(crate) fn annotations<'d>(shared: &Shared<'d>, page: &PageDict<'d>) -> Vec<&
 pub(crate) fn is_unseen(shared: &Shared<'_>, annotation: &Dictionary) -> bool {
     let flags = get(&shared.pdf.doc, annotation, b"F").and_then(|flags| flags.as_i64().ok());
     flags.is_some_and(|flags| flags & (2 | 32) != 0)
-}
-
-fn appear<'d>(shared: &Shared<'d>, runner: &mut Runner<'d>, annotation: &'d Dictionary) {
-    let doc = &shared.pdf.doc;
-    let corners = numbers(doc, annotation, b"Rect").and_then(|r| <[f64; 4]>::try_from(r).ok());
-    let Some(place) = corners.map(Rect::between) else { return };
-    let layer = annotation.get(b"OC").ok();
-    let is_off = layer.is_some_and(|layer| !super::state::is_layer_on(doc, layer, shared.layers));
-    match name_of(doc, annotation, b"Subtype") {
-        Some(b"Redact") => {
-            redaction(shared, runner, annotation, place);
-            return;
-        }
-        Some(b"Popup") => return,
-        _ if is_unseen(shared, annotation) || is_off => return,
-        _ => {}
-    }
-    let Some((id, object)) = appearance(shared, annotation) else { return };
-    if let Ok(stream) = object.as_stream() {
-        runner.appearance(id, stream, place);
-    }
-}
-
-/// The normal appearance in the present state.
-fn appearance<'d>(
-    shared: &Shared<'d>,
-    annotation: &'d Dictionary,
-) -> Option<(Option<ObjectId>, &'d Object)> {
-    let doc = &shared.pdf.doc;
-    let appearances = get(doc, annotation, b"AP")?.as_dict().ok()?;
-    let normal = appearances.get(b"N").ok()?;
-    let (id, object) = doc.dereference(normal).ok()?;
-    let Object::Dictionary(states) = object else { return Some((id, object)) };
-    let state = name_of(doc, annotation, b"AS")?;
-    let state = states.get(state).ok()?;
-    doc.dereference(state).ok()
-}
-
-/// The places that an annotation asks to redact (ISO 32000-2 §12.5.6.23).
-fn redaction<'d>(
-    shared: &Shared<'d>,
-    runner: &mut Runner<'d>,
-    annotation: &'d Dictionary,
-    place: Rect,
-) {
-    let quads = numbers(&shared.pdf.doc, annotation, b"QuadPoints").unwrap_or_default();
-    let mut areas: Vec<Rect> = quads
-        .chunks_exact(8)
-        .map(|quad| Rect::of(&[0, 2, 4, 6].map(|at| (quad[at], quad[at + 1]))))
-        .collect();
-    if areas.is_empty() {
-        areas.push(place);
-    }
-    for area in areas {
-        let order = runner.canvas.next_order();
-        runner.canvas.cover(Cover {
-            area: Area::Box(area),
-            clip: Rect::EVERYTHING,
-            order,
-            brush: Brush::Redaction,
-            colour: None,
-        });
-    }
 }
 
 impl Looked {

@@ -160,6 +160,14 @@ fn tell(scan: &mut Scan<'_>, reading: &Reading<'_>, page: u32, told: &Told) {
         let location = block.locate(&site.path, place);
         scan.notice(Notice::OcrLayer, location, first.trim(), scanned);
     }
+    let bars = told.looked.canvas.covered_pictures;
+    // Where text is covered, the page is reported already.
+    let is_told =
+        told.runs.iter().any(|run| matches!(run.standing, Standing::Covered | Standing::Redaction));
+    if bars > 0 && !is_told {
+        let place = Place { page, ..Place::of(Notice::CoveredText.channel()) };
+        scan.notice(Notice::CoveredText, block.locate(&site.path, place), "", bars);
+    }
     scan.block_hits(site, block, &told.hits);
     for font in &told.looked.canvas.unknown_fonts {
         refuse(scan, reading, page, &format!(", font {font}"), Reason::UnknownLetters);

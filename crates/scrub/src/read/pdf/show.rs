@@ -4,12 +4,13 @@ use std::ops::Range;
 
 use lopdf::{Dictionary, Object, ObjectId, Stream};
 
-use super::canvas::{COVERS_MAX, GLYPHS_MAX, Glyph, Picture, Show};
+use super::canvas::{Brush, COVERS_MAX, GLYPHS_MAX, Glyph, Picture, Show};
 use super::content::{Runner, matrix};
 use super::document::{get, unpack};
 use super::font::UNKNOWN;
 use super::geometry::{Matrix, Point, Rect};
 use super::lex::{Lexer, Token, is_space};
+use super::state::Paint;
 use crate::report::Reason;
 
 /// Opacity below which text is not seen.
@@ -164,9 +165,11 @@ impl<'d> Runner<'d> {
             self.canvas.troubles.insert(Reason::TooLarge);
             return;
         }
-        let may_hide = self.state.hides(&self.state.fill) && !self.is_off;
-        let hides = may_hide && self.is_solid(id, stream);
-        if hides {
+        let paint = Paint { colour: None, ..self.state.fill };
+        let may_hide = self.hides(&paint) && !self.is_off;
+        if may_hide && self.brush == Brush::Annotation {
+            self.stamp(stream, order);
+        } else if may_hide && self.is_solid(id, stream) {
             self.cover_with_picture(corners.to_vec(), order);
         }
         self.canvas.pictures.push(Picture {

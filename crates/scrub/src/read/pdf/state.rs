@@ -11,6 +11,9 @@ use super::geometry::{Matrix, Rect};
 /// From this opacity on nothing shows through to the eye.
 const OPAQUE: f64 = 0.97;
 
+/// Share of its contrast at which text under an annotation counts as unreadable.
+pub(crate) const UNREADABLE: f64 = 0.21;
+
 /// A colour as red, green and blue from 0 to 1.
 pub(crate) type Colour = [f32; 3];
 
@@ -94,6 +97,53 @@ impl Paint {
     const BLACK: Self = Self { space: Space::Grey, colour: Some([0.0; 3]), alpha: 1.0 };
 }
 
+/// How a blend mode changes what is beneath (ISO 32000-2 §11.3.5).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Blend {
+    Normal,
+    /// Like `Multiply`: black hides, white changes nothing.
+    Darken,
+    /// Like `Screen`: white hides, black changes nothing.
+    Lighten,
+    /// What is beneath stays distinguishable.
+    Other,
+}
+
+/// How paint is mixed with what is beneath.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Mix {
+    alpha: f64,
+    blend: Blend,
+}
+
+impl Mix {
+    pub(crate) const OPAQUE: Self = Self { alpha: 1.0, blend: Blend::Normal };
+
+    /// The colour that results from painting over another.
+    pub(crate) fn over(self, paint: Colour, beneath: Colour) -> Colour {
+        let alpha = self.alpha.clamp(0.0, 1.0) as f32;
+        [0, 1, 2].map(|at| {
+            let (paint, beneath) = (paint[at], beneath[at]);
+            let blended = match self.blend {
+                Blend::Normal => paint,
+                Blend::Darken => paint * beneath,
+                Blend::Lighten => paint + beneath - paint * beneath,
+                Blend::Other => beneath,
+            };
+            alpha * blended + (1.0 - alpha) * beneath
+        })
+    }
+
+    /// What is left of the contrast of black on white under a paint, from 0 to 1.
+    pub(crate) fn contrast(self, paint: Option<Colour>) -> f64 {
+        match paint {
+            Some(paint) => distance(self.over(paint, [0.0; 3]), self.over(paint, [1.0; 3])).into(),
+            None if self.blend == Blend::Normal => 1.0 - self.alpha,
+            None => 1.0,
+        }
+    }
+}
+
 /// The graphics state with its text state.
 #[derive(Clone, Debug)]
 pub(crate) struct State {
@@ -102,10 +152,12 @@ pub(crate) struct State {
     pub(crate) fill: Paint,
     pub(crate) stroke: Paint,
     pub(crate) line_width: f64,
-    /// Whether blending or a mask lets what is beneath show through.
-    pub(crate) is_blended: bool,
-    /// The same for all of the form that is being painted.
-    pub(crate) is_group_blended: bool,
+    pub(crate) blend: Blend,
+    /// Whether a soft mask lets what is beneath show through.
+    pub(crate) is_masked: bool,
+    /// The same two for all of the transparency group that is being painted.
+    pub(crate) group: Mix,
+    pub(crate) is_group_masked: bool,
     pub(crate) font: Option<Arc<Font>>,
     pub(crate) size: f64,
     pub(crate) char_space: f64,
@@ -125,8 +177,10 @@ impl State {
             fill: Paint::BLACK,
             stroke: Paint::BLACK,
             line_width: 1.0,
-            is_blended: false,
-            is_group_blended: false,
+            blend: Blend::Normal,
+            is_masked: false,
+            group: Mix::OPAQUE,
+            is_group_masked: false,
             font: None,
             size: 0.0,
             char_space: 0.0,
@@ -140,10 +194,16 @@ impl State {
 
     /// Whether a paint hides what is beneath.
     pub(crate) fn hides(&self, paint: &Paint) -> bool {
-        paint.alpha >= OPAQUE
-            && !self.is_blended
-            && !self.is_group_blended
+        self.mix(paint).contrast(paint.colour) <= 1.0 - OPAQUE + 1e-6
+            && !self.is_masked
+            && !self.is_group_masked
             && paint.space != Space::Pattern
+    }
+
+    /// How a paint is mixed, by its own state and that of its group.
+    pub(crate) fn mix(&self, paint: &Paint) -> Mix {
+        let blend = if self.group.blend == Blend::Normal { self.blend } else { self.group.blend };
+        Mix { alpha: paint.alpha.min(self.group.alpha), blend }
     }
 
     /// Takes over an extended state (ISO 32000-2 §8.4.5); fonts are left to the caller.
@@ -162,10 +222,16 @@ impl State {
             Some(Object::Name(mode)) => Some(mode.as_slice()),
             _ => None,
         };
-        let has_mask = get(doc, dict, b"SMask").is_some_and(|mask| mask.as_dict().is_ok());
-        if mode.is_some() || dict.has(b"SMask") {
-            let is_plain = mode.is_none_or(|mode| matches!(mode, b"Normal" | b"Compatible"));
-            self.is_blended = has_mask || !is_plain;
+        if let Some(mode) = mode {
+            self.blend = match mode {
+                b"Normal" | b"Compatible" => Blend::Normal,
+                b"Multiply" | b"Darken" | b"ColorBurn" => Blend::Darken,
+                b"Screen" | b"Lighten" | b"ColorDodge" => Blend::Lighten,
+                _ => Blend::Other,
+            };
+        }
+        if let Some(mask) = get(doc, dict, b"SMask") {
+            self.is_masked = mask.as_dict().is_ok();
         }
     }
 }

@@ -11,6 +11,7 @@ use super::Tally;
 use super::edit::{Edits, Step, steps};
 use super::package::Package;
 use crate::finding::Channel;
+use crate::fix::blackout;
 use crate::read::xml::Element;
 use crate::report::Reason;
 use formula::{Reference, range_of, references};
@@ -51,6 +52,24 @@ pub(super) struct Book {
 
 impl Book {
     pub(super) fn of(package: &Package) -> Result<Self, Reason> {
+        let book = Self::new(package, false)?;
+        let main = package.main().ok_or(Reason::Broken)?;
+        let relations = package.relations(&main);
+        let styles = relations.iter().find(|relation| relation.kind == "styles");
+        let styles = styles.and_then(|relation| package.text(&package.target(&main, relation)?));
+        let Some(styles) = styles else { return Ok(book) };
+        for (at, sheet) in book.sheets.iter().enumerate().filter(|(_, sheet)| sheet.gone.is_none())
+        {
+            let rules =
+                blackout::formulas(&package.text(&sheet.part).unwrap_or_default(), &styles)?;
+            if rules.iter().any(|formula| book.may_be_gone(formula, at)) {
+                return Self::new(package, true);
+            }
+        }
+        Ok(book)
+    }
+
+    fn new(package: &Package, keeps_hidden: bool) -> Result<Self, Reason> {
         let main = package.main().ok_or(Reason::Broken)?;
         let text = package.text(&main).ok_or(Reason::Broken)?;
         let mut book = Self {
@@ -63,6 +82,9 @@ impl Book {
             used: BTreeSet::new(),
         };
         book.workbook(package, &main, &text)?;
+        for sheet in book.sheets.iter_mut().filter(|_| keeps_hidden) {
+            sheet.gone = sheet.gone.filter(|channel| *channel == Channel::Macro);
+        }
         // A book without a sheet is none.
         if book.sheets.iter().all(|sheet| sheet.gone.is_some())
             && let Some(first) = book.sheets.first_mut()
@@ -74,7 +96,7 @@ impl Book {
                 continue;
             }
             let text = package.text(&book.sheets[at].part).unwrap_or_default();
-            book.sheets[at].hidden = sheet::hidden(&text, &mut book.used)?;
+            book.sheets[at].hidden = sheet::hidden(&text, keeps_hidden, &mut book.used)?;
             book.find_tables(package, at)?;
         }
         book.find_gone_names();

@@ -58,11 +58,19 @@ pub(super) fn drawing(
 ) -> Result<(), Reason> {
     // Whether the open anchor holds something that goes.
     let mut goes = None;
+    // Shapes that are open: a hidden one in a group goes alone, since the others may cover something.
+    let mut shapes = Vec::new();
+    let is_shape = |name: &str| matches!(name, "sp" | "pic" | "graphicFrame" | "grpSp" | "cxnSp");
     steps(text, |step| match step {
+        Step::Close(name, _) if is_shape(name) => drop(shapes.pop()),
         Step::Open(element, at) => {
             match element.name() {
+                name if is_shape(name) => shapes.push(at),
                 "cNvPr" if element.get("hidden").is_some_and(|value| is_on(Some(&value))) => {
-                    goes = Some(Channel::OffSlide);
+                    match shapes.as_slice() {
+                        [_, .., member] => drop_counted(edits, tally, *member, Channel::OffSlide),
+                        _ => goes = Some(Channel::OffSlide),
+                    }
                 }
                 "slicer" | "timeslicer" => goes = Some(Channel::Cache),
                 _ => {}

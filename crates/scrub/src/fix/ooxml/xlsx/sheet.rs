@@ -122,11 +122,15 @@ impl Cursor {
     }
 }
 
-/// What is hidden in a sheet; notes the shared strings that stay in use.
-pub(super) fn hidden(text: &str, used: &mut BTreeSet<usize>) -> Result<Hidden, Reason> {
+/// What is hidden in a sheet and goes, unless it `is_kept`; notes the shared strings that stay in use.
+pub(super) fn hidden(
+    text: &str,
+    is_kept: bool,
+    used: &mut BTreeSet<usize>,
+) -> Result<Hidden, Reason> {
     let mut hidden = Hidden::default();
     let (mut merged, mut cursor) = (Vec::new(), Cursor::default());
-    if text.contains("hidden=") || text.contains("ht=") || text.contains("width=") {
+    if !is_kept && (text.contains("hidden=") || text.contains("ht=") || text.contains("width=")) {
         steps(text, |step| {
             if let Step::Open(element, _) = step {
                 cursor.open(element);
