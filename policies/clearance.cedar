@@ -158,7 +158,7 @@ forbid (
 when { resource.withdrawn };
 
 @id("no-clause-refused")
-@says("nothing is cleared on a statement in which a clause is answered no; an exception is for the reviewer to weigh")
+@says("nothing is cleared on a statement in which a clause is answered no")
 @missing("refused-clause")
 forbid (
     principal,
@@ -190,6 +190,26 @@ unless
     resource.redactionCheck has declaredRisk &&
     resource.redactionCheck.declaredRisk <= resource.allowedRisk
 };
+
+@id("no-adverse-answer")
+@says("an answer that admits a problem must be corrected by the contractor or waived by a legal officer")
+@missing("other")
+forbid (
+    principal,
+    action == Attestry::Action::"grantClearance",
+    resource is Attestry::Dossier
+)
+unless { resource.waived.containsAll(resource.adverseAnswers) };
+
+@id("no-duplicate-content")
+@says("files that another contractor submitted too, or that were erased elsewhere, need a legal officer's waiver")
+@missing("other")
+forbid (
+    principal,
+    action == Attestry::Action::"grantClearance",
+    resource is Attestry::Dossier
+)
+unless { resource.waived.containsAll(resource.duplicateContent) };
 
 // ---- checks by others ----------------------------------------------------------------------
 

@@ -5,6 +5,7 @@
 
 mod agreement;
 pub mod answers;
+mod ban;
 mod bench;
 pub mod client;
 mod custody;
@@ -12,6 +13,7 @@ mod demo;
 mod draw;
 mod enroll;
 mod export;
+mod flags;
 mod fsck;
 mod held;
 mod key;
@@ -82,6 +84,11 @@ enum Command {
     Review(review::Arguments),
     /// Ask what a submission may be used for (reviewers).
     Clear(review::ClearArguments),
+    /// List the flags that block a submission's clearance, or waive them (legal officers).
+    Waive(flags::Arguments),
+    /// Manage bans on files that were erased in a takedown (legal officers).
+    #[command(subcommand)]
+    Ban(ban::Command),
     /// Take consent back.
     Withdraw(withdraw::Arguments),
     /// Object to content, and follow what becomes of it; nobody needs a key.
@@ -153,6 +160,8 @@ pub fn run() -> ExitCode {
         Command::Submit(arguments) => submit::run(arguments, &output),
         Command::Review(arguments) => review::run(arguments, &output),
         Command::Clear(arguments) => review::clear(&arguments, &output),
+        Command::Waive(arguments) => flags::waive(&arguments, &output),
+        Command::Ban(command) => ban::run(&command, &output),
         Command::Withdraw(arguments) => withdraw::run(arguments, &output),
         Command::Notice(command) => takedown::notice::run(command, &output),
         Command::Case(command) => takedown::case::run(command, &output),

@@ -91,6 +91,11 @@ impl Output {
         self.line(format_args!("{} {text}", self.paint("✓", 32)));
     }
 
+    /// A warning on standard error, in JSON mode too.
+    pub(super) fn caution(&self, text: impl Display) {
+        let _gone = writeln!(std::io::stderr().lock(), "{} {text}", self.paint("warning:", 33));
+    }
+
     /// A heading.
     pub fn heading(&self, text: impl Display) {
         self.line(format_args!("\n{}", self.paint(&text.to_string(), 1)));

@@ -203,7 +203,9 @@ fn work(arguments: &WorkArguments, output: &Output) -> Result<ExitCode, Failure>
     for submission in &work {
         output.line(format_args!(
             "{}  {:<10} opened at entry {}",
-            submission.id, submission.state, submission.opened_index
+            submission.id,
+            super::flags::status(&submission.state),
+            submission.opened_index
         ));
     }
     output.json(&serde_json::json!({ "program": arguments.name, "submissions": work }));

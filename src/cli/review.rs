@@ -20,6 +20,7 @@ use uuid::Uuid;
 use super::{
     block_on,
     client::Client,
+    flags,
     newest::newest_about,
     office::Signing,
     output::{Failure, Output},
@@ -71,13 +72,15 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         let client = arguments.caller.connect().await?.for_purpose("review");
         let catalogue = submit::catalogue(&client).await?;
         let payload = draft(&client, &catalogue, subject, signing, verdict).await?;
+        let raised = client.flags(subject).await?;
+        flags::tell(&raised, output);
         let out = signing.out.as_deref();
         let about = Subject::Submission(subject);
         let said = say(&client, about, &payload, &catalogue, (out, signing.yes), output).await?;
         output.good(format_args!("reviewed: entry {}", said.registered.index));
-        let object = said.tell(&payload, out, output);
-        let state = client.submission(subject).await?;
-        output.line(format_args!("  {} is {}", state.id, state.state));
+        let mut object = said.tell(&payload, out, output);
+        object["flags"] = serde_json::json!(raised.flags);
+        flags::tell_outcome(&client, subject, &mut object, output).await?;
         Ok(object)
     })?;
     output.json(&object);
@@ -143,9 +146,13 @@ pub struct ClearArguments {
 
 /// Asks for a decision; exit code 1 if something asked for is not granted.
 pub fn clear(arguments: &ClearArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let decided = block_on(async {
-        let client = arguments.caller.connect().await?;
-        client.clear(arguments.subject, &arguments.purposes).await
+    let (decided, raised) = block_on(async {
+        let client = arguments.caller.connect().await?.for_purpose("review");
+        let decided = client.clear(arguments.subject, &arguments.purposes).await?;
+        let is_flagged = decided.iter().any(|it| it.missing.iter().any(|word| word == "other"));
+        // The decisions are logged and are told, even if the caller may not read the flags.
+        let raised = if is_flagged { client.flags(arguments.subject).await.ok() } else { None };
+        Ok((decided, raised.unwrap_or_default()))
     })?;
     if decided.is_empty() {
         output.line("the contractor consents to no purpose, so there was nothing to decide");
@@ -153,7 +160,10 @@ pub fn clear(arguments: &ClearArguments, output: &Output) -> Result<ExitCode, Fa
     for decision in &decided {
         tell(decision, output);
     }
-    output.json(&serde_json::json!({ "submission": arguments.subject, "decisions": decided }));
+    flags::tell(&raised, output);
+    output.json(&serde_json::json!({
+        "submission": arguments.subject, "decisions": decided, "flags": raised.flags,
+    }));
     let granted = !decided.is_empty() && decided.iter().all(|decision| decision.granted);
     Ok(ExitCode::from(if granted { 0 } else { super::output::REFUSED }))
 }

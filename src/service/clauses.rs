@@ -14,7 +14,7 @@ impl Service {
     /// Checks the clause text and the answers of a payload against the catalogue.
     pub(super) fn check_clauses(&self, payload: &Payload) -> Result<(), ServiceError> {
         let Some((named, answers)) = payload.clauses() else { return Ok(()) };
-        if named.set.as_str() != payload.kind().as_str() {
+        if named.set.as_str() != payload.clause_set() {
             return Err(ClauseError::UnknownText.into());
         }
         let reference = ClauseReference {

@@ -1,13 +1,19 @@
 //! Deciding whether a submission may be used for a purpose. Each decision is a statement that names
 //! the rules and the facts, so that it can be made again.
 
-use attestry_policy::clearance::{ClearanceDecision, RecordedFacts};
+use std::{
+    sync::atomic::Ordering,
+    time::{Duration, Instant},
+};
+
+use attestry_policy::clearance::{ClearanceDecision, Flags, RecordedFacts};
 use attestry_proof::{
     cose::Subject,
     payload::{
         Payload, Record,
         clearance::Clearance,
         fields::{Digest, Salt, SubmissionId},
+        flags::FlagFacts,
         text::{Line, Name},
         withdrawal::Purpose,
     },
@@ -19,7 +25,9 @@ use super::{
     authorize::Action,
     dossier::StatementsAbout,
     drafts::no_submission,
+    flags,
     genesis::{engine, timestamp},
+    status::left_for_later,
 };
 use crate::{
     log::{LogError, Logged},
@@ -28,6 +36,10 @@ use crate::{
         legal::MattersOn,
     },
 };
+
+/// Longest wait for a pending scan, well within the time that a request has.
+const SCAN_WAIT_MAX: Duration = Duration::from_secs(20);
+const SCAN_POLL: Duration = Duration::from_millis(100);
 
 /// One decision, as it was logged.
 #[derive(Clone, Debug)]
@@ -48,6 +60,9 @@ struct Matter {
     /// Holds and cases.
     matters: MattersOn,
     about: StatementsAbout,
+    flags: FlagFacts,
+    /// Other submissions whose flags changed because of this one.
+    affected: Vec<Uuid>,
 }
 
 impl Service {
@@ -63,23 +78,71 @@ impl Service {
         purposes: Option<PurposeSet>,
     ) -> Result<Vec<Decided>, ServiceError> {
         self.submission_for(caller, Action::Clear, submission).await?;
+        self.await_scan(submission).await?;
+        let turn = self.turn_to_decide(submission).await;
         let matter = self.matter(submission).await?;
-        match purposes {
+        let decided = match purposes {
             Some(purposes) => self.decide_all(&matter, purposes).await,
             None => self.decide_consented(&matter).await,
+        };
+        drop(turn);
+        self.decide_again(matter.affected).await;
+        decided
+    }
+
+    /// Gives a pending scan a moment to finish, so that work which was just submitted is not refused for lack of one.
+    async fn await_scan(&self, submission: Uuid) -> Result<(), ServiceError> {
+        if !self.is_scanning.load(Ordering::Relaxed) || !self.policies().has_scan_rules() {
+            return Ok(());
         }
+        let is_pending = |it: SubmissionRecord| {
+            it.attested.is_complete() && !it.withdrawn && !it.ordered && it.scan < it.last_attested
+        };
+        let end = Instant::now() + SCAN_WAIT_MAX;
+        while Instant::now() < end
+            && self.ledger.submission(submission).await?.is_some_and(is_pending)
+        {
+            tokio::time::sleep(SCAN_POLL).await;
+        }
+        Ok(())
     }
 
     /// Decides what is due after a review, or under new rules.
     pub(super) async fn decide_due(&self, submission: Uuid) -> Result<(), ServiceError> {
         // Whoever reviewed waits for it, and so does the round that looks for what is due: once is enough.
-        let turn = usize::from(submission.as_bytes()[15]) % self.deciding.len();
-        let _turn = self.deciding[turn].lock().await;
+        let turn = self.turn_to_decide(submission).await;
+        let affected = self.decide_if_due(submission).await?;
+        drop(turn);
+        self.decide_again(affected).await;
+        Ok(())
+    }
+
+    /// Decides about submissions whose flags changed. What fails stays due.
+    pub(super) async fn decide_again(&self, mut submissions: Vec<Uuid>) {
+        let Some(store) = self.duplicates() else { return };
+        while let Some(submission) = submissions.pop() {
+            let decide = async {
+                // Made due during its turn: a decision that began before the change would mark it as done.
+                let _turn = self.turn_to_decide(submission).await;
+                store.decide_again(submission).await?;
+                self.decide_if_due(submission).await
+            };
+            left_for_later(submission, decide.await.map(|more| submissions.extend(more)));
+        }
+    }
+
+    async fn turn_to_decide(&self, submission: Uuid) -> tokio::sync::MutexGuard<'_, ()> {
+        self.deciding[usize::from(submission.as_bytes()[15]) % self.deciding.len()].lock().await
+    }
+
+    /// Returns the other submissions whose flags changed.
+    async fn decide_if_due(&self, submission: Uuid) -> Result<Vec<Uuid>, ServiceError> {
         if !self.ledger.people().is_undecided(submission).await? {
-            return Ok(());
+            return Ok(Vec::new());
         }
         let matter = self.matter(submission).await?;
-        self.decide_consented(&matter).await.map(drop)
+        self.decide_consented(&matter).await?;
+        Ok(matter.affected)
     }
 
     async fn matter(&self, submission: Uuid) -> Result<Matter, ServiceError> {
@@ -89,12 +152,14 @@ impl Service {
         let record = record.ok_or_else(|| no_submission(submission))?;
         let matters = self.ledger.legal().matters_on(submission).await?;
         let about = self.statements_about(submission).await?;
-        Ok(Matter { policy_version, record, matters, about })
+        let compared = self.compare_with_others(&record, &about).await?;
+        let flags = flags::facts(&flags::raised(&about, &compared));
+        Ok(Matter { policy_version, record, matters, about, flags, affected: compared.affected })
     }
 
     /// Decides about every purpose that the contractor consents to, or that is cleared now.
     async fn decide_consented(&self, matter: &Matter) -> Result<Vec<Decided>, ServiceError> {
-        let Matter { policy_version, record, matters, about } = matter;
+        let Matter { policy_version, record, matters, about, .. } = matter;
         let purposes = about.consented().union(record.cleared);
         let decided = self.decide_all(matter, purposes).await?;
         self.ledger
@@ -118,14 +183,14 @@ impl Service {
     }
 
     async fn decide(&self, matter: &Matter, purpose: Purpose) -> Result<Decided, ServiceError> {
-        let Matter { policy_version, record, matters, about } = matter;
+        let Matter { policy_version, record, matters, about, flags, .. } = matter;
         let submission = record.id;
         let owner = self.key(record.owner).await?;
         let program = self.program(&record.program).await?;
         let policies = self.policies();
         let whose = (record, &*owner, &program);
         let facts = self.clearance_facts(whose, (about, *matters), &policies, purpose).await?;
-        let decision = policies.engine().clear(&facts);
+        let decision = policies.engine().clear_flagged(&facts, &weighed(flags));
         let now = self.clock.now();
         let body = Clearance {
             subject: SubmissionId(submission),
@@ -146,7 +211,8 @@ impl Service {
                 .collect::<Result<_, _>>()?,
             decided_at: timestamp(now)?,
         };
-        let payload = Payload::from(Record::new(Salt(self.random()), body)?);
+        let payload =
+            Payload::from(Record::new(Salt(self.random()), body)?.with_flags(flags.clone())?);
         // Whoever speaks in between makes the facts stale, and the decision with them; so does a hold
         // or a case that comes or goes.
         let mut preconditions = vec![
@@ -186,6 +252,16 @@ impl Service {
         }
         Ok(keys)
     }
+}
+
+/// The flags in the form that the rules read.
+pub(crate) fn weighed(facts: &FlagFacts) -> Flags {
+    let words = |names: &[Name]| names.iter().map(|name| name.as_str().to_owned()).collect();
+    let mut flags = Flags::default();
+    flags.adverse_answers = words(&facts.adverse_answers);
+    flags.duplicate_content = words(&facts.duplicate_content);
+    flags.waived = words(&facts.waived);
+    flags
 }
 
 /// The facts in the form that a statement holds: the same JSON.

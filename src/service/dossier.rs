@@ -18,9 +18,11 @@ use attestry_proof::{
         effort::Effort,
         envelope::{Answer, Envelope, ManifestCommitment},
         fields::Date,
+        flags::Flag,
         redaction_check::RedactionCheck,
         review::{Review, ReviewVerdict},
         scan::Scan,
+        text::Line,
         withdrawal::{Purpose, Scope},
     },
     size::LeafIndex,
@@ -59,9 +61,29 @@ pub(super) struct StatementsAbout {
     scan: Option<Told>,
     /// Purposes that clearance was given for, with the day.
     clearances: Vec<(words::Purpose, Day)>,
+    /// The newest waiver of each flag, with its position and reason.
+    waivers: HashMap<Flag, (LeafIndex, String)>,
+    /// Flags that any attestation raised, superseded ones included.
+    ever_flagged: BTreeSet<Flag>,
+    /// The rules that refused the last decision, unless a review came after it.
+    last_refusal: Option<Vec<Line>>,
 }
 
 impl StatementsAbout {
+    /// The reason for which a flag was waived at this position or later.
+    pub(super) fn waiver_of(&self, flag: Flag, since: LeafIndex) -> Option<&str> {
+        let (at, reason) = self.waivers.get(&flag)?;
+        (*at >= since).then_some(reason)
+    }
+
+    pub(super) fn ever_flagged(&self) -> impl Iterator<Item = Flag> {
+        self.ever_flagged.iter().copied()
+    }
+
+    pub(super) fn last_refusal(&self) -> Option<&[Line]> {
+        self.last_refusal.as_deref()
+    }
+
     /// Whether consent to this one purpose was withdrawn after a position.
     pub(super) fn is_taken_back_since(&self, purpose: Purpose, since: LeafIndex) -> bool {
         self.taken_back.iter().any(|(at, purposes)| *at > since && purposes.contains(purpose))
@@ -188,7 +210,15 @@ impl StatementsAbout {
         if let Payload::Manifest(said) = &payload {
             self.lists.push((leaf, said.body().commitment.0));
         }
+        if let Some(waiver) = payload.waiver() {
+            for waived in &waiver.accepted_findings {
+                let flag = Flag::parse(waived.finding.as_str());
+                self.waivers.extend(flag.map(|flag| (flag, (index, waived.reason.to_string()))));
+            }
+            return;
+        }
         if let Some(kind) = attestation_kind(&payload) {
+            self.ever_flagged.extend(payload.flags());
             self.newest.insert(kind, Told { index, leaf, issuer, payload });
             return;
         }
@@ -199,8 +229,14 @@ impl StatementsAbout {
                 }
             }
             Payload::Scan(_) => self.scan = Some(Told { index, leaf, issuer, payload }),
-            Payload::Review(_) => self.review = Some(Told { index, leaf, issuer, payload }),
-            Payload::Clearance(said) if said.body().granted => {
+            Payload::Review(_) => {
+                self.last_refusal = None;
+                self.review = Some(Told { index, leaf, issuer, payload });
+            }
+            Payload::Clearance(said) if !said.body().granted => {
+                self.last_refusal = Some(said.body().deciding.clone());
+            }
+            Payload::Clearance(said) => {
                 let day = said.body().decided_at.to_string();
                 let day = day.get(..10).and_then(Day::parse);
                 self.clearances.extend(day.map(|day| (purpose_word(said.body().purpose), day)));
@@ -224,6 +260,9 @@ impl Service {
             review: None,
             scan: None,
             clearances: Vec::new(),
+            waivers: HashMap::new(),
+            ever_flagged: BTreeSet::new(),
+            last_refusal: None,
         };
         let mut from = LeafIndex(0);
         loop {

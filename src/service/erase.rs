@@ -12,7 +12,6 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload, Record,
-        case::CaseChannel,
         erasure::{Erased, ErasureOrdered, ErasureScope},
         fields::{Digest, Salt, SubmissionId, Timestamp},
     },
@@ -44,8 +43,6 @@ const STATEMENTS_AT_ONCE: usize = 512;
 /// Days after which no backup of the keyring or of the key-encryption keys may exist any more; see
 /// docs/OPERATIONS.md.
 pub const KEY_BACKUPS_KEPT_DAYS: i64 = 35;
-/// Fewest bytes of a file that is refused when it comes back.
-const REFUSED_BYTES_MIN: u64 = 1_024;
 /// Whose key fingerprints of erased files are made with: that of an id nobody has.
 pub(super) const REFUSED_FILES: Uuid = own_id(*b"attestry-refused");
 
@@ -118,7 +115,7 @@ impl Service {
     async fn erase(&self, orders: &[ErasureRecord]) -> Result<u64, ServiceError> {
         self.journal(orders).await?;
         let counts = self.count(orders).await?;
-        self.keep_fingerprints(orders).await?;
+        self.keep_out(orders).await?;
         let left = self.destroy(orders.iter().map(|order| &order.target)).await?;
         let counted = orders.iter().zip(counts);
         let erased: Vec<_> =
@@ -231,60 +228,30 @@ impl Service {
         }
     }
 
-    /// Keeps what lets the service refuse the same files again, where somebody objected to them. Whoever
-    /// takes their own consent back may think again; and a file of a few bytes is nobody's in particular.
-    async fn keep_fingerprints(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
-        let cases: BTreeSet<Uuid> = orders.iter().map(|order| order.case).collect();
+    /// Keeps erased files from coming back: to their submission, in a new one, or in a release through a duplicate.
+    async fn keep_out(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
         let mut objections = HashSet::new();
-        for case in cases {
+        for case in orders.iter().map(|order| order.case).collect::<BTreeSet<Uuid>>() {
             if self.is_objection(case).await? {
                 objections.insert(case);
             }
         }
-        let mut fingerprints = Vec::new();
+        let mut here = Vec::new();
+        for ConcernedSubmission { submission, files } in orders.iter().map(|order| &order.target) {
+            if let Some(files) = files {
+                here.extend(self.fingerprints(Some(*submission), files).await?);
+            }
+        }
+        self.ledger.legal().refuse_files(&here).await?;
+        let mut flagged = BTreeSet::new();
         for page in orders.chunks(STATEMENTS_AT_ONCE) {
-            let refused = page
-                .iter()
-                .map(|order| self.refused_by(&order.target, objections.contains(&order.case)));
-            for refused in join_all(refused).await {
-                fingerprints.extend(refused?);
+            let banned = page.iter().map(|it| self.ban_and_flag(it, objections.contains(&it.case)));
+            for copies in join_all(banned).await {
+                flagged.extend(copies?);
             }
         }
-        Ok(self.ledger.legal().refuse_files(&fingerprints).await?)
-    }
-
-    async fn refused_by(
-        &self,
-        target: &ConcernedSubmission,
-        is_objection: bool,
-    ) -> Result<Vec<Hash>, ServiceError> {
-        let (submission, mut fingerprints) = (target.submission, Vec::new());
-        // The rest of the submission stays, and its list of files: this one does not come back to it.
-        if let Some(files) = &target.files {
-            fingerprints.extend(self.fingerprints(Some(submission), files).await?);
-        }
-        if !is_objection {
-            return Ok(fingerprints);
-        }
-        let files = match &target.files {
-            Some(files) => self.vault.stored(submission, files).await?,
-            None => self.vault.content_of(submission).await?.0,
-        };
-        let mut telling = Vec::with_capacity(files.len());
-        for file in files {
-            let stored = self.vault.file_record(submission, file).await?;
-            if stored.is_some_and(|stored| stored.size >= REFUSED_BYTES_MIN) {
-                telling.push(file);
-            }
-        }
-        fingerprints.extend(self.fingerprints(None, &telling).await?);
-        Ok(fingerprints)
-    }
-
-    /// Whether somebody objects, rather than the contractor or the program by itself.
-    async fn is_objection(&self, case: Uuid) -> Result<bool, ServiceError> {
-        let channel = self.ledger.legal().case(case).await?.map(|case| case.channel);
-        Ok(!matches!(channel, Some(CaseChannel::Withdrawal | CaseChannel::Retention)))
+        self.decide_again(Vec::from_iter(flagged)).await;
+        Ok(())
     }
 
     /// Keyed, so that nobody tests guesses without the key: of files wherever they are, or in one
@@ -302,7 +269,10 @@ impl Service {
         Ok(files.iter().map(fingerprint).collect())
     }
 
-    async fn file_fingerprints(&self, files: &[Hash]) -> Result<Vec<Hash>, ServiceError> {
+    pub(super) async fn file_fingerprints(
+        &self,
+        files: &[Hash],
+    ) -> Result<Vec<Hash>, ServiceError> {
         self.fingerprints(None, files).await
     }
 
@@ -336,8 +306,7 @@ impl Service {
         Err(ServiceError::FileErased { sha256: *first })
     }
 
-    /// Refuses files that were erased: the same bytes do not come back. Ask it about bytes that are there,
-    /// so that nobody learns from a digest alone what was erased.
+    /// Refuses files whose bytes are banned, whatever their paths.
     ///
     /// # Errors
     /// [`ServiceError::FileErased`], or a failing store or vault.

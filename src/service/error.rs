@@ -221,7 +221,7 @@ pub enum ServiceError {
         submission: Uuid,
     },
     /// The file was erased, and is not taken again.
-    #[error("the file {sha256} was erased in a takedown and is not taken again")]
+    #[error("the file {sha256} was erased in a takedown and cannot be submitted again")]
     FileErased {
         /// SHA-256 of the file.
         sha256: Hash,

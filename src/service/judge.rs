@@ -22,6 +22,7 @@ use uuid::Uuid;
 use super::{
     Service, ServiceError,
     authorize::{Action, Thing},
+    flags::require_read,
     own_ids::require_submission_id,
     sealing::{sealed_under, sealing_id},
 };
@@ -123,7 +124,10 @@ impl Service {
                 self.judge_owner(key, submission, payload).await
             }
             (_, Subject::Submission(submission), Payload::Review(said)) => {
-                let judgement = self.judge_review(key, submission, said.body()).await?;
+                let judgement = match payload.waiver() {
+                    Some(waiver) => self.judge_waiver(key, submission, waiver).await?,
+                    None => self.judge_review(key, submission, said.body()).await?,
+                };
                 require_capacity(key, payload).map(|()| judgement)
             }
             (_, Subject::Key(lost), Payload::KeyApproval(said)) => {
@@ -254,14 +258,7 @@ impl Service {
         let accepted = said.verdict == ReviewVerdict::Accepted;
         let action = if accepted { Action::Review } else { Action::SendBack };
         let (record, owner) = self.submission_for(key, action, submission).await?;
-        let statements = self.statements_about(submission).await?;
-        let read: Vec<Hash> = said.rests_on.iter().map(|digest| digest.0).collect();
-        if let Some(unknown) = read.iter().find(|leaf| !statements.contains(**leaf)) {
-            return Err(ServiceError::ReviewOfNothing { leaf: *unknown });
-        }
-        if let Some(unread) = statements.newest_leaves().find(|leaf| !read.contains(leaf)) {
-            return Err(ServiceError::ReviewOutdated { submission, unread });
-        }
+        require_read(submission, &self.statements_about(submission).await?, said)?;
         let owner_valid = Precondition::Key { thumbprint: record.owner, version: owner.version };
         let nothing_since = Precondition::LastSaid { submission, at: record.said };
         let reviewer = key.key.thumbprint();

@@ -11,7 +11,7 @@ use attestry_proof::{
 use tokio::sync::{Semaphore, SemaphorePermit};
 use uuid::Uuid;
 
-use super::{Service, ServiceError, authorize::Action, show::turn};
+use super::{Service, ServiceError, authorize::Action, duplicates::is_common, show::turn};
 use crate::{
     store::ledger::{KeyRecord, ManifestRecord},
     vault::VaultError,
@@ -107,8 +107,10 @@ impl Service {
         }
         self.require_files(submission, &manifest).await?;
         for files in manifest.files().chunks(DIGESTS_PER_QUESTION) {
-            let digests: Vec<Hash> = files.iter().map(|file| file.sha256).collect();
-            self.refuse_erased(&digests).await?;
+            let asked: Vec<_> = files.iter().map(|it| (it.sha256, is_common(&it.path))).collect();
+            if let Some(sha256) = self.banned_from(submission, &asked).await?.pop_first() {
+                return Err(ServiceError::FileErased { sha256 });
+            }
         }
         let record = ManifestRecord {
             submission,
@@ -120,6 +122,17 @@ impl Service {
         };
         self.ledger.record_manifest(&record).await?;
         Ok(record)
+    }
+
+    /// The path that stored openings give a file.
+    pub(crate) async fn path_in(
+        &self,
+        submission: Uuid,
+        openings: Hash,
+        file: Hash,
+    ) -> Option<String> {
+        let manifest = self.manifest_in_turn(submission, openings).await.ok()?;
+        manifest.files().iter().find(|it| it.sha256 == file).map(|it| it.path.clone())
     }
 
     /// Bytes of the openings of those of these lists that are stored.

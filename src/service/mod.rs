@@ -16,6 +16,7 @@ mod destruction;
 mod documents;
 mod dossier;
 pub mod drafts;
+pub(crate) mod duplicates;
 pub mod enroll;
 pub mod envelopes;
 pub mod erase;
@@ -23,6 +24,7 @@ pub mod error;
 pub mod explain;
 pub mod export;
 mod fingerprint;
+pub(crate) mod flags;
 pub mod fsck;
 pub mod genesis;
 pub mod growth;
@@ -66,7 +68,7 @@ use std::{
     num::NonZeroUsize,
     sync::{
         Arc, OnceLock, RwLock,
-        atomic::{AtomicU64, Ordering},
+        atomic::{AtomicBool, AtomicU64, Ordering},
     },
 };
 
@@ -119,6 +121,8 @@ pub struct Service {
     deciding: [tokio::sync::Mutex<()>; 64],
     /// Public counts of cases, for a while.
     counted_cases: tokio::sync::Mutex<cases::Counted>,
+    /// Whether submissions are scanned in the background.
+    is_scanning: AtomicBool,
     /// What reads the text in pictures.
     pictures: Option<Arc<dyn Ocr>>,
     /// Where everything is kept.
@@ -184,6 +188,7 @@ impl Service {
             escalating: tokio::sync::Mutex::new(()),
             deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
             counted_cases: tokio::sync::Mutex::default(),
+            is_scanning: AtomicBool::new(false),
             pictures: None,
             disk: None,
             witnesses: OnceLock::new(),

@@ -12,7 +12,7 @@ use attestry_policy::{
     load::LoadError,
     takedown,
 };
-use attestry_proof::hash::Hash;
+use attestry_proof::{hash::Hash, payload::flags::WAIVER_CLAUSES};
 use attestry_scrub::{RuleError, RuleSet};
 
 use super::{Service, ServiceError, genesis::policy_version};
@@ -167,6 +167,17 @@ impl Policies {
     }
 }
 
+/// What a policy folder of an earlier release lacks, and what to add.
+pub(crate) fn gaps(engine: &PolicyEngine, clauses: &ClauseCatalogue) -> Vec<String> {
+    let rules = "attestry.cedarschema lacks the facts adverseAnswers, duplicateContent and waived, so every flag \
+        blocks clearance; add them with the rules no-adverse-answer and no-duplicate-content";
+    let text = "the clause set \"waiver\" is missing, so legal officers cannot waive flags; add \
+        clauses/en/waiver.md and its entry in clauses/catalogue.toml";
+    let has_text = clauses.current(WAIVER_CLAUSES, "en").is_some();
+    let gaps = [(!engine.knows_flags()).then_some(rules), (!has_text).then_some(text)];
+    gaps.into_iter().flatten().map(|gap| format!("{gap} (docs/OPERATIONS.md, Upgrading)")).collect()
+}
+
 /// Rules are known by their names within their folder, so that a folder of them alone gives the same
 /// digest.
 ///
@@ -246,6 +257,9 @@ impl Service {
     async fn keep_and_log(&self, policies: &Policies) -> Result<u64, ServiceError> {
         let (in_force, version) = self.ledger.policy().await?.unwrap_or_default();
         self.require_continued(policies, in_force).await?;
+        for gap in gaps(&policies.engine, &policies.clauses) {
+            tracing::warn!("{gap}");
+        }
         let files: Vec<(Hash, &[u8])> =
             policies.files.iter().map(|(_, bytes)| (Hash::of(bytes), bytes.as_slice())).collect();
         self.ledger.people().keep_policy_files(&files).await?;

@@ -55,7 +55,13 @@ impl Service {
         payload: Option<Vec<u8>>,
     ) -> Result<Logged, ServiceError> {
         let candidate = self.judge(statement, payload.clone()).await?;
+        let is_waiver = |fact: &Precondition| match fact {
+            // Only a waiver rests on what was said last and changes nothing itself.
+            Precondition::LastSaid { submission, .. } => Some(FollowUp::Waived(*submission)),
+            _ => None,
+        };
         let follows = candidate.effects.iter().find_map(needs_follow_up);
+        let follows = follows.or_else(|| candidate.preconditions.iter().find_map(is_waiver));
         let logged = self.append_judged(candidate, statement, payload).await?;
         // A statement that was logged before had its consequences; whoever has its bytes may send it.
         if let Some(follow_up) = follows.filter(|_| logged.appended) {
@@ -138,6 +144,7 @@ impl Service {
             FollowUp::Decide(submission) => {
                 left_for_later(submission, self.decide_due(submission).await);
             }
+            FollowUp::Waived(submission) => self.decide_again(vec![submission]).await,
             FollowUp::Publish(submission) => {
                 left_for_later(submission, self.publish_status(submission).await);
             }
@@ -190,6 +197,8 @@ impl Service {
 enum FollowUp {
     /// Decide about clearance, which publishes what comes of it.
     Decide(Uuid),
+    /// Decide again, if a review waits for that.
+    Waived(Uuid),
     /// Publish what the statement changed.
     Publish(Uuid),
     /// Move a case on because of what was said in it.

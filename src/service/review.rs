@@ -262,7 +262,7 @@ impl Service {
 }
 
 /// Commitments of the lists that count now.
-fn current_lists(about: &StatementsAbout) -> Vec<Hash> {
+pub(super) fn current_lists(about: &StatementsAbout) -> Vec<Hash> {
     let lists = about.newest().into_iter().filter_map(|(_, _, payload)| match payload {
         Payload::Manifest(said) => Some(said.body().commitment.0),
         _ => None,

@@ -57,6 +57,9 @@ pub(super) const REPORT_BYTES_MAX: u64 = 128 << 20;
 /// Searches what is due, one submission after the other, until the service closes.
 pub async fn keep_scanning(service: Weak<Service>) {
     let mut failed: HashMap<Uuid, Instant> = HashMap::new();
+    if let Some(service) = service.upgrade() {
+        service.is_scanning.store(true, std::sync::atomic::Ordering::Relaxed);
+    }
     loop {
         let Some(service) = next_round(&service, LOOK_EVERY).await else { return };
         if !service.policies().has_scan_rules() {

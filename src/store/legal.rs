@@ -12,7 +12,7 @@ use attestry_proof::{
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use super::{ledger::StoreError, parties::ExtensionRecord};
+use super::{duplicates::Duplicates, ledger::StoreError, parties::ExtensionRecord};
 
 /// What a hold is on.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -171,6 +171,11 @@ pub struct ErasureCounts {
 
 /// What the database must do for holds, cases and erasure.
 pub trait Legal: Send + Sync {
+    /// Duplicates and bans. With `None`, the default, no duplicate is found and no ban can be lifted.
+    fn duplicates(&self) -> Option<&dyn Duplicates> {
+        None
+    }
+
     /// A hold by id.
     fn hold(&self, id: Uuid) -> BoxFuture<'_, Result<Option<HoldRecord>, StoreError>>;
 

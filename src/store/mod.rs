@@ -6,6 +6,7 @@ pub mod agreements;
 pub mod audit;
 pub mod cosignatures;
 pub mod custodians;
+pub mod duplicates;
 pub mod effects;
 pub mod files;
 pub mod keyring;

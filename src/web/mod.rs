@@ -79,6 +79,7 @@ fn pages() -> Router<AppState> {
         .route("/cases/{id}/files/{sha256}", get(office::attached))
         .route("/cases/{id}/extension", post(office::longer::draft))
         .route("/cases/{id}/steps/{to}", get(office::step::form).post(office::step::draft))
+        .route("/bans", get(office::bans::form).post(office::bans::lift))
         .route("/search", get(office::search::form).post(office::search::find))
         .route("/holds", get(office::holds::list))
         .route("/holds/new", get(office::holds::blank).post(office::holds::place))

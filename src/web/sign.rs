@@ -51,6 +51,8 @@ pub(super) struct Shown {
     pub subject: String,
     pub texts: Vec<Text>,
     pub lines: Vec<(&'static str, String)>,
+    /// Its answers that block clearance, in the reader's language.
+    pub warnings: Vec<String>,
     pub sha256: String,
     pub bytes: String,
 }
@@ -123,7 +125,16 @@ fn shown_one(
     }
     let bytes = payload.to_bytes();
     Ok(Shown {
-        title: f.word("kind", title_of(payload)),
+        title: match payload.waiver() {
+            Some(_) => f.say("waiver-title"),
+            None => f.word("kind", title_of(payload)),
+        },
+        warnings: payload
+            .flags()
+            .iter()
+            .filter(|it| it.blocks())
+            .map(|it| f.word("flag", it))
+            .collect(),
         subject: payload.subject().map(|subject| subject.uri()).unwrap_or_default(),
         texts,
         lines: payload.summary(),

@@ -30,7 +30,8 @@ use crate::{
         routes::submissions::submission_id,
     },
     service::{
-        ServiceError, authorize::Action, cases::OwnCase, custody::CustodyEvent, review::Sides,
+        ServiceError, authorize::Action, cases::OwnCase, custody::CustodyEvent, flags::Obstacles,
+        review::Sides,
     },
     store::ledger::SubmissionRecord,
 };
@@ -99,7 +100,7 @@ async fn row(app: &AppState, f: &Frame, record: &SubmissionRecord) -> Result<Row
     let times = ledger.committed_at(&[record.opened]).await.map_err(ServiceError::from)?;
     Ok(Row {
         id: record.id.to_string(),
-        state: record.state().as_str(),
+        state: status(record),
         opened: f.time(times.first().copied().flatten().unwrap_or(0).div_euclid(1000)),
         files: manifests.iter().map(|manifest| manifest.files).sum(),
         missing: record.attested.missing().map(|kind| kind.as_str()).collect(),
@@ -140,6 +141,7 @@ struct SubmissionPage<'a> {
     /// Whether they can take along what they signed.
     keeps_own: bool,
     state: &'static str,
+    obstacles: Obstacles,
     purposes: Vec<&'static str>,
     missing: Vec<&'static str>,
     manifests: Vec<Files>,
@@ -243,8 +245,8 @@ pub(super) async fn show(
         cases => cases?,
     };
     let standing = record.state();
-    let state = standing.as_str();
-    let review = |event: &&CustodyEvent| event.kind == Some(StatementKind::Review);
+    let review =
+        |event: &&CustodyEvent| event.kind == Some(StatementKind::Review) && !is_waiver(event);
     let review = events.iter().rfind(review).filter(|_| standing == Standing::SentBack);
     let told = review.map(|event| event.index);
     let exports = app.service.submission_for(&caller.key, Action::ExportContent, id).await.is_ok();
@@ -252,6 +254,10 @@ pub(super) async fn show(
     let may_amend = app.service.amendable(&caller.key, id).await.is_ok();
     let is_own = app.service.is_theirs(&caller.key, &record).await?;
     let reads = app.service.submission_for(&caller.key, Action::ReadContent, id).await.is_ok();
+    let obstacles = match reads {
+        true => app.service.obstacles(&caller.key, id).await?,
+        false => Obstacles::default(),
+    };
     let sides = match reads && is_own {
         true => app.service.listed_files(&caller.key, id, &stated).await?,
         false => Sides::default(),
@@ -267,7 +273,8 @@ pub(super) async fn show(
         pack_for: stated.purpose.filter(|_| exports).map(AccessPurpose::as_str),
         older: older.map(|first| first.index.0),
         purpose: stated.purpose.map(AccessPurpose::as_str),
-        state,
+        state: status(&record),
+        obstacles,
         purposes: record.cleared.iter().map(|purpose| purpose.as_str()).collect(),
         missing: record.attested.missing().map(|kind| kind.as_str()).collect(),
         manifests: files(&app, id, &sides, from).await?,
@@ -276,6 +283,19 @@ pub(super) async fn show(
         cases: cases.iter().map(|case| case_of(&f, case)).collect(),
         events: events.iter().rev().map(|event| event_of(&f, event, told)).collect(),
     }))
+}
+
+/// The status that pages show. A legal hold suspends clearance, whatever the review said.
+pub(super) fn status(record: &SubmissionRecord) -> &'static str {
+    match record.state() {
+        Standing::Attested | Standing::Reviewed | Standing::Cleared if record.held => "held",
+        state => state.as_str(),
+    }
+}
+
+fn is_waiver(event: &CustodyEvent) -> bool {
+    let note = event.record.note.as_deref().unwrap_or_default();
+    event.kind == Some(StatementKind::Review) && note.starts_with("waived")
 }
 
 /// What it consists of, with the files of those lists that the reader can open.
@@ -337,6 +357,7 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
     let actor = match kind.map(StatementKind::speaker) {
         None => "unreadable",
         Some(Speaker::Contractor) => "contractor",
+        Some(Speaker::Reviewer) if is_waiver(full) => "legal",
         Some(Speaker::Reviewer) => "reviewer",
         Some(Speaker::Officer | Speaker::Legal | Speaker::Custodian) => "legal",
         Some(Speaker::Consumer) => "consumer",
@@ -345,6 +366,7 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
     Event {
         index: event.index,
         kind: match (kind, event.payload) {
+            _ if is_waiver(full) => f.say("waiver-title"),
             (Some(kind), _) => f.word("kind", kind),
             (None, PayloadState::Withheld) => f.say("kind-sealed"),
             (None, _) => f.say("kind-unreadable"),

@@ -18,6 +18,7 @@ macro_rules! catalogue {
             include_str!(concat!("words/", $language, "/submit.ftl")),
             include_str!(concat!("words/", $language, "/office.ftl")),
             include_str!(concat!("words/", $language, "/review.ftl")),
+            include_str!(concat!("words/", $language, "/flags.ftl")),
             include_str!(concat!("words/", $language, "/releases.ftl")),
             include_str!(concat!("words/", $language, "/admin.ftl")),
         )
@@ -215,6 +216,7 @@ mod tests {
         StatementKind,
         case::{AnswerSays, Means},
         consumer::RunKind,
+        flags::Flag,
         key_approval::IdentityMethod,
         key_event::RevocationReason,
         review::{ReviewTopic, SendBackCode},
@@ -259,6 +261,10 @@ mod tests {
         add("payload", vec!["withheld", "erased"]);
         add("work", words::State::ALL.iter().map(|it| it.as_str()).collect());
         add("access", vec!["legal", "case", "audit", "review", "support"]);
+        add("flag", Flag::ALL.iter().map(|it| it.as_str()).collect());
+        for group in ["work", "state", "state-means"] {
+            add(group, vec!["held"]);
+        }
         add("side", vec!["request", "deliverable"]);
         let reached = "no-address no-letter waiting not-delivered told unanswered acknowledged";
         add("reached", reached.split(' ').collect());

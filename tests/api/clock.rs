@@ -23,6 +23,7 @@ use attestry::{
         policies::Policies,
         register::{ISSUED_AT_AGE_MAX_S, ISSUED_AT_AHEAD_MAX_S},
     },
+    store::ledger::Ledger as _,
     store::sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
     vault::{FileKek, Vault, VaultParts, local_objects},
     webhook::Reach,
@@ -56,7 +57,10 @@ async fn service(directory: &Path, clock: Arc<dyn Clock>) -> Arc<Service> {
     let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
     let policies = Arc::clone(&POLICIES);
     let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.unwrap());
-    let signers = LogSigners::create(&storage.log_keys(), &*entropy).unwrap();
+    let signers = match ledger.head().await.unwrap() {
+        Some(_) => LogSigners::read(&storage.log_keys()).unwrap(),
+        None => LogSigners::create(&storage.log_keys(), &*entropy).unwrap(),
+    };
     let first = genesis(&signers, ORIGIN, policies.files(), clock.now()).unwrap();
     let log = Open {
         origin: ORIGIN.to_owned(),
@@ -76,6 +80,7 @@ async fn service(directory: &Path, clock: Arc<dyn Clock>) -> Arc<Service> {
     };
     let vault = Vault::open(parts).await.unwrap();
     let service = Service::new(log, ledger, vault, policies, clock, entropy, true);
+    service.replay_journal().await.unwrap();
     service.register_policies().await.unwrap();
     Arc::new(service)
 }
@@ -90,8 +95,18 @@ pub async fn start() -> Server {
 
 /// The same without administrator, and the code that makes one.
 pub async fn unopened() -> (Server, String) {
-    let directory = tempfile::tempdir().unwrap();
-    let ahead = Arc::<AtomicI64>::default();
+    let server = serve(tempfile::tempdir().unwrap(), Arc::default()).await;
+    let code = server.service.invite_first_admin().await.unwrap().unwrap().code;
+    (server, code)
+}
+
+/// Stops the service and starts it again on the same data, with the same clock.
+pub async fn restarted(server: Server) -> Server {
+    let (admin, ahead) = (server.admin.clone(), Arc::clone(&server.clock_ahead));
+    Server { admin, ..serve(crate::support::stopped(server).await, ahead).await }
+}
+
+async fn serve(directory: tempfile::TempDir, ahead: Arc<AtomicI64>) -> Server {
     let service = service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead)))).await;
     let address = SocketAddr::from(([127, 0, 0, 1], 0));
     let listener = Listener::bind(address, None, false).await.unwrap();
@@ -116,10 +131,9 @@ pub async fn unopened() -> (Server, String) {
         }
         served
     });
-    let code = service.invite_first_admin().await.unwrap().unwrap().code;
     let mut server = Server::of(url, service, directory, stop);
     server.clock_ahead = ahead;
-    (server, code)
+    server
 }
 
 pub fn wait(server: &Server, seconds: i64) {

@@ -162,7 +162,7 @@ fn examine(bundle: &Bundle, earlier: Option<&ClauseCatalogue>) -> Report {
         files: describe(&files, engine.as_ref(), catalogue.as_ref()),
         clause_sets: catalogue.as_ref().map(sets).unwrap_or_default(),
         faults,
-        warnings: engine.as_ref().map(warnings).unwrap_or_default(),
+        warnings: engine.as_ref().map(|it| warnings(it, catalogue.as_ref())).unwrap_or_default(),
     }
 }
 
@@ -270,13 +270,14 @@ fn decisions_about(catalogue: &ClauseCatalogue, set: &str, from: &str) -> Vec<De
     info.collect()
 }
 
-fn warnings(engine: &PolicyEngine) -> Vec<String> {
+fn warnings(engine: &PolicyEngine, clauses: Option<&ClauseCatalogue>) -> Vec<String> {
     let unasked = engine.unasked().map(|rule| {
         format!("{}: {} never applies: nothing asks for its actions", rule.place, rule.id)
     });
     let unpermitted =
         engine.unpermitted().map(|action| format!("no rule permits {action}, so nobody may do it"));
-    unasked.chain(unpermitted).collect()
+    let gaps = clauses.map(|clauses| crate::service::policies::gaps(engine, clauses));
+    unasked.chain(unpermitted).chain(gaps.unwrap_or_default()).collect()
 }
 
 fn print(report: &Report, output: &Output) {

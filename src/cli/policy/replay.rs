@@ -3,6 +3,7 @@
 
 mod compare;
 mod evidence;
+mod flags;
 mod pack;
 
 use std::process::ExitCode;

@@ -188,6 +188,7 @@ pub async fn prepare(
     let drafted =
         prepare::draft(submission, &found, (&catalogue, &searched), &OsEntropy, &progress)?;
     progress.finish_and_clear();
+    drafted.refuse_banned(client).await?;
     let reading = Reading::new(&drafted.payloads, &catalogue)?;
     confirm(&reading)?;
     reading.keep_texts(submission.out)?;

@@ -131,6 +131,15 @@ pub(in crate::cli) fn tool() -> Result<Tool, Failure> {
 }
 
 impl Draft {
+    /// Refuses files that were erased in a takedown.
+    pub(super) async fn refuse_banned(
+        &self,
+        client: &crate::cli::client::Client,
+    ) -> Result<(), Failure> {
+        let files: Vec<_> = self.sides.iter().flat_map(|side| side.manifest.files()).collect();
+        crate::cli::ban::refuse_banned(client, self.id, &files).await
+    }
+
     /// Signs every payload and writes payloads, openings and entries below `out` before anything is
     /// sent.
     pub(super) fn sign(

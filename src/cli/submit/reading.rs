@@ -108,6 +108,11 @@ impl<'a> Reading<'a> {
         } else if !kept {
             let _shown = std::io::stderr().lock().write_all(self.render(str::to_owned).as_bytes());
         }
+        let payloads = self.parts.iter().filter_map(|part| match part {
+            Part::Payload(payload) => Some(*payload),
+            Part::Text(_) => None,
+        });
+        crate::cli::flags::warn_of(payloads, output);
     }
 
     /// Writes the texts below `out`, as they were shown.

@@ -153,10 +153,12 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let case = block_on(async { arguments.caller.connect().await?.case(arguments.case).await })?;
-    output.heading(format_args!("case {}", case.case.id));
-    output.line(told(&case));
-    output.json(&case);
+    let shown =
+        block_on(async { arguments.caller.connect().await?.case_shown(arguments.case).await })?;
+    output.heading(format_args!("case {}", shown.details.case.id));
+    output.line(told(&shown.details));
+    crate::cli::flags::tell_duplicates(&shown.duplicate_submissions, output);
+    output.json(&shown);
     Ok(ExitCode::SUCCESS)
 }
 

@@ -50,13 +50,23 @@ impl Client {
     /// # Errors
     /// As [`Client::cases`].
     pub async fn case(&self, id: Uuid) -> Result<CaseDetails, Failure> {
-        let mut details: CaseDetails = self.get_signed(&format!("/api/v1/cases/{id}")).await?;
+        Ok(self.case_shown(id).await?.details)
+    }
+
+    /// The same with the duplicates of what it concerns.
+    pub(super) async fn case_shown(
+        &self,
+        id: Uuid,
+    ) -> Result<crate::http::routes::cases::CaseShown, Failure> {
+        let mut shown: crate::http::routes::cases::CaseShown =
+            self.get_signed(&format!("/api/v1/cases/{id}")).await?;
+        let details = &mut shown.details;
         // It has room for the newest ones alone.
         if details.uses.len() == USES_MAX as usize {
             let path = format!("/api/v1/uses?case={id}");
             details.uses = self.pages(&path, |used: &UseInfo| used.index).await?;
         }
-        Ok(details)
+        Ok(shown)
     }
 
     /// Opens a case; answers with its id.

@@ -88,7 +88,9 @@ function checkRole({ what, payload }, { roles, index }) {
   if (roles === null) return;
   const claimed = payload.speaker === "contractor" ? null : payload.envelope.capacity;
   const required = claimed === null ? ROLES[payload.speaker] : [claimed];
-  const fits = required.every((role) => ROLES[payload.speaker].includes(role)) &&
+  // A review that a legal officer signs is a waiver.
+  const allowed = payload.kind === "review" ? [...ROLES.reviewer, ...ROLES.legal] : ROLES[payload.speaker];
+  const fits = required.every((role) => allowed.includes(role)) &&
     required.some((role) => roles.includes(role));
   require(fits, `${what} is signed by a key without the role for it; its roles were stated at entry ${index}`);
 }

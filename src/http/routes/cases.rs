@@ -378,7 +378,7 @@ async fn open(
     get, path = "/api/v1/cases/{id}", operation_id = "show_case", tag = "Takedown",
     params(("id" = Uuid, Path, description = "Case")),
     responses(
-        (status = 200, body = CaseDetails, description = "The case"),
+        (status = 200, body = CaseShown, description = "The case"),
         (status = 401, body = Problem, description = "No acceptable token"),
         (status = 404, body = Problem, description = "No such case for this caller"),
     ),
@@ -388,8 +388,24 @@ async fn show(
     State(app): App,
     Path(id): Path<String>,
     caller: Caller,
-) -> Result<Json<CaseDetails>, Problem> {
-    Ok(Json(app.service.case(&caller.key, case_id(&id)?).await?.into()))
+) -> Result<Json<CaseShown>, Problem> {
+    let id = case_id(&id)?;
+    let details = app.service.case(&caller.key, id).await?.into();
+    let duplicates = app.service.duplicates_in_case(&caller.key, id).await?;
+    Ok(Json(CaseShown {
+        details,
+        duplicate_submissions: duplicates.into_iter().map(Into::into).collect(),
+    }))
+}
+
+/// A case, and the other submissions that have its content.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub(crate) struct CaseShown {
+    #[serde(flatten)]
+    pub details: CaseDetails,
+    /// Submissions outside the case with the same files, for the first 200 that it concerns.
+    #[serde(default)]
+    pub duplicate_submissions: Vec<super::flags::DuplicateInfo>,
 }
 
 /// Keep a list of what a case concerns, for a step that names it (legal officers): lines SUBMISSION or

@@ -8,6 +8,7 @@ pub mod clearance;
 pub mod cosignatures;
 pub mod entries;
 pub mod files;
+pub(crate) mod flags;
 pub mod holds;
 pub mod key_changes;
 pub mod keys;
@@ -54,6 +55,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(oidc::routes())
         .merge(submissions::routes())
         .merge(clearance::routes())
+        .merge(flags::routes())
         .merge(cases::routes())
         .merge(attached::routes())
         .merge(holds::routes())

@@ -308,9 +308,20 @@ async fn put_manifest(
 ) -> Result<Json<ManifestInfo>, Problem> {
     let request: ManifestRequest = json_body(&body.bytes)?;
     let (id, commitment) = (submission_id(&id)?, digest(&commitment)?);
-    let record =
-        app.service.record_manifest(&body.key, id, commitment, digest(&request.openings)?).await?;
-    Ok(Json(ManifestInfo::from(&record)))
+    let openings = digest(&request.openings)?;
+    let recorded = app.service.record_manifest(&body.key, id, commitment, openings).await;
+    if let Err(crate::service::ServiceError::FileErased { sha256 }) = recorded
+        && let Some(path) = app.service.path_in(id, openings, sha256).await
+    {
+        let detail = super::flags::ban_message(&path, sha256);
+        return Err(Problem::new(
+            axum::http::StatusCode::CONFLICT,
+            "file-erased",
+            "File was erased",
+            detail,
+        ));
+    }
+    Ok(Json(ManifestInfo::from(&recorded?)))
 }
 
 /// Reads an id as it is written in paths.

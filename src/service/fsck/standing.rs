@@ -36,6 +36,10 @@ pub(super) struct Standing {
 impl Standing {
     /// Takes the next statement.
     pub fn take(&mut self, index: i64, issuer: Thumbprint, payload: &Payload) {
+        // A waiver changes no column; the decision that follows it does.
+        if payload.waiver().is_some() {
+            return;
+        }
         if payload.kind().speaker() != Speaker::Service {
             self.said = index;
         }

@@ -44,6 +44,7 @@ pub(super) fn ledger() -> Migrator {
         "0024_work_lists",
         "0025_witness_conflicts",
         "0026_own_agreements",
+        "0027_duplicates",
     )
 }
 

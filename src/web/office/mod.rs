@@ -1,6 +1,7 @@
 //! Objections for the legal officers who decide them: what waits for whom, all that is known of a case,
 //! and the steps in it. Beside them what officers need for that: finding what is sealed, and holds.
 
+pub(super) mod bans;
 pub(super) mod certificate;
 pub(super) mod copies;
 pub(super) mod counter;
@@ -234,6 +235,9 @@ struct CasePage<'a> {
     is_elsewhere: bool,
     copies: Copies,
     alike: Vec<String>,
+    duplicates: Vec<crate::service::duplicates::CaseDuplicate>,
+    /// The reader's program.
+    program: &'a str,
     approvals: usize,
     has_agreed: bool,
     /// The decision that the reader can agree to as a second officer.
@@ -335,6 +339,8 @@ async fn show_case(
         is_elsewhere: told.record.program == OPERATIONS,
         concerned: told.concerned.iter().map(|it| (it.submission, it.lines())).collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
+        duplicates: app.service.duplicates_in_case(key, id).await?,
+        program: &key.program,
         approvals: others.len(),
         has_agreed: !mine.is_empty(),
         approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },

@@ -222,7 +222,7 @@ fn looked_for(typed: &Typed, case: Option<Uuid>) -> Result<LookedFor, Problem> {
 fn results(searched: Searched) -> Results {
     let row = |Found(record): Found| Row {
         id: record.id,
-        state: record.state().as_str(),
+        state: crate::web::submission::status(&record),
         program: record.program,
     };
     Results {

@@ -13,6 +13,7 @@ use attestry_proof::{
     payload::{
         Payload,
         access::AccessPurpose,
+        flags::Flag,
         review::{ReviewTopic, SendBackCode},
         scan::FindingCounts,
     },
@@ -29,7 +30,7 @@ use super::{
     frame::{Frame, Kept},
     session::to_sign_in,
     sign,
-    submission::size,
+    submission::{size, status},
     typed::Typed,
     words::Time,
 };
@@ -43,6 +44,7 @@ use crate::{
         access::Stated,
         authorize::Action,
         compare::is_history,
+        flags::Obstacles,
         review::{Attested, ForReview, FoundInFile, ScanTold},
     },
     store::{ledger::Role, people::WorkFilter},
@@ -126,7 +128,7 @@ pub(super) async fn list(
         let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
         rows.push(Row {
             id: record.id.to_string(),
-            state: record.state().as_str(),
+            state: status(record),
             opened: f.time(time.unwrap_or(0).div_euclid(1000)),
             files: manifests.iter().map(|manifest| manifest.files).sum(),
         });
@@ -142,6 +144,9 @@ struct ReviewPage<'a> {
     f: &'a Frame,
     id: String,
     state: &'static str,
+    obstacles: Obstacles,
+    /// Flags that the reader can waive.
+    waivable: Vec<Flag>,
     /// Files and findings that come before those listed.
     from: usize,
     sides: Vec<Side>,
@@ -234,8 +239,18 @@ pub(super) async fn show(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let told = app.service.for_review(&member.caller.key, id, &stated(&member.caller)).await?;
-    Ok(f.show(&page(&app, &f, &member.caller, (&told, from), &Typed::default()).await))
+    let (told, obstacles) = open(&app, &member.caller, id).await?;
+    Ok(f.show(&page(&app, &f, &member.caller, (&told, obstacles, from), &Typed::default()).await))
+}
+
+/// The flags come first: finding them reads lists of files, for which the rest would hold the only turn.
+async fn open(
+    app: &AppState,
+    caller: &Caller,
+    id: uuid::Uuid,
+) -> Result<(ForReview, Obstacles), Problem> {
+    let obstacles = app.service.obstacles(&caller.key, id).await?;
+    Ok((app.service.for_review(&caller.key, id, &stated(caller)).await?, obstacles))
 }
 
 /// `POST /review/{id}`: the review that comes of the answers, to be signed.
@@ -249,10 +264,14 @@ pub(super) async fn draft(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     match verdict::statement(&app, key, id, &typed).await {
-        Ok(payload) => sign::ask(&app, &f, &[payload], ("/review", f.path())),
+        Ok(payload) => {
+            // Officers have no work list; they are shown what their waiver came to.
+            let stays = payload.waiver().is_some();
+            sign::ask(&app, &f, &[payload], (if stays { f.path() } else { "/review" }, f.path()))
+        }
         Err(problem) if problem.status().is_client_error() => {
-            let told = app.service.for_review(key, id, &stated(&member.caller)).await?;
-            let mut page = page(&app, &f, &member.caller, (&told, 0), &typed).await;
+            let (told, obstacles) = open(&app, &member.caller, id).await?;
+            let mut page = page(&app, &f, &member.caller, (&told, obstacles, 0), &typed).await;
             page.trouble = Some(problem.clone());
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
@@ -264,16 +283,23 @@ async fn page<'a>(
     app: &AppState,
     f: &'a Frame,
     caller: &Caller,
-    (told, from): (&'a ForReview, usize),
+    (told, obstacles, from): (&'a ForReview, Obstacles, usize),
     typed: &'a Typed,
 ) -> ReviewPage<'a> {
     let (service, id) = (&app.service, told.record.id);
     let may_accept = service.submission_for(&caller.key, Action::Review, id).await.is_ok();
     let may_send_back = service.submission_for(&caller.key, Action::SendBack, id).await.is_ok();
+    let open = obstacles.raised.iter().filter(|it| it.blocks() && it.flag.needs_waiver());
+    let mut waivable: Vec<Flag> = open.map(|it| it.flag).collect();
+    if !waivable.is_empty() && service.waivable(&caller.key, id).await.is_err() {
+        waivable.clear();
+    }
     ReviewPage {
         f,
         id: id.to_string(),
-        state: told.record.state().as_str(),
+        state: status(&told.record),
+        obstacles,
+        waivable,
         from,
         sides: told.sides.iter().map(|manifest| side(manifest, from)).collect(),
         is_listed_anew: told.is_listed_anew,

@@ -1,8 +1,10 @@
 //! What a reviewer decided, as a form sends it.
 
 use attestry_proof::payload::{
-    Payload,
+    Official, Payload,
     fields::SubmissionId,
+    flags::WAIVER_CLAUSES,
+    key_event::MemberRole,
     review::{Review, ReviewTopic, ReviewVerdict, ReviewedFinding, SendBackCode, SendBackReason},
 };
 use uuid::Uuid;
@@ -12,6 +14,7 @@ use crate::{
     store::ledger::KeyRecord,
     web::{
         office::{official, read},
+        sign,
         typed::{Typed, mend},
     },
 };
@@ -23,17 +26,29 @@ pub(super) async fn statement(
     submission: Uuid,
     typed: &Typed,
 ) -> Result<Payload, Problem> {
-    let accepts = typed.is("do", "accept");
+    let waives = typed.is("do", "waive");
+    let accepts = waives || typed.is("do", "accept");
     let rests_on = typed.all("read").map(|leaf| read("what was read", leaf));
     let body = Review {
         subject: SubmissionId(submission),
         verdict: if accepts { ReviewVerdict::Accepted } else { ReviewVerdict::SentBack },
         rests_on: rests_on.collect::<Result<_, _>>()?,
-        redaction_countersigned: accepts,
+        redaction_countersigned: accepts && !waives,
         accepted_findings: if accepts { findings(typed)? } else { Vec::new() },
         reasons: if accepts { Vec::new() } else { reasons(typed)? },
     };
-    official(app, key, body).await
+    if waives { waiver(app, key, body).await } else { official(app, key, body).await }
+}
+
+async fn waiver(app: &AppState, key: &KeyRecord, body: Review) -> Result<Payload, Problem> {
+    if body.accepted_findings.is_empty() {
+        return Err(mend("waive", "waiver-no-reason"));
+    }
+    let envelope = sign::office(app, WAIVER_CLAUSES, MemberRole::Legal, &[])?;
+    let payload = Official::new(sign::salt(), envelope, body);
+    let payload = payload.map_err(|error| Problem::malformed(error.to_string()))?.into();
+    app.service.would_take(key, &payload).await?;
+    Ok(payload)
 }
 
 /// Findings that may stay: those with a reason beside them.

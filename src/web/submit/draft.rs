@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use attestry_proof::{
+    hash::Hash,
     manifest::Manifest,
     payload::{
         Payload,
@@ -20,19 +21,21 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use serde::Deserialize;
+use uuid::Uuid;
 
 use super::{
     may_submit,
-    refusal::{Fault, refuse_form},
+    refusal::{Fault, refuse_banned, refuse_form},
 };
 use crate::{
     entropy::{OsEntropy, random_bytes},
     http::{
-        App,
+        App, AppState,
         auth::{Caller, read_body, require_digest},
         problem::Problem,
     },
     service::{
+        duplicates::is_common,
         interview::{Answers, AnswersError, Context, earlier::Newest, report::SearchReport},
         policies::Policies,
     },
@@ -74,6 +77,7 @@ pub(in crate::web) async fn draft(
     };
     let submission = draft.submission.0;
     let newest = app.service.newest_about(&caller.key, submission).await?;
+    let lists = draft.openings.clone();
     let (now, tool, policies) = (sign::now(&app)?, sign::tool()?, app.service.policies());
     let made = tokio::task::spawn_blocking(move || {
         let payloads = draft.statements(&policies, (now, &tool), &newest);
@@ -84,8 +88,31 @@ pub(in crate::web) async fn draft(
         Ok(Err(fault)) => return Ok(fault.refuse(&f)),
         Err(error) => return Err(Problem::malformed(error.to_string())),
     };
+    if let Some((path, sha256)) = first_banned(&app, submission, lists).await? {
+        return Ok(refuse_banned(&f, &path, sha256));
+    }
     let shown = sign::shown(&f, &payloads, &policies)?;
     Ok(([(header::CACHE_CONTROL, "private, no-store")], Json(shown)).into_response())
+}
+
+/// Path and SHA-256 of a listed file that was erased in a takedown.
+async fn first_banned(
+    app: &AppState,
+    submission: Uuid,
+    lists: [String; 2],
+) -> Result<Option<(String, Hash)>, Problem> {
+    for list in lists {
+        let parsed = tokio::task::spawn_blocking(move || Manifest::parse_openings(list.as_bytes()));
+        // Statements were made of it, so it is well formed.
+        let Ok(Ok(list)) = parsed.await else { continue };
+        let files: Vec<_> =
+            list.files().iter().map(|it| (it.sha256, is_common(&it.path))).collect();
+        let banned = app.service.banned_from(submission, &files).await?;
+        if let Some(file) = list.files().iter().find(|file| banned.contains(&file.sha256)) {
+            return Ok(Some((file.path.clone(), file.sha256)));
+        }
+    }
+    Ok(None)
 }
 
 impl Draft {

@@ -76,6 +76,9 @@ async function draft(isNewest) {
   require(isWhole, form.dataset.other);
   for (const shown of toSign.querySelectorAll(".statement")) shown.remove();
   toSign.querySelector(".lead").after(...made.map(articleOf));
+  const warnings = [...new Set(made.flatMap((one) => one.warnings))];
+  at("warnings").querySelector("ul").replaceChildren(...warnings.map((text) => element("li", {}, text)));
+  at("warnings").hidden = warnings.length === 0;
   drafted = matter;
 }
 

@@ -68,8 +68,17 @@ pub(super) fn refuse_form(f: &Frame, told: &str) -> Response {
     refuse(f, "submit-refused", place)
 }
 
+/// Refuses a file that was erased in a takedown.
+pub(super) fn refuse_banned(f: &Frame, path: &str, sha256: attestry_proof::hash::Hash) -> Response {
+    let detail = format!("{} {path} (SHA-256 {sha256})", f.say("ban-refused"));
+    respond(Refusal { detail, place: "files".to_owned() })
+}
+
 fn refuse(f: &Frame, message: &str, place: String) -> Response {
-    let refusal = Refusal { detail: f.say(message), place };
+    respond(Refusal { detail: f.say(message), place })
+}
+
+fn respond(refusal: Refusal) -> Response {
     let headers = [(header::CACHE_CONTROL, "private, no-store")];
     (StatusCode::UNPROCESSABLE_ENTITY, headers, Json(refusal)).into_response()
 }

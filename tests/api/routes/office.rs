@@ -73,6 +73,7 @@ pub async fn form(
             // A key of nobody, of whom nothing is asked.
             format!("csrf_token={csrf}&recipient={}&reason=They+were+called.", "A".repeat(43))
         }
+        "POST /bans" => format!("csrf_token={csrf}&sha256={}&reason=A+template.", "ab".repeat(32)),
         "POST /search" => format!("csrf_token={csrf}&words=kestrel"),
         "POST /holds/new" => "covers=program&matter=A+v.+B&authority=A+letter.".to_owned(),
         "POST /holds/{id}" => "do=release&reason=It+is+settled.".to_owned(),

@@ -121,6 +121,9 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("PUT /api/v1/submissions/{id}/payloads/{sha256}", WRITTEN),
     ("PUT /api/v1/submissions/{id}/manifests/{commitment}", WRITTEN),
     ("POST /api/v1/submissions/{id}/files/missing", WRITTEN),
+    ("POST /api/v1/submissions/{id}/files/banned", WRITTEN),
+    ("GET /api/v1/submissions/{id}/flags", WORK),
+    ("POST /api/v1/lifted-bans", LOG),
     // ....................................................................................
     ("GET /verify.html", LOG),
     ("GET /checkpoint", LOG),
@@ -172,6 +175,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /holds/{id}", PROGRAMS),
     ("POST /holds/{id}", PROGRAMS),
     ("GET /review", SESSIONS),
+    ("GET /bans", LOG),
+    ("POST /bans", LOG),
     ("GET /review/{id}", WORK),
     ("POST /review/{id}", WORK),
     ("GET /review/{id}/both", WORK),
@@ -267,6 +272,10 @@ async fn log(world: &World, route: &str, target: &str, caller: &Caller) -> Optio
         let what = format!("program:{}", World::program(target));
         let question = json!({ "who": "visitor", "action": "readProgram", "what": what });
         return send(server.post("/api/v1/policy/explain").json(&question), by).await;
+    }
+    if route == "POST /api/v1/lifted-bans" {
+        let body = json!({ "sha256": "ab".repeat(32), "reason": "A template." });
+        return send(server.post("/api/v1/lifted-bans").json(&body), by).await;
     }
     if route == "POST /api/v1/uses" {
         return send(server.post("/api/v1/uses").json(&json!({ "run": "1" })), by).await;
@@ -510,9 +519,11 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
             let body = json!({ "openings": openings.to_hex() });
             server.put(path(format!("/manifests/{commitment}"))).json(&body)
         }
-        "POST /api/v1/submissions/{id}/files/missing" => {
+        "GET /api/v1/submissions/{id}/flags" => server.get(path(format!("/flags{purpose}"))),
+        "POST /api/v1/submissions/{id}/files/missing"
+        | "POST /api/v1/submissions/{id}/files/banned" => {
             let question = json!({ "sha256": [file.to_hex()] });
-            server.post(path("/files/missing".into())).json(&question)
+            server.post(route["POST ".len()..].replace("{id}", &id.to_string())).json(&question)
         }
         "GET /api/v1/submissions/{id}/files/{sha256}" => {
             server.get(path(format!("/files/{file}{purpose}")))

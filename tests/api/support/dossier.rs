@@ -20,16 +20,21 @@ pub struct Work {
     pub id: Uuid,
     /// What its owner says of their search.
     pub searched: Searched,
+    /// The answers that its attestations are made of.
+    pub answers: String,
     manifests: [Manifest; 2],
 }
+
+pub const ANSWERS: &str = include_str!("../../../docs/samples/answers.example.toml");
+
+/// Paths and contents.
+pub type Files<'a> = &'a [(&'a str, &'a [u8])];
 
 impl Work {
     /// Stores a request and a deliverable, and states everything about them.
     pub async fn attested(server: &Server, owner: &Member) -> Self {
         let work = Self::stored(server, owner).await;
-        for draft in work.statements(server, owner) {
-            server.register(&draft.signed(owner).encode()).await;
-        }
+        work.attest(server, owner).await;
         work
     }
 
@@ -49,7 +54,54 @@ impl Work {
             recorded.status(200);
             manifests.push(manifest);
         }
-        Self { id, searched: by_reading(), manifests: manifests.try_into().unwrap() }
+        Self::of(id, manifests)
+    }
+
+    fn of(id: Uuid, manifests: Vec<Manifest>) -> Self {
+        let (answers, manifests) = (ANSWERS.to_owned(), manifests.try_into().unwrap());
+        Self { id, searched: by_reading(), answers, manifests }
+    }
+
+    /// Stores a request and a deliverable of these files; the error is the refusal of a manifest.
+    pub async fn with_files(
+        server: &Server,
+        owner: &Member,
+        sides: [Files<'_>; 2],
+    ) -> Result<Self, Answer> {
+        Self::under(new_id(), server, owner, sides).await
+    }
+
+    /// The same under this id.
+    pub async fn under(
+        id: Uuid,
+        server: &Server,
+        owner: &Member,
+        sides: [Files<'_>; 2],
+    ) -> Result<Self, Answer> {
+        let mut manifests = Vec::new();
+        for side in [Role::Request, Role::Deliverable].into_iter().zip(sides) {
+            let (manifest, recorded) = Self::offer_files(server, owner, id, side).await;
+            if recorded.status != 200 {
+                return Err(recorded);
+            }
+            manifests.push(manifest);
+        }
+        Ok(Self::of(id, manifests))
+    }
+
+    /// Changes an answer.
+    #[track_caller]
+    pub fn answering(mut self, from: &str, to: &str) -> Self {
+        assert!(self.answers.contains(from), "{from}");
+        self.answers = self.answers.replace(from, to);
+        self
+    }
+
+    /// Signs and registers every attestation.
+    pub async fn attest(&self, server: &Server, owner: &Member) {
+        for draft in self.statements(server, owner) {
+            server.register(&draft.signed(owner).encode()).await;
+        }
     }
 
     /// Stores a file and its manifest; answers with what is said to the manifest.
@@ -59,18 +111,30 @@ impl Work {
         id: Uuid,
         (role, content): (Role, &[u8]),
     ) -> (Manifest, Answer) {
-        let file = FileRecord {
-            path: "work.txt".to_owned(),
+        Self::offer_files(server, owner, id, (role, &[("work.txt", content)])).await
+    }
+
+    async fn offer_files(
+        server: &Server,
+        owner: &Member,
+        id: Uuid,
+        (role, files): (Role, Files<'_>),
+    ) -> (Manifest, Answer) {
+        let record = |(path, content): &(&str, &[u8])| FileRecord {
+            path: (*path).to_owned(),
             size: content.len() as u64,
             media_type: "text/plain".to_owned(),
             sha256: Hash::of(content),
             salt: random(),
         };
-        let manifest = Manifest::new(role, vec![file]).unwrap();
+        let manifest = Manifest::new(role, files.iter().map(record).collect()).unwrap();
         let openings = manifest.to_openings();
-        for bytes in [content, &openings] {
-            let path = format!("/api/v1/submissions/{id}/files/{}", Hash::of(bytes));
-            server.put(path).body(bytes).by(owner).send().await.status(201);
+        for bytes in files.iter().map(|(_, content)| *content).chain([&openings[..]]) {
+            let sha256 = Hash::of(bytes);
+            if server.service.vault().stored(id, &[sha256]).await.unwrap().is_empty() {
+                let path = format!("/api/v1/submissions/{id}/files/{sha256}");
+                server.put(path).body(bytes).by(owner).send().await.status(201);
+            }
         }
         let path = format!("/api/v1/submissions/{id}/manifests/{}", manifest.commitment());
         let body = json!({ "openings": Hash::of(&openings).to_hex() });
@@ -93,7 +157,6 @@ impl Work {
     pub fn statements(&self, server: &Server, owner: &Member) -> Vec<Draft> {
         let policies = server.service.policies();
         let catalogue = policies.clauses();
-        let said = include_str!("../../../docs/samples/answers.example.toml");
         let commitments = self.manifests.each_ref().map(ManifestCommitment::of);
         let context = Context {
             subject: self.id,
@@ -108,7 +171,7 @@ impl Work {
             },
             earlier: &|_, _| None,
         };
-        let said = answers::parse(said).unwrap().attestations(&context, random).unwrap();
+        let said = answers::parse(&self.answers).unwrap().attestations(&context, random).unwrap();
         let manifests = self.manifests.iter().map(|files| manifest(catalogue, self.id, files));
         manifests.chain(said).map(|payload| self.draft(server, owner, &payload)).collect()
     }

@@ -22,9 +22,9 @@ pub use cases::{
     Step, acknowledges, case_approval, case_extension, case_step, counter_notice, hold,
     hold_acknowledged, hold_on, hold_release, hold_telling,
 };
-pub use dossier::Work;
+pub use dossier::{Files, Work};
 pub use member::Member;
-pub use office::{approval, review};
+pub use office::{approval, review, waiver};
 pub use payload::{effort, manifest, withdrawal};
 pub use post::{MailServer, courier, courier_with};
 pub use receiver::Receiver;

@@ -14,7 +14,9 @@ use attestry_proof::{
         key_approval::{IdentityMethod, IdentityProof, KeyApproval},
         key_event::MemberRole,
         office::OfficialEnvelope,
-        review::{Review, ReviewTopic, ReviewVerdict, SendBackCode, SendBackReason},
+        review::{
+            Review, ReviewTopic, ReviewVerdict, ReviewedFinding, SendBackCode, SendBackReason,
+        },
     },
 };
 use chrono::Utc;
@@ -30,8 +32,19 @@ pub fn official<B: OfficialBody>(server: &Server, capacity: MemberRole, body: B)
 where
     Payload: From<Official<B>>,
 {
+    official_under(server, (capacity, B::KIND.as_str()), body)
+}
+
+fn official_under<B: OfficialBody>(
+    server: &Server,
+    (capacity, clauses): (MemberRole, &str),
+    body: B,
+) -> Payload
+where
+    Payload: From<Official<B>>,
+{
     let policies = server.service.policies();
-    let text = policies.clauses().current(B::KIND.as_str(), "en").unwrap();
+    let text = policies.clauses().current(clauses, "en").unwrap();
     let answer =
         |clause: &String| ClauseAnswer { clause: read(clause), answer: Answer::Yes, text: None };
     let envelope = OfficialEnvelope {
@@ -77,6 +90,30 @@ pub fn review(
     };
     let payload = official(server, MemberRole::Reviewer, body);
     Draft::new(reviewer, id, payload.to_bytes(), server.now())
+}
+
+/// A legal officer's waiver of these flags.
+pub fn waiver(
+    server: &Server,
+    officer: &Member,
+    id: Uuid,
+    rests_on: &[Hash],
+    flags: &[&str],
+) -> Draft {
+    let waived = |flag: &&str| ReviewedFinding {
+        finding: read(flag),
+        reason: read("The owner confirmed in writing."),
+    };
+    let body = Review {
+        subject: SubmissionId(id),
+        verdict: ReviewVerdict::Accepted,
+        rests_on: rests_on.iter().map(|leaf| Digest(*leaf)).collect(),
+        redaction_countersigned: false,
+        accepted_findings: flags.iter().map(waived).collect(),
+        reasons: vec![],
+    };
+    let payload = official_under(server, (MemberRole::Legal, "waiver"), body);
+    Draft::new(officer, id, payload.to_bytes(), server.now())
 }
 
 /// An officer's word, in this capacity, that one key may take the place of another in "pilot".

@@ -148,6 +148,13 @@ impl Scene {
 
     /// The same about these lines of a list.
     pub async fn objected_to(&self, lines: &[String]) -> Uuid {
+        let case = self.decided_against(lines).await;
+        self.server.step(&self.first, case, &Step::new("remediating", "erasure-approved")).await;
+        case
+    }
+
+    /// The same up to the step that erases.
+    pub async fn decided_against(&self, lines: &[String]) -> Uuid {
         let (server, first) = (&self.server, &self.first);
         let received = serde_json::json!({ "ground": "gdpr-erasure", "received": "A letter." });
         let opened = server.post("/api/v1/cases").json(&received).by(first).send().await;
@@ -161,7 +168,6 @@ impl Scene {
         let step = Step::new("upheld", "erasure-due").because("It is about them.");
         server.step(first, case, &step).await;
         self.approved(case).await;
-        server.step(first, case, &Step::new("remediating", "erasure-approved")).await;
         case
     }
 

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use cedar_policy::{Entity, RestrictedExpression as Expression};
 
-use super::{AttestationFact, AttestationKind, ClearanceFacts, ReviewFact};
+use super::{AttestationFact, AttestationKind, ClearanceFacts, Flags, ReviewFact};
 use crate::{
     access::{
         KEY_ID_BYTES, KeyId,
@@ -14,8 +14,12 @@ use crate::{
     words::ResidualRisk,
 };
 
-/// The one entity that rules about clearance ask about.
-pub(crate) fn dossier(words: &Vocabulary, facts: &ClearanceFacts) -> Result<Entity, Fault> {
+/// The one entity that rules about clearance ask about; without `flags` for a schema that lacks them.
+pub(crate) fn dossier(
+    words: &Vocabulary,
+    facts: &ClearanceFacts,
+    flags: Option<&Flags>,
+) -> Result<Entity, Fault> {
     let mut attributes = HashMap::from([
         ("purpose".to_owned(), words.purpose(facts.purpose)),
         ("clearancePolicy".to_owned(), Expression::new_string(facts.clearance_policy.clone())),
@@ -34,6 +38,16 @@ pub(crate) fn dossier(words: &Vocabulary, facts: &ClearanceFacts) -> Result<Enti
     ];
     let known = known.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
     attributes.extend(known);
+    if let Some(Flags { adverse_answers, duplicate_content, waived }) = flags {
+        for (name, raised) in [
+            ("adverseAnswers", adverse_answers),
+            ("duplicateContent", duplicate_content),
+            ("waived", waived),
+        ] {
+            let set = Expression::new_set(raised.iter().cloned().map(Expression::new_string));
+            attributes.insert(name.to_owned(), set);
+        }
+    }
     entity(words.dossier.clone(), attributes)
 }
 
@@ -175,7 +189,7 @@ mod tests {
     #[test]
     fn what_rules_see_is_the_same_where_what_is_weighed_is_the_same() {
         let words = Vocabulary::new();
-        let seen = |facts: &ClearanceFacts| dossier(&words, facts).unwrap();
+        let seen = |facts: &ClearanceFacts| dossier(&words, facts, None).unwrap();
         assert!(seen(&facts(1, 1)).deep_eq(&seen(&facts(2, 9))));
         let other = ClearanceFacts { holds: None, ..facts(1, 1) };
         assert!(!seen(&facts(1, 1)).deep_eq(&seen(&other)));

@@ -2,11 +2,13 @@
 
 mod dossier;
 mod facts;
+mod flags;
 mod replay;
 
 pub(crate) use dossier::{Weighed, dossier};
 pub use facts::{AttestationFact, AttestationKind, ClearanceFacts, ReviewFact, ScanFact};
-pub use replay::{Fact, Recorded, RecordedFacts, Replay, replay};
+pub use flags::Flags;
+pub use replay::{Fact, Recorded, RecordedFacts, Replay, replay, replay_flagged};
 
 use serde::{Deserialize, Serialize};
 

@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AttestationFact, AttestationKind, ClearanceDecision, ClearanceFacts, ReviewFact, ScanFact,
+    AttestationFact, AttestationKind, ClearanceDecision, ClearanceFacts, Flags, ReviewFact,
+    ScanFact,
 };
 use crate::{
     engine::PolicyEngine,
@@ -156,9 +157,21 @@ impl Replay {
 /// # Errors
 /// [`LoadError`] if the files make no engine, even where facts are gone.
 pub fn replay(files: &[(&str, &[u8])], facts: RecordedFacts) -> Result<Replay, LoadError> {
+    replay_flagged(files, facts, &Flags::default())
+}
+
+/// As [`replay`], for a decision that names flags.
+///
+/// # Errors
+/// As [`replay`].
+pub fn replay_flagged(
+    files: &[(&str, &[u8])],
+    facts: RecordedFacts,
+    flags: &Flags,
+) -> Result<Replay, LoadError> {
     let engine = PolicyEngine::load(files)?;
     Ok(match facts.restore() {
-        Ok(facts) => Replay::Decided(engine.clear(&facts)),
+        Ok(facts) => Replay::Decided(engine.clear_flagged(&facts, flags)),
         Err(gone) => Replay::NotReplayed { gone },
     })
 }

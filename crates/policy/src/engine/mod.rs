@@ -15,7 +15,7 @@ use crate::{
         shape::{Mentioned, Shape},
     },
     bundle::bundle_digest,
-    clearance::{ClearanceDecision, ClearanceFacts, Missing, Weighed, dossier},
+    clearance::{ClearanceDecision, ClearanceFacts, Flags, Missing, Weighed, dossier},
     explain::{Explanation, Outcome, RuleOutcome},
     load::LoadError,
     memo::Memo,
@@ -48,7 +48,8 @@ pub struct PolicyEngine {
     /// `None` if the rules mention too many names for shapes to be told apart.
     mentioned: Option<Mentioned>,
     decisions: Memo<Shape, Decision>,
-    clearances: Memo<Weighed, ClearanceDecision>,
+    clearances: Memo<(Weighed, Flags), ClearanceDecision>,
+    knows_flags: bool,
 }
 
 impl PolicyEngine {
@@ -67,10 +68,27 @@ impl PolicyEngine {
         let clearance = slice(Scope::of_clearance(&schema));
         let mentioned = Mentioned::by(rules.iter().map(|loaded| &loaded.policy));
         let (decisions, clearances) = (Memo::new(), Memo::new());
-        let engine =
-            Self { digest, words, rules, access, clearance, mentioned, decisions, clearances };
-        probe::probe(&engine, &schema)?;
-        Ok(engine)
+        let knows_flags = false;
+        let engine = Self {
+            digest,
+            words,
+            rules,
+            access,
+            clearance,
+            mentioned,
+            decisions,
+            clearances,
+            knows_flags,
+        };
+        let knows_flags = probe::probe(&engine, &schema)?;
+        Ok(Self { knows_flags, ..engine })
+    }
+
+    /// Whether the schema has the facts about flags, so that the rules decide what they mean. If not, every flag
+    /// that is not waived blocks clearance.
+    #[must_use]
+    pub const fn knows_flags(&self) -> bool {
+        self.knows_flags
     }
 
     /// Digest of the bundle.
@@ -159,13 +177,29 @@ impl PolicyEngine {
     /// Whether a submission is cleared for a purpose, by which rules, and what is missing.
     #[must_use]
     pub fn clear(&self, facts: &ClearanceFacts) -> ClearanceDecision {
-        self.clearances.get_or(Weighed::from(facts), || self.clear_afresh(facts))
+        self.clear_flagged(facts, &Flags::default())
     }
 
-    /// The same, worked out by the rules whether or not it is known.
+    /// As [`PolicyEngine::clear`], with flags.
+    #[must_use]
+    pub fn clear_flagged(&self, facts: &ClearanceFacts, flags: &Flags) -> ClearanceDecision {
+        self.clearances.get_or((Weighed::from(facts), flags.clone()), || {
+            let mut decision = self.clear_by_rules(facts, flags);
+            if !self.knows_flags {
+                flags.apply_default_rules(&mut decision);
+            }
+            decision
+        })
+    }
+
+    /// As [`PolicyEngine::clear`], worked out by the rules whether or not it is known.
     #[must_use]
     pub fn clear_afresh(&self, facts: &ClearanceFacts) -> ClearanceDecision {
-        let Ok(verdict) = self.weigh(facts) else {
+        self.clear_by_rules(facts, &Flags::default())
+    }
+
+    fn clear_by_rules(&self, facts: &ClearanceFacts, flags: &Flags) -> ClearanceDecision {
+        let Ok(verdict) = self.weigh(facts, flags) else {
             let deciding = vec![PolicyId::new(PolicyId::DEFAULT_DENY)];
             return ClearanceDecision {
                 cleared: false,
@@ -187,12 +221,12 @@ impl PolicyEngine {
         ClearanceDecision { cleared: verdict.allowed, deciding: verdict.deciding, missing }
     }
 
-    fn weigh(&self, facts: &ClearanceFacts) -> Result<Verdict, Fault> {
+    fn weigh(&self, facts: &ClearanceFacts, flags: &Flags) -> Result<Verdict, Fault> {
         let question = Question {
             principal: self.words.service.clone(),
             resource: self.words.dossier.clone(),
             context: cedar_policy::Context::empty(),
-            entities: vec![dossier(&self.words, facts)?],
+            entities: vec![dossier(&self.words, facts, self.knows_flags.then_some(flags))?],
         };
         self.clearance.ask(question)
     }

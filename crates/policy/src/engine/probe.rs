@@ -13,13 +13,15 @@ use crate::{
         ResourceFacts, ResourceKind, SubmissionFacts, entities::Question,
     },
     clearance::{
-        self, AttestationFact, AttestationKind, ClearanceFacts, ReviewFact, ScanFact, dossier,
+        self, AttestationFact, AttestationKind, ClearanceFacts, Flags, ReviewFact, ScanFact,
+        dossier,
     },
     load::LoadError,
     words::{Purpose, ResidualRisk, Role, RoleSet, State, Verdict},
 };
 
-pub(super) fn probe(engine: &PolicyEngine, schema: &Schema) -> Result<(), LoadError> {
+/// Returns whether the schema has the facts about flags.
+pub(super) fn probe(engine: &PolicyEngine, schema: &Schema) -> Result<bool, LoadError> {
     for (action, slice) in Action::ALL.iter().zip(&engine.access) {
         let fits = |request: &AccessRequest<'_>| {
             fits(schema, slice, action.as_str(), Question::about(&engine.words, request))
@@ -37,9 +39,22 @@ pub(super) fn probe(engine: &PolicyEngine, schema: &Schema) -> Result<(), LoadEr
             }
         }
     }
+    let some = || ["flag".to_owned()].into();
+    let flags = Flags { adverse_answers: some(), duplicate_content: some(), waived: some() };
+    match probe_clearance(engine, schema, Some(&flags)) {
+        Ok(()) => Ok(true),
+        Err(error) => probe_clearance(engine, schema, None).map(|()| false).map_err(|_| error),
+    }
+}
+
+fn probe_clearance(
+    engine: &PolicyEngine,
+    schema: &Schema,
+    flags: Option<&Flags>,
+) -> Result<(), LoadError> {
     let verdicts = Verdict::ALL.iter().map(|verdict| fullest(*verdict));
     for facts in verdicts.chain([barest()]) {
-        let question = dossier(&engine.words, &facts).map(|entity| Question {
+        let question = dossier(&engine.words, &facts, flags).map(|entity| Question {
             principal: engine.words.service.clone(),
             resource: engine.words.dossier.clone(),
             context: Context::empty(),

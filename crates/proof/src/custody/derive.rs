@@ -123,6 +123,10 @@ impl CustodyEvent {
                 });
                 self.note = Some(format!("withdrawn: {}", said.reason));
             }
+            Payload::Review(said) if payload.waiver().is_some() => {
+                let waived = said.body().accepted_findings.iter().map(|it| it.finding.as_str());
+                self.note = Some(format!("waived: {}", waived.collect::<Vec<_>>().join(", ")));
+            }
             Payload::Review(said) => self.note = Some(said.body().verdict.to_string()),
             _ => {}
         }
@@ -139,13 +143,19 @@ impl CustodyEvent {
                 self.after = vec![content("scan report", said.report_sha256)];
                 self.note = Some(format!("{}; residual risk: {}", said.found, said.residual_risk));
             }
-            Payload::Clearance(said) => {
-                let said = said.body();
+            Payload::Clearance(record) => {
+                let said = record.body();
                 self.purpose = Some(said.purpose.to_string());
                 self.tool = Some(said.engine.to_string());
                 self.configuration = Some(said.policy_sha256);
                 self.authority = Some(joined(&said.deciding));
-                let missing = joined(&said.missing);
+                let mut missing = said.missing.clone();
+                let open = record.flags().into_iter().flat_map(|flags| flags.open());
+                let open: Vec<_> = open.cloned().collect();
+                // The rules about flags give "other" as their reason; the flags say more.
+                missing.retain(|word| open.is_empty() || word.as_str() != "other");
+                missing.extend(open);
+                let missing = joined(&missing);
                 self.note = Some(match said.granted {
                     true => "cleared".to_owned(),
                     false => format!("not cleared: {missing}"),

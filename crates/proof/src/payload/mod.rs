@@ -19,6 +19,7 @@ pub mod envelope;
 pub mod erasure;
 pub mod error;
 pub mod fields;
+pub mod flags;
 pub mod genesis;
 pub mod hold;
 mod json;

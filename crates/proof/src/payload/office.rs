@@ -8,7 +8,6 @@ use super::{
     error::{FieldProblem, PayloadError},
     fields::Timestamp,
     key_event::MemberRole,
-    kind::StatementKind,
     summary::Summary,
 };
 
@@ -30,11 +29,18 @@ pub struct OfficialEnvelope {
     pub tool: Tool,
 }
 
+pub(super) fn require_capacity(
+    allowed: &[MemberRole],
+    capacity: MemberRole,
+) -> Result<(), PayloadError> {
+    match allowed.contains(&capacity) {
+        true => Ok(()),
+        false => Err(PayloadError::field("envelope.capacity", FieldProblem::Contradiction)),
+    }
+}
+
 impl OfficialEnvelope {
-    pub(super) fn validate(&self, kind: StatementKind) -> Result<(), PayloadError> {
-        if !kind.speaker().roles().contains(&self.capacity) {
-            return Err(PayloadError::field("envelope.capacity", FieldProblem::Contradiction));
-        }
+    pub(super) fn validate(&self) -> Result<(), PayloadError> {
         validate_answers(&self.answers)?;
         self.electronic_signature.validate()
     }

@@ -1,4 +1,5 @@
-//! `review`: a reviewer countersigns the redaction of a submission, or sends it back.
+//! `review`: a reviewer countersigns the redaction of a submission, or sends it back. Signed by a legal officer, it
+//! is a waiver (see [`super::flags`]).
 
 use std::fmt;
 
@@ -7,7 +8,10 @@ use serde::{Deserialize, Serialize};
 use super::{
     error::{FieldProblem, PayloadError},
     fields::{Digest, SubmissionId, count, distinct},
+    flags::validate_waiver,
+    key_event::MemberRole,
     kind::StatementKind,
+    office::require_capacity,
     statement::{MAX_LIST, OfficialBody},
     summary::Summary,
     text::{Line, Passage},
@@ -123,21 +127,31 @@ impl OfficialBody for Review {
     }
 
     fn validate(&self) -> Result<(), PayloadError> {
-        count("body.rests_on", self.rests_on.len(), 1, MAX_RESTS_ON)?;
-        distinct("body.rests_on", &self.rests_on)?;
-        count("body.accepted_findings", self.accepted_findings.len(), 0, MAX_LIST)?;
-        let findings = self.accepted_findings.iter().map(|accepted| accepted.finding.as_str());
-        distinct("body.accepted_findings", findings)?;
-        let accepted = self.verdict == ReviewVerdict::Accepted;
-        if accepted && !self.redaction_countersigned {
+        self.validate_lists()?;
+        if self.verdict == ReviewVerdict::Accepted && !self.redaction_countersigned {
             let field = "body.redaction_countersigned";
             return Err(PayloadError::field(field, FieldProblem::NotAgreed));
         }
-        match (accepted, self.reasons.is_empty()) {
-            (true, false) => Err(PayloadError::field("body.reasons", FieldProblem::Unexpected)),
-            (false, true) => Err(PayloadError::field("body.reasons", FieldProblem::Missing)),
-            _ => count("body.reasons", self.reasons.len(), 0, MAX_LIST),
+        Ok(())
+    }
+
+    fn validate_as(&self, capacity: MemberRole) -> Result<(), PayloadError> {
+        if capacity == MemberRole::Legal {
+            validate_waiver(self)?;
+            return self.validate_lists();
         }
+        require_capacity(Self::KIND.speaker().roles(), capacity)?;
+        self.validate()
+    }
+
+    fn summarize_as(&self, capacity: MemberRole, summary: &mut Summary) {
+        if capacity != MemberRole::Legal {
+            return self.summarize(summary);
+        }
+        // Its other fields can have one value only.
+        summary.add("Submission", self.subject);
+        summary.add_each("Waived by the legal officer", &self.accepted_findings);
+        summary.add_each("Rests on the statement", &self.rests_on);
     }
 
     fn summarize(&self, summary: &mut Summary) {
@@ -147,6 +161,22 @@ impl OfficialBody for Review {
         summary.add_each("Reason for sending back", &self.reasons);
         summary.add_each("Finding accepted by the reviewer", &self.accepted_findings);
         summary.add_each("Rests on the statement", &self.rests_on);
+    }
+}
+
+impl Review {
+    fn validate_lists(&self) -> Result<(), PayloadError> {
+        count("body.rests_on", self.rests_on.len(), 1, MAX_RESTS_ON)?;
+        distinct("body.rests_on", &self.rests_on)?;
+        count("body.accepted_findings", self.accepted_findings.len(), 0, MAX_LIST)?;
+        let findings = self.accepted_findings.iter().map(|accepted| accepted.finding.as_str());
+        distinct("body.accepted_findings", findings)?;
+        let accepted = self.verdict == ReviewVerdict::Accepted;
+        match (accepted, self.reasons.is_empty()) {
+            (true, false) => Err(PayloadError::field("body.reasons", FieldProblem::Unexpected)),
+            (false, true) => Err(PayloadError::field("body.reasons", FieldProblem::Missing)),
+            _ => count("body.reasons", self.reasons.len(), 0, MAX_LIST),
+        }
     }
 }
 

@@ -4,8 +4,16 @@
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::{
-    MAX_PAYLOAD_BYTES, envelope::Envelope, error::PayloadError, fields::Salt, json,
-    kind::StatementKind, office::OfficialEnvelope, summary::Summary,
+    MAX_PAYLOAD_BYTES,
+    envelope::Envelope,
+    error::PayloadError,
+    fields::Salt,
+    flags::FlagFacts,
+    json,
+    key_event::MemberRole,
+    kind::StatementKind,
+    office::{OfficialEnvelope, require_capacity},
+    summary::Summary,
 };
 use crate::cose::Subject;
 
@@ -44,8 +52,22 @@ pub trait OfficialBody: Serialize + DeserializeOwned {
     /// [`PayloadError::Field`].
     fn validate(&self) -> Result<(), PayloadError>;
 
+    /// Whether it may be signed in this capacity, and the rules between its fields if so.
+    ///
+    /// # Errors
+    /// [`PayloadError::Field`].
+    fn validate_as(&self, capacity: MemberRole) -> Result<(), PayloadError> {
+        require_capacity(Self::KIND.speaker().roles(), capacity)?;
+        self.validate()
+    }
+
     /// Adds every field to `summary`.
     fn summarize(&self, summary: &mut Summary);
+
+    /// The same, with the labels of what is signed in this capacity.
+    fn summarize_as(&self, _capacity: MemberRole, summary: &mut Summary) {
+        self.summarize(summary);
+    }
 }
 
 /// Subject matter of a sealed statement by the service.
@@ -126,6 +148,9 @@ struct RecordJson<B> {
     kind: StatementKind,
     salt: Salt,
     body: B,
+    /// Only in a `clearance`, and only if a flag is raised.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    flags: Option<FlagFacts>,
 }
 
 /// A public statement; a value of this type has passed every check of its kind.
@@ -234,7 +259,7 @@ impl<B: OfficialBody> Official<B> {
 
     pub(super) fn summarize(&self, summary: &mut Summary) {
         summary.add("Statement", self.0.kind);
-        self.0.body.summarize(summary);
+        self.0.body.summarize_as(self.0.envelope.capacity, summary);
         self.0.envelope.summarize(summary);
         summary.add("Salt", self.0.salt);
         summary.add("Schema", self.0.schema);
@@ -242,8 +267,8 @@ impl<B: OfficialBody> Official<B> {
 
     fn validate(&self) -> Result<(), PayloadError> {
         check_schema(B::KIND, self.0.schema)?;
-        self.0.envelope.validate(B::KIND)?;
-        self.0.body.validate()
+        self.0.body.validate_as(self.0.envelope.capacity)?;
+        self.0.envelope.validate()
     }
 }
 
@@ -253,18 +278,40 @@ impl<B: RecordBody> Record<B> {
     /// # Errors
     /// [`PayloadError::Field`] or [`PayloadError::TooLarge`].
     pub fn new(salt: Salt, body: B) -> Result<Self, PayloadError> {
-        Self(RecordJson { schema: SCHEMA_VERSION, kind: B::KIND, salt, body }).checked()
+        Self(RecordJson { schema: SCHEMA_VERSION, kind: B::KIND, salt, body, flags: None })
+            .checked()
+    }
+
+    /// The same `clearance` with the flags that it was decided on; unchanged if none is raised.
+    ///
+    /// # Errors
+    /// [`PayloadError::Field`] or [`PayloadError::TooLarge`].
+    pub fn with_flags(mut self, flags: FlagFacts) -> Result<Self, PayloadError> {
+        self.0.flags = Some(flags).filter(|flags| *flags != FlagFacts::default());
+        self.checked()
+    }
+
+    /// The flags that a `clearance` was decided on, if any was raised.
+    #[must_use]
+    pub const fn flags(&self) -> Option<&FlagFacts> {
+        self.0.flags.as_ref()
     }
 
     pub(super) fn summarize(&self, summary: &mut Summary) {
         summary.add("Statement", self.0.kind);
         self.0.body.summarize(summary);
+        if let Some(flags) = &self.0.flags {
+            flags.summarize(summary);
+        }
         summary.add("Salt", self.0.salt);
         summary.add("Schema", self.0.schema);
     }
 
     fn validate(&self) -> Result<(), PayloadError> {
         check_schema(B::KIND, self.0.schema)?;
+        if let Some(flags) = &self.0.flags {
+            flags.validate(B::KIND)?;
+        }
         self.0.body.validate()
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use attestry_policy::clearance::{ClearanceDecision, RecordedFacts, Replay, replay};
+use attestry_policy::clearance::{ClearanceDecision, Flags, RecordedFacts, Replay, replay_flagged};
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
@@ -19,6 +19,9 @@ use attestry_proof::{
     },
 };
 use serde::Serialize;
+
+use super::flags;
+use crate::service::clear::weighed;
 
 /// A statement about the submission, verified, with its payload.
 #[derive(Debug)]
@@ -41,7 +44,7 @@ pub struct Record {
 
 impl Record {
     /// What could be read before a position.
-    fn before(&self, at: u64) -> impl DoubleEndedIterator<Item = (u64, &Told)> {
+    pub(super) fn before(&self, at: u64) -> impl DoubleEndedIterator<Item = (u64, &Told)> {
         self.told.range(..at).map(|(index, told)| (*index, told))
     }
 
@@ -109,7 +112,9 @@ pub enum Outcome {
 /// Holds one decision against the rules it names and the statements it rests on.
 pub fn judge(decision: (u64, &Clearance), rules: &Rules, record: &Record) -> Outcome {
     let mut differences = check_facts(decision, record);
-    match decide_again(decision.1, rules) {
+    differences.extend(flags::check(decision.0, rules, record));
+    let logged = flags::logged(decision.0, record).map(weighed).unwrap_or_default();
+    match decide_again(decision.1, &logged, rules) {
         Ok(found) => differences.extend(found),
         // What is known to be wrong is said, even where the rules cannot be had.
         Err(reason) if differences.is_empty() => return Outcome::NotReplayed(reason),
@@ -118,13 +123,17 @@ pub fn judge(decision: (u64, &Clearance), rules: &Rules, record: &Record) -> Out
     if differences.is_empty() { Outcome::Agrees } else { Outcome::Differs(differences) }
 }
 
-fn difference(what: &str, logged: impl ToString, found: impl ToString) -> Difference {
+pub(super) fn difference(what: &str, logged: impl ToString, found: impl ToString) -> Difference {
     let (logged, found) = (logged.to_string(), found.to_string());
     Difference { what: what.to_owned(), logged, found }
 }
 
 /// What the rules say now and did not say then; or why they say nothing.
-fn decide_again(clearance: &Clearance, rules: &Rules) -> Result<Vec<Difference>, String> {
+fn decide_again(
+    clearance: &Clearance,
+    flags: &Flags,
+    rules: &Rules,
+) -> Result<Vec<Difference>, String> {
     let files = match rules {
         Rules::Archived(files) => files,
         Rules::Missing(reason) => return Err(reason.clone()),
@@ -137,7 +146,7 @@ fn decide_again(clearance: &Clearance, rules: &Rules) -> Result<Vec<Difference>,
         files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
     let facts =
         restored(clearance).map_err(|error| format!("its facts are not readable: {error}"))?;
-    let again = replay(&named, facts)
+    let again = replay_flagged(&named, facts, flags)
         .map_err(|error| format!("its rules are refused by the engine of this program: {error}"))?;
     match again {
         Replay::Decided(decision) => Ok(compare(clearance, &decision)),
@@ -208,7 +217,9 @@ fn check_facts((at, clearance): (u64, &Clearance), record: &Record) -> Vec<Diffe
         differences.extend(check_scan(fact.as_ref(), record, at, whole));
     }
     if let Recorded::Known(fact) = &facts.review {
-        let is_review = |told: &Told| told.payload.kind() == StatementKind::Review;
+        let is_review = |told: &Told| {
+            told.payload.kind() == StatementKind::Review && told.payload.waiver().is_none()
+        };
         let newest = record.before(at).rfind(|(_, told)| is_review(told));
         let (logged, found) =
             (fact.as_ref().map(|fact| fact.position), newest.map(|(index, _)| index));
@@ -223,7 +234,7 @@ fn check_facts((at, clearance): (u64, &Clearance), record: &Record) -> Vec<Diffe
 }
 
 /// The word for what a contractor states, as facts have it.
-fn word_of(payload: &Payload) -> Option<&'static str> {
+pub(super) fn word_of(payload: &Payload) -> Option<&'static str> {
     match payload {
         Payload::Manifest(said) => Some(match said.body().role {
             Side::Request => "request-manifest",

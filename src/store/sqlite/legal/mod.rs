@@ -1,5 +1,6 @@
 //! Holds, takedown cases and erasure.
 
+mod duplicates;
 pub(super) mod effects;
 mod erasures;
 pub(super) mod facts;
@@ -238,6 +239,10 @@ impl SqliteLedger {
 }
 
 impl Legal for SqliteLedger {
+    fn duplicates(&self) -> Option<&dyn crate::store::duplicates::Duplicates> {
+        Some(self)
+    }
+
     fn hold(&self, id: Uuid) -> BoxFuture<'_, Result<Option<HoldRecord>, StoreError>> {
         async move {
             let sql = format!("SELECT {HOLD_COLUMNS} FROM holds WHERE id = ?");

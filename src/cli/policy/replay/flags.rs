@@ -1,0 +1,59 @@
+//! Checks the flags of a logged decision against the attestations and waivers before it. That files are duplicates is
+//! the service's word.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use attestry_policy::load::SCHEMA_PATH;
+use attestry_proof::payload::{Payload, flags::FlagFacts};
+
+use super::compare::{Difference, Record, Rules, difference, word_of};
+
+/// The flags that the decision at this position names.
+pub(super) fn logged(at: u64, record: &Record) -> Option<&FlagFacts> {
+    match &record.told.get(&at)?.payload {
+        Payload::Clearance(said) => said.flags(),
+        _ => None,
+    }
+}
+
+pub(super) fn check(at: u64, rules: &Rules, record: &Record) -> Vec<Difference> {
+    let logged = logged(at, record);
+    // Decisions of format version 1 name no flags, and an erased statement cannot be compared.
+    if logged.is_none() && !asks_for_flags(rules) || record.erased.range(..at).next().is_some() {
+        return Vec::new();
+    }
+    let none = FlagFacts::default();
+    let logged = logged.unwrap_or(&none);
+    let newest: BTreeMap<&str, (u64, &Payload)> = record
+        .before(at)
+        .filter_map(|(index, told)| Some((word_of(&told.payload)?, (index, &told.payload))))
+        .collect();
+    let mut raised: BTreeMap<&str, u64> = BTreeMap::new();
+    for (index, payload) in newest.into_values() {
+        for flag in payload.flags().into_iter().filter(|flag| flag.needs_waiver()) {
+            let since = raised.entry(flag.as_str()).or_default();
+            *since = index.max(*since);
+        }
+    }
+    let mut differences = Vec::new();
+    let named: BTreeSet<&str> = logged.adverse_answers.iter().map(|flag| flag.as_str()).collect();
+    if !named.iter().eq(raised.keys()) {
+        let (named, raised) = (Vec::from_iter(named), Vec::from_iter(raised.keys().copied()));
+        differences.push(difference("facts, adverse answers", named.join(", "), raised.join(", ")));
+    }
+    for flag in logged.waived.iter().map(|flag| flag.as_str()) {
+        let since = raised.get(flag).copied().unwrap_or_default();
+        let later = record.before(at).filter(|(index, _)| *index > since);
+        let waivers = later.filter_map(|(_, told)| told.payload.waiver());
+        if !waivers.flat_map(|it| &it.accepted_findings).any(|it| it.finding.as_str() == flag) {
+            differences.push(difference("facts, waived", flag, "no waiver"));
+        }
+    }
+    differences
+}
+
+fn asks_for_flags(rules: &Rules) -> bool {
+    let Rules::Archived(files) = rules else { return false };
+    let schema = files.iter().find(|(path, _)| path == SCHEMA_PATH);
+    schema.is_some_and(|(_, text)| String::from_utf8_lossy(text).contains("adverseAnswers"))
+}

@@ -1,0 +1,210 @@
+//! Duplicates stay out of releases until an officer decides, and a takedown bans only what it is about.
+
+use attestry_proof::hash::Hash;
+use serde_json::json;
+
+use crate::{
+    flags::Office,
+    support::{Answer, Files, Member, Server, Work, fsck},
+};
+
+pub const BRIEF: Files<'_> = &[("brief.txt", &[b'r'; 3000])];
+pub const LICENSE: (&str, &[u8]) = ("repo/LICENSE", &[b'l'; 11_000]);
+pub const HOOK: (&str, &[u8]) = ("repo/.git/hooks/fsmonitor-watchman.sample", &[b'h'; 4700]);
+const MEMO: &[u8] = &[b'm'; 5000];
+
+struct Rivals {
+    office: Office,
+    ann: Member,
+    ben: Member,
+}
+
+impl Rivals {
+    async fn new() -> Self {
+        let office = Office::on(Server::start().await).await;
+        let ben = office.scene.server.person(&["contractor"], "ben@example.org").await;
+        Self { ann: office.scene.owner.clone(), ben, office }
+    }
+
+    fn server(&self) -> &Server {
+        &self.office.scene.server
+    }
+
+    /// A repository with the common files, for the common request.
+    async fn offer(&self, by: &Member, file: (&str, &[u8])) -> Result<Work, Answer> {
+        let work = Work::with_files(self.server(), by, [BRIEF, &[LICENSE, HOOK, file]]).await?;
+        work.attest(self.server(), by).await;
+        Ok(work)
+    }
+
+    async fn accepted(&self, by: &Member, file: (&str, &[u8])) -> Work {
+        let work = self.offer(by, file).await.unwrap();
+        self.office.accept(&work, by).await;
+        work
+    }
+
+    async fn erase(&self, lines: &[String]) -> uuid::Uuid {
+        let case = self.office.scene.objected_to(lines).await;
+        let is_done = async || {
+            let shown = self.server().case(&self.office.scene.first, case).await;
+            (shown["erased"] == lines.len()).then_some(())
+        };
+        self.office.scene.until("it is erased", is_done).await;
+        case
+    }
+
+    async fn lift(&self, by: &Member, file: &[u8]) -> Answer {
+        let body =
+            json!({ "sha256": Hash::of(file).to_hex(), "reason": "It is a public template." });
+        self.server().post("/api/v1/lifted-bans").json(&body).by(by).send().await
+    }
+}
+
+#[tokio::test]
+async fn one_deliverable_by_two_contractors_waits_for_an_officer() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    for memo in [MEMO, b"A whole deliverable of a few bytes."] {
+        let first = it.accepted(ann, ("repo/memo.txt", memo)).await;
+        let copy = it.offer(ben, ("repo/renamed.md", memo)).await.unwrap();
+        let flags = office.flags(&copy).await;
+        assert_eq!(flags["flags"][0]["paths"], json!(["repo/renamed.md"]));
+        assert_eq!(flags["flags"][0]["others"], json!([first.id]));
+        let own = format!("/api/v1/submissions/{}/flags", copy.id);
+        assert_eq!(
+            it.server().get(own).by(ben).send().await.json()["flags"][0]["others"],
+            json!([])
+        );
+        assert!(office.is_cleared(&first).await, "an upload alone suspends nobody");
+
+        office.accept(&copy, ben).await;
+        assert!(!office.is_cleared(&first).await && !office.is_cleared(&copy).await);
+        office.waive(&office.scene.first, (&first, ann), &["duplicate"]).await.status(201);
+        assert!(office.is_cleared(&first).await && !office.is_cleared(&copy).await);
+    }
+    fsck(it.office.scene.server).await;
+}
+
+#[tokio::test]
+async fn common_files_and_ones_own_work_are_no_duplicates_and_a_correction_ends_one() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let first = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let again = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let other = it.accepted(ben, ("repo/memo.txt", &[b'o'; 5000])).await;
+    for work in [&first, &again, &other] {
+        assert!(office.is_cleared(work).await);
+    }
+    let mistaken = it.accepted(ben, ("repo/memo.txt", MEMO)).await;
+    assert!(!office.is_cleared(&first).await);
+    let sides = [BRIEF, &[("own.txt", &[b'b'; 2000][..])]];
+    let corrected = Work::under(mistaken.id, it.server(), ben, sides).await.unwrap();
+    corrected.attest(it.server(), ben).await;
+    office.accept(&corrected, ben).await;
+    assert!(office.is_cleared(&first).await && office.is_cleared(&corrected).await);
+}
+
+#[tokio::test]
+async fn erased_bytes_stay_out_of_releases_whatever_was_waived_before() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let officer = &office.scene.first;
+    let erased = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let own_copy = it.accepted(ann, ("repo/copy.txt", MEMO)).await;
+    let copy = it.accepted(ben, ("repo/memo.txt", MEMO)).await;
+    office.waive(officer, (&copy, ben), &["duplicate"]).await.status(201);
+    assert!(office.is_cleared(&copy).await);
+
+    let case = it.erase(&[erased.id.to_string()]).await;
+    let listed = it.server().case(officer, case).await["duplicate_submissions"].to_string();
+    let page = office.page(officer, format!("/cases/{case}")).await;
+    for work in [&copy, &own_copy] {
+        assert!(listed.contains(&work.id.to_string()) && page.contains(&work.id.to_string()));
+        assert!(office.blocking(work).await.contains(&"erased-content".to_owned()));
+        assert!(!office.is_cleared(work).await);
+    }
+    office.waive(officer, (&copy, ben), &["erased-content"]).await.status(201);
+    assert!(office.is_cleared(&copy).await);
+    // Its contractor can still amend it.
+    Work::under(copy.id, it.server(), ben, [BRIEF, &[("memo.txt", MEMO)]]).await.unwrap();
+    fsck(it.office.scene.server).await;
+}
+
+#[tokio::test]
+async fn a_withdrawal_flags_the_copy_of_another_contractor_and_not_ones_own() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let withdrawn = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let own = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let copy = it.offer(ben, ("repo/memo.txt", MEMO)).await.unwrap();
+    let case = office.scene.withdrawn(&withdrawn).await;
+    let listed = &it.server().case(&office.scene.first, case).await["duplicate_submissions"];
+    assert_eq!((listed.as_array().unwrap().len(), &listed[0]["submission"]), (1, &json!(copy.id)));
+    office.scene.erased(case).await;
+    assert!(office.blocking(&copy).await.contains(&"erased-content".to_owned()));
+    assert!(office.is_cleared(&own).await);
+}
+
+#[tokio::test]
+async fn a_takedown_bans_the_work_and_not_what_every_repository_has() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let bystander = it.accepted(ben, ("repo/main.rs", &[b'b'; 2000])).await;
+    let erased = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let case = it.erase(&[erased.id.to_string()]).await;
+    assert!(office.is_cleared(&bystander).await);
+    assert!(office.is_cleared(&it.accepted(ben, ("repo/lib.rs", &[b'c'; 2000])).await).await);
+
+    for path in ["repo/notes/again.txt", "repo/COPYING"] {
+        let refused = it.offer(ben, (path, MEMO)).await.err().unwrap().status(409).json();
+        assert!(refused["detail"].as_str().unwrap().starts_with(path), "{refused}");
+    }
+    let elsewhere = it.server().person_in("main", &["legal"], "far@example.org").await;
+    it.lift(ben, MEMO).await.status(403);
+    it.lift(&elsewhere, MEMO).await.status(404);
+    it.lift(&office.scene.first, HOOK.1).await.status(404);
+    it.lift(&office.scene.first, MEMO).await.status(201);
+    assert!(office.is_cleared(&it.accepted(ben, ("repo/memo.txt", MEMO)).await).await);
+    let custody = format!("/api/v1/submissions/{case}/custody?purpose=case");
+    let custody = it.server().get(custody).by(&office.scene.first).send().await.status(200).json();
+    assert!(custody.to_string().contains("It is a public template."), "{custody}");
+    fsck(it.office.scene.server).await;
+}
+
+#[tokio::test]
+async fn a_case_that_names_a_file_of_the_request_bans_it_everywhere() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let bystander = it.accepted(ben, ("repo/main.rs", &[b'b'; 2000])).await;
+    let work = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    it.erase(&[format!("{} {}", work.id, Hash::of(BRIEF[0].1))]).await;
+    assert_eq!(office.blocking(&bystander).await, ["erased-content"]);
+    it.offer(ben, ("repo/lib.rs", &[b'c'; 2000])).await.err().unwrap().status(409);
+    it.lift(&office.scene.first, BRIEF[0].1).await.status(201);
+    assert!(office.is_cleared(&bystander).await);
+}
+
+#[tokio::test]
+async fn stored_bans_of_format_version_1_spare_common_files_and_can_be_lifted() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let service = &it.server().service;
+    let earlier = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let id = attestry::service::own_ids::own_id(*b"attestry-refused");
+    let key = service.vault().submission_key(id).await.unwrap();
+    let fingerprint = |file| key.fingerprint("attestry/refused-file/v1", &Hash::of(file).to_hex());
+    service
+        .ledger()
+        .legal()
+        .refuse_files(&[HOOK.1, LICENSE.1, MEMO].map(fingerprint))
+        .await
+        .unwrap();
+
+    assert!(office.is_cleared(&it.accepted(ben, ("repo/lib.rs", &[b'c'; 2000])).await).await);
+    assert_eq!(office.blocking(&earlier).await, ["erased-content"]);
+    it.offer(ann, ("repo/memo.txt", MEMO)).await.err().unwrap().status(409);
+    it.lift(&office.scene.first, MEMO).await.status(201);
+    it.offer(ann, ("repo/memo.txt", MEMO)).await.unwrap();
+    assert!(office.blocking(&earlier).await.is_empty());
+    fsck(it.office.scene.server).await;
+}
