@@ -28,6 +28,7 @@ mod links;
 mod load;
 mod manifests;
 mod members;
+mod model;
 mod oidc;
 mod policies;
 mod programs;
