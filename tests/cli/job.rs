@@ -173,7 +173,8 @@ fn an_admitted_breach_is_warned_of_refused_waived_and_replayed() {
     let scene = team();
     let breach = answers().replace(r#"restricts = "covered""#, r#"restricts = "yes""#);
     fs::write(scene.path("breach.toml"), breach).unwrap();
-    let submitted = submit(&scene, "cara", ("work", "out"), "breach.toml");
+    repository(&scene.path("tool"), &[("main.py", b"print(1)\n".to_vec())]);
+    let submitted = submit(&scene, "cara", ("tool", "out"), "breach.toml");
     let submission = id(submitted.says("an NDA or another agreement restricts"), "submission");
     let refused = accept(&scene, &submission).exits(REFUSED).json();
     assert_eq!(refused["flags"][0]["flag"], "agreement-restricts");

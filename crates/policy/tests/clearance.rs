@@ -8,7 +8,7 @@ use attestry_policy::{
     access::{KEY_ID_BYTES, KeyId},
     bundle::bundle_digest,
     clearance::{
-        AttestationFact, AttestationKind, ClearanceDecision, ClearanceFacts, Fact, Missing,
+        AttestationFact, AttestationKind, ClearanceDecision, ClearanceFacts, Fact, Flags, Missing,
         Recorded, RecordedFacts, Replay, ReviewFact, ScanFact, replay,
     },
     engine::{PolicyId, engine_version},
@@ -192,6 +192,14 @@ fn every_rule_about_clearance_decides_in_some_case() {
     for facts in refused.chain([clear_facts(), reviewed_facts()]) {
         decided.extend(engine.clear(&facts).deciding.iter().map(PolicyId::to_string));
     }
+    let mut flags = Flags::default();
+    flags.adverse_answers.insert("agreement-restricts".into());
+    flags.duplicate_content.insert("duplicate".into());
+    decided.extend(
+        engine.clear_flagged(&clear_facts(), &flags).deciding.iter().map(PolicyId::to_string),
+    );
+    flags.waived = &flags.adverse_answers | &flags.duplicate_content;
+    assert!(engine.clear_flagged(&clear_facts(), &flags).cleared);
     for rule in engine.rules().filter(|rule| &*rule.place.file == "clearance.cedar") {
         assert!(decided.contains(rule.id.as_str()), "{}", rule.id);
     }

@@ -17,6 +17,9 @@ pub(super) fn logged(at: u64, record: &Record) -> Option<&FlagFacts> {
 }
 
 pub(super) fn check(at: u64, rules: &Rules, record: &Record) -> Vec<Difference> {
+    if !record.told.contains_key(&at) {
+        return Vec::new();
+    }
     let logged = logged(at, record);
     // Decisions of format version 1 name no flags, and an erased statement cannot be compared.
     if logged.is_none() && !asks_for_flags(rules) || record.erased.range(..at).next().is_some() {

@@ -301,3 +301,27 @@ fn facts_about_erased_statements_are_not_checked_and_named() {
     assert_eq!(differing(&cleared(), &record), ["facts, newest own-work"]);
     assert!(record.erased_facts(&cleared()).is_empty());
 }
+
+#[test]
+fn flags_that_a_decision_leaves_out_or_calls_waived_differ() {
+    let differences = |flags: serde_json::Value| {
+        let logged = attestry_proof::payload::Record::new(Salt([7; 32]), cleared()).unwrap();
+        let logged = logged.with_flags(serde_json::from_value(flags).unwrap()).unwrap();
+        let mut record = record();
+        record.told.insert(AT, told(SERVICE, logged.into()));
+        let found = flags::check(AT, &rules(), &record).into_iter();
+        found.map(|difference| difference.what).collect::<Vec<_>>()
+    };
+    let facts = |raised: &[&str], waived: &[&str]| serde_json::json!({ "adverse_answers": raised, "duplicate_content": [], "waived": waived });
+    // What the examples of attestations admit.
+    let raised = [
+        "agreement-not-read",
+        "clause-exception",
+        "co-author-consent",
+        "inside-information",
+        "secret-substance",
+    ];
+    assert_eq!(differences(facts(&raised, &[])), [""; 0]);
+    assert_eq!(differences(facts(&[], &[])), ["facts, adverse answers"]);
+    assert_eq!(differences(facts(&raised, &raised[..1])), ["facts, waived"]);
+}
