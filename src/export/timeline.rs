@@ -19,6 +19,12 @@ const WORDS: u32 = 160;
 /// Most letters of a line of words.
 const LETTERS: usize = 104;
 
+/// Whether the event is a legal officer's waiver, which is a statement of the kind `review`.
+pub(crate) fn is_waiver(event: &CustodyEvent) -> bool {
+    event.event == StatementKind::Review.as_str()
+        && event.note.as_deref().is_some_and(|note| note.starts_with("waived"))
+}
+
 /// Who acts in events of a kind, as a class of the style sheet.
 fn class(event: &CustodyEvent) -> &'static str {
     let kind = StatementKind::parse(&event.event);
@@ -26,6 +32,7 @@ fn class(event: &CustodyEvent) -> &'static str {
         (PayloadState::Erased, _) => "erased",
         (PayloadState::Withheld, _) | (_, None) => "withheld",
         (_, Some(Speaker::Contractor)) => "contractor",
+        (_, Some(Speaker::Reviewer)) if is_waiver(event) => "legal",
         (_, Some(Speaker::Reviewer)) => "reviewer",
         (_, Some(Speaker::Officer | Speaker::Legal | Speaker::Custodian)) => "legal",
         (_, Some(Speaker::Consumer)) => "consumer",

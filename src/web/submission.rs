@@ -25,6 +25,7 @@ use super::{
     words::Time,
 };
 use crate::{
+    export::timeline::is_waiver,
     http::{
         App, AppState, auth::Caller, problem::Problem, purpose::PurposeQuery,
         routes::submissions::submission_id,
@@ -245,8 +246,9 @@ pub(super) async fn show(
         cases => cases?,
     };
     let standing = record.state();
-    let review =
-        |event: &&CustodyEvent| event.kind == Some(StatementKind::Review) && !is_waiver(event);
+    let review = |event: &&CustodyEvent| {
+        event.kind == Some(StatementKind::Review) && !is_waiver(&event.record)
+    };
     let review = events.iter().rfind(review).filter(|_| standing == Standing::SentBack);
     let told = review.map(|event| event.index);
     let exports = app.service.submission_for(&caller.key, Action::ExportContent, id).await.is_ok();
@@ -291,11 +293,6 @@ pub(super) fn status(record: &SubmissionRecord) -> &'static str {
         Standing::Attested | Standing::Reviewed | Standing::Cleared if record.held => "held",
         state => state.as_str(),
     }
-}
-
-fn is_waiver(event: &CustodyEvent) -> bool {
-    let note = event.record.note.as_deref().unwrap_or_default();
-    event.kind == Some(StatementKind::Review) && note.starts_with("waived")
 }
 
 /// What it consists of, with the files of those lists that the reader can open.
@@ -357,7 +354,7 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
     let actor = match kind.map(StatementKind::speaker) {
         None => "unreadable",
         Some(Speaker::Contractor) => "contractor",
-        Some(Speaker::Reviewer) if is_waiver(full) => "legal",
+        Some(Speaker::Reviewer) if is_waiver(event) => "legal",
         Some(Speaker::Reviewer) => "reviewer",
         Some(Speaker::Officer | Speaker::Legal | Speaker::Custodian) => "legal",
         Some(Speaker::Consumer) => "consumer",
@@ -366,7 +363,7 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
     Event {
         index: event.index,
         kind: match (kind, event.payload) {
-            _ if is_waiver(full) => f.say("waiver-title"),
+            _ if is_waiver(event) => f.say("waiver-title"),
             (Some(kind), _) => f.word("kind", kind),
             (None, PayloadState::Withheld) => f.say("kind-sealed"),
             (None, _) => f.say("kind-unreadable"),

@@ -77,6 +77,7 @@ impl Facts {
         let speaker = kind.map(StatementKind::speaker).or_else(by_key);
         match speaker.unwrap_or(Speaker::Service) {
             Speaker::Officer => Speaker::Legal,
+            Speaker::Reviewer if crate::export::timeline::is_waiver(event) => Speaker::Legal,
             // In whatever role they have.
             Speaker::Custodian => by_key().unwrap_or(Speaker::Legal),
             other => other,

@@ -3,6 +3,7 @@
 mod admin;
 mod crowd;
 mod detours;
+mod flags;
 mod keyboard;
 mod members;
 mod mishaps;

@@ -284,6 +284,7 @@ fn work_is_handed_in_without_leaving_the_browser() {
     }
     goes_on_in_a_new_session(&site, &scene);
     assert!(site.words().contains(HOSTILE), "{}", site.words());
+    says(&site, "An agreement that may apply was not read");
     site.is_sound("submit-read");
     sign_on_a_bad_line(&site);
     site.is_sound("submit-done");
