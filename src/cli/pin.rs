@@ -89,7 +89,7 @@ impl Pin {
             return Err(unusable(&"too large for a trust policy"));
         }
         let bytes = std::fs::read(path).map_err(|error| unusable(&error))?;
-        let policy = TrustPolicy::parse(&bytes)
+        let policy = TrustPolicy::parse_saved(&bytes)
             .map_err(|error| unusable(&format_args!("no trust policy: {error}")))?;
         Self::new(path, policy)
     }

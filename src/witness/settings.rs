@@ -85,7 +85,7 @@ impl WitnessSettings {
     /// # Errors
     /// See [`WitnessSettingsError`].
     pub fn read(path: &Path, every: Duration) -> Result<Self, WitnessSettingsError> {
-        let policy = TrustPolicy::parse(&settings::bytes(path)?);
+        let policy = TrustPolicy::parse_saved(&settings::bytes(path)?);
         let policy = policy
             .map_err(|source| WitnessSettingsError::Policy { path: path.to_owned(), source })?;
         let found = policy.witnesses().len();

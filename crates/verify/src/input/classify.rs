@@ -94,10 +94,15 @@ pub(super) fn read(found: &Found) -> Result<Content, InputError> {
     let Some(limit) = size_limit(&bytes) else {
         return Ok(Content::Pack);
     };
-    // One byte beyond the limit is enough to be refused.
-    let rest = (limit + 1).saturating_sub(bytes.len()) as u64;
-    file.take(rest).read_to_end(&mut bytes).map_err(error)?;
-    if bytes.len() > limit && bytes[0] != SIGN1 {
+    // A statement that is too long is judged, and fails; anything else need not be read to be refused.
+    let is_statement = bytes.first() == Some(&SIGN1);
+    let is_too_long = !is_statement && file.metadata().map_err(error)?.len() > limit as u64;
+    if !is_too_long {
+        // One byte beyond the limit is enough to be refused.
+        let rest = (limit + 1).saturating_sub(bytes.len()) as u64;
+        file.take(rest).read_to_end(&mut bytes).map_err(error)?;
+    }
+    if is_too_long || (bytes.len() > limit && !is_statement) {
         return if found.explicit {
             Err(InputError::TooLarge { path: found.path.clone(), limit: limit as u64 })
         } else {
@@ -164,7 +169,7 @@ fn recognise(bytes: &[u8]) -> Content {
         }
         _ if bytes.starts_with(PROOF_HEADER) => Content::LogProof(bytes.to_vec()),
         _ if SignedCheckpoint::parse(bytes).is_ok() => Content::Checkpoint(bytes.to_vec()),
-        _ if TrustPolicy::parse(bytes).is_ok() => Content::Policy,
+        _ if TrustPolicy::parse_saved(bytes).is_ok() => Content::Policy,
         _ => Content::Unknown,
     }
 }

@@ -8,7 +8,8 @@ use std::io::{self, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
 
 use attestry_proof::hash::Hash;
-use attestry_proof::pack::{FILES, INDEX, PackFile};
+use attestry_proof::manifest::MAX_OPENINGS_BYTES;
+use attestry_proof::pack::{FILES, INDEX, MAX_INDEX_BYTES, PackFile};
 use attestry_proof::payload::fields::Digest;
 use md5::{Digest as _, Md5};
 use zip::read::ZipFile;
@@ -32,6 +33,12 @@ pub(super) struct Limits {
     /// Most bytes of all entries together, expanded.
     pub(super) total: u64,
 }
+
+/// How many times its own size an archive may take in memory. Evidence is mostly hashes and signatures, which do not
+/// compress.
+const ARCHIVE_RATIO: u64 = 20;
+/// Bytes that any archive may take in memory.
+const ARCHIVE_FREE_BYTES: u64 = 64 << 20;
 
 impl Default for Limits {
     fn default() -> Self {
@@ -74,7 +81,9 @@ pub(super) fn read(path: &Path, limits: &Limits) -> Result<Archive, InputError> 
     let mut headers =
         File::open(path).map_err(|source| InputError::Read { path: path.to_owned(), source })?;
     let mut found = Archive::default();
-    let mut left = limits.total;
+    let length = headers.metadata().map_err(|error| unreadable(error.into()))?.len();
+    let total = limits.total.min(ARCHIVE_FREE_BYTES.max(length.saturating_mul(ARCHIVE_RATIO)));
+    let mut left = total;
     for number in 0..archive.len() {
         let entry = archive.by_index(number).map_err(unreadable)?;
         let local = local_name(&mut headers, entry.header_start());
@@ -96,29 +105,25 @@ pub(super) fn read(path: &Path, limits: &Limits) -> Result<Archive, InputError> 
             }
             continue;
         }
+        let longest = if name == INDEX { MAX_INDEX_BYTES } else { MAX_OPENINGS_BYTES } as u64;
+        let require = |size: u64| match size {
+            _ if size > most => {
+                Err(refuse(PackFault::Ratio { entry: number, limit: limits.ratio }))
+            }
+            _ if size > left => Err(refuse(PackFault::Total { limit: total })),
+            _ if size > longest => Err(refuse(PackFault::Total { limit: longest })),
+            _ => Ok(()),
+        };
+        // Sizes in the headers are claims: enough to refuse an entry, while what comes out is counted.
+        require(entry.size())?;
         let mut bytes = Vec::new();
-        // Sizes in the headers are claims; what comes out is counted.
-        let mut expanded = entry.take(most.min(left) + 1);
-        let read = expanded.read_to_end(&mut bytes);
+        let read = entry.take(most.min(left).min(longest) + 1).read_to_end(&mut bytes);
         read.map_err(|source| unreadable(source.into()))?;
-        let size = bytes.len() as u64;
-        if size > left {
-            return Err(refuse(PackFault::Total { limit: limits.total }));
-        }
-        if size > most {
-            return Err(refuse(PackFault::Ratio { entry: number, limit: limits.ratio }));
-        }
-        left -= size;
+        require(bytes.len() as u64)?;
+        left -= bytes.len() as u64;
         found.entries.push((name, bytes));
     }
-    found.entries.sort_unstable_by(|(a, _), (b, _)| a.cmp(b));
-    found.natives.sort_unstable_by(|a, b| a.path.cmp(&b.path));
-    let twice = found.entries.windows(2).any(|pair| pair[0].0 == pair[1].0)
-        || found.natives.windows(2).any(|pair| pair[0].path == pair[1].path);
-    if twice {
-        return Err(refuse(PackFault::DuplicateName));
-    }
-    Ok(found)
+    found.sorted().map_err(refuse)
 }
 
 /// The name of an entry; `None` for a folder. With an index, names are strict.
@@ -159,6 +164,15 @@ pub(super) fn has_index(path: &Path) -> bool {
 }
 
 impl Archive {
+    /// The same in the order of the names, each of which must be there once.
+    fn sorted(mut self) -> Result<Self, PackFault> {
+        self.entries.sort_unstable_by(|(a, _), (b, _)| a.cmp(b));
+        self.natives.sort_unstable_by(|a, b| a.path.cmp(&b.path));
+        let twice = self.entries.windows(2).any(|pair| pair[0].0 == pair[1].0)
+            || self.natives.windows(2).any(|pair| pair[0].path == pair[1].path);
+        if twice { Err(PackFault::DuplicateName) } else { Ok(self) }
+    }
+
     /// Hashes a file; `false` if it has more than `most` bytes.
     fn hash(&mut self, path: String, mut file: impl Read, most: u64) -> io::Result<bool> {
         let (mut sha256, mut md5) = (ContentHasher::default(), Md5::new());
@@ -241,6 +255,20 @@ mod tests {
         let refused = fault(Limits { free: 299, ..most });
         assert_eq!(refused, Some(PackFault::Ratio { entry: 1, limit: 1 }));
         assert!(read_with(Limits { free: 0, ratio: 200, ..most }).is_ok());
+    }
+
+    #[test]
+    fn a_small_archive_takes_little_memory_whatever_its_entries_may() {
+        let generous = Limits { ratio: u64::MAX, ..Limits::default() };
+        let files = [("pack.json", usize::try_from(ARCHIVE_FREE_BYTES).unwrap() + 1)];
+        let refused = read_packed(&files, generous, CompressionMethod::Deflated);
+        assert!(matches!(
+            refused,
+            Err(InputError::PackRefused {
+                fault: PackFault::Total { limit: ARCHIVE_FREE_BYTES },
+                ..
+            })
+        ));
     }
 
     #[test]

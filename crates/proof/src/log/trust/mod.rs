@@ -8,6 +8,7 @@
 mod error;
 mod evaluate;
 mod parse;
+mod saved;
 
 use std::fmt;
 
