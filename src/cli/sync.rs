@@ -4,7 +4,7 @@
 //! a withdrawal that it logged, nor show one history here and another elsewhere.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fs::File,
     io,
     path::{Path, PathBuf},
@@ -13,7 +13,7 @@ use std::{
 
 use attestry_proof::log::tile::{EntryBundleId, parse_bundle};
 use attestry_proof::log::trust::TrustedCheckpoint;
-use attestry_proof::payload::{fields::Timestamp, withdrawal::Purpose};
+use attestry_proof::payload::{fields::Timestamp, recall::Disposition, withdrawal::Purpose};
 use attestry_verify::follow::{FollowError, Follower, Published, Word};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use uuid::Uuid;
@@ -54,6 +54,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     keep(&arguments.state, &now)?;
     let is_new = |(_, word): &(&Uuid, &Word)| word.index >= from.0;
     let changed: BTreeMap<&Uuid, &Word> = now.words().iter().filter(is_new).collect();
+    let disposed = |disposition| -> Vec<&Uuid> {
+        now.words()
+            .keys()
+            .filter(|id| dispositions(&now, **id, arguments.purpose).contains(&disposition))
+            .collect()
+    };
+    let (suspended, recalled) = (disposed(Disposition::Suspended), disposed(Disposition::Recalled));
     output.good(format_args!("entries {from} to {} read, nothing left out", now.size()));
     for (id, word) in &changed {
         let purposes: Vec<&str> = word.purposes().map(Purpose::as_str).collect();
@@ -62,10 +69,18 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             false => format!(" for {} only", purposes.join(", ")),
         };
         output.line(format_args!("  {id}  {}{purposes}  since entry {}", word.status, word.index));
+        for disposition in dispositions(&now, **id, arguments.purpose) {
+            output.line(format_args!(
+                "    {disposition}{}: {}",
+                scope(&now, **id, disposition),
+                disposition.instruction()
+            ));
+        }
     }
     let unusable = now.words().values().filter(|word| !word.allows(arguments.purpose)).count();
     let what = arguments.purpose.map(|purpose| format!(" for {purpose}")).unwrap_or_default();
     output.line(format_args!("  {unusable} submissions may not be used{what} now"));
+    output.line(format_args!("  {} suspended, {} recalled", suspended.len(), recalled.len()));
     let witnessed_at = witnessed_at(&trusted);
     match &witnessed_at {
         Some(at) => output.line(format_args!("  a witness last saw the log like this at {at}")),
@@ -74,8 +89,35 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         }
     }
     let (from, size) = (from.0, now.size().0);
-    output.json(&Synced { from, size, changed, not_usable: unusable, witnessed_at });
+    output.json(&Synced {
+        from,
+        size,
+        changed,
+        not_usable: unusable,
+        suspended,
+        recalled,
+        witnessed_at,
+    });
     Ok(ExitCode::SUCCESS)
+}
+
+/// What holds for copies of a submission from its earliest releases, for one purpose or for any. A purpose that it is
+/// merely not cleared for counts as suspended only if it was asked about, or if none is cleared.
+fn dispositions(known: &Follower, id: Uuid, purpose: Option<Purpose>) -> BTreeSet<Disposition> {
+    let is_usable = known.words().get(&id).is_some_and(|word| word.allows(purpose));
+    let purposes = Purpose::ALL.iter().filter(|it| purpose.is_none_or(|asked| asked == **it));
+    let found = purposes.filter_map(|purpose| known.disposition(id, *purpose, 0));
+    found.filter(|it| *it == Disposition::Recalled || !is_usable).collect()
+}
+
+/// The purposes that a disposition is for, unless it is for all.
+fn scope(known: &Follower, id: Uuid, disposition: Disposition) -> String {
+    let has_it = |purpose: &&Purpose| known.disposition(id, **purpose, 0) == Some(disposition);
+    let purposes: Vec<&str> = Purpose::ALL.iter().filter(has_it).map(|it| it.as_str()).collect();
+    match purposes.len() == Purpose::ALL.len() {
+        true => String::new(),
+        false => format!(" (releases for {})", purposes.join(", ")),
+    }
 }
 
 /// What was learnt, for programs.
@@ -85,6 +127,8 @@ struct Synced<'a> {
     size: u64,
     changed: BTreeMap<&'a Uuid, &'a Word>,
     not_usable: usize,
+    suspended: Vec<&'a Uuid>,
+    recalled: Vec<&'a Uuid>,
     witnessed_at: Option<Timestamp>,
 }
 

@@ -1,14 +1,14 @@
 //! The data card of a release: what is in it, counted, for whoever opens its directory first.
 
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, HashMap, HashSet},
     fmt::Write as _,
 };
 
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     payload::{Payload, effort::Effort, release::Release},
-    release::MemberOpenings,
+    release::{Facts, MemberOpenings, SignedFacts},
 };
 use uuid::Uuid;
 
@@ -34,6 +34,8 @@ pub struct Card {
     pub origins: Origins,
     /// Effort by submission, as its contractor stated it last.
     efforts: HashMap<Uuid, (String, u64)>,
+    /// Submissions with a fact that only the service signed.
+    vouched: HashSet<Uuid>,
 }
 
 impl Card {
@@ -51,8 +53,8 @@ impl Card {
     }
 
     /// Counts what a statement says, if it says anything that is counted.
-    pub fn add_statement(&mut self, statement: &[u8]) {
-        let Ok((statement, attachments)) = SignedStatement::parse(statement) else { return };
+    pub fn add_statement(&mut self, bytes: &[u8]) {
+        let Ok((statement, attachments)) = SignedStatement::parse(bytes) else { return };
         let header = statement.header();
         let payload = attachments.payload.as_deref();
         let payload = payload.map(|bytes| Payload::parse(bytes, header.content_type.is_sealed()));
@@ -68,7 +70,19 @@ impl Card {
                 self.release = Some(said.body().clone());
                 self.origins.log = header.audience.clone();
             }
+            (None, Subject::Submission(id)) => self.add_facts(id, bytes),
             _ => {}
+        }
+    }
+
+    fn add_facts(&mut self, submission: Uuid, statement: &[u8]) {
+        let Ok(Some(signed)) = SignedFacts::attached_to(statement) else { return };
+        if signed.by_contractor.is_none() {
+            self.vouched.insert(submission);
+        }
+        if let Facts::Effort { occupation, minutes, .. } = signed.facts {
+            let occupation = format!("{occupation} {}", occupation.major_group());
+            self.efforts.insert(submission, (occupation, u64::from(minutes)));
         }
     }
 
@@ -105,9 +119,13 @@ impl Card {
              | | |\n| --- | ---: |\n\
              | submissions released | {count} |\n\
              | submissions here | {} |\n\
+             | of these, with consent, occupation and effort that only the service vouches for | {} |\n\
              | files | {} |\n\
              | bytes | {} |\n",
-            self.submissions, self.files, self.bytes
+            self.submissions,
+            self.vouched.len(),
+            self.files,
+            self.bytes
         );
         page.push_str(
             "\n## Occupations\n\n| occupation | submissions | hours |\n| --- | ---: | ---: |\n",
@@ -129,15 +147,15 @@ impl Card {
             "\n## What is here\n\n\
              - `submissions/<id>/request/`: what was asked for; `submissions/<id>/deliverable/`: the work that answered it\n\
              - `members.jsonl`: every submission of the release, `openings.jsonl`: the files of those that are here\n\
-             - `attestations.cose`: what contractors stated about them, `statements/` and `checkpoint`: the release in the log\n\
+             - `attestations.cose`: contractors' signed envelopes with consent, occupation and effort; `statements/` and `checkpoint`: the release in the log\n\
              - `tasks.jsonl`: each request with its deliverable, occupation and hours, for evaluation\n\
              - `SHA256SUMS`: for `sha256sum -c`, which finds damage and not forgery\n\n\
              ## Before you use it\n\n\
              Every submission was cleared for {purpose} as of size {judged_at} of the log. Verify that this is \
              what was released, offline and without trusting whoever gave it to you:\n\n\
              \x20   attestry-verify . --trust log.policy\n\n\
-             Contractors may take consent back and others may object: ask for the release again before you use it \
-             anew, and remove what is no longer usable. That somebody stated something proves that they did, not that \
+             Submissions can be suspended or recalled: export the release again before each use. Stop using what is \
+             suspended and preserve it; delete what is recalled (`attestry purge`). That somebody stated something proves that they did, not that \
              it is true. The numbers above are counted from the files and from what contractors stated.\n"
         );
         page

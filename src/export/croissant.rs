@@ -52,8 +52,8 @@ pub fn croissant(card: &Card, members: &Listing<'_>) -> Option<Vec<u8>> {
             submitted anything, other people reviewed that, and written rules decided on clearance."],
         "rai:dataUseCases": [purpose.as_str()],
         "rai:dataLimitations": ["That somebody stated something proves that they did, not that it is true."],
-        "rai:dataReleaseMaintenancePlan": "Consent can be taken back and others may object: ask for the release \
-            again before each use, and remove what is no longer usable.",
+        "rai:dataReleaseMaintenancePlan": "Submissions can be suspended or recalled: export the release \
+            again before each use. Stop using what is suspended and preserve it; delete what is recalled.",
     });
     serde_json::to_vec_pretty(&document).ok()
 }

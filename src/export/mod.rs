@@ -30,6 +30,7 @@ use attestry_proof::{
 };
 
 pub use self::pdf::TypesetError;
+pub(crate) use self::readers::shows_payload;
 pub use self::readers::{shows, shows_file_lists};
 
 /// Everything that a pack is made of.

@@ -16,10 +16,11 @@ const VERSION: &str = "1.0.0";
 /// Where the standards list their codes.
 const METHODS: &str = "https://dataandtrustalliance.org/DPS/CodeSystem/Method";
 const USES: &str = "https://dataandtrustalliance.org/DPS/CodeSystem/Use";
-/// The code of ISO 3166-1 that stands for no country, for a release of which nothing is here.
+/// The code of ISO 3166-1 that stands for no country, since releases do not say where contractors are.
 const NOWHERE: &str = "ZZ";
 
-/// Where and when the work of a release was done, as contractors stated.
+/// Where and when the work of a release was done, as contractors stated. Only directories that have the payloads
+/// of attestations tell places and period.
 #[derive(Clone, Debug, Default)]
 pub struct Origins {
     /// Name of the log that it is in.

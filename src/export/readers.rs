@@ -1,6 +1,9 @@
 //! Which payloads which reader of a pack is shown. What is left out stays proven by its digest.
 
-use attestry_proof::{pack::Reader, payload::StatementKind};
+use attestry_proof::{
+    pack::Reader,
+    payload::{Payload, StatementKind},
+};
 
 /// Whether a pack for this reader has the payloads of statements of this kind.
 #[must_use]
@@ -16,12 +19,17 @@ pub const fn shows(reader: Reader, kind: StatementKind) -> bool {
         Reader::Contractor | Reader::Reviewer => {
             kind.is_contractor() || matches!(kind, Kind::Review | Kind::Scan)
         }
-        // Agreements with employers and what was redacted stay with the program.
-        Reader::Consumer => {
-            matches!(kind, Kind::Manifest | Kind::OwnWork | Kind::Effort | Kind::Withdrawal)
-        }
+        // Every other attestation has names or free text; its facts come with releases.
+        Reader::Consumer => matches!(kind, Kind::Manifest),
         Reader::Public => false,
     }
+}
+
+/// Whether a pack for this reader has this payload. Consumers get none in which a clause has a written answer.
+pub(crate) fn shows_payload(reader: Reader, payload: &Payload) -> bool {
+    let has_text =
+        payload.clauses().is_some_and(|(_, answers)| answers.iter().any(|it| it.text.is_some()));
+    shows(reader, payload.kind()) && !(reader == Reader::Consumer && has_text)
 }
 
 /// Whether a pack for this reader has the lists of files.

@@ -265,9 +265,15 @@ impl Service {
         let mut removals = Vec::with_capacity(records.len());
         for record in records {
             let (case, release) = (record.case, record.release.id);
-            let submissions =
+            let mut submissions =
                 self.ledger.recipients().concerned_in(case, release, NAMED_MAX).await?;
-            removals.push(Removal { record, submissions });
+            // Nobody is asked to delete what is under a legal hold, until it is released.
+            let mut held = self.ledger.people().submissions_among(&submissions).await?;
+            held.retain(|it| it.held && record.confirmed.is_none());
+            submissions.retain(|id| held.iter().all(|it| it.id != *id));
+            if held.is_empty() || !submissions.is_empty() {
+                removals.push(Removal { record, submissions });
+            }
         }
         Ok(removals)
     }
@@ -293,6 +299,9 @@ impl Service {
     async fn write_to(&self, case: Uuid, recipient: Thumbprint) -> Result<(), ServiceError> {
         let asked = self.ledger.recipients().asked_in((case, recipient)).await?;
         let removals = self.removals_of(asked).await?;
+        if removals.is_empty() {
+            return Ok(());
+        }
         let copies: Vec<_> =
             removals.iter().map(|it| (&it.record.release, &it.submissions[..])).collect();
         let notices = self.notices((case, Occasion::RecipientAsked), recipient, &copies).await?;
@@ -311,7 +320,7 @@ impl Service {
         copies: &[Copies<'_>],
     ) -> Result<Vec<NewMessage>, ServiceError> {
         let mut notices =
-            Vec::from_iter(self.call_about((about, occasion), recipient, copies).await?);
+            Vec::from_iter(self.call_about((about, occasion.as_str()), recipient, copies).await?);
         let profile = match self.key(recipient).await?.person {
             Some(person) => self.profile(person).await?,
             None => None,
@@ -389,8 +398,8 @@ fn escalation_bound(recipient: Thumbprint) -> Hash {
     Hash::of_parts(&[b"attestry/escalation/v1", recipient.0.as_bytes()])
 }
 
-/// Releases, and what to remove from each.
-fn named(copies: &[Copies<'_>]) -> String {
+/// Releases, and the submissions in each.
+pub(super) fn named(copies: &[Copies<'_>]) -> String {
     let mut text = String::new();
     for (release, submissions) in copies {
         // Writing into a string does not fail.

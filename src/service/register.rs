@@ -7,6 +7,7 @@ use attestry_proof::{
     cose::statement::{SignedStatement, Subject},
     hash::Hash,
     payload::{Payload, PayloadError},
+    release::SignedFacts,
 };
 use uuid::Uuid;
 
@@ -27,6 +28,9 @@ pub const ISSUED_AT_AHEAD_MAX_S: i64 = 5 * 60;
 /// How long it takes from logging new rules to deciding by them.
 const POLICY_CHANGE: Duration = Duration::from_millis(200);
 
+/// The payload and the facts that came with a statement.
+type Attached<'a> = (Option<Vec<u8>>, Option<&'a SignedFacts>);
+
 impl Service {
     /// Registers one statement, given as `application/cose` with its payload attached or staged
     /// before.
@@ -36,7 +40,8 @@ impl Service {
     /// never refused: it gets a receipt again, whatever became of its key or the policy since.
     pub async fn register(&self, bytes: &[u8]) -> Result<Logged, ServiceError> {
         let (statement, attachments) = SignedStatement::parse(bytes)?;
-        let refusal = match self.admit(&statement, attachments.payload).await {
+        let facts = SignedFacts::attached_to(bytes)?;
+        let refusal = match self.admit(&statement, (attachments.payload, facts.as_ref())).await {
             Ok(logged) => return Ok(logged),
             Err(refusal) => refusal,
         };
@@ -52,7 +57,7 @@ impl Service {
     async fn admit(
         &self,
         statement: &SignedStatement,
-        payload: Option<Vec<u8>>,
+        (payload, facts): Attached<'_>,
     ) -> Result<Logged, ServiceError> {
         let candidate = self.judge(statement, payload.clone()).await?;
         let is_waiver = |fact: &Precondition| match fact {
@@ -62,7 +67,7 @@ impl Service {
         };
         let follows = candidate.effects.iter().find_map(needs_follow_up);
         let follows = follows.or_else(|| candidate.preconditions.iter().find_map(is_waiver));
-        let logged = self.append_judged(candidate, statement, payload).await?;
+        let logged = self.append_judged(candidate, statement, (payload, facts)).await?;
         // A statement that was logged before had its consequences; whoever has its bytes may send it.
         if let Some(follow_up) = follows.filter(|_| logged.appended) {
             self.follow_up(follow_up).await;
@@ -74,9 +79,9 @@ impl Service {
         &self,
         candidate: Candidate,
         statement: &SignedStatement,
-        payload: Option<Vec<u8>>,
+        (payload, facts): Attached<'_>,
     ) -> Result<Logged, ServiceError> {
-        match self.log.append(candidate).await {
+        match self.log.append(self.keep_signed_facts(candidate, facts).await?).await {
             Err(LogError::Stale(precondition)) => {
                 // Something changed between judgement and transaction: judge once more on what
                 // holds now.
@@ -87,7 +92,7 @@ impl Service {
                 }
                 tracing::debug!(?precondition, "judging again");
                 let candidate = self.judge(statement, payload).await?;
-                match self.log.append(candidate).await {
+                match self.log.append(self.keep_signed_facts(candidate, facts).await?).await {
                     Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),
                     result => Ok(result?),
                 }

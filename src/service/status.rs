@@ -91,7 +91,10 @@ impl Service {
 
     /// Whether nothing is left to be said.
     async fn publish(&self, record: &SubmissionRecord) -> Result<bool, ServiceError> {
-        let Some(word) = record.due_word() else { return Ok(true) };
+        let due = self.recall_due(record).await?;
+        let Some(word) = record.due_word().or(record.published.filter(|_| due.differs)) else {
+            return Ok(true);
+        };
         let now = self.clock.now();
         let body = Status {
             subject: SubmissionId(record.id),
@@ -99,7 +102,7 @@ impl Service {
             purposes: word.purposes.iter().collect(),
             effective_at: timestamp(now)?,
         };
-        let payload = Payload::from(Announcement::new(body)?);
+        let payload = Payload::from(Announcement::recalling(body, due.recall)?);
         let unchanged = Precondition::Standing {
             submission: record.id,
             said: record.said,
@@ -112,7 +115,7 @@ impl Service {
             now.timestamp(),
             (ContentType::Status, Subject::Submission(record.id)),
             &payload,
-            (vec![unchanged], vec![effect]),
+            ([unchanged].into_iter().chain(due.rests_on).collect(), vec![effect]),
         )?;
         Ok(self.log.append(candidate).await?.appended)
     }

@@ -130,7 +130,7 @@ impl Service {
     /// `about`.
     pub(super) async fn call_about(
         &self,
-        (about, occasion): (Uuid, Occasion),
+        (about, occasion): (Uuid, &str),
         recipient: Thumbprint,
         copies: &[Copies<'_>],
     ) -> Result<Option<NewMessage>, ServiceError> {
@@ -149,17 +149,17 @@ impl Service {
             })
             .collect();
         let at = self.clock.now();
-        let case = (occasion == Occasion::RecipientAsked).then_some(about);
+        let case = (occasion == Occasion::RecipientAsked.as_str()).then_some(about);
         let body = json!({
             // The standard joins words by dots.
-            "type": occasion.as_str().replace('-', "."),
+            "type": occasion.replace('-', "."),
             "timestamp": at.to_rfc3339_opts(chrono::SecondsFormat::Secs, true),
             "data": { "log": self.log.origin(), "case": case, "releases": releases },
         });
         let written = Written { recipient: recipient.to_string(), body: body.to_string() };
         let id = random_uuid(&*self.entropy);
         let sealed = self.seal_beside(about, &call_bound(id), &written).await?;
-        let (occasion, channel) = (occasion.as_str().to_owned(), Channel::Webhook);
+        let (occasion, channel) = (occasion.to_owned(), Channel::Webhook);
         Ok(Some(NewMessage { id, about, occasion, channel, sealed, at: at.timestamp() }))
     }
 

@@ -3,14 +3,18 @@
 //! Not here: proof that nothing was left out. Whoever needs it reads the log (`attestry sync`).
 
 use attestry_proof::{
-    payload::{Payload, status::Status},
+    payload::{
+        Payload,
+        recall::Disposition,
+        status::{Status, SubmissionStatus},
+    },
     size::LeafIndex,
 };
 
 use super::{
     Service, ServiceError,
     authorize::{Action, Thing},
-    releases::RELEASES_MAX,
+    releases::{RELEASES_MAX, recall::disposition_in},
 };
 use crate::store::{
     ledger::{KeyRecord, StoredPayload},
@@ -35,6 +39,9 @@ pub struct Withdrawal {
     pub releases: Vec<ReleaseRecord>,
 }
 
+/// The same for releases in which it has one disposition.
+pub(crate) type Disposed = (Withdrawal, Disposition);
+
 /// A page of them, in order.
 #[derive(Clone, Debug)]
 pub struct Withdrawals {
@@ -54,6 +61,16 @@ impl Service {
         caller: &KeyRecord,
         from: LeafIndex,
     ) -> Result<Withdrawals, ServiceError> {
+        let (found, next) = self.dispositions(caller, from).await?;
+        Ok(Withdrawals { found: found.into_iter().map(|(it, _)| it).collect(), next })
+    }
+
+    /// The same, each with its disposition, and from where to go on.
+    pub(crate) async fn dispositions(
+        &self,
+        caller: &KeyRecord,
+        from: LeafIndex,
+    ) -> Result<(Vec<Disposed>, LeafIndex), ServiceError> {
         let program = caller.program.as_str();
         self.authorize(Some(caller), Action::ReadWithdrawals, Thing::Program(program))?;
         let end = LeafIndex(self.log.head().size.0);
@@ -63,7 +80,7 @@ impl Service {
             _ => end.max(from),
         };
         let released: Vec<_> = words.into_iter().filter(|word| word.is_released).collect();
-        Ok(Withdrawals { found: self.taken_back(program, &released).await?, next })
+        Ok((self.taken_back(program, &released).await?, next))
     }
 
     /// The newest of them before a position, newest first, and before which position there may be more.
@@ -73,8 +90,18 @@ impl Service {
     pub async fn newest_withdrawals(
         &self,
         caller: &KeyRecord,
-        mut before: LeafIndex,
+        before: LeafIndex,
     ) -> Result<(Vec<Withdrawal>, Option<LeafIndex>), ServiceError> {
+        let (found, older) = self.newest_dispositions(caller, before).await?;
+        Ok((found.into_iter().map(|(it, _)| it).collect(), older))
+    }
+
+    /// The same, each with its disposition.
+    pub(crate) async fn newest_dispositions(
+        &self,
+        caller: &KeyRecord,
+        mut before: LeafIndex,
+    ) -> Result<(Vec<Disposed>, Option<LeafIndex>), ServiceError> {
         let program = caller.program.as_str();
         self.authorize(Some(caller), Action::ReadWithdrawals, Thing::Program(program))?;
         for _ in 0..LOOKS_MAX {
@@ -100,24 +127,34 @@ impl Service {
         &self,
         program: &str,
         released: &[WordRecord],
-    ) -> Result<Vec<Withdrawal>, ServiceError> {
+    ) -> Result<Vec<Disposed>, ServiceError> {
         let indices: Vec<LeafIndex> = released.iter().map(|word| word.index).collect();
         let mut found = Vec::new();
         for (word, stored) in released.iter().zip(self.ledger.payloads(&indices).await?) {
             let Some((_, StoredPayload::Public(bytes))) = stored else { continue };
             let Payload::Status(said) = Payload::parse(&bytes, false)? else { continue };
-            let said = said.body().clone();
-            let releases = self.ledger.uses().releases_with(word.submission, RELEASES_MAX).await?;
-            let is_taken_back = |release: &ReleaseRecord| {
-                release.program == program
-                    && release.index < word.index
-                    && !said.purposes.contains(&release.purpose)
-            };
-            let releases: Vec<_> = releases.into_iter().filter(is_taken_back).collect();
-            if !releases.is_empty() {
-                found.push(Withdrawal { index: word.index, said, releases });
+            let mut all = self.ledger.uses().releases_with(word.submission, RELEASES_MAX).await?;
+            all.retain(|release| release.program == program && release.index < word.index);
+            for disposition in [Disposition::Suspended, Disposition::Recalled] {
+                let with_it =
+                    all.iter().filter(|it| disposition_in(&said, it) == Some(disposition));
+                let releases: Vec<_> = with_it.cloned().collect();
+                if !releases.is_empty() {
+                    let said = shown(said.body(), disposition);
+                    found.push((Withdrawal { index: word.index, said, releases }, disposition));
+                }
             }
         }
         Ok(found)
+    }
+}
+
+/// Programs that go by the status alone delete what is withdrawn or erased, so a suspension shows neither.
+fn shown(said: &Status, disposition: Disposition) -> Status {
+    match (disposition, said.status) {
+        (Disposition::Suspended, SubmissionStatus::Withdrawn | SubmissionStatus::Erased) => {
+            Status { status: SubmissionStatus::Uncleared, ..said.clone() }
+        }
+        _ => said.clone(),
     }
 }

@@ -4,12 +4,15 @@
 //! entry like any other: its transaction asks again whether they still stand as they were chosen
 //! ([`super::ledger::Precondition::Releasable`]).
 
+pub mod recalls;
+
 use attestry_proof::{
     hash::Hash, key::Thumbprint, payload::withdrawal::Purpose, release::Member, size::LeafIndex,
 };
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
+use self::recalls::Recalls;
 use super::ledger::StoreError;
 
 /// A release that is being prepared.
@@ -66,6 +69,12 @@ pub struct WordRecord {
 
 /// What the database must do for releases.
 pub trait Releases: Send + Sync {
+    /// Suspensions and recalls. Without them only a full withdrawal or erasure recalls, and nobody is notified of a
+    /// suspension.
+    fn recalls(&self) -> Option<&dyn Recalls> {
+        None
+    }
+
     /// Keeps a draft without members, and drops others that were begun before `stale`.
     fn begin_release<'a>(
         &'a self,

@@ -32,6 +32,7 @@ use object_store::ObjectStore;
 use tokio::sync::{RwLock, RwLockReadGuard};
 use uuid::Uuid;
 
+pub(crate) use self::payload::{open_signed_payload, seal_signed_payload};
 pub use self::{
     audit::StoredPart,
     envelope::EnvelopeError,

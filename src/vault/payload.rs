@@ -1,6 +1,6 @@
 //! Statement payloads as sealed rows: version ‖ nonce ‖ ciphertext, bound to subject and digest.
 
-use attestry_proof::hash::Hash;
+use attestry_proof::{hash::Hash, key::SIGNATURE_BYTES};
 use uuid::Uuid;
 
 use super::{
@@ -16,6 +16,12 @@ pub const PAYLOAD_BYTES_MAX: usize = 64 * 1024;
 pub const PAYLOAD_OVERHEAD_BYTES: usize = envelope::OVERHEAD_BYTES;
 
 const LABEL: &[u8] = b"attestry/payload/v1";
+/// First byte and label of a row that also has the contractor's signature over the payload's facts. No envelope begins
+/// with that byte.
+const WITH_SIGNATURE: (u8, &[u8]) = (0x80, b"attestry/payload-and-facts-signature/v1");
+
+/// An Ed25519 signature.
+type Signature = [u8; SIGNATURE_BYTES];
 
 /// Why a payload is not sealed or not opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -50,6 +56,44 @@ pub fn seal_payload(
     Ok(envelope::seal(key.as_bytes(), entropy, &bound, plaintext)?)
 }
 
+/// Seals a payload together with a signature over its facts, so that both are stored and erased as one.
+pub(crate) fn seal_signed_payload(
+    key: &SubmissionKey,
+    entropy: &dyn Entropy,
+    (subject, digest): (Uuid, &Hash),
+    (plaintext, signature): (&[u8], &Signature),
+) -> Result<Vec<u8>, PayloadError> {
+    check_length(plaintext.len())?;
+    let (mark, label) = WITH_SIGNATURE;
+    let bound = envelope::bind(label, &[subject.as_bytes(), digest.as_bytes()]);
+    let sealed =
+        envelope::seal(key.as_bytes(), entropy, &bound, &[&signature[..], plaintext].concat())?;
+    Ok([&[mark][..], &sealed].concat())
+}
+
+/// Opens a row of either form: the payload, and the signature over its facts if there is one.
+pub(crate) fn open_signed_payload(
+    key: &SubmissionKey,
+    subject: Uuid,
+    digest: &Hash,
+    sealed: &[u8],
+) -> Result<(Vec<u8>, Option<Signature>), PayloadError> {
+    let (mark, label) = WITH_SIGNATURE;
+    let place: [&[u8]; 2] = [subject.as_bytes(), digest.as_bytes()];
+    let Some(sealed) = sealed.strip_prefix(&[mark]) else {
+        check_length(sealed.len().saturating_sub(PAYLOAD_OVERHEAD_BYTES))?;
+        return Ok((
+            envelope::open(key.as_bytes(), &envelope::bind(LABEL, &place), sealed)?.to_vec(),
+            None,
+        ));
+    };
+    check_length(sealed.len().saturating_sub(PAYLOAD_OVERHEAD_BYTES + SIGNATURE_BYTES))?;
+    let opened = envelope::open(key.as_bytes(), &envelope::bind(label, &place), sealed)?;
+    let (signature, payload) =
+        opened.split_first_chunk::<SIGNATURE_BYTES>().ok_or(EnvelopeError::Refused)?;
+    Ok((payload.to_vec(), Some(*signature)))
+}
+
 /// Opens what [`seal_payload`] made for the same subject and digest.
 ///
 /// # Errors
@@ -60,9 +104,7 @@ pub fn open_payload(
     digest: &Hash,
     sealed: &[u8],
 ) -> Result<Vec<u8>, PayloadError> {
-    check_length(sealed.len().saturating_sub(PAYLOAD_OVERHEAD_BYTES))?;
-    let bound = envelope::bind(LABEL, &[subject.as_bytes(), digest.as_bytes()]);
-    Ok(envelope::open(key.as_bytes(), &bound, sealed)?.to_vec())
+    open_signed_payload(key, subject, digest, sealed).map(|(payload, _)| payload)
 }
 
 const fn check_length(found: usize) -> Result<(), PayloadError> {

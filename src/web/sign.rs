@@ -15,6 +15,7 @@ use attestry_proof::{
         office::OfficialEnvelope,
         text::Passage,
     },
+    release::Facts,
 };
 use axum::{http::StatusCode, response::Response};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -55,6 +56,10 @@ pub(super) struct Shown {
     pub warnings: Vec<String>,
     pub sha256: String,
     pub bytes: String,
+    /// What consumers get of it, as it is signed; empty if they get nothing.
+    pub facts: String,
+    /// The same as labels and values.
+    pub fact_lines: Vec<(&'static str, String)>,
 }
 
 impl Shown {
@@ -123,8 +128,11 @@ fn shown_one(
         let text = text.ok_or_else(|| Problem::not_found(format!("there is no text {set}")))?;
         texts.push(Text { name: set.to_string(), content: text.content().to_owned() });
     }
-    let bytes = payload.to_bytes();
+    let (bytes, facts) = (payload.to_bytes(), Facts::of(payload));
     Ok(Shown {
+        facts: String::from_utf8(facts.iter().flat_map(Facts::to_bytes).collect())
+            .unwrap_or_default(),
+        fact_lines: facts.iter().flat_map(Facts::summary).collect(),
         title: match payload.waiver() {
             Some(_) => f.say("waiver-title"),
             None => f.word("kind", title_of(payload)),

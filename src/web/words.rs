@@ -277,6 +277,8 @@ mod tests {
         add("reason", WithdrawalReason::ALL.iter().map(|it| it.as_str()).collect());
         add("removal", RecipientState::ALL.iter().map(|it| it.as_str()).collect());
         add("removal-means", RecipientState::ALL.iter().map(|it| it.as_str()).collect());
+        add("disposition", vec!["suspended", "recalled"]);
+        add("disposition-means", vec!["suspended", "recalled"]);
         add("run", RunKind::ALL.iter().map(|it| it.as_str()).collect());
         add("use-kind", RunKind::ALL.iter().map(|it| it.as_str()).collect());
         add("member", words::Role::ALL.iter().map(|it| it.as_str()).collect());

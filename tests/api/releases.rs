@@ -1,5 +1,7 @@
 //! Releases: only what is cleared gets in, only those who may take it along, and that is logged.
 
+mod disclosure;
+
 use std::{collections::BTreeMap, io::Read as _, sync::Arc};
 
 use attestry_proof::{

@@ -142,6 +142,7 @@ fn a_hold_on_one_member_passes_and_keeps_no_other() {
 
 fn clear_with_another_request(scene: &Scene, id: &str) {
     fs::write(scene.path("request/mail.txt"), "Another request.\n").unwrap();
+    fs::write(scene.path("work/large.bin"), vec![9; 200_000]).unwrap();
     let amends = |member: &&str| scene.amend(member, id, &format!("{member}-again")).code == DONE;
     assert!(["cara", "carl"].iter().any(amends));
     published(scene, 1);
@@ -195,12 +196,13 @@ fn a_case_still_gets_what_was_cleared_again_without_the_erased_file() {
     assert_eq!(taken.removals()[0]["submissions"], json!([changed]));
     clear_with_another_request(scene, changed);
 
-    let before = names(&taken.directory);
-    let refused = taken.purge(&ALL_GONE).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("export the release again"), "{refused}");
-    assert_eq!(names(&taken.directory), before);
+    // It is cleared, and the log says all the same that this release has the erased file.
+    let (state, _) = followed(scene);
+    assert_eq!(
+        codes(&taken.released.verify(&taken.directory, &["--status", &state]).1),
+        ["withdrawn"]
+    );
     assert_eq!(taken.removals()[0]["confirmed_index"], json!(null));
-    taken.released.export("1.0", "release");
     assert_eq!(taken.purge(&[]).exits(DONE).json()["removed"], json!([changed]));
     taken.purge(&ALL_GONE).exits(DONE);
     assert_eq!(taken.removals()[0]["state"], "purge-confirmed");

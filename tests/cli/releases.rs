@@ -1,5 +1,7 @@
 //! `attestry release`: made by a running service, taken along, and verified with no network.
 
+mod handed_over;
+
 use std::{
     fs,
     os::unix::fs::symlink,
@@ -31,6 +33,8 @@ impl Released {
             scene.join("pilot", "consumer", "lab");
             let first = scene.submission_of("cara");
             scene.join("pilot", "contractor", "carl");
+            // The same deliverable twice would be flagged as a duplicate.
+            fs::write(scene.path("work/large.bin"), vec![8; 200_000]).unwrap();
             let second = scene.submission_of("carl");
             let mut ids = [first, second];
             ids.iter().for_each(|id| accept(&scene, "rosa", id));
@@ -108,7 +112,7 @@ fn require_card(directory: &Path) {
     let card = fs::read_to_string(directory.join("README.md")).unwrap();
     for row in [
         "| submissions here | 2 |",
-        "| 11-3071.00 Logistics manager | 2 | 42 |",
+        "| 11-3071.00 Management | 2 | 42 |",
         "| 16 to 40 | 2 |",
         "| text and code | 4 | 72 |",
     ] {
@@ -135,7 +139,7 @@ fn require_provenance(directory: &Path, made: &Value) {
     let id = format!("urn:uuid:{}", made["id"].as_str().unwrap());
     assert_eq!(metadata["source"]["id"], id);
     assert_eq!(metadata["provenance"]["date"], made["created_at"]);
-    assert_eq!(metadata["provenance"]["origin-geography"], json!([{ "country": "NO" }]));
+    assert_eq!(metadata["provenance"]["origin-geography"], json!([{ "country": "ZZ" }]));
     assert_eq!(metadata["use"]["intended-purpose"][0]["code"], "ai-evaluation");
     metadata["provenance"]["date"] = json!("yesterday");
     metadata["use"] = json!({});

@@ -59,11 +59,14 @@ def verify_dir(
     that size of the log; `sample` reads so many members only, chosen at random; `jobs` is the number of
     threads, by default one for each core. `cache` names a file that remembers what was verified, so that
     files which look unchanged are not read again; `["cache"]["files"]` of the answer says how many.
-    `status` names the file that `attestry sync --state` keeps: a member that the log took back by then is a
-    finding. Without it, only withdrawals that the directory itself tells of are known.
+    `status` names the file that `attestry sync --state` keeps: a member that was suspended or recalled by then is
+    a finding, whose `disposition` says which. Without it, only what the directory itself tells is known.
     """
     report = _verify([path], trust, status=(status, as_of), sample=sample, jobs=jobs, cache=cache)
-    return cast(Release, _only(report, "releases", path, "no release"))
+    release = _only(report, "releases", path, "no release")
+    facts = _only(report, "release_facts", path, "no release")
+    release["facts"] = {name: facts[name] for name in ("signed_by_contractor", "vouched_by_service")}
+    return cast(Release, release)
 
 
 def verify_pack(path: _Path, trust: _Path, jobs: Optional[int] = None) -> Pack:

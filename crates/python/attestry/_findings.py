@@ -21,11 +21,14 @@ class Finding:
     """The submission that it is about, if it is about one."""
     path: Optional[str] = None
     """The file that it is about, if it is about one; in a release, its path in the directory."""
+    disposition: Optional[Literal["suspended", "recalled"]] = None
+    """For a member that may not be used: `suspended` means preserve your copies, `recalled` means delete them."""
 
     @classmethod
     def of_release(cls, found: dict[str, Any]) -> Finding:
         """One of those that reports on releases have."""
-        return cls(found["code"], found["reason"], submission=found["submission"], path=found["path"])
+        about = {name: found[name] for name in ("submission", "path", "disposition")}
+        return cls(found["code"], found["reason"], **about)
 
 
 class AttestryError(Exception):

@@ -23,6 +23,7 @@ class Occupation(TypedDict):
     scheme: Literal["onet-soc", "isco-08"]
     code: str
     title: str
+    """Name of the code's major group. The title that the contractor typed is not released."""
 
 
 class Effort(TypedDict):
@@ -76,6 +77,13 @@ class Status(TypedDict):
     taken_back: int
 
 
+class Facts(TypedDict):
+    """Members by whose signature their consent, occupation and effort rest on."""
+
+    signed_by_contractor: int
+    vouched_by_service: int
+
+
 class Release(TypedDict):
     """A release on disk that was verified."""
 
@@ -97,6 +105,7 @@ class Release(TypedDict):
     bytes: int
     cache: Optional[Cache]
     attestations: Optional[int]
+    facts: Facts
     status: Status
     finding_counts: dict[str, int]
     findings: list[dict[str, Any]]

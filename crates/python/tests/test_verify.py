@@ -52,6 +52,7 @@ def test_what_the_log_took_back_since_is_a_finding(held: Path) -> None:
     before = attestry.verify_dir("release", "log.policy")["status"]
     error = refused("release", "log.policy", status="log.state")
     (finding,) = error.findings
+    assert finding.disposition == "recalled"
     assert finding.code == "withdrawn" and (held / "release/submissions" / str(finding.submission)).is_dir()
     assert error.report["releases"][0]["status"]["as_of"] > before["as_of"]
     for unusable in ["gone", "log.policy"]:

@@ -19,6 +19,8 @@ use attestry_proof::log::tile::EntryBundleId;
 use attestry_proof::log::trust::{TrustError, TrustPolicy, TrustedCheckpoint};
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::fields::{Digest, KeyBytes, KeyId};
+use attestry_proof::payload::recall::{Disposition, Recall};
+use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::de::{Deserializer, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
@@ -115,6 +117,8 @@ pub struct Follower {
     edge: Edge,
     service_key: Option<PublicKey>,
     words: BTreeMap<Uuid, Word>,
+    /// The `recall` member of the few last words that have one.
+    recalls: BTreeMap<Uuid, Vec<Recall>>,
     /// Leaf hashes of the statements that made releases, by position.
     releases: BTreeMap<u64, Digest>,
     /// The signed note of the checkpoint that all of this leads to.
@@ -134,6 +138,8 @@ struct Kept<'a> {
     service_key: Option<KeyBytes>,
     #[serde(deserialize_with = "words")]
     words: Cow<'a, BTreeMap<Uuid, Word>>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    recalls: BTreeMap<Uuid, Vec<Recall>>,
     releases: BTreeMap<u64, Digest>,
     checkpoint: Option<String>,
     key_ends: Option<Vec<(KeyId, u64)>>,
@@ -160,6 +166,25 @@ fn words<'de, D: Deserializer<'de>>(
     from.deserialize_map(Words).map(Cow::Owned)
 }
 
+/// JSON that ends early at a value longer than any that is kept, since the parser would hold it in memory whole.
+struct Tokens<R> {
+    from: R,
+    /// Bytes since the last quotation mark.
+    run: usize,
+}
+
+impl<R: io::Read> io::Read for Tokens<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        const RUN_BYTES_MAX: usize = 1 << 20;
+        if self.run > RUN_BYTES_MAX {
+            return Ok(0);
+        }
+        let read = self.from.read(buffer)?;
+        self.run = if buffer[..read].contains(&b'"') { 0 } else { self.run + read };
+        Ok(read)
+    }
+}
+
 impl Follower {
     /// Nothing is known of the log yet.
     #[must_use]
@@ -169,6 +194,7 @@ impl Follower {
             edge: Edge::empty(),
             service_key: None,
             words: BTreeMap::new(),
+            recalls: BTreeMap::new(),
             releases: BTreeMap::new(),
             checkpoint: None,
             key_ends: Some(Vec::new()),
@@ -180,7 +206,7 @@ impl Follower {
     /// # Errors
     /// [`FollowError::State`] or [`FollowError::Unreadable`].
     pub fn read(from: impl io::Read) -> Result<Self, FollowError> {
-        let kept = serde_json::from_reader(BufReader::new(from));
+        let kept = serde_json::from_reader(BufReader::new(Tokens { from, run: 0 }));
         let kept: Kept<'static> = kept.map_err(|error| match error.is_io() {
             true => FollowError::Unreadable { reason: error.to_string() },
             false => FollowError::State,
@@ -193,9 +219,9 @@ impl Follower {
         if edge.root() != kept.root.0 || (kept.size > 0) != service_key.is_some() {
             return Err(FollowError::State);
         }
-        let Kept { origin, words, releases, checkpoint, key_ends, .. } = kept;
+        let Kept { origin, words, recalls, releases, checkpoint, key_ends, .. } = kept;
         let words = words.into_owned();
-        Ok(Self { origin, edge, service_key, words, releases, checkpoint, key_ends })
+        Ok(Self { origin, edge, service_key, words, recalls, releases, checkpoint, key_ends })
     }
 
     /// Writes what is to be kept until the next time.
@@ -215,6 +241,7 @@ impl Follower {
                 .collect(),
             service_key: self.service_key.map(KeyBytes),
             words: Cow::Borrowed(&self.words),
+            recalls: self.recalls.clone(),
             releases: self.releases.clone(),
             checkpoint: self.checkpoint.clone(),
             key_ends: self.key_ends.clone(),
@@ -240,6 +267,20 @@ impl Follower {
     #[must_use]
     pub const fn words(&self) -> &BTreeMap<Uuid, Word> {
         &self.words
+    }
+
+    /// Whether a submission is suspended in, or recalled from, a release for this purpose that was judged at this
+    /// size of the log; `None` if its last word allows the use, or it has none.
+    #[must_use]
+    pub fn disposition(
+        &self,
+        submission: Uuid,
+        purpose: Purpose,
+        judged_at: u64,
+    ) -> Option<Disposition> {
+        let word = self.words.get(&submission)?;
+        let said = (word.status, self.recalls.get(&submission).map(Vec::as_slice));
+        Disposition::of(said, word.allows(Some(purpose)), (purpose, judged_at))
     }
 
     /// Keys that were revoked or replaced, and the entries that say so. `None` if what was kept is of a version
@@ -359,6 +400,10 @@ impl Follower {
             (Payload::Status(status), Subject::Submission(id)) => {
                 let word = Word::after(self.words.get(&id).copied(), status.body(), index);
                 self.words.insert(id, word);
+                match status.recall() {
+                    Some(recall) => self.recalls.insert(id, recall.to_vec()),
+                    None => self.recalls.remove(&id),
+                };
             }
             (Payload::KeyRotated(_) | Payload::KeyRevoked(_), Subject::Key(ended)) => {
                 self.key_ends.iter_mut().for_each(|ends| ends.push((KeyId(ended), index.0)));

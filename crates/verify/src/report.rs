@@ -15,7 +15,7 @@ use crate::files::Comparison;
 use crate::history::{ForkedEntries, Unlinked};
 use crate::input::OpeningsFile;
 use crate::packs::PackReport;
-use crate::release::ReleaseReport;
+use crate::release::{FactsReport, ReleaseReport};
 use crate::run::{EXIT_NOT_VERIFIED, EXIT_VERIFIED};
 use crate::settle::EventCounts;
 use crate::verdict::{StatementVerdict, Verdict};
@@ -54,6 +54,8 @@ pub struct Report {
     pub packs: Vec<PackReport>,
     /// Every release on disk.
     pub releases: Vec<ReleaseReport>,
+    /// For each release whose attestations were looked at: who signed the facts about its members.
+    pub release_facts: Vec<FactsReport>,
     /// Archives without an index: what is in them was judged, nothing says that it is all.
     pub unindexed: Vec<String>,
     /// Every directory that was compared with openings.
@@ -226,6 +228,7 @@ impl Report {
             openings: Vec::new(),
             packs: Vec::new(),
             releases: Vec::new(),
+            release_facts: Vec::new(),
             unindexed: Vec::new(),
             files: Vec::new(),
             unmatched: Vec::new(),

@@ -87,10 +87,12 @@ pub fn run_showing(arguments: &Arguments, progress: &Progress) -> Result<Report,
         if let Some(followed) = &followed {
             require_followed(arguments, folder, named(), followed)?;
         }
-        report.releases.push(match arguments.released.as_slice() {
+        let (release, facts) = match arguments.released.as_slice() {
             [] => folder.judge(&verifier, named(), options, memory.as_mut(), progress),
-            files => folder.judge_files(files, named(), options),
-        });
+            files => (folder.judge_files(files, named(), options), None),
+        };
+        report.releases.push(release);
+        report.release_facts.extend(facts);
     }
     report.unmatched.extend(releases_not_read(&arguments.paths, &folders, named()));
     report.decide();
@@ -357,7 +359,7 @@ fn checkpoint_reports(
 
 fn read_policy(path: &Path) -> Result<TrustPolicy, InputError> {
     let bytes = read_up_to(path, MAX_POLICY_BYTES)?;
-    let policy = TrustPolicy::parse(&bytes)
+    let policy = TrustPolicy::parse_saved(&bytes)
         .map_err(|source| InputError::Trust { path: path.to_owned(), source })?;
     if policy.logs().is_empty() {
         return Err(InputError::TrustsNothing { path: path.to_owned() });
@@ -377,7 +379,7 @@ fn read_pins(path: &Path) -> Result<Vec<Certificate>, InputError> {
 }
 
 fn read_openings(path: &Path, arguments: &Arguments) -> Result<OpeningsFile, InputError> {
-    let bytes = read_up_to(path, MAX_OPENINGS_BYTES)?;
+    let bytes = read_large(path, MAX_OPENINGS_BYTES)?;
     let manifest = Manifest::parse_openings(&bytes)
         .map_err(|source| InputError::Openings { path: path.to_owned(), source })?;
     let name = path.display().to_string();
@@ -412,7 +414,7 @@ fn unusable_status(arguments: &Arguments, source: StatusError) -> InputError {
 
 /// What was verified before; nothing yet if the file is not there.
 fn read_cache(path: &Path) -> Result<Memory, InputError> {
-    let bytes = match read_up_to(path, MAX_CACHE_BYTES) {
+    let bytes = match read_large(path, MAX_CACHE_BYTES) {
         Err(InputError::Read { source, .. }) if source.kind() == io::ErrorKind::NotFound => {
             Vec::new()
         }
@@ -427,6 +429,14 @@ fn write_cache(path: &Path, bytes: &[u8]) -> Result<(), InputError> {
     beside.push(".part");
     let written = std::fs::write(&beside, bytes).and_then(|()| std::fs::rename(&beside, path));
     written.map_err(|source| InputError::Write { path: path.to_owned(), source })
+}
+
+/// As [`read_up_to`] for a large limit: a file that is known to be longer is not read.
+fn read_large(path: &Path, limit: usize) -> Result<Vec<u8>, InputError> {
+    if std::fs::metadata(path).is_ok_and(|found| found.len() > limit as u64) {
+        return Err(InputError::TooLarge { path: path.to_owned(), limit: limit as u64 });
+    }
+    read_up_to(path, limit)
 }
 
 /// Reads a file and one byte more than it may have, for its parser to refuse.

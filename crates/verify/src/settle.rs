@@ -209,7 +209,7 @@ impl Verifier {
                     let withdrawn = words.withdrawn.entry(about()).or_default();
                     withdrawn.insert(index, scope.clone());
                 }
-                Some(Event::Status(status)) if self.speaks_for_log(origin, &issuer) => {
+                Some(Event::Status(status, _)) if self.speaks_for_log(origin, &issuer) => {
                     let last = words.status.entry(about()).or_insert((index, status.status));
                     if index > last.0 {
                         *last = (index, status.status);

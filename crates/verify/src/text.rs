@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use crate::history::Unlinked;
 use crate::packs::PackReport;
-use crate::release::{ReleaseReport, StatusReport};
+use crate::release::{FactsReport, ReleaseReport, StatusReport};
 use crate::report::{
     CheckpointReport, FilesReport, KeysFrom, OpeningsReport, Report, StatementReport,
 };
@@ -38,7 +38,10 @@ impl Report {
         text.log(self);
         text.all_openings(&self.openings);
         self.packs.iter().for_each(|pack| text.pack(pack));
-        self.releases.iter().for_each(|release| text.release(release));
+        for release in &self.releases {
+            let facts = self.release_facts.iter().find(|it| it.directory == release.directory);
+            text.release(release, facts);
+        }
         for name in &self.unindexed {
             let what = "no audit pack: it has no index, so nothing says that it is whole";
             let what = text.paint(what, YELLOW);
@@ -278,7 +281,7 @@ impl Text {
         notes.for_each(|note| self.detail(&note));
     }
 
-    fn release(&mut self, release: &ReleaseReport) {
+    fn release(&mut self, release: &ReleaseReport, facts: Option<&FactsReport>) {
         let verdict = self.verdict(release.verdict);
         let text = |text: &Option<String>| plain(text.as_deref().unwrap_or("unknown"));
         let (program, version) = (text(&release.program), text(&release.version));
@@ -294,6 +297,15 @@ impl Text {
             None => "not looked at".to_owned(),
         };
         self.item("Attested", &attestations);
+        if let Some(FactsReport { signed_by_contractor, vouched_by_service, .. }) = facts {
+            let mut facts = format!(
+                "consent, occupation and effort of {signed_by_contractor} members are signed by their contractors"
+            );
+            if *vouched_by_service > 0 {
+                facts += &format!("; the service vouches for those of {vouched_by_service}");
+            }
+            self.item("Facts", &facts);
+        }
         let StatusReport { judged_at, as_of, proven, taken_back } = &release.status;
         let status = match proven {
             true if as_of > judged_at => format!(
@@ -305,7 +317,7 @@ impl Text {
                 "not proven as of size {as_of}: the service judged members as of size {judged_at}"
             ),
         };
-        let since = format!("{taken_back} known to be taken back since");
+        let since = format!("{taken_back} known to be suspended or recalled since");
         self.item("Status", &format!("{status}; {since}"));
         for (code, count) in &release.finding_counts {
             self.item("Finding", &format!("{}: {count}", self.paint(code, RED)));

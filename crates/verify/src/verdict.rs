@@ -12,6 +12,7 @@ use attestry_proof::payload::genesis::Genesis;
 use attestry_proof::payload::key_event::MemberRole;
 use attestry_proof::payload::manifest::Manifest;
 use attestry_proof::payload::own_work::PurposeConsent;
+use attestry_proof::payload::recall::Recall;
 use attestry_proof::payload::release::Release;
 use attestry_proof::payload::status::{Status, SubmissionStatus};
 use attestry_proof::payload::summary::Lines;
@@ -147,7 +148,8 @@ pub(crate) enum Event {
     },
     Revoked(Thumbprint),
     Withdrawn(Scope),
-    Status(Status),
+    /// With its `recall` member.
+    Status(Status, Option<Vec<Recall>>),
     Release(Box<Release>),
     Manifest(Manifest),
     /// For the files of these lists.
@@ -179,6 +181,8 @@ pub struct StatementVerdict {
     pub(crate) event: Option<Event>,
     /// The role that the signer claims to speak in, where the statement names one.
     pub(crate) capacity: Option<MemberRole>,
+    /// Its kind, where verified facts tell it in place of the payload.
+    pub(crate) kind_by_facts: Option<StatementKind>,
     pub(crate) receipt_roots: Vec<ReceiptRoot>,
     /// Whether the issuer's key was there and the signature verified under it.
     pub(crate) signature_checked: bool,
@@ -205,6 +209,7 @@ impl StatementVerdict {
             },
             event: None,
             capacity: None,
+            kind_by_facts: None,
             receipt_roots: Vec::new(),
             signature_checked: false,
         }
@@ -220,6 +225,9 @@ impl StatementVerdict {
     pub(crate) fn kind(&self) -> Option<StatementKind> {
         if let PayloadFact::Matches { kind, .. } = self.payload {
             return kind;
+        }
+        if self.kind_by_facts.is_some() {
+            return self.kind_by_facts;
         }
         let content_type = self.described.as_ref()?.header.content_type;
         let mut visible = StatementKind::ALL.iter().filter(|kind| !kind.is_sealed());

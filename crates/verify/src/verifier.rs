@@ -96,6 +96,12 @@ impl Verifier {
         self.identities.get(origin)
     }
 
+    /// The key of an issuer whose statement was judged: the one attached to it, or one that was made known.
+    pub(crate) fn key_of(&self, issuer: &Thumbprint, statement: &[u8]) -> Option<PublicKey> {
+        let attached = || SignedStatement::parse(statement).ok()?.1.issuer_key;
+        self.issuers.get(issuer).or_else(attached).or_else(|| self.keys.get(issuer).copied())
+    }
+
     /// Whether the user vouches for a key.
     #[must_use]
     pub fn vouches_for(&self, key: &Thumbprint) -> bool {
@@ -404,7 +410,9 @@ fn announced(
         (_, _, Some(Payload::Withdrawal(withdrawal))) => {
             Some(Event::Withdrawn(withdrawal.body().scope.clone()))
         }
-        (_, _, Some(Payload::Status(status))) => Some(Event::Status(status.body().clone())),
+        (_, _, Some(Payload::Status(status))) => {
+            Some(Event::Status(status.body().clone(), status.recall().map(<[_]>::to_vec)))
+        }
         (_, _, Some(Payload::Release(release))) => {
             Some(Event::Release(Box::new(release.body().clone())))
         }

@@ -19,7 +19,7 @@ use attestry_proof::{
         release::Release,
         withdrawal::Purpose,
     },
-    release::{Member, MemberList, MemberOpenings},
+    release::{Facts, Member, MemberList, MemberOpenings, SignedFacts},
     size::LeafIndex,
 };
 use attestry_verify::release::{
@@ -87,13 +87,27 @@ pub fn write(shape: Shape, release: &Path, trust: &Path) -> io::Result<()> {
     let mut attestations = BufWriter::new(File::create(release.join(ATTESTATIONS))?);
     for (index, bytes) in (first.len() as u64..).zip(Statements::open(unproven.path())?) {
         let (statement, attached) = SignedStatement::parse(&bytes?).map_err(Error::other)?;
-        let proven =
-            log.released(LeafIndex(index), (&statement, attached.payload), contractor.public_key());
-        attestations.write_all(&proven.map_err(Error::other)?)?;
+        let envelope = log.released(LeafIndex(index), (&statement, None), contractor.public_key());
+        let facts = signed_facts(&statement, &attached.payload.unwrap_or_default(), &contractor)?;
+        attestations
+            .write_all(&facts.attach_to(&envelope.map_err(Error::other)?).map_err(Error::other)?)?;
     }
     attestations.flush()?;
     fs::write(release.join(CHECKPOINT), &log.checkpoint)?;
     fs::write(trust, TrustPolicy::of_log(&log.note_key, None).map_err(Error::other)?.to_bytes())
+}
+
+/// The facts of a statement, signed by its contractor.
+fn signed_facts(
+    statement: &SignedStatement,
+    payload: &[u8],
+    contractor: &LocalSigner,
+) -> io::Result<SignedFacts> {
+    let payload = Payload::parse(payload, true).map_err(Error::other)?;
+    let facts = Facts::of(&payload).ok_or_else(|| Error::other("a statement without facts"))?;
+    let message = facts.to_be_signed(statement.leaf_hash());
+    let by_contractor = Some(contractor.sign(&message).map_err(Error::other)?);
+    Ok(SignedFacts { facts, by_contractor, by_service: None })
 }
 
 /// Writes files and lists; what the contractor says of them goes to `said`, and its leaf hashes to `leaves`.

@@ -3,22 +3,22 @@
 use std::{
     collections::BTreeSet,
     fs::{self, File},
-    io::{self, BufRead as _, BufReader, BufWriter, Read as _, Write as _},
+    io::{self, BufReader, BufWriter, Read as _, Write as _},
     path::{Path, PathBuf},
 };
 
 use attestry_proof::{
     cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
     hash::Hash,
-    payload::{Payload, release::Release},
-    release::{LINE_BYTES, MAX_OPENINGS_LINE_BYTES, MemberList, MemberOpenings},
+    payload::{Payload, recall::Disposition, release::Release},
+    release::{LINE_BYTES, MemberList, MemberOpenings},
     size::LeafIndex,
 };
 use attestry_verify::{
     follow::Follower,
     release::{
-        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements,
-        taken_along_at,
+        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
+        Statements, read_whole, taken_along_at,
     },
 };
 use uuid::Uuid;
@@ -84,7 +84,7 @@ impl Folder {
     /// The newest checkpoint that the release came with.
     pub(super) fn checkpoint(&self) -> Result<Vec<u8>, Failure> {
         let path = self.path.join(CHECKPOINT);
-        fs::read(&path).map_err(|error| unusable(&path, &error))
+        read_whole(&path, MAX_STATEMENT_BYTES).map_err(|error| unusable(&path, &error))
     }
 
     /// Where the published word at a position lies, if it does.
@@ -123,13 +123,21 @@ impl Folder {
         let (mut spoken, listed) = (Spoken::default(), self.listed()?);
         for submission in self.members.iter().copied() {
             let Some(word) = known.words().get(&submission) else { continue };
+            let disposition = known.disposition(submission, purpose, from.0);
+            if let Some(disposition) = disposition.filter(|_| word.index >= from.0) {
+                let among = match disposition {
+                    Disposition::Suspended => &mut spoken.suspended,
+                    Disposition::Recalled => &mut spoken.taken_back,
+                };
+                among.push(TakenBack { submission, by: LeafIndex(word.index) });
+                continue;
+            }
             let Some(by) = word.taken_back(purpose, from) else { continue };
             if word.is_cleared_before(purpose, came_at) && !self.word_at(by).exists() {
                 continue;
             }
             // A download brings the word that clears a member only if that is for other files.
-            let has_other_files = self.word_at(LeafIndex(word.index)).exists();
-            let is_usable = word.allows(Some(purpose)) && !has_other_files;
+            let is_usable = !self.word_at(LeafIndex(word.index)).exists();
             let among = match (is_usable, self.has(submission)) {
                 (true, true) => &mut spoken.cleared_anew,
                 // One that an earlier attempt moved out is still listed, and is taken out to the end.
@@ -159,17 +167,12 @@ impl Folder {
     }
 
     fn each_opening(&self, mut take: impl FnMut(Uuid, &[u8]) -> io::Result<()>) -> io::Result<()> {
-        let mut lines = BufReader::new(File::open(self.path.join(OPENINGS))?);
-        let mut line = Vec::new();
-        loop {
-            line.clear();
-            let limit = MAX_OPENINGS_LINE_BYTES as u64 + 1;
-            if lines.by_ref().take(limit).read_until(b'\n', &mut line)? == 0 {
-                return Ok(());
-            }
+        let (mut lines, mut line) = (OpeningsLines::open(&self.path.join(OPENINGS))?, Vec::new());
+        while lines.read(&mut line)? {
             let openings = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
             take(openings.submission, &line)?;
         }
+        Ok(())
     }
 
     /// Whatever is to be moved is a folder, and no way out of the directory.

@@ -1,4 +1,5 @@
-//! `attestry purge`: takes out of a release on disk what was taken back since, and signs that it is gone.
+//! `attestry purge`: deletes from a release on disk what was recalled since, and signs that it is gone. What is
+//! only suspended stays.
 //!
 //! What was taken back is read from the log itself, under the trust policy: the service alone can neither
 //! have something removed nor keep it here. What is taken out is moved beside the directory first, and
@@ -17,7 +18,7 @@ use std::{
 };
 
 use attestry_proof::{
-    cose::{SignedStatement, Subject},
+    cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
     log::{
         tree::verify_consistency,
         trust::{TrustError, TrustedCheckpoint},
@@ -26,7 +27,7 @@ use attestry_proof::{
 use attestry_verify::{
     Arguments as Verification,
     follow::Follower,
-    release::{SUBMISSIONS, taken_along_at},
+    release::{SUBMISSIONS, read_whole, taken_along_at},
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::Value;
@@ -96,30 +97,20 @@ pub(super) async fn purge(
     let mut spoken = folder.taken_back(&known, client.origin())?;
     let still_asked = spoken.heed_cases(client, folder.release().0).await?;
     spoken.heed_holds(client, &staging).await?;
-    let Spoken { taken_back, cleared_anew, held, .. } = &spoken;
-    keep_words(client, &folder, &[&taken_back[..], held].concat()).await?;
+    spoken.require_none_staged(&staging)?;
+    let Spoken { taken_back, suspended, cleared_anew, held, .. } = &spoken;
+    keep_words(client, &folder, &[&taken_back[..], suspended, held].concat()).await?;
     let removed = take_out(&folder, &staging, taken_back)?;
     require_verified(client, &folder, (&staging, &spoken), output)?;
     staging.delete()?;
     output.good(format_args!(
-        "{} of {} members may not be used any more as of entry {}; {} removed now",
+        "{} of {} members are recalled as of entry {}; {} removed now",
         taken_back.len(),
         folder.members().len(),
         known.size(),
         removed.len()
     ));
-    for TakenBack { submission, by } in taken_back {
-        output.line(format_args!("  {submission}  entry {by}"));
-    }
-    for submission in ids(cleared_anew) {
-        output.line(format_args!(
-            "  {submission}  cleared anew, perhaps with other files, and stays: export the release again to know"
-        ));
-    }
-    for submission in ids(held) {
-        output
-            .line(format_args!("  {submission}  a hold names you: it stays, and may not be used"));
-    }
+    spoken.show(output);
     output.line("  what else remains verifies");
     let taken_back = ids(taken_back);
     staging.require_none_beside(&taken_back)?;
@@ -138,6 +129,7 @@ pub(super) async fn purge(
         "directory": folder.path(),
         "size": known.size().0,
         "taken_back": taken_back,
+        "suspended": ids(suspended),
         "cleared_anew": ids(cleared_anew),
         "held": ids(held),
         "removed": removed,
@@ -238,8 +230,8 @@ async fn keep_words(
     let missing = taken_back.iter().filter_map(|it| {
         let path = folder.word_at(it.by);
         // An earlier attempt may have written a part of it.
-        let is_whole =
-            std::fs::read(&path).is_ok_and(|bytes| SignedStatement::parse(&bytes).is_ok());
+        let is_whole = read_whole(&path, MAX_STATEMENT_BYTES)
+            .is_ok_and(|bytes| SignedStatement::parse(&bytes).is_ok());
         (!is_whole).then_some((*it, path))
     });
     let fetched = stream::iter(missing.collect::<Vec<_>>())

@@ -2,12 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use attestry_proof::size::LeafIndex;
+use attestry_proof::{payload::recall::Disposition, size::LeafIndex};
 use attestry_verify::{Report, Verdict};
 use uuid::Uuid;
 
 use super::staging::Staging;
-use crate::cli::{client::Client, output::Failure};
+use crate::cli::{
+    client::Client,
+    output::{Failure, Output},
+};
 
 /// Findings about a member that is here and may not be used.
 const STILL_HERE: [&str; 5] = ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];
@@ -28,8 +31,10 @@ pub(super) fn ids(members: &[TakenBack]) -> Vec<Uuid> {
 /// Members about which the log said that they may not be used, since they were judged.
 #[derive(Default)]
 pub(super) struct Spoken {
-    /// Those that go, or are not here any more.
+    /// Those that are recalled: they go, or are not here any more.
     pub(super) taken_back: Vec<TakenBack>,
+    /// Those that are suspended: they stay, and may not be used.
+    pub(super) suspended: Vec<TakenBack>,
     /// Those that are here and may be used again, as after a hold; the files that were cleared may be others.
     pub(super) cleared_anew: Vec<TakenBack>,
     /// Those that may be used again and are not here. Nobody says that they are gone: another directory may have them.
@@ -58,14 +63,27 @@ impl Spoken {
         Ok(ids(&self.cleared_anew).into_iter().find(|id| asked.contains(id)))
     }
 
-    /// What is held is not cleared any more, and looks like anything that was taken back. Whoever a hold names keeps
-    /// what it lists; and all they have if it has no list, as one on a contractor, whose work they cannot tell.
+    /// Nothing that an interrupted attempt moved out is deleted once it is suspended.
+    pub(super) fn require_none_staged(&self, staging: &Staging) -> Result<(), Failure> {
+        let Some(staged) = self.suspended.iter().find(|it| staging.has(it.submission)) else {
+            return Ok(());
+        };
+        Err(Failure::refused(format!(
+            "{} is suspended, and an unfinished purge moved it to {}: preserve that folder until the suspension ends; \
+             nothing was changed",
+            staged.submission,
+            staging.path().display()
+        )))
+    }
+
+    /// A custodian of a hold keeps
+    /// what it lists, whatever the log says; and all they have if it has no list, as one on a contractor, whose work they cannot tell.
     pub(super) async fn heed_holds(
         &mut self,
         client: &Client,
         staging: &Staging,
     ) -> Result<(), Failure> {
-        if self.taken_back.is_empty() && !staging.exists() {
+        if self.taken_back.is_empty() && self.suspended.is_empty() && !staging.exists() {
             return Ok(());
         }
         for hold in client.holds(true).await?.iter().filter(|hold| hold.released_index.is_none()) {
@@ -77,13 +95,39 @@ impl Spoken {
                 )));
             }
             self.held.extend(self.taken_back.extract_if(.., |it| listed.contains(&it.submission)));
+            self.held.extend(self.suspended.iter().filter(|it| listed.contains(&it.submission)));
         }
+        self.held.sort_by_key(|it| it.submission);
+        self.held.dedup();
         Ok(())
+    }
+
+    /// Says what became of each member.
+    pub(super) fn show(&self, output: &Output) {
+        for TakenBack { submission, by } in &self.taken_back {
+            output.line(format_args!("  {submission}  recalled by entry {by}"));
+        }
+        for TakenBack { submission, by } in &self.suspended {
+            let instruction = Disposition::Suspended.instruction();
+            output.line(format_args!(
+                "  {submission}  suspended by entry {by}, not deleted: {instruction}"
+            ));
+        }
+        for submission in ids(&self.cleared_anew) {
+            output.line(format_args!(
+                "  {submission}  cleared anew, perhaps with other files, and stays: export the release again to know"
+            ));
+        }
+        for submission in ids(&self.held) {
+            output.line(format_args!(
+                "  {submission}  a hold names you: it stays, and may not be used"
+            ));
+        }
     }
 
     /// Takes out of a report that the members which stay may not be used: that keeps no other from going.
     pub(super) fn leave_out(&self, report: &mut Report) {
-        let staying = (self.cleared_anew.len() + self.held.len()) as u64;
+        let staying = (self.cleared_anew.len() + self.suspended.len() + self.held.len()) as u64;
         for release in &mut report.releases {
             let found: u64 =
                 STILL_HERE.iter().filter_map(|code| release.finding_counts.get(code)).sum();

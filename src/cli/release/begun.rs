@@ -7,12 +7,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use attestry_proof::{
-    manifest::FileRecord,
-    release::{MAX_OPENINGS_LINE_BYTES, MemberOpenings},
-};
+use attestry_proof::{manifest::FileRecord, release::MemberOpenings};
 use attestry_verify::digest::ContentHasher;
-use attestry_verify::release::SUBMISSIONS;
+use attestry_verify::release::{OpeningsLines, SUBMISSIONS};
 use uuid::Uuid;
 
 use super::unpack::{CHUNK_BYTES, last_complete};
@@ -58,7 +55,10 @@ fn begun(directory: &Path, after: Option<Uuid>) -> io::Result<Option<Begun>> {
         return Ok(None);
     }
     let mut line = Vec::new();
-    File::open(arriving)?.take(MAX_OPENINGS_LINE_BYTES as u64 + 1).read_to_end(&mut line)?;
+    match OpeningsLines::open(&arriving)?.read(&mut line) {
+        Err(error) if error.kind() == io::ErrorKind::InvalidData => return Ok(None),
+        read => read?,
+    };
     // A crash may have left a part of it.
     let Ok(openings) = MemberOpenings::parse_line(&line) else { return Ok(None) };
     let submission = openings.submission;

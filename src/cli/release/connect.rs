@@ -3,7 +3,9 @@
 
 use std::{fs, io, path::Path};
 
+use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 use attestry_proof::log::checkpoint::SignedCheckpoint;
+use attestry_verify::release::read_whole;
 use attestry_verify::release::{CHECKPOINT, STATEMENTS};
 
 use super::{
@@ -61,7 +63,8 @@ fn sizes_in(folder: &Path) -> io::Result<Vec<u64>> {
 }
 
 fn size_at(path: &Path) -> io::Result<u64> {
-    let signed = SignedCheckpoint::parse(&fs::read(path)?).map_err(io::Error::other)?;
+    let signed = SignedCheckpoint::parse(&read_whole(path, MAX_STATEMENT_BYTES)?)
+        .map_err(io::Error::other)?;
     Ok(signed.checkpoint().size().0)
 }
 

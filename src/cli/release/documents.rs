@@ -6,10 +6,13 @@ use std::{
     path::Path,
 };
 
-use attestry_proof::{hash::Hash, manifest::Manifest, release::MemberOpenings};
+use attestry_proof::{
+    cose::statement::MAX_STATEMENT_BYTES, hash::Hash, manifest::Manifest, release::MemberOpenings,
+};
 use attestry_verify::digest::ContentHasher;
 use attestry_verify::release::{
-    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements, TASKS, Task,
+    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
+    Statements, TASKS, Task, read_whole,
 };
 use uuid::Uuid;
 
@@ -30,16 +33,19 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
     let mut statements = names(&directory.join(STATEMENTS))?;
     statements.sort_unstable();
     for name in &statements {
-        card.add_statement(&fs::read(directory.join(STATEMENTS).join(name))?);
+        card.add_statement(&read_whole(
+            &directory.join(STATEMENTS).join(name),
+            MAX_STATEMENT_BYTES,
+        )?);
     }
     for statement in Statements::open(&directory.join(ATTESTATIONS))? {
         card.add_statement(&statement?);
     }
     let mut sums = BufWriter::new(fresh(&directory.join(SUMS))?);
-    let mut openings = BufReader::new(File::open(directory.join(OPENINGS))?);
+    let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
     let mut tasks = BufWriter::new(fresh(&directory.join(TASKS))?);
     let mut line = Vec::new();
-    while openings.read_until(b'\n', &mut line)? > 0 {
+    while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
         card.add_files(&member);
         for manifest in [&member.request, &member.deliverable] {
@@ -48,7 +54,6 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
             }
         }
         tasks.write_all(&Task::new(&member, card.effort_of(member.submission)).to_line())?;
-        line.clear();
     }
     tasks.flush()?;
     fresh(&directory.join(README))?.write_all(card.to_markdown().as_bytes())?;

@@ -10,11 +10,11 @@ use std::{
 };
 
 use attestry_proof::{
-    cose::SignedStatement,
+    cose::{SignedStatement, statement::MAX_STATEMENT_BYTES},
     payload::{Payload, status::SubmissionStatus},
     size::LeafIndex,
 };
-use attestry_verify::release::{STATEMENTS, SUBMISSIONS, taken_along_at};
+use attestry_verify::release::{STATEMENTS, SUBMISSIONS, read_whole, taken_along_at};
 use uuid::Uuid;
 
 /// End of the name of a published word.
@@ -37,7 +37,9 @@ pub(super) fn settle(directory: &Path, brought: &HashSet<String>) -> io::Result<
         if brought.contains(&name) || index.is_none_or(|index| index >= size.0) {
             continue;
         }
-        let Some(submission) = for_a_while(&fs::read(entry.path())?) else { continue };
+        let Some(submission) = for_a_while(&read_whole(&entry.path(), MAX_STATEMENT_BYTES)?) else {
+            continue;
+        };
         if directory.join(SUBMISSIONS).join(submission.to_string()).exists() {
             fs::remove_file(entry.path())?;
         } else {

@@ -4,7 +4,7 @@
 use std::{
     collections::{BTreeSet, HashSet, VecDeque},
     fs::{self, File, OpenOptions},
-    io::{self, BufRead as _, Read, Seek as _, SeekFrom, Write as _},
+    io::{self, Read, Write as _},
     path::{Path, PathBuf},
 };
 
@@ -17,7 +17,8 @@ use attestry_proof::{
 };
 use attestry_verify::digest::ContentHasher;
 use attestry_verify::release::{
-    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements,
+    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
+    Statements, read_whole,
 };
 use uuid::Uuid;
 
@@ -51,17 +52,13 @@ pub(super) fn last_complete(directory: &Path) -> io::Result<Option<Uuid>> {
 }
 
 fn last_line(path: &Path) -> io::Result<Option<Uuid>> {
-    let mut file = OpenOptions::new().read(true).write(true).open(path)?;
     let (mut whole, mut last) = (0, None);
-    let mut lines = io::BufReader::new(&file);
-    let mut line = Vec::new();
-    while lines.read_until(b'\n', &mut line)? > 0 && line.ends_with(b"\n") {
+    let (mut lines, mut line) = (OpeningsLines::open(path)?, Vec::new());
+    while lines.read(&mut line)? && line.ends_with(b"\n") {
         whole += line.len() as u64;
         last = line.get(15..51).and_then(|id| Uuid::try_parse_ascii(id).ok());
-        line.clear();
     }
-    file.set_len(whole)?;
-    file.seek(SeekFrom::End(0))?;
+    OpenOptions::new().write(true).open(path)?.set_len(whole)?;
     Ok(last)
 }
 
@@ -200,7 +197,7 @@ impl Arriving {
     /// The one before stays among the statements: what came with it is proven by no other.
     fn checkpoint(&self, note: &[u8]) -> io::Result<()> {
         let path = self.directory.join(CHECKPOINT);
-        if let Ok(before) = fs::read(&path)
+        if let Ok(before) = read_whole(&path, MAX_STATEMENT_BYTES)
             && before != note
             && SignedCheckpoint::parse(&before).is_ok()
         {

@@ -165,7 +165,8 @@ async function parsePolicy(text) {
 }
 
 // A trust file, or the key of one log.
-async function parseTrust(text) {
+async function parseTrust(saved) {
+  const text = saved.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
   const words = text.trim().split(/\s+/);
   if (words.length > 1) return parsePolicy(text.endsWith("\n") ? text : `${text}\n`);
   const vkey = await parseVkey(words[0], "the key");

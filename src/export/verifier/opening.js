@@ -57,8 +57,49 @@ function statementsIn(bytes) {
   return found;
 }
 
+/**
+ * The facts that a release attaches to a statement in place of its payload; null if there are none.
+ * @param {object} statement as `parseStatement` returns it
+ * @returns {{said: object, message: Uint8Array, byContractor: ?Uint8Array, byService: ?Uint8Array} | null}
+ */
+function attachedFacts(statement) {
+  const attached = statement.unprotected.get("attestry-facts");
+  if (attached === undefined) return null;
+  const what = "the facts attached to the statement";
+  const [bytes, byContractor, byService] = Array.isArray(attached) && attached.length === 3 ? attached : [];
+  const isSignature = (it) => it === null || (it instanceof Uint8Array && it.length === 64);
+  require(bytes instanceof Uint8Array && [byContractor, byService].every(isSignature), `${what} are malformed`);
+  const message = concat(utf8("attestry/facts/v1"), statement.leaf, bytes);
+  return { said: jsonOf(bytes, what), message, byContractor, byService };
+}
+
+/**
+ * Checks who signed the facts of a statement: its signer, or else the service that the first entry of the log names.
+ * @param {object} statement as `parseStatement` returns it
+ * @param {{genesis?: Uint8Array}} given
+ * @param {?object} policy
+ * @returns {Promise<string>} what passed
+ */
+async function examineFacts(statement, { genesis }, policy) {
+  const { message, byContractor, byService } = attachedFacts(statement);
+  const refusal = "the signature over the facts of the statement does not verify";
+  if (byContractor !== null) {
+    require(await verifies(await attachedKey(statement), message, byContractor), refusal);
+    return say("passed-facts-signed");
+  }
+  need(genesis, say("need-genesis"));
+  const first = await examineStatement(genesis, {}, policy, []);
+  const payload = first.unprotected.get("attestry-payload");
+  const isFirst = first.index === 0 && first.audience === statement.audience &&
+    payload instanceof Uint8Array && sameBytes(await sha256(payload), first.digest);
+  require(isFirst, "the genesis statement is not the first entry of this log, with its payload");
+  const { serviceKey } = await identityOf(parsePayload(payload, first), first);
+  require(byService !== null && (await verifies(serviceKey, message, byService)), refusal);
+  return say("passed-facts-vouched");
+}
+
 // The statement that commits to one of the lists, and that list. What a statement says is attached to it or in
-// a file of its own, which is that of the digest that it has.
+// a file of its own, which is that of the digest that it has; in a release, its facts are attached.
 async function committedBy(lists, { statement: bytes, payload: beside }) {
   const digest = beside === undefined ? null : await sha256(beside);
   let unread = null;
@@ -66,6 +107,13 @@ async function committedBy(lists, { statement: bytes, payload: beside }) {
     const statement = await parseStatement(one, "the statement");
     const attached = statement.unprotected.get("attestry-payload");
     const said = digest !== null && sameBytes(digest, statement.digest) ? beside : attached;
+    const facts = said instanceof Uint8Array ? null : attachedFacts(statement);
+    if (facts !== null) {
+      const named = facts.said?.manifest;
+      const list = lists.find((it) => ["role", "commitment", "count"].every((name) => it[name] === named?.[name]));
+      if (list !== undefined) return { bytes: one, list, kind: "manifest", isByFacts: true };
+      continue;
+    }
     if (!(said instanceof Uint8Array)) {
       unread ??= hex(statement.digest);
       continue;
@@ -89,8 +137,9 @@ async function examineFile(given, policy, passed) {
   const places = inWords(opened.map(({ role, record }) => `${role}/${record.path}`));
   passed.push(say("passed-opening", { places }));
   need(statement, say("need-manifest"));
-  const { bytes, list, kind } = await committedBy(opened, given);
+  const { bytes, list, kind, isByFacts } = await committedBy(opened, given);
   passed.push(say("passed-commitment", { kind }));
   const found = await examineStatement(bytes, given, policy, passed);
+  if (isByFacts) passed.push(await examineFacts(found, given, policy));
   return { ...found, list, file };
 }

@@ -378,13 +378,43 @@ async function examine() {
   page.at("verdict").focus();
 }
 
+/**
+ * Text as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark.
+ * @param {Uint8Array} bytes
+ * @returns {string}
+ */
+function savedText(bytes) {
+  const [first, second] = bytes;
+  const isLittle = (first === 0xff && second === 0xfe) || (first > 0 && second === 0);
+  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second > 0);
+  return new TextDecoder(isLittle ? "utf-16le" : isBig ? "utf-16be" : "utf-8").decode(bytes);
+}
+
+/**
+ * Puts a trust file into its field, which turns every line ending into a line feed.
+ * @param {File} file
+ */
+async function showTrust(file) {
+  // Enough to be refused as too long, also in UTF-16.
+  const bytes = await file.slice(0, 4 * POLICY_MAX).arrayBuffer();
+  page.at("trust-text").value = savedText(new Uint8Array(bytes));
+}
+
+/**
+ * @param {Uint8Array} bytes
+ * @returns {Promise<boolean>}
+ */
+function isGenesis(bytes) {
+  return parseStatement(bytes, "the statement").then(({ type }) => type === "genesis", () => false);
+}
+
 // What a file is, by how it begins. Whatever is none of these is a file that somebody has an opening of.
 async function kindOf(file) {
   const head = new Uint8Array(await file.slice(0, POLICY_MAX).arrayBuffer());
   if (head[0] === 0x50 && head[1] === 0x4b) return "pack";
-  if (head[0] === 0xd2 && head[1] === 0x84) return "statement";
+  if (head[0] === 0xd2 && head[1] === 0x84) return (await isGenesis(head)) ? "genesis" : "statement";
   if (sameBytes(head.subarray(0, PROOF_BEGINS.length), PROOF_BEGINS)) return "proof";
-  const text = new TextDecoder().decode(head);
+  const text = savedText(head);
   if (OPENING.test(text)) return "opening";
   if (PAYLOAD.test(text)) return "payload";
   if (CHECKPOINT.test(text)) return "checkpoint";
@@ -415,6 +445,12 @@ async function take(files) {
     parts[kind] = file;
   }
   const isOpened = page.compare !== null || "opening" in parts || "opening" in page.parts;
+  // Beside an opening it names the service's key. Otherwise it is a statement like any other.
+  if ("genesis" in parts && !("opening" in parts || "opening" in page.parts)) {
+    if ("statement" in parts) return refuseBoth(parts.statement, parts.genesis);
+    parts.statement = parts.genesis;
+    delete parts.genesis;
+  }
   if ("pack" in parts && isOpened && !(await isPack(parts.pack))) {
     if ("file" in parts) return refuseBoth(parts.file, parts.pack);
     parts.file = parts.pack;
@@ -422,7 +458,7 @@ async function take(files) {
   }
   if (page.compare !== null && Object.keys(parts).join() === "file") return page.compare(parts.file);
   const { trust, pack, ...others } = parts;
-  if (trust !== undefined) page.at("trust-text").value = await trust.text();
+  if (trust !== undefined) await showTrust(trust);
   if (pack !== undefined) Object.assign(page, { pack, parts: {}, isDone: false });
   else if (Object.keys(others).length > 0) keep(others);
   await examine();
@@ -461,7 +497,7 @@ async function begin() {
   page.at("trust-file").addEventListener("change", async ({ target }) => {
     const [file] = target.files;
     if (file === undefined) return;
-    page.at("trust-text").value = await file.text();
+    await showTrust(file);
     await examine();
   });
   page.at("trust-text").addEventListener("change", examine);

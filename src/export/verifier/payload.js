@@ -72,6 +72,7 @@ function parsePayload(bytes, statement) {
   const isPublic = PUBLIC_TYPES.includes(kind);
   const members = ["schema", "type", ...(isPublic ? [] : ["salt"]), ...(speaker === "service" ? [] : ["envelope"]), "body"];
   if (kind === "clearance" && "flags" in payload) members.push("flags");
+  if (kind === "status" && Array.isArray(payload.recall)) members.push("recall");
   const isForm = hasMembers(payload, members) && payload.schema === 1 &&
     typeof payload.body === "object" && payload.body !== null &&
     (isPublic || hashOfBase64url(payload.salt) !== null) &&

@@ -28,7 +28,7 @@ use crate::{
     http::{App, AppState, auth::Caller, problem::Problem},
     service::{
         Service,
-        withdrawals::{Withdrawal, Withdrawals},
+        withdrawals::{Disposed, Withdrawal},
     },
     store::ledger::KeyRecord,
 };
@@ -84,6 +84,30 @@ impl From<&Withdrawal> for WithdrawalInfo {
     }
 }
 
+/// A submission that is suspended in releases, or recalled from them. A status that does both is two of these.
+#[derive(Serialize, ToSchema)]
+struct DispositionInfo {
+    #[serde(flatten)]
+    withdrawal: WithdrawalInfo,
+    /// `suspended`: stop using it and preserve your copies. `recalled`: delete them.
+    disposition: &'static str,
+}
+
+/// What was suspended or recalled.
+#[derive(Serialize, ToSchema)]
+struct DispositionsInfo {
+    /// In the order of the log.
+    withdrawals: Vec<DispositionInfo>,
+    /// Position to ask from next; more is there while it grows.
+    next: u64,
+}
+
+impl From<&Disposed> for DispositionInfo {
+    fn from((withdrawal, disposition): &Disposed) -> Self {
+        Self { withdrawal: withdrawal.into(), disposition: disposition.as_str() }
+    }
+}
+
 #[derive(Deserialize, IntoParams)]
 struct Begin {
     /// Position to begin at [default: 0].
@@ -102,7 +126,7 @@ struct Since {
 #[utoipa::path(
     get, path = "/api/v1/withdrawals", operation_id = "list_withdrawals", tag = "Releases", params(Begin),
     responses(
-        (status = 200, body = WithdrawalsInfo, description = "In the order of the log; `next` says where to go on"),
+        (status = 200, body = DispositionsInfo, description = "In the order of the log; `next` says where to go on"),
         (status = 401, body = Problem, description = "No acceptable token"),
         (status = 403, body = Problem, description = "Neither a consumer nor one who sees the releases of the program"),
     ),
@@ -112,11 +136,11 @@ async fn list(
     State(app): App,
     Query(page): Query<Begin>,
     caller: Caller,
-) -> Result<Json<WithdrawalsInfo>, Problem> {
+) -> Result<Json<DispositionsInfo>, Problem> {
     let from = LeafIndex(page.from.unwrap_or_default());
-    let Withdrawals { found, next } = app.service.withdrawals(&caller.key, from).await?;
-    let withdrawals = found.iter().map(WithdrawalInfo::from).collect();
-    Ok(Json(WithdrawalsInfo { withdrawals, next: next.0 }))
+    let (found, next) = app.service.dispositions(&caller.key, from).await?;
+    let withdrawals = found.iter().map(DispositionInfo::from).collect();
+    Ok(Json(DispositionsInfo { withdrawals, next: next.0 }))
 }
 
 /// The same as it happens: Server-Sent Events of the type `withdrawal`, each with the position of its word
@@ -144,7 +168,7 @@ async fn events(
         None => since.from.unwrap_or(end),
     };
     // Nobody waits for what is not for them.
-    let first = app.service.withdrawals(&caller.key, LeafIndex(next)).await?;
+    let first = app.service.dispositions(&caller.key, LeafIndex(next)).await?;
     let open = Duration::from_secs(since.wait.unwrap_or(OPEN_S_MAX).min(OPEN_S_MAX));
     // Whoever comes back without having had an event begins where this answer did.
     let greeting = Event::default().retry(COME_BACK_AFTER);
@@ -185,18 +209,18 @@ struct Telling {
 }
 
 impl Telling {
-    fn take(&mut self, page: &Withdrawals) {
-        for withdrawal in &page.found {
+    fn take(&mut self, (found, next): &(Vec<Disposed>, LeafIndex)) {
+        for disposed in found {
             // Strings, numbers and lists are always JSON.
-            let data = serde_json::to_string(&WithdrawalInfo::from(withdrawal)).unwrap_or_default();
-            let event = Event::default().event("withdrawal").id(withdrawal.index.to_string());
+            let data = serde_json::to_string(&DispositionInfo::from(disposed)).unwrap_or_default();
+            let event = Event::default().event("withdrawal").id(disposed.0.index.to_string());
             self.events.push_back(event.data(data));
         }
         // Without data it is no event, and whoever comes back begins behind what was looked at.
-        if page.next > self.next && page.next.0 > 0 {
-            self.events.push_back(Event::default().id((page.next.0 - 1).to_string()));
+        if *next > self.next && next.0 > 0 {
+            self.events.push_back(Event::default().id((next.0 - 1).to_string()));
         }
-        self.next = self.next.max(page.next);
+        self.next = self.next.max(*next);
     }
 
     async fn tell(mut self) -> Option<(Result<Event, Infallible>, Self)> {
@@ -210,7 +234,7 @@ impl Telling {
                 return None;
             }
             tokio::time::sleep(pause).await;
-            match self.service.withdrawals(&self.key, self.next).await {
+            match self.service.dispositions(&self.key, self.next).await {
                 Ok(page) => self.take(&page),
                 Err(error) => {
                     tracing::warn!(%error, "what is taken back is told later");

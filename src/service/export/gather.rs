@@ -19,7 +19,7 @@ use uuid::Uuid;
 
 use super::{PackContent, PackRequest, Service, ServiceError};
 use crate::{
-    export::{Dossier, TimeStamp, shows, shows_file_lists},
+    export::{Dossier, TimeStamp, shows_file_lists, shows_payload},
     log::Snapshot,
     service::{
         custody::{CUSTODY_EVENTS_MAX, EVENTS_PER_QUESTION, logged_at},
@@ -198,7 +198,7 @@ impl Service {
                         None => Err(PayloadState::Erased),
                         Some((bytes, sealed)) => {
                             let payload = Payload::parse(&bytes, sealed)?;
-                            match shows(request.reader, payload.kind()) {
+                            match shows_payload(request.reader, &payload) {
                                 true => Ok((bytes, payload)),
                                 false => Err(PayloadState::Withheld),
                             }

@@ -32,14 +32,6 @@ use crate::{
     },
 };
 
-/// What a consumer is shown of what contractors said.
-pub(super) const SHOWN: [AttestationKind; 4] = [
-    AttestationKind::RequestManifest,
-    AttestationKind::DeliverableManifest,
-    AttestationKind::OwnWork,
-    AttestationKind::Effort,
-];
-
 /// Most entries after a cosigned checkpoint that are searched for what a release has to show.
 const ENTRIES_SEARCHED: u64 = 100_000;
 
@@ -186,8 +178,8 @@ impl Service {
         }
     }
 
-    /// What the contractor of a member said about it, one statement after the other, and the keys that
-    /// signed it. `with_checkpoint`, each needs no checkpoint beside it.
+    /// What a contractor said about a submission, with the payloads, one statement after the other, and the keys that
+    /// signed it. `with_checkpoint`, each needs no checkpoint beside it. Not for consumers.
     pub(in crate::service) async fn attestations(
         &self,
         submission: Uuid,

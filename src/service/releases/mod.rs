@@ -2,8 +2,10 @@
 
 mod create;
 mod evidence;
+mod facts;
 mod links;
 mod narrowed;
+pub(super) mod recall;
 mod select;
 mod stream;
 

@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Most pairs of a release and a recipient that are written to; the feed and the log tell everybody.
-const COPIES_MAX: u32 = 10_000;
+pub(super) const COPIES_MAX: u32 = 10_000;
 
 impl Service {
     /// The notices that go with such a withdrawal. One that cannot be written keeps nobody from withdrawing.
@@ -23,6 +23,10 @@ impl Service {
         let mut copies = self.ledger.recipients().with_copies(submission, COPIES_MAX).await?;
         copies.retain(|(release, _)| purposes.contains(&release.purpose));
         if !copies.is_empty() {
+            // A hold defers the recall, and with it the notice.
+            if self.ledger.legal().matters_on(submission).await?.holds > 0 {
+                return Ok(Vec::new());
+            }
             // Saying it again writes to nobody again.
             let about = self.statements_about(submission).await?;
             copies

@@ -1,8 +1,8 @@
 //! A release on its way to a consumer: a tar archive, written while it is sent.
 //!
 //! First `statements/` and `checkpoint`, for plain tools with `members.jsonl` before them; then for each
-//! member in ascending order `openings/<id>` (a line of `openings.jsonl`), `attestations/<id>` (statements,
-//! one after the other) and its files.
+//! member in ascending order `openings/<id>` (a line of `openings.jsonl`), `attestations/<id>` (signed
+//! envelopes with their facts, one after the other) and its files.
 //! Members that may not be handed over any more have the published words about them instead.
 
 use std::{
@@ -25,7 +25,7 @@ use uuid::Uuid;
 
 use super::{
     MEMBERS_PER_PAGE,
-    evidence::{Download, Proven, SHOWN},
+    evidence::{Download, Proven},
 };
 use crate::{
     service::{
@@ -150,7 +150,7 @@ impl Service {
         let id = member.submission;
         let (openings, _turn) = archive.wait(self.openings_of(member, download.is_by_link))?;
         let (attestations, keys) =
-            archive.wait(self.attestations(id, &SHOWN, (&download.snapshot, false)))?;
+            archive.wait(self.released_attestations(id, &download.snapshot))?;
         for key in keys {
             if known.insert(key) {
                 let statements = self.key_evidence(key, &download.snapshot);

@@ -31,7 +31,7 @@ async function signed(shown) {
   const payload = utf8(shown.querySelector(".payload").textContent);
   const digest = hex(await sha256(payload));
   require(digest === shown.dataset.sha256, toSign.dataset.changed);
-  return signStatement(key, { subject: shown.dataset.subject, audience, payload });
+  return signStatement(key, { subject: shown.dataset.subject, audience, payload, facts: shown.dataset.facts });
 }
 
 // A statement that was signed is sent again as it is, so that it is in the log once.

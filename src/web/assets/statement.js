@@ -15,8 +15,22 @@ function cborMap(...pairs) {
   return concat(cborHead(5, pairs.length), ...pairs.flat());
 }
 
-// A signed hash envelope (RFC 9052, RFC 9995) over exactly these bytes, which travel with it.
-async function signStatement(key, { subject, audience, payload }) {
+/**
+ * The attachment that ties the facts for consumers to one entry of the log.
+ * @param {{privateKey: CryptoKey}} key
+ * @param {Uint8Array} entry the statement without attachments
+ * @param {Uint8Array} facts
+ * @returns {Promise<Uint8Array[]>} label and value
+ */
+async function signedFacts(key, entry, facts) {
+  const message = concat(utf8("attestry/facts/v1"), await leafHash(entry), facts);
+  const signature = new Uint8Array(await crypto.subtle.sign("Ed25519", key.privateKey, message));
+  const NULL = Uint8Array.of(0xf6);
+  return [cborText("attestry-facts"), concat(cborHead(4, 3), cborBytes(facts), cborBytes(signature), NULL)];
+}
+
+// A signed hash envelope (RFC 9052, RFC 9995) over exactly these bytes, which travel with it, as do its facts.
+async function signStatement(key, { subject, audience, payload, facts }) {
   const issuer = `${THUMBPRINT_URI}${key.thumbprint}`;
   const issuedAt = Math.floor(Date.now() / 1000);
   const claims = cborMap(
@@ -29,10 +43,12 @@ async function signStatement(key, { subject, audience, payload }) {
   );
   const digest = await sha256(payload);
   const signature = await crypto.subtle.sign("Ed25519", key.privateKey, toBeSigned(header, digest));
-  return concat(
-    Uint8Array.of(0xd2, 0x84), cborBytes(header), cborMap([cborText("attestry-payload"), cborBytes(payload)]),
+  const attaching = (...pairs) => concat(
+    Uint8Array.of(0xd2, 0x84), cborBytes(header), cborMap(...pairs),
     cborBytes(digest), cborBytes(new Uint8Array(signature)),
   );
+  const attached = facts ? [await signedFacts(key, attaching(), utf8(facts))] : [];
+  return attaching(...attached, [cborText("attestry-payload"), cborBytes(payload)]);
 }
 
 // Sends a signed statement and follows its receipt to the root that the log signed. Sent again, it has the same place.

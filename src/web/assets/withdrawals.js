@@ -5,11 +5,11 @@ const LISTEN_MS = 20 * 60 * 1000;
 
 const [heard, over, list] = ["heard", "over", "taken-back"].map((id) => document.getElementById(id));
 
-function rowOf({ index, submission, status, purposes, effective_at: at, releases }) {
+function rowOf({ index, submission, disposition, purposes, effective_at: at, releases }) {
   const row = document.getElementById("blank").content.cloneNode(true);
   row.querySelector("code").textContent = submission;
   for (const word of row.querySelectorAll("[data-word]")) {
-    if (![status, ...purposes].includes(word.dataset.word)) word.remove();
+    if (![disposition, ...purposes].includes(word.dataset.word)) word.remove();
   }
   if (purposes.length === 0) row.querySelector(".still").remove();
   const release = row.querySelector(".release");

@@ -1,6 +1,8 @@
 //! One release: what it holds, how to take it along and check it, what was taken back since, and what was
 //! done with it.
 
+use std::collections::HashSet;
+
 use askama::Template;
 use attestry_proof::size::LeafIndex;
 use axum::{
@@ -15,7 +17,7 @@ use crate::{
     service::{
         authorize::{Action, Thing},
         releases::ReleaseTold,
-        withdrawals::Withdrawal,
+        withdrawals::{Disposed, Withdrawal},
     },
     store::{ledger::KeyRecord, releases::ReleaseRecord},
     web::{frame::Frame, session::to_sign_in, submission::size, words::Time},
@@ -59,7 +61,7 @@ struct ReleasePage<'a> {
 /// That a submission of the release may not be used any more as it was released.
 struct TakenBack {
     submission: String,
-    state: &'static str,
+    disposition: &'static str,
     at: Time,
     index: u64,
 }
@@ -84,7 +86,11 @@ pub(super) async fn show(
     let ReleaseTold { record, said } = &release;
     let may = |action| app.service.authorize(Some(key), action, Thing::Program(program)).is_ok();
     let from = LeafIndex(page.from.unwrap_or(record.index.0));
-    let (taken_back, further) = taken_back(&app, key, record, from).await?;
+    let (mut taken_back, further) = taken_back(&app, key, record, from).await?;
+    // Only the newest of a submission says what to do with it.
+    let mut seen = HashSet::new();
+    taken_back.reverse();
+    taken_back.retain(|(it, _)| seen.insert(it.said.subject.0));
     let files = app.service.size_of_release(&release).await?;
     Ok(f.show(&ReleasePage {
         f: &f,
@@ -116,13 +122,13 @@ async fn taken_back(
     key: &KeyRecord,
     release: &ReleaseRecord,
     mut from: LeafIndex,
-) -> Result<(Vec<Withdrawal>, Option<LeafIndex>), Problem> {
+) -> Result<(Vec<Disposed>, Option<LeafIndex>), Problem> {
     let (end, mut found) = (app.service.log().head().size.0, Vec::new());
     for _ in 0..FEED_PAGES_MAX {
-        let page = app.service.withdrawals(key, from).await?;
-        let is_of = |it: &Withdrawal| it.releases.iter().any(|known| known.id == release.id);
-        found.extend(page.found.into_iter().filter(is_of));
-        from = page.next;
+        let (page, next) = app.service.dispositions(key, from).await?;
+        let is_of = |(it, _): &Disposed| it.releases.iter().any(|known| known.id == release.id);
+        found.extend(page.into_iter().filter(is_of));
+        from = next;
         if from.0 >= end {
             return Ok((found, None));
         }
@@ -133,10 +139,10 @@ async fn taken_back(
     Ok((found, Some(from)))
 }
 
-fn row(f: &Frame, Withdrawal { index, said, .. }: &Withdrawal) -> TakenBack {
+fn row(f: &Frame, (Withdrawal { index, said, .. }, disposition): &Disposed) -> TakenBack {
     TakenBack {
         submission: said.subject.to_string(),
-        state: said.status.as_str(),
+        disposition: disposition.as_str(),
         at: f.time(said.effective_at.unix_seconds()),
         index: index.0,
     }

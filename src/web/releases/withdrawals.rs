@@ -3,7 +3,7 @@
 
 use askama::Template;
 use attestry_proof::{
-    payload::{status::SubmissionStatus, withdrawal::Purpose},
+    payload::{recall::Disposition, withdrawal::Purpose},
     size::LeafIndex,
 };
 use axum::{
@@ -13,7 +13,7 @@ use axum::{
 
 use crate::{
     http::{App, problem::Problem},
-    service::withdrawals::Withdrawal,
+    service::withdrawals::{Disposed, Withdrawal},
     web::{frame::Frame, log::Before, session::to_sign_in, words::Time},
 };
 
@@ -34,8 +34,8 @@ struct WithdrawalsPage<'a> {
 /// That a submission may not be used any more as it was released.
 struct Row {
     submission: String,
-    /// Where it stands now, unless it is cleared for something else.
-    states: Vec<&'static str>,
+    /// Suspended or recalled; both in the row that the script copies.
+    dispositions: Vec<&'static str>,
     /// What it may still be used for.
     purposes: Vec<&'static str>,
     at: Time,
@@ -54,7 +54,7 @@ pub(super) async fn list(
     let key = &member.caller.key;
     let end = app.service.log().head().size.0;
     let before = LeafIndex(page.before.unwrap_or(end));
-    let (found, older) = app.service.newest_withdrawals(key, before).await?;
+    let (found, older) = app.service.newest_dispositions(key, before).await?;
     Ok(f.show(&WithdrawalsPage {
         f: &f,
         url: &app.base_url,
@@ -66,10 +66,10 @@ pub(super) async fn list(
     }))
 }
 
-fn row(f: &Frame, Withdrawal { index, said, releases }: &Withdrawal) -> Row {
+fn row(f: &Frame, (Withdrawal { index, said, releases }, disposition): &Disposed) -> Row {
     Row {
         submission: said.subject.to_string(),
-        states: states(&[said.status]),
+        dispositions: vec![disposition.as_str()],
         purposes: said.purposes.iter().map(|purpose| purpose.as_str()).collect(),
         at: f.time(said.effective_at.unix_seconds()),
         index: index.0.to_string(),
@@ -80,15 +80,10 @@ fn row(f: &Frame, Withdrawal { index, said, releases }: &Withdrawal) -> Row {
 fn blank(f: &Frame) -> Row {
     Row {
         submission: String::new(),
-        states: states(SubmissionStatus::ALL),
+        dispositions: vec![Disposition::Suspended.as_str(), Disposition::Recalled.as_str()],
         purposes: Purpose::ALL.iter().map(|purpose| purpose.as_str()).collect(),
         at: f.time(0),
         index: "#".to_owned(),
         versions: vec![String::new()],
     }
-}
-
-fn states(all: &[SubmissionStatus]) -> Vec<&'static str> {
-    let taken_back = all.iter().filter(|state| **state != SubmissionStatus::Cleared);
-    taken_back.map(|state| state.as_str()).collect()
 }

@@ -9,10 +9,18 @@ const NOTICES = ["e-sign", "dtsa-notice"];
 let drafted = null;
 let drafts = 0;
 
+/**
+ * @param {string[][]} lines labels and values
+ * @returns {HTMLElement[]}
+ */
+function definitionsOf(lines) {
+  return lines.flatMap(([label, value]) => [element("dt", {}, label), element("dd", { dir: "auto" }, value)]);
+}
+
 // The texts that a statement names come before what it says.
-function articleOf({ title: heading, subject, texts, lines, sha256: digest, bytes }) {
+function articleOf({ title: heading, subject, texts, lines, sha256: digest, bytes, facts }) {
   const article = at("statement").content.cloneNode(true).firstElementChild;
-  Object.assign(article.dataset, { subject, sha256: digest });
+  Object.assign(article.dataset, { subject, sha256: digest, facts });
   article.querySelector("h2").textContent = heading;
   const text = article.querySelector("details");
   for (const { name: set, content } of texts) {
@@ -24,8 +32,7 @@ function articleOf({ title: heading, subject, texts, lines, sha256: digest, byte
     text.before(shown);
   }
   text.remove();
-  const said = lines.flatMap(([label, value]) => [element("dt", {}, label), element("dd", { dir: "auto" }, value)]);
-  article.querySelector("dl").append(...said);
+  article.querySelector("dl").append(...definitionsOf(lines));
   article.querySelector("code").textContent = digest;
   article.querySelector(".payload").textContent = bytes;
   return article;
@@ -79,6 +86,8 @@ async function draft(isNewest) {
   const warnings = [...new Set(made.flatMap((one) => one.warnings))];
   at("warnings").querySelector("ul").replaceChildren(...warnings.map((text) => element("li", {}, text)));
   at("warnings").hidden = warnings.length === 0;
+  at("for-consumers").querySelector("dl").replaceChildren(...definitionsOf(made.flatMap((one) => one.fact_lines)));
+  at("for-consumers").hidden = false;
   drafted = matter;
 }
 

@@ -235,7 +235,9 @@ fn is_told_as_it_happens(site: &Site, gone: &str, withdraw: impl FnOnce()) {
     let row = "const row = document.querySelector('#taken-back li:last-child');\
                return [...row.querySelectorAll('p:not(.small), .proof')].map(it => it.innerText.trim()).join(' | ')";
     let told = browser.text(row);
-    let proof = told.strip_prefix(&format!("{gone} Taken back | Release 1.0 | Proof of entry "));
+    let proof = told.strip_prefix(&format!(
+        "{gone} Recalled | Delete your copies. | Release 1.0 | Proof of entry "
+    ));
     assert!(proof.is_some_and(|entry| entry.parse::<u64>().is_ok()), "{told}");
     site.go("/withdrawals");
     assert_eq!(browser.text(row), told);

@@ -399,6 +399,8 @@ fn is_corrected(site: &Site, scene: &Scene, id: &str) {
     agree_to_clauses(browser, topic);
     site.press("#to-open", "Read, then sign");
     browser.wait("return document.querySelectorAll('#ask .statement').length === 7 && !document.getElementById('ask').hidden");
+    let released = browser.text("return document.getElementById('for-consumers').innerText");
+    assert!(released.contains("Minutes spent") && !released.contains(HOSTILE), "{released}");
     browser.click("#sign");
     browser.wait("return !document.getElementById('done').hidden");
     site.press("#next", "Your submission");
@@ -407,6 +409,21 @@ fn is_corrected(site: &Site, scene: &Scene, id: &str) {
     accept(scene, "rosa", id);
     site.go(&format!("/submissions/{id}"));
     says(site, "May be used");
+    facts_are_signed(scene);
+}
+
+/// The page signed the facts that consumers get.
+fn facts_are_signed(scene: &Scene) {
+    scene.join("pilot", "admin", "eve");
+    scene.join("pilot", "consumer", "lab");
+    scene
+        .run("eve", &["release", "create", "pilot", "--purpose", "evaluation", "--version", "1"])
+        .exits(DONE);
+    let exported = scene
+        .run("lab", &["release", "export", "pilot", "1", &scene.at("release")])
+        .exits(DONE)
+        .json();
+    assert_eq!(exported["report"]["release_facts"][0]["signed_by_contractor"], 1, "{exported}");
 }
 
 #[test]

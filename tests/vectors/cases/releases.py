@@ -2,10 +2,12 @@
 
 import json
 import uuid
+from collections.abc import Iterator
 
+from cases import statements, transparent
 from cases.manifests import index_sets
-from model import manifest
-from model.tree import sha256
+from model import cose, manifest
+from model.tree import leaf_hash, sha256
 
 SOURCE = "docs/FORMATS.md, Release"
 
@@ -69,10 +71,35 @@ def lists():
         yield {"description": description, "source": SOURCE, "lines": given, "accepted": accepted}
 
 
+def facts() -> Iterator[dict[str, object]]:
+    """Statements with the attachment `attestry-facts`, signed by their issuer."""
+    entry, key = statements.make(), statements.AUTHOR
+    files = {"role": "request", "commitment": sha256(b"request").hex(), "count": 1}
+    consent = {"training": "granted", "evaluation": "granted", "redistribution": "refused"}
+    effort = {"occupation": "2411", "seniority": "senior", "minutes": 90, "basis": "estimate", "on_the_job": "no"}
+    listed = {"role": "request", "count": 1, "total_size": 5, "commitment": files["commitment"]}
+    around = {"attestry-key": cose.cose_key(key.public), "attestry-payload": b'{"type":"own-work"}'}
+    for description, said, accepted in [
+        ("a manifest", {"manifest": listed}, True),
+        ("consent", {"own-work": {"consent": consent, "manifests": [files]}}, True),
+        ("effort", {"effort": effort}, True),
+        ("a title", {"effort": {**effort, "title": "Accountant"}}, False),
+        ("another order", {"effort": dict(reversed(effort.items()))}, False),
+    ]:
+        text = line(said)[:-1].encode()
+        signature = key.sign(b"attestry/facts/v1" + leaf_hash(entry) + text)
+        yield {
+            "description": description, "source": SOURCE, "accepted": accepted,
+            "without": transparent.assemble(around).hex(),
+            "bytes": transparent.assemble({**around, "attestry-facts": [text, signature, None]}).hex(),
+        }
+
+
 def build():
     return {
         "about": "Members ascend by submission; indices count members, not nodes.",
         "releases": list(cases()),
         "lines": list(lines()),
         "lists": list(lists()),
+        "facts": list(facts()),
     }

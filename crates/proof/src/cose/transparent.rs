@@ -200,8 +200,18 @@ impl Attachments {
     /// # Errors
     /// [`StatementError::Attachment`] for attachments that would not be read back.
     pub fn encode(&self, statement: &SignedStatement) -> Result<Vec<u8>, StatementError> {
+        self.encode_with_pair(statement, None)
+    }
+
+    /// The same with one more encoded label and value, whose label sorts between those of key and payload.
+    pub(crate) fn encode_with_pair(
+        &self,
+        statement: &SignedStatement,
+        pair: Option<&[u8]>,
+    ) -> Result<Vec<u8>, StatementError> {
         self.check(statement)?;
         let pairs = usize::from(!self.receipts.is_empty())
+            + usize::from(pair.is_some())
             + usize::from(self.issuer_key.is_some())
             + usize::from(self.payload.is_some())
             + usize::from(self.log_proof.is_some());
@@ -212,10 +222,12 @@ impl Attachments {
             cbor::put_array(&mut map, self.receipts.len());
             self.receipts.iter().for_each(|receipt| cbor::put_bytes(&mut map, receipt));
         }
-        let key = self.issuer_key.as_ref().map(key::encode_key);
-        for (label, value) in
-            [(LABEL_KEY, &key), (LABEL_PAYLOAD, &self.payload), (LABEL_LOG_PROOF, &self.log_proof)]
-        {
+        if let Some(key) = &self.issuer_key {
+            cbor::put_text(&mut map, LABEL_KEY);
+            cbor::put_bytes(&mut map, &key::encode_key(key));
+        }
+        map.extend(pair.unwrap_or_default());
+        for (label, value) in [(LABEL_PAYLOAD, &self.payload), (LABEL_LOG_PROOF, &self.log_proof)] {
             if let Some(value) = value {
                 cbor::put_text(&mut map, label);
                 cbor::put_bytes(&mut map, value);

@@ -6,13 +6,15 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use super::{
     MAX_PAYLOAD_BYTES,
     envelope::Envelope,
-    error::PayloadError,
-    fields::Salt,
+    error::{FieldProblem, PayloadError},
+    fields::{Salt, distinct},
     flags::FlagFacts,
     json,
     key_event::MemberRole,
     kind::StatementKind,
     office::{OfficialEnvelope, require_capacity},
+    recall::Recall,
+    status::Status,
     summary::Summary,
 };
 use crate::cose::Subject;
@@ -165,6 +167,9 @@ struct AnnouncementJson<B> {
     #[serde(rename = "type")]
     kind: StatementKind,
     body: B,
+    /// Only in a `status`, and only where its status alone would say something else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    recall: Option<Vec<Recall>>,
 }
 
 /// What every frame can do, whatever its envelope.
@@ -322,18 +327,45 @@ impl<B: PublicBody> Announcement<B> {
     /// # Errors
     /// [`PayloadError::Field`] or [`PayloadError::TooLarge`].
     pub fn new(body: B) -> Result<Self, PayloadError> {
-        Self(AnnouncementJson { schema: SCHEMA_VERSION, kind: B::KIND, body }).checked()
+        Self(AnnouncementJson { schema: SCHEMA_VERSION, kind: B::KIND, body, recall: None })
+            .checked()
     }
 
     pub(super) fn summarize(&self, summary: &mut Summary) {
         summary.add("Statement", self.0.kind);
         self.0.body.summarize(summary);
+        if let Some(recall) = &self.0.recall {
+            summary.add_each("Recalled from", recall);
+        }
         summary.add("Schema", self.0.schema);
     }
 
     fn validate(&self) -> Result<(), PayloadError> {
         check_schema(B::KIND, self.0.schema)?;
+        if let Some(recall) = &self.0.recall {
+            if B::KIND != StatementKind::Status {
+                return Err(PayloadError::field("recall", FieldProblem::Unexpected));
+            }
+            distinct("recall", recall.iter().map(|it| it.purpose))?;
+        }
         self.0.body.validate()
+    }
+}
+
+impl Announcement<Status> {
+    /// A status that says from which releases the submission is recalled; see [`super::recall`].
+    ///
+    /// # Errors
+    /// [`PayloadError::Field`].
+    pub fn recalling(body: Status, recall: Option<Vec<Recall>>) -> Result<Self, PayloadError> {
+        let kind = StatementKind::Status;
+        Self(AnnouncementJson { schema: SCHEMA_VERSION, kind, body, recall }).checked()
+    }
+
+    /// From which releases the submission is recalled; `None` if the status alone tells.
+    #[must_use]
+    pub fn recall(&self) -> Option<&[Recall]> {
+        self.0.recall.as_deref()
     }
 }
 

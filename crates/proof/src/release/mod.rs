@@ -7,6 +7,7 @@
 //!
 //! Not here: whether a member is cleared, and the files themselves.
 
+mod facts;
 mod list;
 mod member;
 mod membership;
@@ -15,6 +16,7 @@ mod proof;
 #[cfg(test)]
 mod tests;
 
+pub use facts::{Facts, FactsMalformed, SignedFacts};
 pub use list::{ListError, MAX_MEMBERS, MemberList};
 pub use member::{LINE_BYTES, Member, MemberError};
 pub use membership::{

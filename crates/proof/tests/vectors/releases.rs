@@ -1,7 +1,8 @@
 //! `releases.json`: members of releases, commitments and proofs for several members.
 
+use attestry_proof::cose::SignedStatement;
 use attestry_proof::hash::Hash;
-use attestry_proof::release::{ListError, Member, MemberList, ReleaseProof};
+use attestry_proof::release::{ListError, Member, MemberList, ReleaseProof, SignedFacts};
 
 use crate::case::{Case, Disagreements, File};
 
@@ -63,4 +64,22 @@ fn lines_and_lists_are_judged_as_the_vectors_say() {
         wrong.check(case, verdict.is_ok() == case.yes("accepted"), verdict);
     }
     wrong.none();
+}
+
+#[test]
+fn facts_are_read_verified_and_attached_as_the_vectors_say() {
+    for case in File::load("releases").cases("facts") {
+        let (bytes, without) = (case.bytes("bytes"), case.bytes("without"));
+        assert_eq!(SignedFacts::attached_to(&without), Ok(None));
+        let read = SignedFacts::attached_to(&bytes);
+        assert_eq!(read.is_ok(), case.yes("accepted"), "{}", case.about());
+        let Ok(signed) = read else { continue };
+        let signed = signed.expect("facts");
+        let (statement, attachments) = SignedStatement::parse(&bytes).expect("a statement");
+        let message = signed.facts.to_be_signed(statement.leaf_hash());
+        let (key, signature) =
+            (attachments.issuer_key.expect("a key"), signed.by_contractor.expect("a signature"));
+        assert!(key.verify(&message, &signature).is_ok(), "{}", case.about());
+        assert_eq!(signed.attach_to(&without), Ok(bytes), "{}", case.about());
+    }
 }

@@ -11,6 +11,7 @@ use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::Member;
 use uuid::Uuid;
 
+use super::facts::{self, Basis};
 use super::finding::ReleaseFault;
 use super::lines::Statements;
 use super::tally::Tally;
@@ -100,8 +101,7 @@ impl Judge<'_> {
     /// answers with their number.
     pub(super) fn judge(&self, member: &Member, statements: &[Vec<u8>], tally: &Tally) -> u64 {
         let submission = member.submission;
-        let mut verdicts: Vec<StatementVerdict> =
-            statements.iter().map(|statement| self.verifier.verify_statement(statement)).collect();
+        let mut verdicts = self.verdicts(submission, statements, tally);
         self.verifier.settle_by(&mut verdicts, self.keys);
         let mut verified = 0;
         for verdict in &verdicts {
@@ -137,6 +137,33 @@ impl Judge<'_> {
             tally.fault(ReleaseFault::NoConsent { submission, purpose: self.purpose });
         }
         verified
+    }
+
+    /// The verdict on each statement by itself. One whose facts do not verify is a finding, and is left out.
+    fn verdicts(
+        &self,
+        submission: Uuid,
+        statements: &[Vec<u8>],
+        tally: &Tally,
+    ) -> Vec<StatementVerdict> {
+        let (mut verdicts, mut weakest) = (Vec::with_capacity(statements.len()), None::<Basis>);
+        for statement in statements {
+            let mut verdict = self.verifier.verify_statement(statement);
+            match facts::adopt(self.verifier, statement, &mut verdict) {
+                Some(basis) => {
+                    weakest = weakest.max(Some(basis));
+                    verdicts.push(verdict);
+                }
+                None => {
+                    let (found, code) = (Verdict::Failed, "facts-invalid");
+                    tally.fault(ReleaseFault::Attestation { submission, found, code });
+                }
+            }
+        }
+        if let Some(basis) = weakest {
+            tally.bases.add(basis);
+        }
+        verdicts
     }
 }
 

@@ -9,6 +9,7 @@ use attestry_proof::log::checkpoint::SignedCheckpoint;
 use attestry_proof::log::note::MAX_NOTE_BYTES;
 
 use super::finding::{FileFault, ReleaseFault};
+use super::lines::SIGN1;
 use super::tally::Tally;
 use super::{
     ATTESTATIONS, CHECKPOINT, DOCUMENTS, MEMBERS, MEMBERSHIP, OPENINGS, STATEMENTS, SUBMISSIONS,
@@ -20,8 +21,6 @@ const FOLDERS: [&str; 2] = [STATEMENTS, SUBMISSIONS];
 const FILES: [&str; 5] = [MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT, TASKS];
 /// Most bytes of a proof that one checkpoint continues another.
 const CONSISTENCY_BYTES_MAX: usize = 8 << 10;
-/// First byte of a statement.
-const SIGN1: u8 = 0xd2;
 
 /// Looks at everything but submissions.
 pub(super) fn look(directory: &Path, tally: &Tally) {

@@ -5,6 +5,7 @@ use std::io;
 use attestry_proof::hash::Hash;
 use attestry_proof::log::trust::TrustError;
 use attestry_proof::manifest::Role;
+use attestry_proof::payload::recall::Disposition;
 use attestry_proof::payload::status::SubmissionStatus;
 use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::{ListError, MemberOpeningsError, MembershipError};
@@ -93,11 +94,11 @@ pub enum ReleaseFault {
         submission: Uuid,
     },
     /// A member may not be used any more, and its files are here.
-    #[error("{status} since entry {index}, and still here; remove it")]
+    #[error("{submission} is {} since entry {index}: {}", disposition(*status), disposition(*status).instruction())]
     NotCurrent {
         /// The submission.
         submission: Uuid,
-        /// What the service published.
+        /// `Withdrawn` or `Erased` if it is recalled from this release; any other if it is suspended.
         status: SubmissionStatus,
         /// Where.
         index: LeafIndex,
@@ -215,6 +216,13 @@ pub enum FileFault {
     /// It cannot be read.
     #[error("unreadable: {0}")]
     Unreadable(io::Error),
+}
+
+const fn disposition(status: SubmissionStatus) -> Disposition {
+    match status {
+        SubmissionStatus::Withdrawn | SubmissionStatus::Erased => Disposition::Recalled,
+        _ => Disposition::Suspended,
+    }
 }
 
 impl ReleaseFault {

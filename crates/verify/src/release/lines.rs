@@ -9,6 +9,8 @@ use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 
 /// Bytes read at once.
 const BUFFER_BYTES: usize = 1 << 20;
+/// First byte of a statement.
+pub(super) const SIGN1: u8 = 0xd2;
 
 /// Opens an ordinary file: whoever opens a named pipe waits until somebody writes to it.
 pub(super) fn open(path: &Path) -> io::Result<BufReader<File>> {
@@ -23,6 +25,21 @@ pub(super) fn read_up_to(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     open(path)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
+}
+
+/// Reads an ordinary file of at most `limit` bytes.
+///
+/// # Errors
+/// What the system says; [`io::ErrorKind::FileTooLarge`] for a longer file, which is not read.
+pub fn read_whole(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
+    let too_large = || {
+        let name = path.file_name().unwrap_or_default().display();
+        io::Error::new(io::ErrorKind::FileTooLarge, format!("{name} has more than {limit} bytes"))
+    };
+    if fs::metadata(path)?.len() > limit as u64 {
+        return Err(too_large());
+    }
+    Some(read_up_to(path, limit)?).filter(|bytes| bytes.len() <= limit).ok_or_else(too_large)
 }
 
 /// Lines of a file, each with its line feed.
@@ -78,6 +95,10 @@ impl Statements {
         let rest = &self.pending[self.at..];
         if rest.is_empty() {
             return Ok(None);
+        }
+        // Zeros are CBOR too, an item for each byte.
+        if rest[0] != SIGN1 {
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "not a sequence of statements"));
         }
         let length = cbor::item_length(rest)
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.to_string()))?;

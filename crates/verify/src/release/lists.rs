@@ -5,13 +5,16 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use attestry_proof::release::{LINE_BYTES, MAX_OPENINGS_LINE_BYTES, Member, MemberList};
+use attestry_proof::release::{
+    LINE_BYTES, MAX_MEMBERS, MAX_OPENINGS_LINE_BYTES, Member, MemberList,
+};
 use uuid::Uuid;
 
 use super::attested::Attested;
 use super::finding::ReleaseFault;
 use super::lines::Lines;
-use super::tally::{Progress, Tally};
+use super::openings::OpeningsLines;
+use super::tally::{FINDINGS_MAX, Progress, Tally};
 use super::words::Words;
 use super::{ATTESTATIONS, MEMBERS, OPENINGS, TASKS};
 
@@ -54,9 +57,9 @@ pub(super) struct Listed {
 /// How many members have a list of files here.
 pub(super) fn count_here(folder: &Path) -> Result<u64, Unreadable> {
     let unreadable = |error| (OPENINGS, error);
-    let lines = Lines::open(&folder.join(OPENINGS), MAX_OPENINGS_LINE_BYTES);
+    let lines = OpeningsLines::open(&folder.join(OPENINGS));
     let (mut lines, mut line, mut count) = (lines.map_err(unreadable)?, Vec::new(), 0);
-    while lines.next(&mut line).map_err(unreadable)? {
+    while count < MAX_MEMBERS as u64 && lines.read(&mut line).map_err(unreadable)? {
         count += 1;
     }
     Ok(count)
@@ -65,7 +68,7 @@ pub(super) fn count_here(folder: &Path) -> Result<u64, Unreadable> {
 /// Goes through the lists once, in the order of members.
 pub(super) struct Lists {
     members: Lines,
-    openings: Lines,
+    openings: OpeningsLines,
     /// What contractors stated, unless that is left alone.
     attested: Option<Attested>,
     /// Pairs for evaluation, unless there are none or they are left alone.
@@ -74,13 +77,15 @@ pub(super) struct Lists {
     /// The next file lists, and whose they say they are.
     next: Vec<u8>,
     next_is_of: Option<Option<Uuid>>,
+    /// Lines of file lists that named no submission.
+    nameless: usize,
     pub(super) listed: Listed,
 }
 
 impl Lists {
     pub(super) fn open(folder: &Path, with_attestations: bool) -> Result<Self, Unreadable> {
         let members = Lines::open(&folder.join(MEMBERS), LINE_BYTES);
-        let openings = Lines::open(&folder.join(OPENINGS), MAX_OPENINGS_LINE_BYTES);
+        let openings = OpeningsLines::open(&folder.join(OPENINGS));
         let mut lists = Self {
             members: members.map_err(|error| (MEMBERS, error))?,
             openings: openings.map_err(|error| (OPENINGS, error))?,
@@ -89,6 +94,7 @@ impl Lists {
             line: Vec::with_capacity(LINE_BYTES + 1),
             next: Vec::new(),
             next_is_of: None,
+            nameless: 0,
             listed: Listed::default(),
         };
         if with_attestations {
@@ -149,7 +155,7 @@ impl Lists {
     }
 
     fn advance(&mut self) -> Result<(), Unreadable> {
-        let found = self.openings.next(&mut self.next).map_err(|error| (OPENINGS, error))?;
+        let found = self.openings.read(&mut self.next).map_err(|error| (OPENINGS, error))?;
         self.next_is_of = found.then(|| submission_of(&self.next));
         Ok(())
     }
@@ -167,6 +173,12 @@ impl Lists {
         // A line that names nobody is not the one spelling of one, which its parser says.
         let submission = self.next_is_of.flatten().unwrap_or_default();
         tally.fault(ReleaseFault::NoMember { submission });
+        self.nameless += usize::from(self.next_is_of == Some(None));
+        if self.nameless >= FINDINGS_MAX {
+            let error =
+                io::Error::new(io::ErrorKind::InvalidData, "its lines are not lists of files");
+            return Err((OPENINGS, error));
+        }
         self.advance()
     }
 

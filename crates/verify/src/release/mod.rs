@@ -7,11 +7,13 @@
 mod attested;
 mod beside;
 pub(crate) mod cache;
+mod facts;
 mod files;
 mod finding;
 pub(crate) mod lines;
 mod lists;
 mod membership;
+mod openings;
 mod pairs;
 mod prove;
 mod queue;
@@ -37,9 +39,11 @@ use uuid::Uuid;
 use self::attested::Judge;
 use self::cache::Memory;
 pub use self::cache::{Cache, CacheError, CacheReport, CacheState};
+pub use self::facts::FactsReport;
 pub use self::finding::{FileFault, ReleaseFault};
-pub use self::lines::Statements;
+pub use self::lines::{Statements, read_whole};
 pub use self::membership::ProvenFile;
+pub use self::openings::OpeningsLines;
 pub use self::pairs::{Pair, PairFile, Pairs, PairsError, PairsRead};
 pub use self::prove::{ProofFiles, prove};
 pub use self::report::{ReleaseFinding, ReleaseReport, StatusReport};
@@ -144,12 +148,12 @@ impl ReleaseFolder {
         options: Options<'_>,
         mut memory: Option<&mut Memory>,
         progress: &Progress,
-    ) -> ReleaseReport {
+    ) -> (ReleaseReport, Option<FactsReport>) {
         let tally = Tally::default();
         let own = self.own(verdicts);
         self.look_beside(&tally);
         let Some(stated) = the_release(&own, options.followed, &tally) else {
-            return ReleaseReport::unknown(&self.path, tally);
+            return (ReleaseReport::unknown(&self.path, tally), None);
         };
         let release = stated.release;
         if let Some(memory) = &mut memory {
@@ -176,7 +180,9 @@ impl ReleaseFolder {
         let listed = scan.run();
         require_all(release, &listed.members, &tally);
         let state = memory.map(|memory| memory.state);
-        ReleaseReport::new(&self.path, &stated, &listed, (options, state), tally)
+        let facts = (!options.skip_attestations)
+            .then(|| tally.bases.report(self.path.display().to_string()));
+        (ReleaseReport::new(&self.path, &stated, &listed, (options, state), tally), facts)
     }
 
     /// Whether the log that was followed made the release, if there is one to ask about.
@@ -306,7 +312,7 @@ fn keys_known(
 fn words_since(own: &[&StatementVerdict], release: &Release, as_of: Option<u64>) -> Words {
     let mut words = Words::default();
     for verdict in own {
-        let Some(Event::Status(said)) = &verdict.event else { continue };
+        let Some(Event::Status(said, recall)) = &verdict.event else { continue };
         let Some(position) = verdict.finding.position() else { continue };
         let index = position.index;
         let is_asked_about =
@@ -314,7 +320,7 @@ fn words_since(own: &[&StatementVerdict], release: &Release, as_of: Option<u64>)
         let is_the_services =
             matches!(verdict.standing.issuer, IssuerFact::Service | IssuerFact::Vouched);
         if is_asked_about && is_the_services && verdict.verdict() == Verdict::Verified {
-            words.add(release.purpose, said, index);
+            words.add(release, (said, recall.as_deref()), index);
         }
     }
     words

@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use attestry_proof::cose::SignedStatement;
 use attestry_proof::manifest::Manifest;
 use attestry_proof::payload::Payload;
-use attestry_proof::payload::effort::{Effort, EffortBasis, Occupation, OnTheJob, Seniority};
+use attestry_proof::payload::effort::{EffortBasis, Occupation, OnTheJob, Seniority};
 use attestry_proof::payload::release::Release;
-use attestry_proof::release::{LINE_BYTES, MemberList, MemberOpenings};
+use attestry_proof::release::{Facts, LINE_BYTES, MemberList, MemberOpenings, SignedFacts};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -47,7 +47,7 @@ pub struct Pair {
     pub request: Vec<PairFile>,
     /// Files of the deliverable.
     pub deliverable: Vec<PairFile>,
-    /// In which occupation it was done, as its contractor stated.
+    /// In which occupation it was done, as its contractor stated. The title is that of the code's major group.
     pub occupation: Option<Occupation>,
     /// What it took, as its contractor stated.
     pub effort: Option<PairEffort>,
@@ -331,15 +331,22 @@ impl PairFile {
     }
 }
 
-/// What a statement says about effort, if it does.
-pub(super) fn effort(statement: &[u8]) -> Option<(Occupation, PairEffort)> {
-    let (statement, attachments) = SignedStatement::parse(statement).ok()?;
-    let is_sealed = statement.header().content_type.is_sealed();
-    let Payload::Effort(said) = Payload::parse(&attachments.payload?, is_sealed).ok()? else {
+/// What a statement says about effort, if it does: by its payload where that is attached, else by its facts.
+pub(super) fn effort(bytes: &[u8]) -> Option<(Occupation, PairEffort)> {
+    let (statement, attachments) = SignedStatement::parse(bytes).ok()?;
+    let (facts, title) = match attachments.payload {
+        Some(payload) => {
+            let payload =
+                Payload::parse(&payload, statement.header().content_type.is_sealed()).ok()?;
+            let Payload::Effort(said) = &payload else { return None };
+            (Facts::of(&payload)?, Some(said.body().occupation.title.clone()))
+        }
+        None => (SignedFacts::attached_to(bytes).ok()??.facts, None),
+    };
+    let Facts::Effort { occupation: code, seniority, minutes, basis, on_the_job } = facts else {
         return None;
     };
-    let Effort { occupation, seniority, minutes, basis, on_the_job, .. } = said.body();
-    let on_the_job = *on_the_job == OnTheJob::Yes;
-    let effort = PairEffort { minutes: *minutes, basis: *basis, seniority: *seniority, on_the_job };
-    Some((occupation.clone(), effort))
+    let title = title.or_else(|| code.major_group().parse().ok())?;
+    let effort = PairEffort { minutes, basis, seniority, on_the_job: on_the_job == OnTheJob::Yes };
+    Some((Occupation { scheme: code.scheme(), code, title }, effort))
 }

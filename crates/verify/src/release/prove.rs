@@ -7,14 +7,14 @@ use std::path::{Path, PathBuf};
 use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 use attestry_proof::cose::{ContentType, SignedStatement, Subject};
 use attestry_proof::release::{
-    LINE_BYTES, MAX_OPENINGS_LINE_BYTES, Member, MemberList, MemberOpenings, MembershipProof,
-    ShownMember,
+    LINE_BYTES, Member, MemberList, MemberOpenings, MembershipProof, ShownMember,
 };
 use uuid::Uuid;
 
 use super::finding::{FileFault, ReleaseFault};
 use super::lines::{Lines, read_up_to};
 use super::lists::submission_of;
+use super::openings::OpeningsLines;
 use super::{CHECKPOINT, MEMBERS, MEMBERSHIP, OPENINGS, STATEMENTS, member_at, place_of};
 
 /// Files of a proof: where each goes in its directory, and its bytes.
@@ -64,10 +64,9 @@ fn show(
     paths: &mut BTreeSet<String>,
 ) -> Result<Vec<ShownMember>, ReleaseFault> {
     let unreadable = |source| ReleaseFault::Unreadable { name: OPENINGS, source };
-    let mut lines =
-        Lines::open(&directory.join(OPENINGS), MAX_OPENINGS_LINE_BYTES).map_err(unreadable)?;
+    let mut lines = OpeningsLines::open(&directory.join(OPENINGS)).map_err(unreadable)?;
     let (mut line, mut shown) = (Vec::new(), Vec::new());
-    while !placed.is_empty() && lines.next(&mut line).map_err(unreadable)? {
+    while !placed.is_empty() && lines.read(&mut line).map_err(unreadable)? {
         let submission = submission_of(&line);
         let Some((index, member)) = submission.and_then(|id| placed.remove(&id)) else { continue };
         let openings = MemberOpenings::parse_line(&line)

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::Ordering;
 
-use serde::Serialize;
+use attestry_proof::payload::recall::Disposition;
+use serde::ser::SerializeStruct as _;
+use serde::{Serialize, Serializer};
 
 use super::cache::{CacheReport, CacheState};
 use super::finding::ReleaseFault;
@@ -76,8 +78,8 @@ pub struct StatusReport {
     pub taken_back: usize,
 }
 
-/// One thing that is wrong.
-#[derive(Clone, Debug, Serialize)]
+/// One thing that is wrong. In JSON it also has its `disposition`.
+#[derive(Clone, Debug)]
 pub struct ReleaseFinding {
     /// Which kind.
     pub code: &'static str,
@@ -87,6 +89,30 @@ pub struct ReleaseFinding {
     pub path: Option<String>,
     /// A sentence.
     pub reason: String,
+}
+
+impl ReleaseFinding {
+    /// Whether the member has to be kept or deleted; `None` for findings of other kinds.
+    #[must_use]
+    pub fn disposition(&self) -> Option<Disposition> {
+        match self.code {
+            "not-cleared" | "quarantined" => Some(Disposition::Suspended),
+            "withdrawn" | "erased" => Some(Disposition::Recalled),
+            _ => None,
+        }
+    }
+}
+
+impl Serialize for ReleaseFinding {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut finding = serializer.serialize_struct("ReleaseFinding", 5)?;
+        finding.serialize_field("code", self.code)?;
+        finding.serialize_field("submission", &self.submission)?;
+        finding.serialize_field("path", &self.path)?;
+        finding.serialize_field("reason", &self.reason)?;
+        finding.serialize_field("disposition", &self.disposition())?;
+        finding.end()
+    }
 }
 
 impl From<&ReleaseFault> for ReleaseFinding {

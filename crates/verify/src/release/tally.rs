@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use super::TASKS;
+use super::facts::BasisCounts;
 use super::finding::{FileFault, ReleaseFault};
 
 /// Most findings that are kept; all are counted.
@@ -62,6 +63,7 @@ pub(super) struct Tally {
     pub(super) bytes: AtomicU64,
     pub(super) members: AtomicU64,
     pub(super) attestations: AtomicU64,
+    pub(super) bases: BasisCounts,
     tasks_differ: AtomicBool,
 }
 

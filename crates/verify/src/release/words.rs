@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
+use attestry_proof::payload::recall::{Disposition, Recall};
 use attestry_proof::payload::release::Release;
 use attestry_proof::payload::status::{Status, SubmissionStatus};
-use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::size::{LeafIndex, TreeSize};
 use uuid::Uuid;
 
@@ -20,17 +20,25 @@ struct Word {
     /// The last one.
     index: LeafIndex,
     status: SubmissionStatus,
-    is_cleared: bool,
+    /// What it means for this release; `None` if the member may be used.
+    disposition: Option<Disposition>,
     /// Whether one of them took clearance for the purpose back.
     was_taken_back: bool,
 }
 
 impl Words {
     /// Adds a word that is proven to be the service's.
-    pub(super) fn add(&mut self, purpose: Purpose, said: &Status, index: LeafIndex) {
-        let is_cleared = said.purposes.contains(&purpose);
-        let (status, was_taken_back) = (said.status, !is_cleared);
-        self.merge(said.subject.0, Word { index, status, is_cleared, was_taken_back });
+    pub(super) fn add(
+        &mut self,
+        release: &Release,
+        (said, recall): (&Status, Option<&[Recall]>),
+        index: LeafIndex,
+    ) {
+        let (status, is_cleared) = (said.status, said.purposes.contains(&release.purpose));
+        let disposition =
+            Disposition::of((status, recall), is_cleared, (release.purpose, release.judged_at));
+        let was_taken_back = disposition.is_some();
+        self.merge(said.subject.0, Word { index, status, disposition, was_taken_back });
     }
 
     /// Adds what a log that was followed says of submissions since the release was judged; the release was last
@@ -45,24 +53,25 @@ impl Words {
         for (submission, word) in followed.words().iter().filter(|(_, word)| is_since(word.index)) {
             let left_out = word.taken_back(release.purpose, LeafIndex(release.judged_at));
             let came_after = word.is_cleared_before(release.purpose, came_at);
+            let disposition = followed.disposition(*submission, release.purpose, release.judged_at);
             let word = Word {
                 index: LeafIndex(word.index),
                 status: word.status,
-                is_cleared: word.allows(Some(release.purpose)),
-                was_taken_back: !came_after && left_out.is_some(),
+                disposition,
+                was_taken_back: disposition.is_some() || (!came_after && left_out.is_some()),
             };
             self.merge(*submission, word);
         }
     }
 
     fn merge(&mut self, submission: Uuid, word: Word) {
-        let Word { index, status, is_cleared, was_taken_back } = word;
+        let Word { index, status, disposition, was_taken_back } = word;
         self.0
             .entry(submission)
             .and_modify(|known| {
                 known.was_taken_back |= was_taken_back;
                 if index > known.index {
-                    (known.index, known.status, known.is_cleared) = (index, status, is_cleared);
+                    (known.index, known.status, known.disposition) = (index, status, disposition);
                 }
             })
             .or_insert(word);
@@ -70,12 +79,19 @@ impl Words {
 
     /// What stands against using a submission for the purpose, if anything is known to.
     pub(super) fn against(&self, submission: Uuid) -> Option<ReleaseFault> {
-        let Word { index, status, is_cleared, was_taken_back } = *self.0.get(&submission)?;
-        match (is_cleared, was_taken_back) {
-            (false, _) => Some(ReleaseFault::NotCurrent { submission, status, index }),
-            (true, true) => Some(ReleaseFault::ClearedAnew { submission, index }),
-            (true, false) => None,
-        }
+        use SubmissionStatus::{Erased, Quarantined, Uncleared, Withdrawn};
+        let Word { index, status, disposition, was_taken_back } = *self.0.get(&submission)?;
+        // The code of the finding follows from this status, and has to tell the two dispositions apart.
+        let status = match (disposition, status) {
+            (None, _) => {
+                return was_taken_back.then_some(ReleaseFault::ClearedAnew { submission, index });
+            }
+            (Some(Disposition::Recalled), Erased) => Erased,
+            (Some(Disposition::Recalled), _) => Withdrawn,
+            (Some(Disposition::Suspended), Quarantined) => Quarantined,
+            (Some(Disposition::Suspended), _) => Uncleared,
+        };
+        Some(ReleaseFault::NotCurrent { submission, status, index })
     }
 
     /// Whether a member may be missing: its clearance was taken back, even if there is another since,

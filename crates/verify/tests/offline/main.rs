@@ -4,6 +4,7 @@ mod acts;
 mod cache;
 mod entitlement;
 mod events;
+mod facts;
 mod files;
 mod followed;
 mod histories;

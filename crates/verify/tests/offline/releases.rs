@@ -154,7 +154,7 @@ impl Released {
         }
     }
 
-    fn verified(&self, change: impl FnOnce(&Path)) -> Report {
+    pub fn verified(&self, change: impl FnOnce(&Path)) -> Report {
         self.judged(|asked| asked, change)
     }
 

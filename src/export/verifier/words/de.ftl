@@ -37,6 +37,7 @@ need-checkpoint = die Datei checkpoint, die mit der Erklärung kam
 need-opening = die Dateiliste, etwa openings/deliverable.json oder openings.jsonl einer Freigabe
 need-file = die Datei selbst
 need-manifest = die Erklärung, die die Dateiliste festhält, etwa …-manifest.cose oder attestations.cose einer Freigabe
+need-genesis = der erste Eintrag des Registers, statements/00000000-genesis.cose der Freigabe
 need-payload = der Wortlaut der Erklärung, die Datei payloads/{ $digest }.json
 
 ## What was checked
@@ -45,6 +46,8 @@ checked = Was geprüft wurde
 checked-before = Was bis dahin in Ordnung war
 passed-opening = Die Dateiliste nennt eine Datei mit genau diesen Bytes: { $places }
 passed-commitment = Die Erklärung ({ $kind }) hält die Dateiliste fest, also diese Bytes und keine anderen
+passed-facts-signed = Wer die Arbeit eingereicht hat, hat unterschrieben, dass die Erklärung diese Dateiliste festhält
+passed-facts-vouched = Der Dienst bürgt dafür, dass die Erklärung diese Dateiliste festhält
 passed-signature = Die Erklärung ist mit dem Schlüssel unterschrieben, den sie nennt, und unverändert
 passed-path = Ihr Pfad führt als Eintrag { $index } zur Wurzel von { $size } Einträgen
 passed-root = Diese Wurzel ist vom Register Ihres Vertrauens unterschrieben

@@ -37,6 +37,7 @@ need-checkpoint = the file checkpoint, which came along with the statement
 need-opening = the opening of the file, a list like openings/deliverable.json, or openings.jsonl of a release
 need-file = the file itself
 need-manifest = the statement that commits to the opening, like …-manifest.cose, or attestations.cose of a release
+need-genesis = the first entry of the log, statements/00000000-genesis.cose of the release
 need-payload = what the statement says, the file payloads/{ $digest }.json
 
 ## What was checked
@@ -45,6 +46,8 @@ checked = What was checked
 checked-before = What was found in order before that
 passed-opening = The opening has a file of exactly these bytes: { $places }
 passed-commitment = The statement ({ $kind }) commits to the opening, so to these bytes and no others
+passed-facts-signed = The contractor signed that the statement commits to this opening
+passed-facts-vouched = The service vouches that the statement commits to this opening
 passed-signature = The statement was signed by the key that it names, and is as it was signed
 passed-path = Its path leads to the root of { $size } entries, as entry { $index }
 passed-root = That root is signed by the log that you trust

@@ -2,6 +2,7 @@
 
 pub(super) mod effects;
 pub(super) mod facts;
+mod recalls;
 
 use attestry_proof::{
     hash::Hash, key::Thumbprint, payload::withdrawal::Purpose, release::Member, size::LeafIndex,
@@ -17,7 +18,7 @@ use super::{
 };
 use crate::store::{
     ledger::{PurposeSet, StoreError},
-    releases::{MemberRecord, ReleaseDraft, ReleaseRecord, Releases, WordRecord},
+    releases::{MemberRecord, ReleaseDraft, ReleaseRecord, Releases, WordRecord, recalls::Recalls},
 };
 
 pub(super) const RELEASE_COLUMNS: &str = "id, program, version, purpose, leaf_index, leaf_hash";
@@ -218,6 +219,10 @@ async fn drop_draft(connection: &mut SqliteConnection, id: Uuid) -> Result<(), S
 }
 
 impl Releases for SqliteLedger {
+    fn recalls(&self) -> Option<&dyn Recalls> {
+        Some(self)
+    }
+
     fn begin_release<'a>(
         &'a self,
         draft: &'a ReleaseDraft,

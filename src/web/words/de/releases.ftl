@@ -32,7 +32,7 @@ release-back = Seither zurückgenommen
 release-back-none = Bisher ist nichts bekannt.
 release-back-part = Nur ein Teil des Registers wurde durchsucht. An anderer Stelle kann etwas zurückgenommen worden sein.
 release-back-newest = Ansehen, was zuletzt zurückgenommen wurde
-release-back-hint = Diese dürfen nicht mehr so genutzt werden, wie sie freigegeben wurden. Entfernen Sie sie aus Ihrer Kopie mit dem Programm: attestry purge
+release-back-hint = Diese dürfen nicht mehr so genutzt werden, wie sie freigegeben wurden. Der Befehl attestry purge löscht zurückgerufene Einreichungen aus Ihrer Kopie und behält ausgesetzte.
 release-back-further = Weiter im Register suchen
 release-runs = Wofür sie genutzt wurde
 release-runs-none = Niemand hat eine Nutzung angegeben, die Sie sehen können.
@@ -113,7 +113,11 @@ removal-means-escalated = Jemand anderes kümmert sich darum, weil Sie nicht rec
 # What was taken back
 
 withdrawals = Aus Freigaben zurückgenommen
-withdrawals-lead = Das darf nicht mehr so benutzt werden, wie es freigegeben wurde. Das Neueste steht oben.
+withdrawals-lead = Das darf nicht mehr so benutzt werden, wie es freigegeben wurde. Das Neueste steht oben und ersetzt frühere Einträge zur selben Einreichung.
+disposition-suspended = Ausgesetzt
+disposition-means-suspended = Stellen Sie die Nutzung ein und bewahren Sie Ihre Kopien auf. Löschen Sie sie nicht.
+disposition-recalled = Zurückgerufen
+disposition-means-recalled = Löschen Sie Ihre Kopien.
 withdrawals-heard = Neues erscheint hier von selbst.
 withdrawals-over = Neues erscheint hier nicht mehr von selbst. Laden Sie die Seite neu, um es zu sehen.
 withdrawals-still = Es darf noch benutzt werden für:

@@ -32,7 +32,7 @@ release-back = Taken back since
 release-back-none = Nothing that is known so far.
 release-back-part = Only a part of the log was looked at. Something may have been taken back elsewhere in it.
 release-back-newest = See what was taken back last
-release-back-hint = These may not be used any more as they were released. Remove them from your copy with the program: attestry purge
+release-back-hint = These may not be used any more as they were released. The command attestry purge deletes recalled submissions from your copy and keeps suspended ones.
 release-back-further = Look further in the log
 release-runs = What it was used for
 release-runs-none = Nobody has stated a use that you can see.
@@ -113,7 +113,11 @@ removal-means-escalated = An officer looks after it, since you did not confirm i
 # What was taken back
 
 withdrawals = Taken back from releases
-withdrawals-lead = These may not be used any more as they were released. The newest comes first.
+withdrawals-lead = These may not be used any more as they were released. The newest comes first and replaces earlier entries for the same submission.
+disposition-suspended = Suspended
+disposition-means-suspended = Stop using it and preserve your copies. Do not delete them.
+disposition-recalled = Recalled
+disposition-means-recalled = Delete your copies.
 withdrawals-heard = Whatever is new appears here by itself.
 withdrawals-over = Nothing new appears here by itself any more. Load the page again to see it.
 withdrawals-still = It may still be used for:

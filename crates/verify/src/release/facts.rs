@@ -1,0 +1,80 @@
+//! Facts that stand in for the payload of a contractor's attestation, and whose word they are.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use attestry_proof::key::{PublicKey, SIGNATURE_BYTES};
+use attestry_proof::release::{Facts, SignedFacts};
+use serde::Serialize;
+
+use crate::verdict::{Event, PayloadFact, StatementVerdict};
+use crate::verifier::Verifier;
+
+/// Whose signature the consent, occupation and effort of the members of one release rest on.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct FactsReport {
+    /// The directory of the release.
+    pub directory: String,
+    /// Members whose facts were all signed by their contractor.
+    pub signed_by_contractor: u64,
+    /// Members with a fact that only the service signed.
+    pub vouched_by_service: u64,
+}
+
+/// Whose word the content of an attestation is, from the stronger to the weaker.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Basis {
+    Contractor,
+    Service,
+}
+
+/// Members by the weakest basis among their attestations.
+#[derive(Debug, Default)]
+pub(super) struct BasisCounts([AtomicU64; 2]);
+
+impl BasisCounts {
+    pub(super) fn add(&self, basis: Basis) {
+        self.0[basis as usize].fetch_add(1, Ordering::Relaxed);
+    }
+
+    pub(super) fn report(&self, directory: String) -> FactsReport {
+        let count = |basis: Basis| self.0[basis as usize].load(Ordering::Relaxed);
+        FactsReport {
+            directory,
+            signed_by_contractor: count(Basis::Contractor),
+            vouched_by_service: count(Basis::Service),
+        }
+    }
+}
+
+/// Completes the verdict on a statement that came without its payload by the facts attached to it. `None` if they
+/// are malformed or a signature over them does not verify.
+pub(super) fn adopt(
+    verifier: &Verifier,
+    statement: &[u8],
+    verdict: &mut StatementVerdict,
+) -> Option<Basis> {
+    let (PayloadFact::Missing, Some(described)) = (&verdict.payload, &verdict.described) else {
+        return Some(Basis::Contractor);
+    };
+    // Without payload and facts it attests nothing, which is found later.
+    let Some(signed) = SignedFacts::attached_to(statement).ok()? else {
+        return Some(Basis::Contractor);
+    };
+    let message = signed.facts.to_be_signed(described.leaf);
+    let verify =
+        |key: PublicKey, signature: [u8; SIGNATURE_BYTES]| key.verify(&message, &signature).ok();
+    if signed.by_contractor.is_none() || signed.by_service.is_some() {
+        verify(verifier.identity(&described.header.audience)?.service_key, signed.by_service?)?;
+    }
+    if let Some(signature) = signed.by_contractor {
+        verify(verifier.key_of(&described.header.issuer, statement)?, signature)?;
+    }
+    verdict.kind_by_facts = Some(signed.facts.kind());
+    verdict.event = match signed.facts {
+        Facts::Manifest(manifest) => Some(Event::Manifest(manifest)),
+        Facts::OwnWork { consent, manifests } => Some(Event::Consented(consent, manifests)),
+        _ => None,
+    };
+    Some(if signed.by_contractor.is_some() { Basis::Contractor } else { Basis::Service })
+}
