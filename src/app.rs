@@ -368,6 +368,16 @@ impl Listening {
         self.application.service()
     }
 
+    /// Counts e-mail addresses from the identity provider as verified unless it says that they are not.
+    #[must_use]
+    pub fn trusting_provider_addresses(mut self) -> Self {
+        // Nothing shares the provider before the service serves.
+        if let Some(oidc) = self.state.oidc.as_mut().and_then(Arc::get_mut) {
+            oidc.trust_addresses();
+        }
+        self
+    }
+
     /// The invitation for the first administrator, while nobody is enrolled.
     ///
     /// # Errors

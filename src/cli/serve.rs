@@ -67,6 +67,10 @@ pub struct Arguments {
     /// Identity provider to sign in through, as a TOML file.
     #[arg(long, value_name = "FILE")]
     oidc: Option<PathBuf>,
+    /// Count the provider's e-mail addresses as verified unless it says otherwise. Only for a provider whose users
+    /// cannot choose their own address.
+    #[arg(long, requires = "oidc")]
+    oidc_trust_email: bool,
     /// Mail server that letters are sent through, as a TOML file. Without one nobody is written to.
     #[arg(long, value_name = "FILE")]
     mail: Option<PathBuf>,
@@ -135,7 +139,8 @@ async fn open(arguments: Arguments) -> Result<Listening, StartError> {
         timestamp: authority.transpose()?,
         witnesses: witnesses.transpose()?,
     };
-    app::start(&storage, identity, &listen).await
+    let listening = app::start(&storage, identity, &listen).await?;
+    Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }
 
 async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure> {

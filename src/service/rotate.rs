@@ -64,7 +64,7 @@ impl Service {
             key: Box::new(key),
             roles: caller.roles.clone(),
             program: caller.program.clone(),
-            person: caller.person,
+            person: self.holder_of(caller).await?,
             replaces: caller.replaces,
         };
         let candidate = state(
@@ -139,7 +139,8 @@ impl Service {
             let (thumbprint, version) = (officer.key.thumbprint(), officer.version);
             preconditions.push(Precondition::Key { thumbprint, version });
         }
-        if let Some(person) = record.person {
+        let person = self.holder_of(&record).await?;
+        if let Some(person) = person {
             let program = record.program.clone();
             preconditions.push(Precondition::OnlyKey { person, program, except: Some(lost) });
         }
@@ -147,7 +148,7 @@ impl Service {
             key: Box::new(key),
             roles: record.roles.clone(),
             program: record.program.clone(),
-            person: record.person,
+            person,
             replaces: Some(lost),
         };
         let candidate = state(

@@ -6,6 +6,9 @@
 //!
 //! Nobody becomes a legal officer by it. Destroying takes two of them, and a provider cannot tell whether
 //! a newcomer is somebody who has a key here already, under another address or none.
+//!
+//! Only a verified address tells one person from another. The key of someone without one has no person
+//! as far as the rules are concerned, until a later sign-in brings such an address.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +64,22 @@ impl Service {
         program: Option<&str>,
         known: Option<Uuid>,
     ) -> Result<SignedIn, ServiceError> {
+        self.sign_in_claiming((identity, None), granted, program, known).await
+    }
+
+    /// As [`Service::sign_in`], with an address that the provider gives but has not verified. It identifies
+    /// no one, but a newcomer is refused if it is a member's.
+    pub(crate) async fn sign_in_claiming(
+        &self,
+        (identity, unverified): (&ProviderIdentity, Option<&str>),
+        granted: &BTreeMap<String, Roles>,
+        program: Option<&str>,
+        known: Option<Uuid>,
+    ) -> Result<SignedIn, ServiceError> {
         let person = self.identified(identity, known).await?;
+        if let Some(person) = person {
+            self.learn_address(person, identity).await?;
+        }
         let keys = match person {
             Some(person) => self.ledger.people().keys_of(person).await?,
             None => Vec::new(),
@@ -96,10 +114,7 @@ impl Service {
                 if roles.as_slice().is_empty() {
                     return Err(ServiceError::InvitedOnly { program: name.to_owned() });
                 }
-                let person = match person {
-                    Some(person) => person,
-                    None => self.new_person(identity, name).await?,
-                };
+                let person = self.joining(person, (identity, unverified), name).await?;
                 Ok(SignedIn::Invited(self.invite_signed_in(roles, name, person).await?))
             }
             (&[], Some(key)) => Err(ServiceError::RolesNotGranted {
@@ -109,6 +124,14 @@ impl Service {
             (open, _) => Err(ServiceError::ProgramUnclear {
                 programs: open.iter().map(|name| (*name).to_owned()).collect(),
             }),
+        }
+    }
+
+    /// The person that a key was enrolled for, even one without an address. Not for telling people apart.
+    pub(crate) async fn holder_of(&self, key: &KeyRecord) -> Result<Option<Uuid>, ServiceError> {
+        match key.person {
+            Some(person) => Ok(Some(person)),
+            None => Ok(self.ledger.people().holder(key.key.thumbprint()).await?),
         }
     }
 
@@ -132,8 +155,97 @@ impl Service {
         }
     }
 
-    /// A provider's word about an address makes nobody the person who is known under it, and must
-    /// not make a second person of them either.
+    /// The person who joins a program. A provider's word about an address makes nobody the person who is
+    /// known there under it, and must not make a second person of them either.
+    async fn joining(
+        &self,
+        person: Option<Uuid>,
+        (identity, unverified): (&ProviderIdentity, Option<&str>),
+        program: &str,
+    ) -> Result<Uuid, ServiceError> {
+        let stored = match person {
+            Some(person) => self.profile(person).await?.map(|profile| profile.email),
+            None => None,
+        };
+        let verified: Vec<String> = identity.email.clone().into_iter().chain(stored).collect();
+        let given: Vec<&str> = verified.iter().map(String::as_str).chain(unverified).collect();
+        for email in given {
+            if self.is_anothers(program, email, person).await? {
+                return Err(ServiceError::AddressKnown);
+            }
+        }
+        let person = match person {
+            Some(person) => person,
+            None => self.new_person(identity, program).await?,
+        };
+        for email in &verified {
+            if !self.reserve_address(program, email, person).await? {
+                return Err(ServiceError::AddressKnown);
+            }
+        }
+        if verified.is_empty() {
+            tracing::warn!(
+                program,
+                "the identity provider gave no verified e-mail address: this member's key cannot review, \
+                 approve or have its work reviewed, and gets no e-mail; see --oidc-trust-email"
+            );
+        }
+        Ok(person)
+    }
+
+    /// Gives a person who has no address the one that the provider now verifies, unless it is someone
+    /// else's in one of their programs.
+    async fn learn_address(
+        &self,
+        person: Uuid,
+        identity: &ProviderIdentity,
+    ) -> Result<(), ServiceError> {
+        let people = self.ledger.people();
+        let Some(profile) = profile_of(identity) else { return Ok(()) };
+        let keys = people.keys_of(person).await?;
+        for key in &keys {
+            if !self.reserve_address(&key.program, &profile.email, person).await? {
+                tracing::warn!(
+                    key = %key.key.thumbprint(),
+                    "the address that the provider verifies for this key's holder is another member's"
+                );
+                return Ok(());
+            }
+        }
+        if people.person(person).await?.is_some_and(|record| record.profile.is_none()) {
+            people.add_profile(person, &self.seal_profile(person, &profile).await?).await?;
+            keys.iter().for_each(|key| self.forget_key(key.key.thumbprint()));
+        }
+        Ok(())
+    }
+
+    async fn is_anothers(
+        &self,
+        program: &str,
+        email: &str,
+        person: Option<Uuid>,
+    ) -> Result<bool, ServiceError> {
+        let address = self.address_fingerprint(program, email).await?;
+        let owner = self.ledger.people().person_by_address(address).await?;
+        Ok(owner.is_some() && owner != person)
+    }
+
+    /// Makes an address the person's in a program, so that an invitation to it means them; `false` if it is
+    /// someone else's.
+    async fn reserve_address(
+        &self,
+        program: &str,
+        email: &str,
+        person: Uuid,
+    ) -> Result<bool, ServiceError> {
+        let address = self.address_fingerprint(program, email).await?;
+        let owner = match self.ledger.people().person_by_address(address).await? {
+            Some(owner) => owner,
+            None => self.ledger.sessions().link_identity(address, person).await?,
+        };
+        Ok(owner == person)
+    }
+
     async fn new_person(
         &self,
         identity: &ProviderIdentity,
@@ -141,16 +253,12 @@ impl Service {
     ) -> Result<Uuid, ServiceError> {
         let fingerprint = self.identity_fingerprint(&identity.issuer, &identity.subject).await?;
         let id = self.new_own_id();
-        let (address, profile) = match &identity.email {
-            Some(email) if email.len() <= PROFILE_TEXT_BYTES_MAX => {
-                let name =
-                    identity.name.as_ref().filter(|name| name.len() <= PROFILE_TEXT_BYTES_MAX);
-                let name = name.unwrap_or(email).clone();
-                let address = self.address_fingerprint(program, email).await?;
-                let profile = PersonProfile { name, email: email.clone() };
-                (address, Some(self.seal_profile(id, &profile).await?))
-            }
-            _ => (fingerprint, None),
+        let (address, profile) = match profile_of(identity) {
+            Some(profile) => (
+                self.address_fingerprint(program, &profile.email).await?,
+                Some(self.seal_profile(id, &profile).await?),
+            ),
+            None => (fingerprint, None),
         };
         let record = PersonRecord { id, address, profile };
         match self.ledger.sessions().add_identity(fingerprint, &record).await? {
@@ -158,6 +266,14 @@ impl Service {
             false => Err(ServiceError::AddressKnown),
         }
     }
+}
+
+/// Name and verified address, if there is such an address.
+fn profile_of(identity: &ProviderIdentity) -> Option<PersonProfile> {
+    let fits = |text: &&String| text.len() <= PROFILE_TEXT_BYTES_MAX;
+    let email = identity.email.as_ref().filter(fits)?;
+    let name = identity.name.as_ref().filter(fits).unwrap_or(email);
+    Some(PersonProfile { name: name.clone(), email: email.clone() })
 }
 
 /// What a key gets that is enrolled on a provider's word alone.

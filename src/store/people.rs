@@ -115,6 +115,22 @@ pub trait People: Send + Sync {
         person: &'a PersonRecord,
     ) -> BoxFuture<'a, Result<Uuid, StoreError>>;
 
+    /// Gives a sealed name and address to a person who has none and is not erased. Their keys count as
+    /// theirs from then on, so reviewed work that they own or reviewed is decided again.
+    fn add_profile<'a>(
+        &'a self,
+        _person: Uuid,
+        _profile: &'a [u8],
+    ) -> BoxFuture<'a, Result<(), StoreError>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    /// The person that a key was enrolled for. Unlike [`KeyRecord::person`], this includes a person without
+    /// an address, who must not count as different from anyone.
+    fn holder(&self, _key: Thumbprint) -> BoxFuture<'_, Result<Option<Uuid>, StoreError>> {
+        Box::pin(async { Ok(None) })
+    }
+
     /// Forgets name, address and which keys a person held.
     fn forget_person(&self, id: Uuid) -> BoxFuture<'_, Result<(), StoreError>>;
 

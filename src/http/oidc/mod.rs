@@ -4,6 +4,7 @@
 //! What the provider vouches for is who somebody is and which groups they are in. It never signs
 //! anything here, and it is never gone without: if it cannot be asked, nobody signs in this way.
 
+mod address;
 pub mod fetch;
 mod provider;
 pub mod settings;
@@ -17,9 +18,9 @@ use openidconnect::{
     AdditionalClaims, AuthType, AuthenticationFlow, AuthorizationCode, ClaimsVerificationError,
     Client, ClientId, ClientSecret, ConfigurationError, CsrfToken, DiscoveryError,
     EmptyExtraTokenFields, EndpointMaybeSet, EndpointNotSet, EndpointSet, IdToken, IdTokenClaims,
-    IdTokenFields, IdTokenVerifier, IssuerUrl, Nonce, PkceCodeChallenge, PkceCodeVerifier,
-    RedirectUrl, RequestTokenError, Scope, SignatureVerificationError, StandardErrorResponse,
-    StandardTokenResponse, TokenResponse as _,
+    IdTokenFields, IdTokenVerifier, IssuerUrl, Nonce, OAuth2TokenResponse as _, PkceCodeChallenge,
+    PkceCodeVerifier, RedirectUrl, RequestTokenError, Scope, SignatureVerificationError,
+    StandardErrorResponse, StandardTokenResponse, TokenResponse as _,
     core::{
         CoreAuthDisplay, CoreAuthPrompt, CoreClientAuthMethod, CoreErrorResponseType,
         CoreGenderClaim, CoreJsonWebKey, CoreJweContentEncryptionAlgorithm,
@@ -32,6 +33,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use self::{
+    address::Address,
     fetch::{AddressError, Fetch, FetchError},
     provider::{Metadata, Provider},
     settings::OidcSettings,
@@ -170,6 +172,8 @@ pub struct Oidc {
     redirect: RedirectUrl,
     provider: Provider,
     under_way: Tickets<UnderWay>,
+    /// Whether an address counts as verified when the provider does not say.
+    trusts_addresses: bool,
 }
 
 /// Why sign-ins cannot be offered.
@@ -234,7 +238,12 @@ impl Oidc {
         let redirect = RedirectUrl::new(format!("{base_url}{CALLBACK_PATH}"))?;
         let provider = Provider::new(issuer.clone(), Fetch::new()?);
         let under_way = Tickets::new(SIGN_INS_MAX, SIGN_IN_SECONDS_MAX);
-        Ok(Self { settings, issuer, redirect, provider, under_way })
+        Ok(Self { settings, issuer, redirect, provider, under_way, trusts_addresses: false })
+    }
+
+    /// Counts the provider's addresses as verified unless it says that they are not.
+    pub(crate) const fn trust_addresses(&mut self) {
+        self.trusts_addresses = true;
     }
 
     /// What the operator said.
@@ -286,11 +295,22 @@ impl Oidc {
     /// See [`OidcError`].
     pub async fn finish(
         &self,
-        Returned(begun): Returned,
+        returned: Returned,
         code: String,
         issuer: Option<&str>,
         now: DateTime<Utc>,
     ) -> Result<VouchedFor, OidcError> {
+        Ok(self.finish_with_unverified(returned, code, issuer, now).await?.0)
+    }
+
+    /// As [`Oidc::finish`], together with an address that the provider gives but does not vouch for.
+    pub(crate) async fn finish_with_unverified(
+        &self,
+        Returned(begun): Returned,
+        code: String,
+        issuer: Option<&str>,
+        now: DateTime<Utc>,
+    ) -> Result<(VouchedFor, Option<String>), OidcError> {
         let metadata = self.provider.metadata(now.timestamp()).await?;
         self.require_issuer(issuer, &metadata)?;
         let client = self.client(&metadata);
@@ -315,11 +335,15 @@ impl Oidc {
             }
             claims => claims?,
         };
-        Ok(VouchedFor {
+        let address = Address::of_token(claims);
+        let asked = (answer.access_token(), claims.subject());
+        let address = address.completed(self.provider.fetch(), &metadata, asked).await;
+        let (email, unverified) = address.sorted(self.trusts_addresses);
+        let vouched = VouchedFor {
             identity: ProviderIdentity {
                 issuer: self.settings.issuer.clone(),
                 subject: claims.subject().as_str().to_owned(),
-                email: verified_email(claims),
+                email,
                 name: claims
                     .name()
                     .and_then(|name| name.get(None))
@@ -327,7 +351,8 @@ impl Oidc {
             },
             groups: groups(claims, &self.settings.groups_claim),
             wish: begun.wish,
-        })
+        };
+        Ok((vouched, unverified))
     }
 
     fn client(&self, metadata: &Metadata) -> OidcClient {
@@ -384,11 +409,6 @@ impl Oidc {
             _ => Ok(claims),
         }
     }
-}
-
-fn verified_email(claims: &Claims) -> Option<String> {
-    let verified = claims.email_verified() == Some(true);
-    claims.email().filter(|_| verified).map(|email| email.as_str().to_owned())
 }
 
 /// A list of words, or a single one. Whatever else is there gives no group.

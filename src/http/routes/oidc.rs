@@ -16,7 +16,7 @@ use crate::{
     http::{
         App, AppState,
         auth::Caller,
-        oidc::{Oidc, OidcError, Returned, SIGN_IN_SECONDS_MAX, VouchedFor, Wish},
+        oidc::{Oidc, OidcError, SIGN_IN_SECONDS_MAX, VouchedFor, Wish},
         open::SignsIn,
         problem::Problem,
         session::{SESSION_COOKIE, SameSite, cookie, session_cookie, set_cookie},
@@ -95,8 +95,8 @@ async fn login(
 async fn known(app: &AppState, parts: &Parts) -> Option<Uuid> {
     cookie(&parts.headers, SESSION_COOKIE)?;
     let caller = Caller::of(app, parts).await.ok()?;
-    let session = caller.session.filter(|session| session.method == SessionMethod::Key);
-    session.and(caller.key.person)
+    caller.session.filter(|session| session.method == SessionMethod::Key)?;
+    app.service.holder_of(&caller.key).await.ok()?
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -165,22 +165,14 @@ async fn callback(State(app): App, _: SignsIn, request: Request) -> Result<Respo
     let code = answer.code.filter(|_| answer.error.is_none());
     let code = code.ok_or_else(|| refused("the identity provider did not let you in"))?;
     let issuer = answer.iss.as_deref();
-    let vouched = finish(oidc, returned, code, issuer, now).await?;
-    let VouchedFor { identity, groups, wish } = vouched;
+    let vouched = oidc.finish_with_unverified(returned, code, issuer, now).await;
+    let (VouchedFor { identity, groups, wish }, unverified) =
+        vouched.map_err(|error| refusal(&error))?;
     let granted = oidc.settings().granted(&groups);
     let program = wish.program.as_deref();
-    let signed_in = app.service.sign_in(&identity, &granted, program, wish.person).await?;
+    let claimed = (&identity, unverified.as_deref());
+    let signed_in = app.service.sign_in_claiming(claimed, &granted, program, wish.person).await?;
     respond(&app, &parts.headers, signed_in)
-}
-
-async fn finish(
-    oidc: &Oidc,
-    returned: Returned,
-    code: String,
-    issuer: Option<&str>,
-    now: chrono::DateTime<chrono::Utc>,
-) -> Result<VouchedFor, Problem> {
-    oidc.finish(returned, code, issuer, now).await.map_err(|error| refusal(&error))
 }
 
 fn respond(app: &AppState, headers: &HeaderMap, outcome: SignedIn) -> Result<Response, Problem> {

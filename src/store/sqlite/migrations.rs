@@ -45,6 +45,7 @@ pub(super) fn ledger() -> Migrator {
         "0025_witness_conflicts",
         "0026_own_agreements",
         "0027_duplicates",
+        "0028_unaddressed",
     )
 }
 

@@ -110,6 +110,28 @@ async fn add_person(writer: &SqlitePool, person: &PersonRecord) -> Result<Uuid, 
     Uuid::from_slice(&id).map_err(|_| corrupt("person", 0))
 }
 
+async fn add_profile(writer: &SqlitePool, id: Uuid, profile: &[u8]) -> Result<(), StoreError> {
+    let id = id.as_bytes().as_slice();
+    let mut transaction = writer.begin_with("BEGIN IMMEDIATE").await?;
+    sqlx::query(
+        "UPDATE persons SET profile = ? WHERE id = ? AND profile IS NULL AND address IS NOT NULL",
+    )
+    .bind(profile)
+    .bind(id)
+    .execute(&mut *transaction)
+    .await?;
+    sqlx::query(
+        "WITH theirs AS (SELECT thumbprint FROM signing_keys WHERE person = ?)
+         UPDATE submissions SET decision_due = 1
+         WHERE withdrawn = 0 AND ordered_index IS NULL AND review_accepted = 1
+             AND review_index > attested_index AND (owner IN theirs OR reviewer IN theirs)",
+    )
+    .bind(id)
+    .execute(&mut *transaction)
+    .await?;
+    Ok(transaction.commit().await?)
+}
+
 async fn forget_person(writer: &SqlitePool, id: Uuid) -> Result<(), StoreError> {
     let mut transaction = writer.begin_with("BEGIN IMMEDIATE").await?;
     for sql in [
@@ -217,7 +239,11 @@ impl People for SqliteLedger {
 
     fn person_by_address(&self, address: Hash) -> BoxFuture<'_, Result<Option<Uuid>, StoreError>> {
         async move {
-            let query = sqlx::query_scalar("SELECT id FROM persons WHERE address = ?");
+            // Further addresses of a person, such as those in other programs, are kept with their identities.
+            let query = sqlx::query_scalar(
+                "SELECT id FROM persons WHERE address = ?1
+                 UNION ALL SELECT person FROM identities WHERE fingerprint = ?1",
+            );
             let id: Option<Vec<u8>> =
                 query.bind(address.0.to_vec()).fetch_optional(self.readers()).await?;
             id.map(|id| Uuid::from_slice(&id).map_err(|_| corrupt("person", 0))).transpose()
@@ -230,6 +256,26 @@ impl People for SqliteLedger {
         person: &'a PersonRecord,
     ) -> BoxFuture<'a, Result<Uuid, StoreError>> {
         add_person(self.writer(), person).boxed()
+    }
+
+    fn add_profile<'a>(
+        &'a self,
+        person: Uuid,
+        profile: &'a [u8],
+    ) -> BoxFuture<'a, Result<(), StoreError>> {
+        add_profile(self.writer(), person, profile).boxed()
+    }
+
+    fn holder(&self, key: Thumbprint) -> BoxFuture<'_, Result<Option<Uuid>, StoreError>> {
+        async move {
+            let query = sqlx::query_scalar(
+                "SELECT person FROM signing_keys WHERE thumbprint = ? AND person IS NOT NULL",
+            );
+            let id: Option<Vec<u8>> =
+                query.bind(key.0.0.to_vec()).fetch_optional(self.readers()).await?;
+            id.map(|id| Uuid::from_slice(&id).map_err(|_| corrupt("person", 0))).transpose()
+        }
+        .boxed()
     }
 
     fn forget_person(&self, id: Uuid) -> BoxFuture<'_, Result<(), StoreError>> {

@@ -25,8 +25,9 @@ use crate::store::{
     people::WorkFilter,
 };
 
-const KEY_COLUMNS: &str =
-    "public_key, roles, program, enrolled_index, revoked_index, version, person, replaces";
+/// A person without an address could be anyone, so their key is read as no one's.
+const KEY_COLUMNS: &str = "public_key, roles, program, enrolled_index, revoked_index, version,
+    nullif(person, (SELECT id FROM persons WHERE id = person AND profile IS NULL)), replaces";
 
 pub(super) async fn key(
     connection: &mut SqliteConnection,

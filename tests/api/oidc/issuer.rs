@@ -92,6 +92,8 @@ pub struct Script {
     pub jwks: Value,
     /// The token endpoint's answer.
     pub answer: (StatusCode, Value),
+    /// The UserInfo endpoint's answer.
+    pub user_info: Value,
 }
 
 pub struct Issuer {
@@ -119,12 +121,14 @@ impl Issuer {
             metadata,
             jwks: json!({ "keys": [RsaKey::first().jwk()] }),
             answer: (StatusCode::INTERNAL_SERVER_ERROR, json!({})),
+            user_info: json!({}),
         };
         let (script, jwks_requests) = (Mutex::new(script), AtomicUsize::new(0));
         let issuer = Arc::new(Self { url, script, jwks_requests });
         let router = Router::new()
             .route("/.well-known/openid-configuration", get(metadata_of))
             .route("/jwks", get(jwks_of))
+            .route("/userinfo", get(user_info_of))
             .route("/token", post(answer_of))
             .with_state(Arc::clone(&issuer));
         tokio::spawn(async move { axum::serve(listener, router).await });
@@ -175,6 +179,10 @@ async fn metadata_of(State(issuer): State<Arc<Issuer>>) -> Json<Value> {
 async fn jwks_of(State(issuer): State<Arc<Issuer>>) -> Json<Value> {
     issuer.jwks_requests.fetch_add(1, Ordering::SeqCst);
     Json(issuer.script.lock().unwrap().jwks.clone())
+}
+
+async fn user_info_of(State(issuer): State<Arc<Issuer>>) -> Json<Value> {
+    Json(issuer.script.lock().unwrap().user_info.clone())
 }
 
 async fn answer_of(State(issuer): State<Arc<Issuer>>) -> Response {

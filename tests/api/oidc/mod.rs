@@ -1,5 +1,6 @@
 //! Signing in through an identity provider: a real one in a process of its own, and one that lies.
 
+mod addresses;
 mod driver;
 mod hostile;
 mod issuer;

@@ -255,9 +255,9 @@ async fn an_address_that_is_known_makes_nobody_its_owner() {
     // From now on without the key, in any browser.
     scene.session("alice").await;
     scene.sign_in("mallory").await.refused(ADDRESS);
-    // An unverified address says nothing.
+    // An unverified address makes no second person either.
     scene.provider.accounts(&json!({ "mallory": account(false) })).await;
-    scene.invitation("mallory").await;
+    scene.sign_in("mallory").await.refused(ADDRESS);
 }
 
 /// One who came back as somebody new would decide, and then agree to it.

@@ -3,7 +3,7 @@
 use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
 
 use attestry::{
-    app::{Application, fsck::fsck as check},
+    app::{Application, Listening, fsck::fsck as check},
     config::{Identity, Listen, Storage},
     http::{EntriesAccess, oidc::settings::OidcSettings},
     log::guard::lock_directory,
@@ -55,6 +55,14 @@ impl Server {
         Self::with(EntriesAccess::Members, Some(settings), None).await
     }
 
+    /// The same, trusting the provider's addresses.
+    pub async fn with_trusted_oidc(settings: OidcSettings) -> Self {
+        let (directory, admin) = begun().await;
+        let application = open(directory.path(), EntriesAccess::Members).await;
+        let listening = application.listen(&listen(Some(settings), None)).await.unwrap();
+        Self { admin, ..Self::on(listening.trusting_provider_addresses(), directory) }
+    }
+
     /// The same with the witnesses of a trust policy, asked each second.
     pub async fn with_witnesses(policy: &str) -> Self {
         let file = tempfile::NamedTempFile::new().unwrap();
@@ -81,26 +89,17 @@ impl Server {
         witnesses: Option<WitnessSettings>,
     ) -> (Self, Option<String>) {
         let application = open(directory.path(), entries).await;
-        let address = SocketAddr::from(([127, 0, 0, 1], 0));
-        let listen = Listen {
-            address,
-            tls: None,
-            trusted_proxy: false,
-            public_url: None,
-            oidc,
-            mail: None,
-            webhooks: Reach::Loopback,
-            timestamp: None,
-            witnesses,
-        };
-        let listening = application.listen(&listen).await.unwrap();
+        let listening = application.listen(&listen(oidc, witnesses)).await.unwrap();
         let invited = listening.first_invitation().await.unwrap();
+        (Self::on(listening, directory), invited.map(|(invited, _)| invited.code))
+    }
+
+    fn on(listening: Listening, directory: TempDir) -> Self {
         let url = listening.base_url().to_owned();
         let service = Arc::clone(listening.service());
         let (stop, stopped) = oneshot::channel();
         tokio::spawn(listening.serve(async { drop(stopped.await) }));
-        let code = invited.map(|(invited, _)| invited.code);
-        (Self::of(url, service, directory, stop), code)
+        Self::of(url, service, directory, stop)
     }
 
     /// A server whose administrator is not enrolled yet.
@@ -212,6 +211,20 @@ async fn begin() -> (Kept, Member) {
     server.open_program("pilot").await;
     let admin = server.admin.clone();
     (Kept::of(stopped(server).await.path()), admin)
+}
+
+fn listen(oidc: Option<OidcSettings>, witnesses: Option<WitnessSettings>) -> Listen {
+    Listen {
+        address: SocketAddr::from(([127, 0, 0, 1], 0)),
+        tls: None,
+        trusted_proxy: false,
+        public_url: None,
+        oidc,
+        mail: None,
+        webhooks: Reach::Loopback,
+        timestamp: None,
+        witnesses,
+    }
 }
 
 async fn open(directory: &Path, entries: EntriesAccess) -> Application {
