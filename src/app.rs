@@ -9,6 +9,7 @@ use std::{
     time::Duration,
 };
 
+use attestry_proof::size::TreeSize;
 use tokio::task::JoinHandle;
 
 use crate::{
@@ -26,7 +27,7 @@ use crate::{
     keys::{LogSigners, file::KeyFileError},
     log::{
         Open, OpenError,
-        guard::{FileGuard, Guard as _, GuardError, lock_directory},
+        guard::{self, FileGuard, Guard as _, GuardError, lock_directory},
     },
     mail::{Courier, MailSetupError, settings::MailSettingsError},
     ocr,
@@ -203,8 +204,7 @@ impl Application {
     /// # Errors
     /// See [`StartError`].
     pub async fn open(storage: &Storage, identity: Identity) -> Result<Self, StartError> {
-        let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-        let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
+        refuse_lost_ledger(storage, identity.origin.as_deref())?;
         make_private(&storage.data)?;
         let lock = lock_directory(&storage.data)?;
         let policies = load_policies(&identity)?;
@@ -212,6 +212,24 @@ impl Application {
         let office =
             office.map(|program| OfficeProgram::open(program, &storage.data)).transpose()?;
         let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await?);
+        let opened = Self::open_on(storage, identity, &ledger, (policies, office), lock).await;
+        if opened.is_err() {
+            // Closing removes the write-ahead log, which would mask a ledger that is copied here afterwards.
+            ledger.close().await;
+        }
+        opened
+    }
+
+    async fn open_on(
+        storage: &Storage,
+        identity: Identity,
+        ledger: &Arc<SqliteLedger>,
+        (policies, office): (Arc<Policies>, Option<OfficeProgram>),
+        lock: std::fs::File,
+    ) -> Result<Self, StartError> {
+        let ledger = Arc::clone(ledger);
+        let clock: Arc<dyn Clock> = Arc::new(SystemClock);
+        let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
         let origin = origin(&*ledger, identity.origin.as_deref()).await?;
         let signers = match ledger.head().await? {
             Some(_) => LogSigners::read(&storage.log_keys())?,
@@ -232,7 +250,11 @@ impl Application {
         let first = genesis::genesis(&signers, &origin, policies.files(), clock.now())?;
         let log = log.run(|| first).await?;
         let keyring = Arc::new(SqliteKeyring::open(&storage.keyring()).await?);
-        let vault = open_vault(storage, &ledger, &keyring, &entropy).await?;
+        let vault = open_vault(storage, &ledger, &keyring, &entropy).await;
+        if vault.is_err() {
+            keyring.close().await;
+        }
+        let vault = vault?;
         let port = Arc::clone(&ledger) as Arc<dyn Ledger>;
         let public_entries = identity.entries == EntriesAccess::Public;
         let service = Service::new(log, port, vault, policies, clock, entropy, public_entries);
@@ -401,6 +423,25 @@ impl Listening {
         let served = self.listener.serve(web::router(self.state, self.limits), stop).await;
         self.application.close().await;
         Ok(served?)
+    }
+}
+
+/// Refuses to start without a ledger where there was one, before any file is made.
+fn refuse_lost_ledger(storage: &Storage, origin: Option<&str>) -> Result<(), StartError> {
+    match std::fs::metadata(storage.ledger()) {
+        Ok(file) if file.len() == 0 => {}
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
+        _ => return Ok(()),
+    }
+    if let Some(head) = guard::remembered(&storage.guard, origin)? {
+        // Another service's guard is in use, not ahead.
+        lock_directory(&storage.guard)?;
+        return Err(OpenError::Rollback { remembered: head.size, found: TreeSize(0) }.into());
+    }
+    let keys = storage.log_keys();
+    match LogSigners::in_use(&keys) && !storage.guard.exists() {
+        true => Err(StartError::KeysInUse { keys }),
+        false => Ok(()),
     }
 }
 

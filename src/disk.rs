@@ -2,8 +2,10 @@
 //! last check ended. What is in the files is for the stores.
 
 use std::{
-    fs, io,
+    fs,
+    io::{self, Write as _},
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use serde::{Deserialize, Serialize};
@@ -11,10 +13,15 @@ use serde::{Deserialize, Serialize};
 /// What is noted of the last check, in the data directory.
 const CHECKED: &str = "checked.json";
 
+/// A disk that cannot take this much counts as full.
+const PROBE_BYTES: usize = 256 << 10;
+
 /// Where a service keeps everything.
 #[derive(Clone, Debug)]
 pub struct Disk {
     data: PathBuf,
+    /// Held while the disk is probed: anyone may ask, and probes take room.
+    probing: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// Room on a disk, in bytes.
@@ -43,7 +50,22 @@ impl Disk {
     /// The disk that a data directory is on.
     #[must_use]
     pub fn of(data: &Path) -> Self {
-        Self { data: data.to_owned() }
+        Self { data: data.to_owned(), probing: Arc::default() }
+    }
+
+    /// Whether the disk is full, or lacks room for `wanted` bytes. A file without a name is written to find out, since
+    /// the count of free blocks shows neither a quota nor a lack of inodes.
+    pub(crate) async fn is_full(&self, wanted: u64) -> bool {
+        let probing = Arc::clone(&self.probing).lock_owned().await;
+        let disk = self.clone();
+        let probe = move || {
+            let _probing = probing;
+            let written = tempfile::tempfile_in(&disk.data)
+                .and_then(|mut file| file.write_all(&vec![1; PROBE_BYTES]));
+            written.is_err_and(|error| is_lack_of_room(&error))
+                || disk.room().is_ok_and(|room| room.free < wanted)
+        };
+        tokio::task::spawn_blocking(probe).await.unwrap_or(false)
     }
 
     /// How much room there is.
@@ -86,6 +108,11 @@ impl Disk {
         fs::write(&fresh, serde_json::to_vec(&check)?)?;
         fs::rename(fresh, self.data.join(CHECKED))
     }
+}
+
+/// Whether a write failed because the disk or a quota is full.
+pub(crate) fn is_lack_of_room(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
 }
 
 #[cfg(test)]

@@ -97,6 +97,7 @@ pub struct Arguments {
 /// Runs the service until SIGINT or SIGTERM. SIGHUP makes it read the policies again.
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     trace();
+    allow_more_files();
     block_on(async {
         let listening = open(arguments).await.map_err(start_failure)?;
         let (stop, reloads) = (stop_signal()?, reloads(listening.reloader())?);
@@ -247,6 +248,19 @@ pub(super) fn stop_signal() -> Result<impl Future<Output = ()> + Send, Failure> 
     Ok(async {
         let _interrupted = tokio::signal::ctrl_c().await;
     })
+}
+
+/// Raises the soft limit on open files, often 1,024, toward the hard one: each connection takes one.
+fn allow_more_files() {
+    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+    const WANTED: u64 = 32_768;
+    let limit = getrlimit(Resource::Nofile);
+    let wanted = limit.maximum.map_or(WANTED, |maximum| maximum.min(WANTED));
+    if limit.current.is_some_and(|current| current < wanted)
+        && let Err(error) = setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), ..limit })
+    {
+        tracing::debug!(%error, "the limit on open files stays as it is");
+    }
 }
 
 /// The operator's log goes to standard error; `RUST_LOG` sets its detail.

@@ -1,6 +1,8 @@
 //! The HTTP floor: authentication, limits, errors, and one file of routes for each resource.
 
 pub mod auth;
+mod connections;
+mod disk_full;
 pub mod limits;
 pub mod link_rate;
 pub mod metrics;
@@ -112,6 +114,7 @@ pub fn router_beside(
         .fallback(|| async { Problem::not_found(NO_ROUTE) })
         .method_not_allowed_fallback(method_not_allowed)
         .layer(middleware::from_fn_with_state(admission, limits::admit))
+        .layer(middleware::from_fn_with_state(app.clone(), disk_full::explain))
         .layer(middleware::from_fn(problem::unify))
         .layer(middleware::from_fn_with_state(app.clone(), metrics::measure))
         .layer(CatchPanicLayer::custom(panicked))

@@ -8,17 +8,19 @@ use std::{
     time::Duration,
 };
 
-use axum::{
-    Router,
-    extract::{ConnectInfo, Request},
+use axum::Router;
+use axum_server::{
+    Handle,
+    tls_rustls::{RustlsAcceptor, RustlsConfig},
 };
-use axum_server::{Handle, tls_rustls::RustlsConfig};
+
+use super::connections::{self, Connections};
 
 /// How long requests may go on after the signal to stop.
 const GRACE: Duration = Duration::from_secs(20);
 
-/// How long a connection may take to send the head of a request.
-const HEADERS_MAX: Duration = Duration::from_secs(30);
+/// How long a connection may be idle, or take to send the head of a request.
+const IDLE_MAX: Duration = Duration::from_secs(30);
 
 /// Certificate and key, both PEM.
 #[derive(Clone, Debug)]
@@ -137,33 +139,23 @@ impl Listener {
             stop.await;
             stopping.graceful_shutdown(Some(GRACE));
         });
-        // Without the address of the peer there is no limit for each of them.
-        let router = match self.direct {
-            true => router,
-            false => router.layer(axum::middleware::map_request(forget_peer)),
-        };
-        let service = router.into_make_service_with_connect_info::<SocketAddr>();
+        let connections = Connections::new(IDLE_MAX, connections::open_max(), self.direct);
+        let reporter = connections.clone();
+        let server = axum_server::from_tcp(self.socket).map_err(ListenError::Serve)?;
+        let mut server = server
+            .handle(handle)
+            .accept_error_handler(move |peer, error| reporter.report(peer, error));
+        server.http_builder().http1().header_read_timeout(IDLE_MAX);
+        let service = router.into_make_service();
         let served = match self.tls {
             Some(tls) => {
-                let mut server =
-                    axum_server::from_tcp_rustls(self.socket, tls).map_err(ListenError::Serve)?;
-                server.http_builder().http1().header_read_timeout(HEADERS_MAX);
-                server.handle(handle).serve(service).await
+                server.acceptor(RustlsAcceptor::new(tls).acceptor(connections)).serve(service).await
             }
-            None => {
-                let mut server = axum_server::from_tcp(self.socket).map_err(ListenError::Serve)?;
-                server.http_builder().http1().header_read_timeout(HEADERS_MAX);
-                server.handle(handle).serve(service).await
-            }
+            None => server.acceptor(connections).serve(service).await,
         };
         watcher.abort();
         served.map_err(ListenError::Serve)
     }
-}
-
-async fn forget_peer(mut request: Request) -> Request {
-    request.extensions_mut().remove::<ConnectInfo<SocketAddr>>();
-    request
 }
 
 async fn load(certificate: &Path, key: &Path) -> Result<RustlsConfig, ListenError> {

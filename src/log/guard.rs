@@ -12,18 +12,22 @@ use std::{
     io::{self, Read as _, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
     sync::Mutex,
+    time::{Duration, Instant},
 };
 
 use attestry_proof::{hash::Hash, size::TreeSize};
 
 use super::journal::{FileJournal, Journal, JournalError};
-use crate::store::ledger::Head;
+use crate::{disk::is_lack_of_room, store::ledger::Head};
 
 const MAGIC: &[u8; 16] = b"attestry/guard/1";
 const SLOT_BYTES: usize = 512;
 /// magic ‖ sequence ‖ origin digest ‖ size ‖ root ‖ checksum
 const RECORD_BYTES: usize = 16 + 8 + 32 + 8 + 32 + 32;
 const CHECKSUM_AT: usize = RECORD_BYTES - 32;
+/// How long a write waits for room. A slot is overwritten in place, which needs room only on copy-on-write file systems.
+const ROOM_WAIT_MAX: Duration = Duration::from_secs(600);
+const ROOM_PAUSE: Duration = Duration::from_millis(200);
 
 /// Why the guard cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -219,7 +223,7 @@ impl Guard for FileGuard {
             return Err(GuardError::Failed);
         }
         let record = Record { sequence: state.sequence + 1, origin: self.origin, head };
-        let written = (|| {
+        let written = once_there_is_room(|| {
             if state.file.is_none() {
                 state.file = Some(self.create()?);
             }
@@ -228,7 +232,7 @@ impl Guard for FileGuard {
             file.seek(SeekFrom::Start(slot))?;
             file.write_all(&record.encode())?;
             file.sync_data()
-        })();
+        });
         match written {
             Ok(()) => {
                 state.sequence = record.sequence;
@@ -239,6 +243,40 @@ impl Guard for FileGuard {
                 Err(self.io(source))
             }
         }
+    }
+}
+
+/// Repeats a write while the disk is full. The batch is committed by now, and the alternative is to stop the log.
+fn once_there_is_room(mut write: impl FnMut() -> io::Result<()>) -> io::Result<()> {
+    let (started, mut written) = (Instant::now(), write());
+    if written.as_ref().is_err_and(is_lack_of_room) {
+        tracing::error!("the guard's disk is full: nothing is acknowledged until it has room");
+    }
+    while written.as_ref().is_err_and(is_lack_of_room) && started.elapsed() < ROOM_WAIT_MAX {
+        std::thread::sleep(ROOM_PAUSE);
+        written = write();
+    }
+    written
+}
+
+/// The head that the guard in a directory remembers, for a log of this origin or of any; nothing is written.
+///
+/// # Errors
+/// [`GuardError::OtherLog`]. Whatever else is wrong shows when the guard is opened.
+pub(crate) fn remembered(
+    directory: &Path,
+    origin: Option<&str>,
+) -> Result<Option<Head>, GuardError> {
+    let path = directory.join("head");
+    let mut bytes = Vec::new();
+    let _unreadable =
+        File::open(&path).and_then(|file| file.take(2 * SLOT_BYTES as u64).read_to_end(&mut bytes));
+    let newest = bytes.chunks(SLOT_BYTES).filter_map(Record::decode).max_by_key(|it| it.sequence);
+    match (newest, origin) {
+        (Some(record), Some(origin)) if record.origin != Hash::of(origin.as_bytes()) => {
+            Err(GuardError::OtherLog { path })
+        }
+        (newest, _) => Ok(newest.map(|record| record.head)),
     }
 }
 

@@ -127,7 +127,7 @@ pub trait Journal: Send + Sync {
 pub struct FileJournal {
     path: PathBuf,
     origin: Hash,
-    /// Bytes of whole records; `None` after a failed write.
+    /// Bytes of whole records; `None` after a failed write that could not be undone.
     length: Mutex<Option<u64>>,
 }
 
@@ -186,6 +186,14 @@ impl FileJournal {
             self.sync_directory()?;
         }
         Ok(written + bytes.len() as u64)
+    }
+
+    fn cut_to(&self, whole: u64) -> io::Result<u64> {
+        match OpenOptions::new().write(true).open(&self.path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound && whole == 0 => {}
+            file => file?.set_len(whole)?,
+        }
+        Ok(whole)
     }
 
     fn sync_directory(&self) -> io::Result<()> {
@@ -260,8 +268,10 @@ impl Journal for FileJournal {
         let bytes: Vec<u8> = records.iter().flat_map(encode).collect();
         let mut length = self.length();
         let whole = length.take().ok_or(JournalError::Failed)?;
-        *length = Some(self.write(whole, &bytes).map_err(|source| self.io(source))?);
-        Ok(())
+        let written = self.write(whole, &bytes);
+        // Once what a failed write left is cut off, the next one can be tried.
+        *length = written.as_ref().ok().copied().or_else(|| self.cut_to(whole).ok());
+        written.map(drop).map_err(|source| self.io(source))
     }
 
     fn is_replaying(&self) -> bool {

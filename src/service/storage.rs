@@ -41,6 +41,14 @@ impl Service {
         self
     }
 
+    /// Whether the data directory's disk is full, or lacks room for `wanted` bytes.
+    pub(crate) async fn is_disk_full(&self, wanted: u64) -> bool {
+        match &self.disk {
+            Some(disk) => disk.is_full(wanted).await,
+            None => false,
+        }
+    }
+
     /// How much room there is; `None` if that cannot be found out, which is in the operator's log.
     ///
     /// # Errors

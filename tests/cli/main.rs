@@ -35,6 +35,7 @@ mod links;
 mod mail;
 mod members;
 mod membership;
+mod outages;
 mod page;
 mod page_attacked;
 mod pins;

@@ -72,6 +72,17 @@ impl Scene {
         Self::resumed(directory, settings)
     }
 
+    /// The same log after `kill -9`, served by what `command` makes of the scene's directory and the arguments.
+    pub fn restarted_as(self, command: impl FnOnce(&Path, &[&str]) -> Command) -> Self {
+        let (directory, settings) = self.killed();
+        let data = directory.path().join("log");
+        let mut arguments =
+            vec!["--json", "serve", "--data", text(&data), "--listen", "127.0.0.1:0"];
+        arguments.extend(settings.iter().map(String::as_str));
+        let service = Service::run(command(directory.path(), &arguments), &data);
+        Self { directory, service, settings }
+    }
+
     /// What `kill -9` leaves: the directory, and the settings of the service.
     pub fn killed(self) -> (TempDir, Vec<String>) {
         let Self { directory, service, settings } = self;

@@ -122,9 +122,14 @@ impl Service {
 
     /// Runs a command that announces a service with one object and then serves.
     pub fn of(arguments: &[&str], data: &Path) -> Self {
+        Self::run(program(arguments), data)
+    }
+
+    /// The same with a command that is set up otherwise.
+    pub fn run(mut command: Command, data: &Path) -> Self {
         let log = data.with_extension("log");
         let log = fs::File::options().create(true).append(true).open(log).unwrap();
-        let mut child = program(arguments).stderr(log).spawn().unwrap();
+        let mut child = command.stderr(log).spawn().unwrap();
         let mut pipe = child.stdout.take().unwrap();
         let mut printed = Vec::new();
         let mut byte = [0];

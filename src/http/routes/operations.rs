@@ -21,6 +21,7 @@ use crate::{
 
 const LOG_STOPPED: &str = "the log has stopped";
 const CONTRADICTED: &str = "a witness saw something that is not in this log";
+const DISK_FULL: &str = "the disk is full";
 const DATABASE_SILENT: &str = "the database does not answer";
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
@@ -56,12 +57,12 @@ struct Health {
     warning: Option<&'static str>,
 }
 
-/// Whether the log accepts entries and the database answers.
+/// Whether the log accepts entries, the disk has room and the database answers.
 #[utoipa::path(
     get, path = "/health", tag = "Operations",
     responses(
         (status = 200, body = Health, description = "It does"),
-        (status = 503, body = Health, description = "It does not, and which of the two"),
+        (status = 503, body = Health, description = "It does not, and why"),
     )
 )]
 async fn health(State(app): App, _: Probes) -> Response {
@@ -81,6 +82,10 @@ pub async fn ailment(app: &AppState) -> Option<&'static str> {
     if let Some(reason) = app.service.log().stopped() {
         tracing::warn!(%reason, "asked for its health, the log has stopped");
         return Some(LOG_STOPPED);
+    }
+    if app.service.is_disk_full(0).await {
+        tracing::error!("the disk of the data directory is full: nothing can be stored");
+        return Some(DISK_FULL);
     }
     let error = app.service.ledger().ping().await.err()?;
     tracing::error!(%error, "asked for its health, the database does not answer");

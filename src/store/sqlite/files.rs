@@ -103,17 +103,19 @@ impl SqliteFiles {
     }
 
     async fn next_part(&self, object: ObjectId) -> Result<Option<u32>, FilesError> {
-        let row = sqlx::query(
+        // Read to its end: the statement commits, or fails to, only after its last row.
+        let rows = sqlx::query(
             "UPDATE uploads SET next_part = next_part + 1 WHERE object = ? RETURNING next_part - 1",
         )
         .bind(&object.0.as_bytes()[..])
-        .fetch_optional(&self.writer)
+        .fetch_all(&self.writer)
         .await?;
-        row.map(|row| {
-            u32::try_from(row.try_get::<i64, _>(0)?)
-                .map_err(|_| FilesError::Corrupt { what: "part number" })
-        })
-        .transpose()
+        rows.first()
+            .map(|row| {
+                u32::try_from(row.try_get::<i64, _>(0)?)
+                    .map_err(|_| FilesError::Corrupt { what: "part number" })
+            })
+            .transpose()
     }
 
     async fn insert_part(&self, object: ObjectId, part: Part) -> Result<PartOutcome, FilesError> {

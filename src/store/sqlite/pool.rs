@@ -2,8 +2,9 @@
 
 use std::{path::Path, time::Duration};
 
+use futures_util::FutureExt as _;
 use sqlx::{
-    SqlitePool,
+    Connection as _, SqliteConnection, SqlitePool,
     sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous},
 };
 
@@ -71,8 +72,19 @@ pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error
         .idle_timeout(None)
         .max_lifetime(None)
         .test_before_acquire(false)
+        .after_release(|connection, _| is_reusable(connection).boxed())
         .connect_with(options)
         .await
+}
+
+/// On a full disk or an I/O error SQLite rolls a transaction back by itself. The driver's own rollback then fails, and
+/// it believes ever after that the transaction is open. Such a connection is replaced.
+async fn is_reusable(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
+    if connection.is_in_transaction() {
+        // A dropped transaction's rollback may still be queued.
+        connection.ping().await?;
+    }
+    Ok(!connection.is_in_transaction())
 }
 
 /// Makes sure that nothing deleted is left in the files of a database. Every lesser checkpoint leaves old pages in the log file; readers of one moment can keep it from
