@@ -132,7 +132,8 @@ impl Service {
         let record =
             self.open_sealed(caller, Action::ReadSubmission, submission, opened, stated).await?;
         let owner = self.key(record.owner).await?;
-        let mut reader = Reader::of(self, caller, (&record, &owner));
+        let acting = self.as_case_officer(caller, &record).await?;
+        let mut reader = Reader::of(self, &acting, (&record, &owner));
         reader.counter_notices |= self.is_theirs(caller, &record).await?;
         Ok(reader)
     }

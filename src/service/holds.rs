@@ -21,6 +21,7 @@ use super::{
     authorize::{Action, Thing},
     custodians::CustodianTold,
     drafts::no_submission,
+    enroll::OPERATIONS,
     judge::Judgement,
     own_ids::require_own_id,
     releases::no_release,
@@ -95,7 +96,8 @@ impl Service {
                 for id in said.scope.submissions() {
                     let (record, _) =
                         self.submission_for(key, Action::ReadSubmission, id.0).await?;
-                    if record.program != program {
+                    // Officers of `operations` read only what their cases are about.
+                    if record.program != program && program != OPERATIONS {
                         return Err(no_submission(id.0));
                     }
                     if record.ordered {

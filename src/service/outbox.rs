@@ -12,6 +12,7 @@ use uuid::Uuid;
 
 use super::{
     Service, ServiceError,
+    cases::ALERTS,
     rounds::{LOOK_EVERY, next_round},
 };
 use crate::{
@@ -70,6 +71,7 @@ pub async fn keep_sending(service: Weak<Service>, mut courier: Option<Courier>) 
     let mut pause = LOOK_EVERY;
     loop {
         let Some(service) = next_round(&service, pause).await else { return };
+        service.route_notices().await;
         let round = service.send_due(courier.as_mut()).await;
         pause = match round {
             Ok(Round::Done) => LOOK_EVERY,
@@ -107,12 +109,22 @@ impl Service {
         let policies = self.policies();
         let letter = policies.letters().and_then(|letters| letters.get(occasion));
         let Some(letter) = letter else { return Ok(None) };
-        let (subject, body) = letter.fill(value);
+        self.message_of(about, occasion.as_str(), to, letter.fill(value)).await.map(Some)
+    }
+
+    /// A message with this subject and body.
+    pub(super) async fn message_of(
+        &self,
+        about: Uuid,
+        occasion: &str,
+        to: Addressee,
+        (subject, body): (String, String),
+    ) -> Result<NewMessage, ServiceError> {
         let written = Written { to: to.address, name: to.name, subject, body };
         let id = random_uuid(&*self.entropy);
         let sealed = self.seal_beside(about, &message_digest(id), &written).await?;
-        let (occasion, at) = (occasion.as_str().to_owned(), self.now());
-        Ok(Some(NewMessage { id, about, occasion, channel: Channel::Mail, sealed, at }))
+        let (occasion, at) = (occasion.to_owned(), self.now());
+        Ok(NewMessage { id, about, occasion, channel: Channel::Mail, sealed, at })
     }
 
     /// Seals what stands beside a case or hold under its key.
@@ -176,7 +188,7 @@ impl Service {
         Ok(Outgoing { id: record.id, at: record.queued_at, to, name, subject, body })
     }
 
-    /// Messages about a case, for the officers who handle it: when and with what success, not to whom.
+    /// Messages to the parties of a case, for the officers who handle it: when and with what success, not to whom.
     ///
     /// # Errors
     /// As [`Service::case`].
@@ -186,7 +198,9 @@ impl Service {
         case: Uuid,
     ) -> Result<Vec<MessageRecord>, ServiceError> {
         self.case_for(caller, case).await?;
-        Ok(self.ledger.outbox().about(case, MESSAGES_MAX).await?)
+        let mut messages = self.ledger.outbox().about(case, MESSAGES_MAX).await?;
+        messages.retain(|message| !ALERTS.contains(&message.occasion.as_str()));
+        Ok(messages)
     }
 }
 

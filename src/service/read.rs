@@ -50,7 +50,8 @@ impl Service {
         let not_found = || no_submission(submission);
         let record = self.ledger.submission(submission).await?.ok_or_else(not_found)?;
         let owner = self.key(record.owner).await?;
-        let caller = self.as_heir_of(caller, record.owner).await?;
+        let caller = self.as_case_officer(caller, &record).await?;
+        let caller = self.as_heir_of(&caller, record.owner).await?;
         let thing = Thing::Submission(&record, &owner);
         self.authorize(Some(&caller), Action::ReadSubmission, thing).map_err(|_| not_found())?;
         if action != Action::ReadSubmission {

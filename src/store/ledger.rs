@@ -17,9 +17,9 @@ pub use super::records::{
 };
 use super::{
     agreements::Agreements, cosignatures::Cosignatures, custodians::Custodians, legal::Legal,
-    outbox::Outbox, parties::Parties, people::People, recipients::Recipients, releases::Releases,
-    retention::Retention, search::Search, sessions::Sessions, timestamps::Timestamps, uses::Uses,
-    webhooks::Webhooks,
+    notices::Notices, outbox::Outbox, parties::Parties, people::People, recipients::Recipients,
+    releases::Releases, retention::Retention, search::Search, sessions::Sessions,
+    timestamps::Timestamps, uses::Uses, webhooks::Webhooks,
 };
 
 /// Name of one attempt to commit a batch, chosen by the sequencer.
@@ -399,6 +399,11 @@ pub trait Ledger: Send + Sync {
 
     /// How long content is kept.
     fn retention(&self) -> &dyn Retention;
+
+    /// Who handles public notices. Without this port only legal officers of `operations` do, and no one is alerted.
+    fn notices(&self) -> Option<&dyn Notices> {
+        None
+    }
 
     /// Messages to people.
     fn outbox(&self) -> &dyn Outbox;

@@ -12,6 +12,7 @@ pub mod files;
 pub mod keyring;
 pub mod ledger;
 pub mod legal;
+pub mod notices;
 pub mod outbox;
 pub mod parties;
 pub mod people;

@@ -60,6 +60,7 @@ pub struct Frame {
     origin: String,
     is_https: bool,
     is_packed: bool,
+    unhandled_notices: u32,
 }
 
 /// Somebody who is signed in.
@@ -87,7 +88,13 @@ impl Frame {
             }
             None => None,
         };
+        let unhandled_notices = match &member {
+            // A page about a failure has a frame too, so this must not fail.
+            Some(member) => app.service.unhandled_notices(&member.caller.key).await.unwrap_or(0),
+            None => 0,
+        };
         Self {
+            unhandled_notices,
             language: Language::of(&parts.headers),
             path: parts.uri.path().to_owned(),
             place: parts.uri.path_and_query().map_or("/", |it| it.as_str()).to_owned(),
@@ -102,6 +109,12 @@ impl Frame {
     #[must_use]
     pub const fn member(&self) -> Option<&Member> {
         self.member.as_ref()
+    }
+
+    /// The warning for an administrator while there are takedown notices that no legal officer can act on.
+    pub(crate) fn notice_warning(&self) -> Option<String> {
+        let count = self.unhandled_notices;
+        (count > 0).then(|| self.with("notices-unhandled", "count", count))
     }
 
     /// Whether they decide about objections.

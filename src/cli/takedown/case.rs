@@ -153,12 +153,17 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let shown =
+    let case =
         block_on(async { arguments.caller.connect().await?.case_shown(arguments.case).await })?;
-    output.heading(format_args!("case {}", shown.details.case.id));
-    output.line(told(&shown.details));
-    crate::cli::flags::tell_duplicates(&shown.duplicate_submissions, output);
-    output.json(&shown);
+    output.heading(format_args!("case {}", case.details.case.id));
+    output.line(told(&case.details));
+    for submission in &case.without_address {
+        output.line(format_args!(
+            "  no e-mail address is known for the contractor of {submission}: inform them by other means"
+        ));
+    }
+    crate::cli::flags::tell_duplicates(&case.duplicate_submissions, output);
+    output.json(&case);
     Ok(ExitCode::SUCCESS)
 }
 

@@ -8,7 +8,7 @@ use uuid::Uuid;
 use super::super::{client::Client, output::Failure};
 use crate::{
     http::routes::{
-        cases::{CaseDetails, CaseInfo, CaseOpenedInfo, ListInfo, OpenCaseRequest},
+        cases::{CaseDetails, CaseInfo, CaseOpenedInfo, CaseShown, ListInfo, OpenCaseRequest},
         holds::HoldInfo,
         notices::{NoticeAnswer, NoticeRequest},
         parties::{AnswerRequest, FollowedCaseInfo},
@@ -53,13 +53,9 @@ impl Client {
         Ok(self.case_shown(id).await?.details)
     }
 
-    /// The same with the duplicates of what it concerns.
-    pub(super) async fn case_shown(
-        &self,
-        id: Uuid,
-    ) -> Result<crate::http::routes::cases::CaseShown, Failure> {
-        let mut shown: crate::http::routes::cases::CaseShown =
-            self.get_signed(&format!("/api/v1/cases/{id}")).await?;
+    /// The same with all that is shown beside it.
+    pub(super) async fn case_shown(&self, id: Uuid) -> Result<CaseShown, Failure> {
+        let mut shown: CaseShown = self.get_signed(&format!("/api/v1/cases/{id}")).await?;
         let details = &mut shown.details;
         // It has room for the newest ones alone.
         if details.uses.len() == USES_MAX as usize {

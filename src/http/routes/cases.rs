@@ -144,6 +144,19 @@ pub struct ExtensionInfo {
     pub reason: String,
 }
 
+/// A case as it is shown to its officers.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub(crate) struct CaseShown {
+    #[serde(flatten)]
+    pub details: CaseDetails,
+    /// Submissions outside the case with the same files, for the first 200 that it concerns.
+    #[serde(default)]
+    pub duplicate_submissions: Vec<super::flags::DuplicateInfo>,
+    /// Concerned submissions whose contractor has no known e-mail address: an officer has to inform them.
+    #[serde(default)]
+    pub without_address: Vec<Uuid>,
+}
+
 /// A case, with all that its officers need for the next step.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CaseDetails {
@@ -390,22 +403,11 @@ async fn show(
     caller: Caller,
 ) -> Result<Json<CaseShown>, Problem> {
     let id = case_id(&id)?;
-    let details = app.service.case(&caller.key, id).await?.into();
+    let told = app.service.case(&caller.key, id).await?;
     let duplicates = app.service.duplicates_in_case(&caller.key, id).await?;
-    Ok(Json(CaseShown {
-        details,
-        duplicate_submissions: duplicates.into_iter().map(Into::into).collect(),
-    }))
-}
-
-/// A case, and the other submissions that have its content.
-#[derive(Debug, Serialize, Deserialize, ToSchema)]
-pub(crate) struct CaseShown {
-    #[serde(flatten)]
-    pub details: CaseDetails,
-    /// Submissions outside the case with the same files, for the first 200 that it concerns.
-    #[serde(default)]
-    pub duplicate_submissions: Vec<super::flags::DuplicateInfo>,
+    let duplicate_submissions = duplicates.into_iter().map(Into::into).collect();
+    let without_address = app.service.without_address(&told.concerned).await?;
+    Ok(Json(CaseShown { details: told.into(), duplicate_submissions, without_address }))
 }
 
 /// Keep a list of what a case concerns, for a step that names it (legal officers): lines SUBMISSION or

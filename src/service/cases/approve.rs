@@ -20,7 +20,8 @@ impl Service {
     ) -> Result<Judgement, ServiceError> {
         let case = said.case.0;
         let record = self.case_for(key, case).await?;
-        self.authorize(Some(key), Action::ApproveDestruction, Thing::Program(&record.program))?;
+        let office = Thing::Program(self.office_in(key, &record));
+        self.authorize(Some(key), Action::ApproveDestruction, office)?;
         let refused = |reason: &str| ServiceError::CaseStep {
             case,
             state: record.state,

@@ -85,6 +85,17 @@ impl Service {
         self.write_to_recipients().await
     }
 
+    /// Acknowledges a case that an officer has just opened, so that their next step finds it so. If that fails, the
+    /// next round does it.
+    pub(super) async fn acknowledge(&self, case: Uuid) {
+        let acknowledged = match self.case_record(case).await {
+            Ok(record) if record.state != CaseState::Received => Ok(()),
+            Ok(record) => self.follow(&record, Due::Acknowledge).await,
+            Err(error) => Err(error),
+        };
+        noted(case, acknowledged);
+    }
+
     async fn follow_all(&self, due: Due) -> Result<(), ServiceError> {
         let mut after = None;
         loop {

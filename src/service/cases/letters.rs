@@ -159,7 +159,7 @@ impl Service {
         }
     }
 
-    async fn kept_link(&self, case: Uuid) -> Result<Option<String>, ServiceError> {
+    pub(super) async fn kept_link(&self, case: Uuid) -> Result<Option<String>, ServiceError> {
         let Some(sealed) = self.ledger.outbox().case_link(case).await? else { return Ok(None) };
         let key = self.vault.existing_key(case).await?;
         open_beside(&key, case, &link_bound(case), &sealed).map(Some)

@@ -8,11 +8,7 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use super::super::{
-    Service, ServiceError,
-    authorize::{Action, Thing},
-    drafts::no_submission,
-};
+use super::super::{Service, ServiceError, drafts::no_submission};
 use crate::{
     store::{
         ledger::KeyRecord,
@@ -92,7 +88,7 @@ impl Service {
         }
         let form = "lines SUBMISSION or SUBMISSION SHA256, sorted, each ended by a line feed";
         let concerned = read(&bytes).ok_or_else(|| unusable(form))?;
-        self.require_concerned(&record, &concerned).await?;
+        self.require_concerned(self.office_in(caller, &record), &concerned).await?;
         let (named, bytes) = write(&concerned);
         self.store_small(case, sha256, bytes).await?;
         self.note_stated(case, &[sha256]).await;
@@ -114,6 +110,7 @@ impl Service {
     /// What a statement names.
     pub(super) async fn list(
         &self,
+        caller: &KeyRecord,
         record: &CaseRecord,
         named: Concerned,
     ) -> Result<Vec<ConcernedSubmission>, ServiceError> {
@@ -134,22 +131,20 @@ impl Service {
         if write(&concerned).0 != named {
             return Err(unusable("it has another number of lines"));
         }
-        self.require_concerned(record, &concerned).await?;
+        self.require_concerned(self.office_in(caller, record), &concerned).await?;
         Ok(concerned)
     }
 
-    /// A case concerns submissions of its program; one of `operations`, of any. What says which files a
+    /// Officers list submissions of their program; those of `operations`, of any. What says which files a
     /// submission has goes with all of it: the rest could not be read, searched or exported without.
     async fn require_concerned(
         &self,
-        record: &CaseRecord,
+        office: &str,
         concerned: &[ConcernedSubmission],
     ) -> Result<(), ServiceError> {
         for it in concerned {
             let found = self.ledger.submission(it.submission).await?;
-            let known = found.is_some_and(|found| {
-                found.program == record.program || record.program == OPERATIONS
-            });
+            let known = found.is_some_and(|found| found.program == office || office == OPERATIONS);
             if !known {
                 return Err(no_submission(it.submission));
             }
@@ -167,16 +162,16 @@ impl Service {
         Ok(())
     }
 
-    /// The case, if the caller handles cases of its program.
+    /// The case, if the caller handles cases of its program, or it is a notice that is referred to theirs.
     pub(in super::super) async fn case_for(
         &self,
         caller: &KeyRecord,
         case: Uuid,
     ) -> Result<CaseRecord, ServiceError> {
         let record = self.case_record(case).await?;
-        self.authorize(Some(caller), Action::HandleCases, Thing::Program(&record.program))
-            .map_err(|_| super::no_case(case))?;
-        Ok(record)
+        let is_theirs = self.handles_cases_of(caller, &record.program)
+            || self.is_referred_to(caller, &record).await?;
+        if is_theirs { Ok(record) } else { Err(super::no_case(case)) }
     }
 }
 

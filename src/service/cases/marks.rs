@@ -65,6 +65,16 @@ impl Service {
         Ok(marks)
     }
 
+    /// Fingerprints of submissions that a case may turn out to concern.
+    pub(super) async fn leads_of(
+        &self,
+        submissions: impl IntoIterator<Item = Uuid>,
+    ) -> Result<Vec<Hash>, ServiceError> {
+        let key = self.vault.submission_key(NOTICES).await?;
+        let lead = |id: Uuid| key.fingerprint("attestry/case-lead/v1", &id.to_string());
+        Ok(submissions.into_iter().map(lead).collect())
+    }
+
     /// The secret in the link of what an officer enters. It follows from the form, of which there is one
     /// with this id: sent twice it is the same, and with other words another.
     pub(super) async fn secret_of(

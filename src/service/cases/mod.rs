@@ -3,6 +3,7 @@
 //! What is said in a case is a statement under the case's own key. The rules in `takedown.toml` say
 //! which steps there are; here is found out whether what they ask for is there.
 
+mod alert;
 mod approve;
 mod attach;
 mod claimant;
@@ -17,6 +18,7 @@ mod next;
 pub mod notice;
 mod open;
 mod retention;
+mod route;
 mod said;
 mod step;
 mod submitter;
@@ -41,6 +43,7 @@ pub use self::{
 };
 
 pub(super) use self::{
+    alert::ALERTS,
     list::OPERATIONS,
     step::{DUPLICATE, ids_in},
     years::Counted,

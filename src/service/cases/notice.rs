@@ -171,7 +171,13 @@ impl Service {
             concerned: Vec::new(),
             marks,
         };
+        let is_entered = new.channel == CaseChannel::Officer;
         let case = self.open_case(new).await?;
+        if is_entered {
+            self.acknowledge(case).await;
+        } else {
+            self.follow_named(case).await;
+        }
         Ok(NoticeReceived { case, link })
     }
 

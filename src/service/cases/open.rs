@@ -61,7 +61,7 @@ impl NewCase {
 
 impl Service {
     /// Opens a case in the officer's program for somebody who wrote by other means, or for an order that
-    /// came on paper; answers with its id. Officers may say how it came and on which day.
+    /// came on paper; answers with its id once it is acknowledged. Officers may say how it came and on which day.
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`] if there is no such ground, nothing is
@@ -86,7 +86,7 @@ impl Service {
                 "say what was received, in at most {RECEIVED_BYTES_MAX} bytes"
             )));
         }
-        self.open_case(NewCase {
+        let new = NewCase {
             program: officer.program.clone(),
             ground: ground.to_owned(),
             channel: CaseChannel::Officer,
@@ -95,8 +95,10 @@ impl Service {
             link: None,
             concerned: Vec::new(),
             marks: Vec::new(),
-        })
-        .await
+        };
+        let case = self.open_case(new).await?;
+        self.acknowledge(case).await;
+        Ok(case)
     }
 
     /// Whether what a case on this ground concerns is locked as soon as that is known.

@@ -65,7 +65,7 @@ impl Service {
             return Err(ServiceError::Malformed { what: "ground", reason });
         }
         let new_list = match said.concerned {
-            Some(named) => Some(self.list(&record, named).await?),
+            Some(named) => Some(self.list(key, &record, named).await?),
             None => None,
         };
         // Whoever is a party stays one when a new list leaves them out, and what was ordered stays so.

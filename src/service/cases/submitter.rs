@@ -31,6 +31,8 @@ use crate::store::{
 
 /// Most submissions that one letter names.
 const NAMED_MAX: usize = 50;
+/// Submissions in one question.
+const SUBMISSIONS_AT_ONCE: usize = 200;
 
 /// A form that whoever submitted the content can object by.
 #[derive(Clone, Debug)]
@@ -154,6 +156,23 @@ impl Service {
             objected: own.map(|it| it.at).collect(),
             form,
         }))
+    }
+
+    /// Submissions that a case concerns whose contractor has no known e-mail address: an officer has to tell them.
+    pub(crate) async fn without_address(
+        &self,
+        concerned: &[ConcernedSubmission],
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let ids: Vec<Uuid> = concerned.iter().map(|it| it.submission).collect();
+        let mut found = Vec::new();
+        for page in ids.chunks(SUBMISSIONS_AT_ONCE) {
+            for record in self.ledger.people().submissions_among(page).await? {
+                if !record.ordered && self.key(record.owner).await?.person.is_none() {
+                    found.push(record.id);
+                }
+            }
+        }
+        Ok(found)
     }
 
     /// Letters to those who submitted what a step locks, decides about, returns or destroys.

@@ -1,5 +1,7 @@
 //! What a case looks like: to the officers who handle it, to whoever sent the notice, to everybody.
 
+use std::collections::HashSet;
+
 use attestry_policy::takedown::{Extension, State};
 use attestry_proof::{
     hash::Hash,
@@ -202,7 +204,25 @@ impl Service {
         let program = caller.program.as_str();
         self.authorize(Some(caller), Action::HandleCases, Thing::Program(program))?;
         let program = Some(program).filter(|program| *program != OPERATIONS);
-        Ok(self.ledger.legal().cases(program, before, CASES_MAX).await?)
+        let mut cases = self.ledger.legal().cases(program, before, CASES_MAX).await?;
+        cases.extend(self.referred(program, before, CASES_MAX).await?);
+        cases.sort_unstable_by_key(|record| std::cmp::Reverse(record.opened));
+        cases.truncate(CASES_MAX as usize);
+        Ok(cases)
+    }
+
+    /// Public notices that are referred to a program, newest first.
+    async fn referred(
+        &self,
+        program: Option<&str>,
+        before: LeafIndex,
+        limit: u32,
+    ) -> Result<Vec<CaseRecord>, ServiceError> {
+        let Some((program, notices)) = program.zip(self.ledger.notices()) else {
+            return Ok(Vec::new());
+        };
+        self.route_notices().await;
+        Ok(notices.routed_to(program, before, limit).await?)
     }
 
     /// As [`Service::cases`], each with the states it came to and the times that run.
@@ -231,10 +251,15 @@ impl Service {
         let program = caller.program.as_str();
         self.authorize(Some(caller), Action::HandleCases, Thing::Program(program))?;
         let program = Some(program).filter(|program| *program != OPERATIONS);
+        let mut open = self.ledger.legal().open_cases(program).await?;
+        let referred = self.referred(program, LeafIndex(u64::MAX), u32::MAX).await?;
+        let referred: HashSet<Uuid> = referred.iter().map(|record| record.id).collect();
+        if !referred.is_empty() {
+            let notices = self.ledger.legal().open_cases(Some(OPERATIONS)).await?;
+            open.extend(notices.into_iter().filter(|it| referred.contains(&it.record.id)));
+        }
         let mut board = Vec::new();
-        for OpenCase { record, history, countered, extensions } in
-            self.ledger.legal().open_cases(program).await?
-        {
+        for OpenCase { record, history, countered, extensions } in open {
             let clocks = times_of(history.clone(), countered)
                 .and_then(|times| self.clocks(&record, &times, &extensions));
             board.push(CaseOnBoard { record, history, clocks: running(clocks)? });

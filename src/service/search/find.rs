@@ -236,7 +236,7 @@ impl Service {
     ) -> Result<Option<String>, ServiceError> {
         let within = match looked_for.case {
             None => officer.program.clone(),
-            Some(case) => self.case_for(officer, case).await?.program,
+            Some(case) => self.office_in(officer, &self.case_for(officer, case).await?).to_owned(),
         };
         self.authorize(Some(officer), Action::HandleCases, Thing::Program(&within))?;
         let is_everywhere = within == OPERATIONS;
@@ -406,6 +406,9 @@ impl Service {
         };
         let payload = Payload::from(Record::new(Salt(self.random()), body)?);
         self.state_sealed(Subject::Submission(case), &payload, (vec![], vec![])).await?;
+        if officer.program == OPERATIONS {
+            self.add_leads(case, answer.found.iter().map(|it| it.0.id).collect()).await?;
+        }
         Ok(found)
     }
 }

@@ -22,8 +22,9 @@ use super::{
 };
 use crate::store::{
     agreements::Agreements, cosignatures::Cosignatures, custodians::Custodians, legal::Legal,
-    outbox::Outbox, parties::Parties, people::People, recipients::Recipients, releases::Releases,
-    retention::Retention, search::Search, timestamps::Timestamps, uses::Uses, webhooks::Webhooks,
+    notices::Notices, outbox::Outbox, parties::Parties, people::People, recipients::Recipients,
+    releases::Releases, retention::Retention, search::Search, timestamps::Timestamps, uses::Uses,
+    webhooks::Webhooks,
 };
 use crate::store::{
     ledger::{
@@ -455,6 +456,10 @@ impl Ledger for SqliteLedger {
 
     fn retention(&self) -> &dyn Retention {
         self
+    }
+
+    fn notices(&self) -> Option<&dyn Notices> {
+        Some(self)
     }
 
     fn outbox(&self) -> &dyn Outbox {

@@ -46,6 +46,7 @@ pub(super) fn ledger() -> Migrator {
         "0026_own_agreements",
         "0027_duplicates",
         "0028_unaddressed",
+        "0029_notice_routes",
     )
 }
 

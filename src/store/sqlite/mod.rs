@@ -13,6 +13,7 @@ pub mod keyring;
 pub mod ledger;
 mod legal;
 mod migrations;
+mod notices;
 mod outbox;
 mod parties;
 mod people;

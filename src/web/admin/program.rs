@@ -50,6 +50,8 @@ struct ProgramPage<'a> {
     may_release: bool,
     may_open: bool,
     may_set_retention: bool,
+    /// For whoever runs the service: whether some public notices would reach no one.
+    lacks_notice_officer: bool,
     /// Every program of the service, for whoever may open them.
     opened: Vec<Opened>,
     /// The last of them, if there are more.
@@ -143,6 +145,7 @@ pub(super) async fn show(
         may_invite,
         may_release: may(Action::CreateRelease),
         may_open,
+        lacks_notice_officer: may_open && app.service.lacks_notice_officer().await?,
         may_set_retention: may(Action::SetRetention),
         opened: opened.collect(),
         last_opened,

@@ -196,7 +196,7 @@ fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
         state: record.state.as_str(),
         received: f.time(history.first().map_or(0, |(_, at)| *at)),
         next: next.map(|clock| clock_of(f, clock)),
-        elsewhere: Some(record.program).filter(|it| it != program),
+        elsewhere: Some(record.program).filter(|it| it != program && it != OPERATIONS),
     }
 }
 
@@ -231,8 +231,8 @@ struct CasePage<'a> {
     missing: Vec<String>,
     /// Submissions, each with the lines that say what of it is meant.
     concerned: Vec<(Uuid, Vec<String>)>,
-    /// Whether their records are for officers of other programs.
-    is_elsewhere: bool,
+    /// Those whose contractor cannot be e-mailed.
+    without_address: Vec<Uuid>,
     copies: Copies,
     alike: Vec<String>,
     duplicates: Vec<crate::service::duplicates::CaseDuplicate>,
@@ -336,7 +336,7 @@ async fn show_case(
         copies: Copies::of(app, f, key, &told).await?,
         typed: refused.map_or_else(Typed::default, |refused| refused.typed),
         trouble,
-        is_elsewhere: told.record.program == OPERATIONS,
+        without_address: app.service.without_address(&told.concerned).await?,
         concerned: told.concerned.iter().map(|it| (it.submission, it.lines())).collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
         duplicates: app.service.duplicates_in_case(key, id).await?,

@@ -143,9 +143,19 @@ pub fn hold_telling(
     (id, scope): (Uuid, HoldScope),
     custodians: &[&Member],
 ) -> Draft {
+    hold_in(server, (officer, "pilot"), (id, scope), custodians)
+}
+
+/// The same by an officer of any program.
+pub fn hold_in(
+    server: &Server,
+    (officer, program): (&Member, &str),
+    (id, scope): (Uuid, HoldScope),
+    custodians: &[&Member],
+) -> Draft {
     let body = Hold {
         hold: SubmissionId(id),
-        program: read("pilot"),
+        program: read(program),
         scope,
         matter: read("Example v. Example, 26-cv-1"),
         authority: read("A letter of 2 February asks us to keep it."),

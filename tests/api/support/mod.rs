@@ -20,7 +20,7 @@ mod uses;
 pub use call::{Answer, Call};
 pub use cases::{
     Step, acknowledges, case_approval, case_extension, case_step, counter_notice, hold,
-    hold_acknowledged, hold_on, hold_release, hold_telling,
+    hold_acknowledged, hold_in, hold_on, hold_release, hold_telling,
 };
 pub use dossier::{Files, Work};
 pub use member::Member;

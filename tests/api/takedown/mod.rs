@@ -16,6 +16,7 @@ mod mail;
 mod notices;
 mod obstacles;
 mod retention;
+mod routing;
 mod same;
 mod search;
 mod sides;

@@ -103,11 +103,21 @@ copy-purge-confirmed = Keine Kopie mehr
 copy-failed = War nicht zu erreichen
 copy-escalated = Bei einer zuständigen Person
 
+# Notices and contractors that cannot be reached
+
+notices-unhandled = { $count ->
+    [one] Niemand aus der Rechtsabteilung kann { $count } Meldung bearbeiten, und ihre Fristen laufen.
+   *[other] Niemand aus der Rechtsabteilung kann { $count } Meldungen bearbeiten, und ihre Fristen laufen.
+}
+notices-invite = Jemanden aus der Rechtsabteilung einladen, mit Name und E-Mail-Adresse
+notices-no-officer = Im Programm „operations“ ist niemand aus der Rechtsabteilung. Eine Meldung, die sich keinem einzelnen Programm zuordnen lässt, erreicht niemanden, bis Sie jemanden einladen.
+office-without-address = Für die Auftragnehmer dieser Einreichungen ist keine E-Mail-Adresse bekannt, daher wird keine Benachrichtigung gesendet. Informieren Sie sie auf anderem Weg.
+
 # Records of others
 
 record-title = Akte einer Einreichung
 record-contractor = Wer einreicht
-record-elsewhere = Die Akte einer Einreichung können nur Zuständige des Programms öffnen, zu dem sie gehört.
+record-elsewhere = Um eine Einreichung eines anderen Programms zu öffnen, suchen Sie von einem Fall aus danach.
 record-files = Dateien ansehen
 side-request = Was verlangt war
 side-deliverable = Was eingereicht wurde

@@ -103,11 +103,21 @@ copy-purge-confirmed = No copy left
 copy-failed = Could not be told
 copy-escalated = With an officer
 
+# Notices and contractors that cannot be reached
+
+notices-unhandled = { $count ->
+    [one] No legal officer can act on { $count } takedown notice, and its deadlines are running.
+   *[other] No legal officer can act on { $count } takedown notices, and their deadlines are running.
+}
+notices-invite = Invite a legal officer, with name and e-mail address
+notices-no-officer = The program “operations” has no legal officer. A takedown notice that cannot be assigned to a single program will reach no one until you invite one.
+office-without-address = No e-mail address is known for the contractors of these submissions, so no notification is sent. Inform them by other means.
+
 # Records of others
 
 record-title = Record of a submission
 record-contractor = Contractor
-record-elsewhere = Only officers of the program that it belongs to can open the record of a submission.
+record-elsewhere = To open a submission of another program, search for it from a case.
 record-files = Look at the files
 side-request = What was asked for
 side-deliverable = What was handed in
