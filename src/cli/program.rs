@@ -2,6 +2,7 @@
 
 use std::{collections::HashSet, process::ExitCode};
 
+use attestry_proof::key::Thumbprint;
 use reqwest::Method;
 use uuid::Uuid;
 
@@ -26,6 +27,8 @@ pub enum Command {
     List(Caller),
     /// List who the members of a program are (administrators, legal officers).
     Members(MembersArguments),
+    /// Permanently erase a member's name and e-mail address (administrators, legal officers).
+    Forget(ForgetArguments),
     /// Show what a program need not keep much longer (legal officers, auditors), or set for how long
     /// it keeps content (administrators).
     Retention(RetentionArguments),
@@ -72,6 +75,19 @@ pub struct MembersArguments {
     caller: Caller,
 }
 
+/// Whom to erase.
+#[derive(clap::Args)]
+pub struct ForgetArguments {
+    /// Thumbprint of one of the member's keys, as `program members` lists it.
+    #[arg(allow_hyphen_values = true)]
+    thumbprint: String,
+    /// Confirm that it cannot be undone.
+    #[arg(long)]
+    yes: bool,
+    #[command(flatten)]
+    caller: Caller,
+}
+
 /// Whose content, and for how long it is kept.
 #[derive(clap::Args)]
 pub struct RetentionArguments {
@@ -104,6 +120,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Open(arguments) => open(arguments, output),
         Command::List(caller) => list(&caller, output),
         Command::Members(arguments) => members(&arguments, output),
+        Command::Forget(arguments) => forget(&arguments, output),
         Command::Retention(arguments) => retention(&arguments, output),
         Command::Agreement(arguments) => agreement::set(&arguments, output),
         Command::Work(arguments) => work(&arguments, output),
@@ -158,6 +175,23 @@ fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Fa
         ));
     }
     output.json(&serde_json::json!({ "program": arguments.name, "members": members }));
+    Ok(ExitCode::SUCCESS)
+}
+
+fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Failure> {
+    let key = Thumbprint::from_base64url(&arguments.thumbprint).ok_or_else(|| {
+        Failure::usage("a thumbprint has 43 characters; attestry program members lists them")
+    })?;
+    if !arguments.yes {
+        return Err(Failure::usage(
+            "this permanently erases the member's name and e-mail address, after which they cannot review and their \
+             work cannot be reviewed; run it again with --yes",
+        ));
+    }
+    let path = format!("/api/v1/keys/{key}/person");
+    block_on(async { arguments.caller.connect().await?.send_signed(Method::DELETE, &path).await })?;
+    output.good(format_args!("erased the name and e-mail address of {key}; keys and work stay"));
+    output.json(&serde_json::json!({ "erased": key.to_string() }));
     Ok(ExitCode::SUCCESS)
 }
 

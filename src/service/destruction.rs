@@ -4,10 +4,10 @@
 
 use std::collections::HashSet;
 
-use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint};
+use attestry_proof::{cose::Subject, hash::Hash};
 use uuid::Uuid;
 
-use super::{Service, ServiceError, own_ids::is_own_id, sealing::sealed_under};
+use super::{Service, ServiceError, own_ids::is_own_id};
 use crate::{
     log::journal::JournalRecord,
     store::{
@@ -119,29 +119,19 @@ impl Destroyer<'_> {
         Ok(self.vault.erase_files(case, files).await?)
     }
 
-    /// Destroys a person's name and address, and what was stated about their signing keys.
-    pub(super) async fn person(
-        self,
-        person: Uuid,
-        keys: &[Thumbprint],
-    ) -> Result<(), ServiceError> {
-        for key in keys {
-            if self.ledger.legal().is_holder_held(*key).await? {
-                return Err(ServiceError::OwnerOnHold);
+    /// Whether a legal hold covers a submission; for a person, them or any of their work.
+    pub(super) async fn is_held(self, id: Uuid) -> Result<bool, ServiceError> {
+        let legal = self.ledger.legal();
+        if !is_own_id(id) {
+            return Ok(legal.matters_on(id).await?.holds > 0);
+        }
+        for key in self.ledger.people().keys_of(id).await? {
+            if legal.is_holder_held(key.key.thumbprint()).await? {
+                return Ok(true);
             }
         }
-        let about_keys = keys.iter().map(|key| sealed_under(Subject::Key(*key)));
-        for subject in std::iter::once(person).chain(about_keys) {
-            // An officer chooses the id of a hold, and could have chosen this one before it was in use.
-            if self.ledger.legal().hold(subject).await?.is_none() {
-                self.vault.erase_submission(subject).await?;
-            }
-        }
-        Ok(())
-    }
-
-    async fn is_held(self, submission: Uuid) -> Result<bool, ServiceError> {
-        Ok(self.ledger.legal().matters_on(submission).await?.holds > 0)
+        // A hold that was given the person's ID shares their key.
+        Ok(legal.hold(id).await?.is_some())
     }
 
     /// What the log has a statement about is destroyed by an order only.

@@ -20,7 +20,13 @@ use attestry_proof::{
 use futures_util::future::join_all;
 use uuid::Uuid;
 
-use super::{Service, ServiceError, genesis::timestamp, own_ids::own_id, status::left_for_later};
+use super::{
+    Service, ServiceError,
+    genesis::timestamp,
+    own_ids::{is_own_id, own_id},
+    persons::ordered_with,
+    status::left_for_later,
+};
 use crate::{
     log::{
         LogError,
@@ -92,6 +98,7 @@ impl Service {
     /// # Errors
     /// A failing journal, store, vault or log; what is left is found again.
     pub async fn erase_due(&self) -> Result<u64, ServiceError> {
+        let _alone = self.erasing.lock().await;
         let (mut done, mut after) = (0, None);
         loop {
             let orders = self.ledger.legal().erasures_pending(after, PAGE).await?;
@@ -183,6 +190,7 @@ impl Service {
             };
             let (ordered, submission) = (order.ordered, order.target.submission);
             records.push(JournalRecord { submission, ordered, leaf: order.leaf, files });
+            records.extend(self.records_about_keys(order).await?);
             positions.push(ordered);
         }
         self.log.journal().append(&records)?;
@@ -331,7 +339,18 @@ impl Service {
         targets: impl Iterator<Item = &ConcernedSubmission>,
     ) -> Result<HashSet<Uuid>, ServiceError> {
         let targets: Vec<&ConcernedSubmission> = targets.collect();
-        let left = self.destroyer().ordered(&self.log.journal().records()?, &targets).await?;
+        let journal = self.log.journal().records()?;
+        let persons = targets.iter().map(|target| target.submission).filter(|id| is_own_id(*id));
+        let persons: Vec<Uuid> = persons.collect();
+        let about_keys = ordered_with(&journal, &persons);
+        let targets: Vec<&ConcernedSubmission> = targets.into_iter().chain(&about_keys).collect();
+        for person in &persons {
+            self.discard_mail_to(*person).await?;
+        }
+        let left = self.destroyer().ordered(&journal, &targets).await?;
+        for person in persons {
+            self.forget_person(person).await?;
+        }
         let whole = targets.iter().filter(|target| target.files.is_none());
         let whole: Vec<Uuid> = whole.map(|target| target.submission).collect();
         self.forget_documents();

@@ -8,7 +8,7 @@ use uuid::Uuid;
 use super::{Service, ServiceError, own_ids::own_id};
 
 /// Whose key the fingerprints are made with: that of an id nobody has.
-const ADDRESS_BOOK: Uuid = own_id(*b"attestry-address");
+pub(super) const ADDRESS_BOOK: Uuid = own_id(*b"attestry-address");
 
 impl Service {
     /// The fingerprint of an e-mail address in a program, however it is written.

@@ -181,7 +181,7 @@ impl Service {
 
     /// Erases the name and address of whoever holds a key and what links keys to the person, in
     /// every program: the caller must be allowed to in each. The keys stay valid; nothing is allowed
-    /// any more that asks who holds them. Whose work is on hold stays known.
+    /// any more that asks who holds them. Whose work is on hold stays known. The erasure is logged and journalled.
     ///
     /// # Errors
     /// [`ServiceError::UnknownKey`], [`ServiceError::Forbidden`], [`ServiceError::NotFound`],
@@ -195,20 +195,12 @@ impl Service {
         let record = self.key(key).await?;
         self.authorize(Some(caller), Action::ForgetPerson, Thing::Key(&record))?;
         let unknown = || ServiceError::NotFound { what: "person for the key", id: key.to_string() };
-        let person = record.person.ok_or_else(unknown)?;
+        let person = self.holder_of(&record).await?.ok_or_else(unknown)?;
         let keys = self.ledger.people().keys_of(person).await?;
         for key in &keys {
             self.authorize(Some(caller), Action::ForgetPerson, Thing::Key(key))?;
         }
-        let thumbprints: Vec<Thumbprint> = keys.iter().map(|key| key.key.thumbprint()).collect();
-        // The link first: a crash afterwards leaves a name that nothing leads to and that the next
-        // call finds gone from here.
-        self.destroyer().person(person, &thumbprints).await?;
-        self.ledger.people().forget_person(person).await?;
-        for key in &keys {
-            self.forget_key(key.key.thumbprint());
-        }
-        Ok(())
+        self.erase_person(caller, person).await
     }
 
     /// Name and address of a person; `None` once erased.

@@ -35,6 +35,7 @@ pub mod manifests;
 pub mod members;
 pub mod outbox;
 pub mod own_ids;
+mod persons;
 mod pieces;
 pub mod policies;
 pub mod programs;
@@ -113,6 +114,10 @@ pub struct Service {
     closing: CancellationToken,
     /// Orders to erase that could not be carried out, and the Unix second of the next try.
     stuck_orders: Mutex<HashMap<LeafIndex, i64>>,
+    /// Held while orders to erase are carried out, or one about a person is given.
+    erasing: tokio::sync::Mutex<()>,
+    /// Whether e-mail can be sent at all.
+    has_mail_server: AtomicBool,
     /// Held by whoever changes what submissions are found by.
     searched: tokio::sync::Mutex<()>,
     /// Held by whoever notes what was done about a recipient.
@@ -184,6 +189,8 @@ impl Service {
             janitor,
             closing: CancellationToken::new(),
             stuck_orders: Mutex::new(HashMap::new()),
+            erasing: tokio::sync::Mutex::new(()),
+            has_mail_server: AtomicBool::new(false),
             searched: tokio::sync::Mutex::new(()),
             escalating: tokio::sync::Mutex::new(()),
             deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),

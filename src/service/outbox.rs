@@ -3,7 +3,10 @@
 //! A message is sent at least once: if the service ends after a server took it and before that is
 //! noted, it goes again under the same Message-ID, by which mail programs know it.
 
-use std::{sync::Weak, time::Duration};
+use std::{
+    sync::{Weak, atomic::Ordering},
+    time::Duration,
+};
 
 use attestry_policy::letters::{Blank, Occasion};
 use attestry_proof::hash::Hash;
@@ -68,6 +71,9 @@ pub enum Round {
 /// Sends what is due until the service closes. Without a mail server messages wait, and are given
 /// up in the end like those that nobody takes.
 pub async fn keep_sending(service: Weak<Service>, mut courier: Option<Courier>) {
+    if let Some(service) = service.upgrade() {
+        service.has_mail_server.store(courier.is_some(), Ordering::Relaxed);
+    }
     let mut pause = LOOK_EVERY;
     loop {
         let Some(service) = next_round(&service, pause).await else { return };
@@ -175,6 +181,20 @@ impl Service {
             courier.close().await;
         }
         Ok(round)
+    }
+
+    /// E-mails to a person's address that are not sent yet.
+    pub(super) async fn unsent_to(&self, person: Uuid) -> Result<Vec<MessageRecord>, ServiceError> {
+        let Some(profile) = self.profile(person).await? else { return Ok(Vec::new()) };
+        let (address, mut unsent) = (profile.email.trim().to_lowercase(), Vec::new());
+        for (record, sealed) in self.ledger.outbox().due(Channel::Mail, i64::MAX, u32::MAX).await? {
+            // One that cannot be opened tells no address.
+            let outgoing = self.outgoing(&record, &sealed).await;
+            if outgoing.is_ok_and(|it| it.to.trim().to_lowercase() == address) {
+                unsent.push(record);
+            }
+        }
+        Ok(unsent)
     }
 
     async fn outgoing(

@@ -11,7 +11,7 @@ const COMMANDS: [&str; 29] = [
 /// Commands that have commands of their own.
 const GROUPS: [(&str, &[&str]); 10] = [
     ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
-    ("program", &["open", "list", "members", "retention", "agreement", "work"]),
+    ("program", &["open", "list", "members", "forget", "retention", "agreement", "work"]),
     ("policy", &["check", "explain", "replay"]),
     ("bench", &["append", "pack", "search", "takedown", "release", "verify"]),
     ("notice", &["send", "follow", "answer", "attach"]),

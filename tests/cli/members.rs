@@ -71,3 +71,17 @@ fn what_cannot_be_used_is_said() {
     let address = ["enroll", "--server", "localhost", "--code", "x", "--key", &me];
     attestry(&address).exits(USAGE).says("is not an address");
 }
+
+#[test]
+fn a_member_is_erased_by_a_command() {
+    let scene = Scene::new();
+    scene.join("main", "legal", "lena");
+    scene.join("main", "contractor", "cara");
+    let members = || scene.run("lena", &["program", "members", "main"]).exits(DONE).stdout;
+    let key = scene.thumbprint("cara");
+    scene.run("lena", &["program", "forget", &key]).exits(USAGE);
+    scene.run("me", &["program", "forget", &key, "--yes"]).exits(REFUSED);
+    assert!(members().contains("cara@example.org"));
+    scene.run("lena", &["program", "forget", &key, "--yes"]).exits(DONE);
+    assert!(!members().contains("cara@example.org"));
+}

@@ -157,6 +157,23 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
         block_on(async { arguments.caller.connect().await?.case_shown(arguments.case).await })?;
     output.heading(format_args!("case {}", case.details.case.id));
     output.line(told(&case.details));
+    for contractor in &case.contractors {
+        let fate = match contractor.identity.as_str() {
+            "erased-with-case" => {
+                "this is their own request, so carrying it out also erases their name and e-mail address (if it is \
+                 not, uphold it with --reason third-party-request)"
+            }
+            "still-needed" => {
+                "this is their own request, but they have other work or another program, so their name stays and the \
+                 case does not close by itself (attestry program forget, or close it with --reason contractor-kept)"
+            }
+            _ => {
+                "their name and e-mail address stay (if this is their own request, uphold it with --reason \
+                 contractor-request, or run attestry program forget)"
+            }
+        };
+        output.line(format_args!("  contractor {}: {fate}", contractor.key));
+    }
     for submission in &case.without_address {
         output.line(format_args!(
             "  no e-mail address is known for the contractor of {submission}: inform them by other means"

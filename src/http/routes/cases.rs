@@ -155,6 +155,19 @@ pub(crate) struct CaseShown {
     /// Concerned submissions whose contractor has no known e-mail address: an officer has to inform them.
     #[serde(default)]
     pub without_address: Vec<Uuid>,
+    /// In a case about personal data, the known contractors whose work it concerns.
+    #[serde(default)]
+    pub contractors: Vec<ContractorInfo>,
+}
+
+/// What a case about personal data does to a contractor's name and e-mail address.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub(crate) struct ContractorInfo {
+    /// Thumbprint of their key.
+    pub key: String,
+    /// `erased-with-case`: the request is theirs. `still-needed`: it is theirs, but they have other work or a key in
+    /// another program. `kept`: it is not known to be theirs.
+    pub identity: String,
 }
 
 /// A case, with all that its officers need for the next step.
@@ -407,7 +420,16 @@ async fn show(
     let duplicates = app.service.duplicates_in_case(&caller.key, id).await?;
     let duplicate_submissions = duplicates.into_iter().map(Into::into).collect();
     let without_address = app.service.without_address(&told.concerned).await?;
-    Ok(Json(CaseShown { details: told.into(), duplicate_submissions, without_address }))
+    let contractors = app.service.contractors_in(&told.record).await?.into_iter();
+    let contractors = contractors
+        .map(|it| ContractorInfo { key: it.key.to_string(), identity: it.identity.as_str().into() })
+        .collect();
+    Ok(Json(CaseShown {
+        details: told.into(),
+        duplicate_submissions,
+        without_address,
+        contractors,
+    }))
 }
 
 /// Keep a list of what a case concerns, for a step that names it (legal officers): lines SUBMISSION or

@@ -114,10 +114,14 @@ impl Service {
             Due::Order => return self.order_left(record).await,
             Due::Finish if !self.is_carried_out(record.id).await? => return Ok(()),
             Due::Finish => (CaseState::Propagating, MovedBecause::Erased),
-            Due::Close => match self.closes_because(record.id).await? {
-                Some(because) => (CaseState::Closed, because),
-                None => return self.escalate_late(record).await,
-            },
+            Due::Close => {
+                let are_erased = self.erase_requesters(record).await?;
+                match self.closes_because(record.id).await? {
+                    Some(because) if are_erased => (CaseState::Closed, because),
+                    Some(_) => return Ok(()),
+                    None => return self.escalate_late(record).await,
+                }
+            }
         };
         self.move_case(record, to, because).await
     }
@@ -199,7 +203,7 @@ impl Service {
 
     /// What the orders of a case rest on: the decision that another officer agreed to, and that
     /// agreement.
-    async fn decision(&self, record: &CaseRecord) -> Result<Decision, ServiceError> {
+    pub(super) async fn decision(&self, record: &CaseRecord) -> Result<Decision, ServiceError> {
         let approvals = self.ledger.legal().approvals_in(record.id).await?;
         let approval = approvals.last().ok_or(ServiceError::CaseStep {
             case: record.id,

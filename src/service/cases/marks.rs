@@ -159,7 +159,7 @@ fn mark(key: &SubmissionKey, kind: MarkKind, text: &str) -> Mark {
 }
 
 /// Letters and digits in words, however they were written.
-fn normal(text: &str) -> String {
+pub(super) fn normal(text: &str) -> String {
     let text: String = text.nfkc().flat_map(char::to_lowercase).collect();
     let words = text.split(|letter: char| !letter.is_alphanumeric());
     words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")

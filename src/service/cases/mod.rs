@@ -17,6 +17,7 @@ mod marks;
 mod next;
 pub mod notice;
 mod open;
+mod requester;
 mod retention;
 mod route;
 mod said;
@@ -42,6 +43,7 @@ pub use self::{
     years::YearOfCases,
 };
 
+pub(crate) use self::requester::Identity;
 pub(super) use self::{
     alert::ALERTS,
     list::OPERATIONS,

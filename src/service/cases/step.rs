@@ -91,6 +91,7 @@ impl Service {
             reason: refused.to_string(),
         })?;
         self.require_all_countered(&record, said.to, &ever).await?;
+        self.require_requesters_erased(&record, said.to).await?;
         let heard = self.require_heard(&record, said).await?;
         let mut preconditions = vec![Precondition::Case { case, at: record.step }];
         preconditions.extend(heard);

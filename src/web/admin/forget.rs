@@ -74,7 +74,7 @@ async fn page(
     let key = &reader.caller.key;
     let (record, profile) = find(app, key, thumbprint).await?;
     app.service.authorize(Some(key), Action::ForgetPerson, Thing::Key(&record))?;
-    if record.person.is_none() {
+    if app.service.holder_of(&record).await?.is_none() {
         return Err(Problem::not_found("nobody knows who holds this key"));
     }
     let status = status_of(trouble.as_ref());

@@ -98,7 +98,7 @@ pub(super) async fn find(
 
 /// Whether whoever has or had a key goes on with another one.
 async fn has_another(app: &AppState, record: &KeyRecord) -> Result<bool, Problem> {
-    let Some(person) = record.person else { return Ok(false) };
+    let Some(person) = app.service.holder_of(record).await? else { return Ok(false) };
     let keys = app.service.ledger().people().keys_of(person).await.map_err(ServiceError::from)?;
     let is_another = |it: &KeyRecord| it.revoked.is_none() && it.program == record.program;
     Ok(keys.iter().any(|it| is_another(it) && it.enrolled != record.enrolled))
@@ -127,7 +127,8 @@ async fn page(
             may_invite: has_ended
                 && !has_another
                 && may(Action::Invite, Thing::Program(&record.program)),
-            may_forget: record.person.is_some() && may(Action::ForgetPerson, Thing::Key(&record)),
+            may_forget: app.service.holder_of(&record).await?.is_some()
+                && may(Action::ForgetPerson, Thing::Key(&record)),
             may_set_terms: !has_ended
                 && record.roles.contains(Role::Consumer)
                 && may(Action::SetAgreement, Thing::Program(&record.program)),

@@ -38,7 +38,7 @@ use super::{
 use crate::{
     http::{App, AppState, problem::Problem, routes::attached::to_be_saved},
     service::{
-        cases::{Answer, CaseClock, CaseOnBoard, CaseTold, Notice, StepTold},
+        cases::{Answer, CaseClock, CaseOnBoard, CaseTold, Identity, Notice, StepTold},
         enroll::OPERATIONS,
     },
     store::{ledger::KeyRecord, legal::CaseApprovalRecord},
@@ -233,6 +233,8 @@ struct CasePage<'a> {
     concerned: Vec<(Uuid, Vec<String>)>,
     /// Those whose contractor cannot be e-mailed.
     without_address: Vec<Uuid>,
+    /// Keys of contractors, each with the message that says what the case does to their name and address.
+    contractors: Vec<(String, &'static str)>,
     copies: Copies,
     alike: Vec<String>,
     duplicates: Vec<crate::service::duplicates::CaseDuplicate>,
@@ -314,6 +316,7 @@ async fn show_case(
     let told = app.service.case(key, id).await?;
     let steps = app.service.next_steps(key, id).await?;
     let officers = app.service.told_in_case(key, id).await?;
+    let contractors = app.service.contractors_in(&told.record).await?;
     let titles = Titles::of(app)?;
     let history = told.history.iter().rev();
     let own = key.key.thumbprint();
@@ -337,6 +340,10 @@ async fn show_case(
         typed: refused.map_or_else(Typed::default, |refused| refused.typed),
         trouble,
         without_address: app.service.without_address(&told.concerned).await?,
+        contractors: contractors
+            .iter()
+            .map(|it| (it.key.to_string(), message_of(it.identity)))
+            .collect(),
         concerned: told.concerned.iter().map(|it| (it.submission, it.lines())).collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
         duplicates: app.service.duplicates_in_case(key, id).await?,
@@ -353,6 +360,14 @@ async fn show_case(
             .collect(),
     };
     Ok(f.show_as(status, Kept::No, &page))
+}
+
+const fn message_of(identity: Identity) -> &'static str {
+    match identity {
+        Identity::Erased => "contractor-erased-with-case",
+        Identity::Needed => "contractor-still-needed",
+        Identity::Kept => "contractor-kept",
+    }
 }
 
 /// Everything that was written for others, the newest first.

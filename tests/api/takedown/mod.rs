@@ -15,6 +15,7 @@ mod longer;
 mod mail;
 mod notices;
 mod obstacles;
+mod persons;
 mod retention;
 mod routing;
 mod same;

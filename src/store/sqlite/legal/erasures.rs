@@ -57,15 +57,18 @@ fn erasure_of(row: &SqliteRow) -> Result<ErasureRecord, StoreError> {
     })
 }
 
+/// Orders about submissions; one about a person is not counted.
 pub(super) async fn of_case(
     connection: &mut SqliteConnection,
     case: Uuid,
 ) -> Result<(u64, u64), StoreError> {
-    let (ordered, erased): (i64, i64) =
-        sqlx::query_as("SELECT count(*), count(erased_index) FROM erasures WHERE case_id = ?")
-            .bind(case.as_bytes().as_slice())
-            .fetch_one(connection)
-            .await?;
+    let (ordered, erased): (i64, i64) = sqlx::query_as(
+        "SELECT count(*), count(erased_index) FROM erasures
+             WHERE case_id = ? AND submission NOT IN (SELECT id FROM persons)",
+    )
+    .bind(case.as_bytes().as_slice())
+    .fetch_one(connection)
+    .await?;
     Ok((index_of(ordered)?.0, index_of(erased)?.0))
 }
 

@@ -19,7 +19,8 @@ pub(super) const OUTCOMES: &str = "
             AND state IN ('upheld', 'partly-upheld', 'rejected') ORDER BY leaf_index LIMIT 1),
         EXISTS (SELECT 1 FROM case_history WHERE case_id = id AND state = 'countered'),
         EXISTS (SELECT 1 FROM case_history WHERE case_id = id AND state = 'restored'),
-        (SELECT count(*) FROM erasures WHERE case_id = id AND erased_index IS NOT NULL)
+        (SELECT count(*) FROM erasures WHERE case_id = id AND erased_index IS NOT NULL
+            AND submission NOT IN (SELECT persons.id FROM persons))
     FROM cases WHERE opened_index > ? ORDER BY opened_index LIMIT ?";
 
 pub(super) async fn after(

@@ -111,6 +111,9 @@ notices-unhandled = { $count ->
 }
 notices-invite = Jemanden aus der Rechtsabteilung einladen, mit Name und E-Mail-Adresse
 notices-no-officer = Im Programm „operations“ ist niemand aus der Rechtsabteilung. Eine Meldung, die sich keinem einzelnen Programm zuordnen lässt, erreicht niemanden, bis Sie jemanden einladen.
+contractor-erased-with-case = Der Antrag stammt von der Person, die eingereicht hat. Mit seiner Ausführung werden auch ihr Name und ihre E-Mail-Adresse gelöscht. Stammt er von jemand anderem, wählen Sie diesen Grund, wenn Sie ihm stattgeben.
+contractor-still-needed = Der Antrag stammt von der Person, die eingereicht hat, aber sie hat hier weitere Arbeiten oder gehört einem anderen Programm an. Name und E-Mail-Adresse bleiben, und der Fall schließt sich nicht von selbst. Löschen Sie beides auf der Seite des Mitglieds, oder schließen Sie den Fall mit einer Begründung.
+contractor-kept = Name und E-Mail-Adresse der Person, die eingereicht hat, bleiben. Stammt der Antrag von ihr, wählen Sie diesen Grund, wenn Sie ihm stattgeben, oder löschen Sie beides auf der Seite des Mitglieds.
 office-without-address = Für die Auftragnehmer dieser Einreichungen ist keine E-Mail-Adresse bekannt, daher wird keine Benachrichtigung gesendet. Informieren Sie sie auf anderem Weg.
 
 # Records of others

@@ -111,6 +111,9 @@ notices-unhandled = { $count ->
 }
 notices-invite = Invite a legal officer, with name and e-mail address
 notices-no-officer = The program “operations” has no legal officer. A takedown notice that cannot be assigned to a single program will reach no one until you invite one.
+contractor-erased-with-case = This is the contractor’s own request. Carrying it out also erases their name and e-mail address. If it is someone else’s, choose that reason when you uphold it.
+contractor-still-needed = This is the contractor’s own request, but they have other work here or belong to another program. Their name and e-mail address stay, and the case does not close by itself. Erase them on the member’s page, or close the case and say why they stay.
+contractor-kept = The contractor’s name and e-mail address stay. If this is the contractor’s own request, choose that reason when you uphold it, or erase them on the member’s page.
 office-without-address = No e-mail address is known for the contractors of these submissions, so no notification is sent. Inform them by other means.
 
 # Records of others
