@@ -131,7 +131,7 @@ impl Run<'_> {
 fn only(file: &Path) -> Result<UsedMembers, Failure> {
     let unusable =
         |reason: &dyn std::fmt::Display| Failure::usage(format!("{}: {reason}", file.display()));
-    let text = std::fs::read_to_string(file).map_err(|error| unusable(&error))?;
+    let text = super::release::read_ids(file).map_err(|error| unusable(&error))?;
     named_members(&text).map_err(|error| unusable(&error))
 }
 

@@ -1,6 +1,6 @@
 //! The public word on a submission, one `status` statement for each change, without reasons.
 
-use std::{sync::Weak, time::Duration};
+use std::{collections::BTreeSet, sync::Weak, time::Duration};
 
 use attestry_proof::{
     cose::{ContentType, Subject},
@@ -22,6 +22,8 @@ use crate::{
 
 /// Submissions in one question.
 const PAGE: u32 = 100;
+/// Statuses that are checked in one round; most of them need nothing published.
+const CHECKS_PAGE: u32 = 500;
 /// Time after which the same words are another statement.
 const SAME_SECOND: Duration = Duration::from_millis(250);
 
@@ -52,15 +54,25 @@ impl Service {
     /// A failing store.
     pub async fn catch_up(&self) -> Result<(), ServiceError> {
         let undecided = self.ledger.people().submissions_undecided(PAGE).await?;
+        let mut is_behind = undecided.len() == PAGE as usize;
         let decisions = undecided.into_iter().map(|submission| async move {
             left_for_later(submission, self.decide_due(submission).await);
         });
         join_all(decisions).await;
         let due = self.ledger.people().submissions_due(PAGE).await?;
+        is_behind |= due.len() == PAGE as usize;
         let words = due.into_iter().map(|record| async move {
             left_for_later(record.id, self.publish_status(record.id).await);
         });
         join_all(words).await;
+        is_behind |= self.check_statuses().await.unwrap_or_else(|error| {
+            tracing::warn!(%error, "suspensions and recalls are checked later");
+            false
+        });
+        // Once all of a large change is published, so that few notices cover it.
+        if !is_behind && let Err(error) = self.notify_consumers().await {
+            tracing::warn!(%error, "consumers are notified later");
+        }
         if let Err(error) = self.remind_custodians().await {
             tracing::warn!(%error, "those whom holds name are told later");
         }
@@ -68,6 +80,27 @@ impl Service {
             tracing::warn!(%error, "what need not be kept is looked for later");
         }
         self.follow_cases().await
+    }
+
+    /// Publishes a page of changes between suspended and recalled; answers whether there may be more.
+    async fn check_statuses(&self) -> Result<bool, ServiceError> {
+        let Some(store) = self.ledger.releases().recalls() else { return Ok(false) };
+        let requests = store.status_checks(CHECKS_PAGE).await?;
+        let submissions: BTreeSet<Uuid> =
+            requests.iter().map(|(_, submission)| *submission).collect();
+        let checks = submissions.into_iter().map(|submission| async move {
+            let published = self.publish_status(submission).await;
+            let failed = published.is_err().then_some(submission);
+            left_for_later(submission, published);
+            failed
+        });
+        let failed: BTreeSet<Uuid> = join_all(checks).await.into_iter().flatten().collect();
+        let done = requests.iter().filter(|(_, submission)| !failed.contains(submission));
+        let done: Vec<i64> = done.map(|(request, _)| *request).collect();
+        if !done.is_empty() {
+            store.note_checked(&done).await?;
+        }
+        Ok(done.len() == CHECKS_PAGE as usize)
     }
 
     /// Publishes where a submission stands, if that is not what was published last.

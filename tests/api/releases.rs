@@ -1,6 +1,7 @@
 //! Releases: only what is cleared gets in, only those who may take it along, and that is logged.
 
 mod disclosure;
+mod recalls;
 
 use std::{collections::BTreeMap, io::Read as _, sync::Arc};
 

@@ -140,6 +140,56 @@ fn a_hold_on_one_member_passes_and_keeps_no_other() {
     assert_eq!(purged["taken_back"], json!([other]));
 }
 
+#[test]
+fn what_is_suspended_stays_with_a_consumer_whom_no_hold_names() {
+    let released = Released::taken_along();
+    let Released { scene, ids: [held, _] } = &released;
+    scene.join("pilot", "legal", "lena");
+    let matter = ["--matter", "Example v. Example", "--authority", "A letter of 2 February."];
+    let place = ["hold", "place", "--program", "pilot", "--submission", held, "--yes"];
+    let place_hold =
+        || scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json()["hold"].take();
+    let mut hold = place_hold();
+    let (release, state) = (scene.at("release"), scene.at("log.state"));
+    let judged = || {
+        followed(scene);
+        let synced = scene.run("lab", &["sync", "--state", &state]).exits(DONE).json();
+        let (_, report) = released.verify(&scene.path("release"), &["--status", &state]);
+        (synced, report["releases"][0]["findings"][0].clone())
+    };
+    for is_withdrawn in [false, true] {
+        if is_withdrawn {
+            end_hold(scene, hold.as_str().unwrap());
+            released.withdraw(held);
+            until("it is recalled", || (judged().0["recalled"] == json!([held])).then_some(()));
+            hold = place_hold();
+        }
+        let (synced, finding) = until("it is suspended", || {
+            Some(judged()).filter(|(synced, _)| synced["suspended"] == json!([held]))
+        });
+        assert_eq!((&synced["suspended"], &synced["recalled"]), (&json!([held]), &json!([])));
+        assert_eq!(finding["disposition"], "suspended", "{finding}");
+        assert!(finding["reason"].as_str().unwrap().contains("preserve your copies"), "{finding}");
+        let purged =
+            scene.run("lab", &[&["purge", &release], &ALL_GONE[..]].concat()).exits(DONE).json();
+        let outcome = [&purged["suspended"], &purged["removed"], &purged["confirmed"]];
+        assert_eq!(outcome, [&json!([held]), &json!([]), &json!([])], "{purged}");
+        assert!(
+            scene.path(&format!("release/submissions/{held}/request/request/mail.txt")).is_file()
+        );
+    }
+    end_hold(scene, hold.as_str().unwrap());
+    let finding = until("it is recalled", || {
+        let (synced, finding) = judged();
+        (synced["recalled"] == json!([held])).then_some(finding)
+    });
+    assert_eq!(
+        (&finding["code"], &finding["disposition"]),
+        (&json!("withdrawn"), &json!("recalled"))
+    );
+    assert_eq!(scene.run("lab", &["purge", &release]).exits(DONE).json()["removed"], json!([held]));
+}
+
 fn clear_with_another_request(scene: &Scene, id: &str) {
     fs::write(scene.path("request/mail.txt"), "Another request.\n").unwrap();
     fs::write(scene.path("work/large.bin"), vec![9; 200_000]).unwrap();
@@ -192,7 +242,9 @@ fn a_case_still_gets_what_was_cleared_again_without_the_erased_file() {
     let released = Released::taken_along();
     let taken = Taken { directory: released.scene.path("release"), released };
     let (scene, changed) = (&taken.released.scene, &taken.released.ids[1]);
-    erase_file(scene, changed, &scene.path("request/mail.txt"));
+    // A file that the other member does not have.
+    let file = format!("release/submissions/{changed}/deliverable/work/large.bin");
+    erase_file(scene, changed, &scene.path(&file));
     assert_eq!(taken.removals()[0]["submissions"], json!([changed]));
     clear_with_another_request(scene, changed);
 

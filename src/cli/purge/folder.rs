@@ -162,7 +162,7 @@ impl Folder {
             listed.insert(submission);
             Ok(())
         });
-        read.map_err(|error| self.unusable(&error))?;
+        read.map_err(|error| self.unusable(&format_args!("{OPENINGS}: {error}")))?;
         Ok(listed)
     }
 

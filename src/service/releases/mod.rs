@@ -5,6 +5,7 @@ mod evidence;
 mod facts;
 mod links;
 mod narrowed;
+mod notify;
 pub(super) mod recall;
 mod select;
 mod stream;

@@ -47,6 +47,7 @@ pub(super) fn ledger() -> Migrator {
         "0027_duplicates",
         "0028_unaddressed",
         "0029_notice_routes",
+        "0030_recalls",
     )
 }
 

@@ -1,0 +1,258 @@
+//! Each reason for which a released member stops being usable suspends it or recalls it, alike in the log, the feed,
+//! the pages and the notices.
+
+use attestry::{
+    service::policies::Policies,
+    webhook::{Caller, Reach},
+};
+use attestry_proof::payload::{
+    Payload, StatementKind,
+    hold::HoldScope,
+    recall::Disposition::{self, Recalled, Suspended},
+    withdrawal::{Purpose, Scope},
+};
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+use crate::{
+    recipients::Taken,
+    sessions::sign_in,
+    support::{
+        MailServer, Receiver, Step, Work, case_approval, courier, fsck, hold, hold_on, hold_release,
+    },
+    takedown::matter_id,
+};
+
+impl Taken {
+    async fn hold(&self, scope: HoldScope) -> Uuid {
+        let (id, officer) = (matter_id(), &self.officers.first);
+        self.server().send(&hold(self.server(), officer, id, scope), officer).await.status(201);
+        id
+    }
+
+    async fn release_hold(&self, id: Uuid) {
+        let officer = &self.officers.first;
+        self.server().send(&hold_release(self.server(), officer, id), officer).await.status(201);
+    }
+
+    /// What the newest public status means for release 1.0.
+    async fn in_log(&self, work: &Work) -> Option<Disposition> {
+        let path = format!("/api/v1/submissions/{}/custody?purpose=legal", work.id);
+        let custody =
+            self.server().get(path).by(&self.officers.first).send().await.status(200).json();
+        let last = custody.as_array().unwrap().iter().rfind(|it| it["kind"] == "status").unwrap();
+        let path = format!("/api/v1/payloads/{}", last["payload_sha256"].as_str().unwrap());
+        let payload = self.server().get(path).send().await.status(200).body;
+        let Ok(Payload::Status(said)) = Payload::parse(&payload, false) else { panic!("{last}") };
+        let release = self.server().get("/api/v1/programs/pilot/releases/1.0").by(&self.lab);
+        let judged_at = release.send().await.status(200).json()["judged_at"].as_u64().unwrap();
+        let is_cleared = said.body().purposes.contains(&Purpose::Evaluation);
+        Disposition::of(
+            (said.body().status, said.recall()),
+            is_cleared,
+            (Purpose::Evaluation, judged_at),
+        )
+    }
+
+    /// Waits until the log says so; the feed's newest entry has to agree.
+    async fn becomes(&self, work: &Work, required: Option<Disposition>) {
+        let settled = async || {
+            self.server().service.catch_up().await.unwrap();
+            (self.in_log(work).await == required).then_some(())
+        };
+        self.officers.until(&format!("{required:?}"), settled).await;
+        self.server().service.catch_up().await.unwrap();
+        assert_eq!(self.in_log(work).await, required, "and it stays so");
+        let Some(required) = required else { return };
+        let feed =
+            self.server().get("/api/v1/withdrawals").by(&self.lab).send().await.status(200).json();
+        let all = feed["withdrawals"].as_array().unwrap();
+        let newest = all.iter().rfind(|it| it["submission"] == json!(work.id)).unwrap();
+        assert_eq!(newest["disposition"], required.as_str(), "{feed}");
+        let reads_as_final = newest["status"] == "withdrawn" || newest["status"] == "erased";
+        assert!(required == Recalled || !reads_as_final, "{newest}");
+    }
+
+    async fn asked_to_remove(&self) -> Value {
+        self.server().get("/api/v1/removals").by(&self.lab).send().await.status(200).json()
+    }
+
+    /// A webhook of the lab, and its secret.
+    async fn listening(&self) -> (Receiver, String) {
+        let receiver = Receiver::start(&[]).await;
+        let call = self.server().post("/api/v1/webhooks").json(&json!({ "url": receiver.url }));
+        let webhook = call.by(&self.lab).send().await.status(201).json();
+        (receiver, webhook["secret"].as_str().unwrap().to_owned())
+    }
+
+    /// The one call that is due has this type, and is about these submissions.
+    async fn is_called(
+        &self,
+        (receiver, secret): &mut (Receiver, String),
+        kind: &str,
+        about: &[Uuid],
+    ) {
+        self.server().service.call_due(&Caller::new(Reach::Loopback).unwrap()).await.unwrap();
+        let said = receiver.next().await.verified(secret);
+        let named = &said["data"]["releases"][0]["submissions"];
+        assert_eq!((&said["type"], named), (&json!(kind), &json!(about)), "{said}");
+        receiver.is_left_alone();
+    }
+
+    async fn page(&self, path: &str) -> String {
+        let cookie = sign_in(self.server(), &self.lab).await.cookie();
+        let page = self.server().get(path).header("cookie", cookie).send().await.status(200);
+        String::from_utf8(page.body).unwrap()
+    }
+}
+
+#[tokio::test]
+async fn a_hold_suspends_and_defers_a_withdrawal_until_it_is_released() {
+    let taken = Taken::new().await;
+    let (work, mut hook) = (&taken.works[0], taken.listening().await);
+    let hold = taken.hold(hold_on(&[work.id])).await;
+    taken.becomes(work, Some(Suspended)).await;
+    taken.is_called(&mut hook, "release.suspended", &[work.id]).await;
+    let mut post = MailServer::start().await;
+    taken.server().service.send_due(Some(&mut courier(post.port))).await.unwrap();
+    let mail = loop {
+        let mail = post.next().await;
+        if mail["to"] == json!(["lab@example.org"]) {
+            break mail.to_string();
+        }
+    };
+    assert!(mail.contains("keep every copy") && mail.contains(&work.id.to_string()), "{mail}");
+    assert!(["hold", "Example v.", "purge"].iter().all(|word| !mail.contains(word)), "{mail}");
+
+    taken.officers.withdrawn(work).await;
+    taken.becomes(work, Some(Suspended)).await;
+    assert_eq!(taken.asked_to_remove().await, json!([]));
+    let page = taken.page("/releases/1.0").await;
+    assert!(
+        page.contains("preserve your copies") && !page.contains("Delete your copies"),
+        "{page}"
+    );
+
+    taken.release_hold(hold).await;
+    taken.becomes(work, Some(Recalled)).await;
+    assert_eq!(taken.asked_to_remove().await[0]["submissions"], json!([work.id]));
+    taken.is_called(&mut hook, "recipient.asked", &[work.id]).await;
+    let page = taken.page("/releases/1.0").await;
+    assert!(
+        page.contains("Delete your copies") && !page.contains("preserve your copies"),
+        "{page}"
+    );
+    fsck(taken.officers.server).await;
+}
+
+#[tokio::test]
+async fn a_hold_on_a_release_also_suspends_what_was_recalled_before() {
+    let taken = Taken::new().await;
+    let [gone, other] = &taken.works;
+    taken.officers.withdrawn(gone).await;
+    taken.becomes(gone, Some(Recalled)).await;
+    let hold = taken.hold(HoldScope::Release("1.0".parse().unwrap())).await;
+    taken.becomes(gone, Some(Suspended)).await;
+    taken.becomes(other, Some(Suspended)).await;
+    assert_eq!(taken.asked_to_remove().await, json!([]));
+    taken.release_hold(hold).await;
+    taken.becomes(gone, Some(Recalled)).await;
+    taken.becomes(other, None).await;
+}
+
+#[tokio::test]
+async fn withdrawing_the_purpose_recalls_and_a_hold_defers_that_too() {
+    let taken = Taken::new().await;
+    let ([free, held], mut hook) = (&taken.works, taken.listening().await);
+    let only = |purpose| Scope::Purposes(vec![purpose]);
+    taken.officers.withdraw_for(free.id, only(Purpose::Training)).await;
+    taken.becomes(free, None).await;
+    taken.officers.withdraw_for(free.id, only(Purpose::Evaluation)).await;
+    taken.becomes(free, Some(Recalled)).await;
+    taken.is_called(&mut hook, "consent.narrowed", &[free.id]).await;
+
+    let hold = taken.hold(hold_on(&[held.id])).await;
+    taken.officers.withdraw_for(held.id, only(Purpose::Evaluation)).await;
+    taken.becomes(held, Some(Suspended)).await;
+    taken.is_called(&mut hook, "release.suspended", &[held.id]).await;
+    taken.release_hold(hold).await;
+    taken.becomes(held, Some(Recalled)).await;
+    taken.is_called(&mut hook, "release.recalled", &[held.id]).await;
+    fsck(taken.officers.server).await;
+}
+
+#[tokio::test]
+async fn an_amendment_suspends_unless_it_refuses_the_purpose() {
+    let taken = Taken::new().await;
+    let (server, owner, work) = (taken.server(), &taken.officers.owner, &taken.works[0]);
+    server.send(&work.statement(server, owner, StatementKind::Effort), owner).await.status(201);
+    taken.becomes(work, Some(Suspended)).await;
+    let own_work = work.statement(server, owner, StatementKind::OwnWork);
+    let refusing = own_work.edit(r#""evaluation":"granted""#, r#""evaluation":"refused""#);
+    server.send(&refusing, owner).await.status(201);
+    taken.becomes(work, Some(Recalled)).await;
+}
+
+#[tokio::test]
+async fn new_rules_suspend_also_for_one_purpose_alone() {
+    let taken = Taken::new().await;
+    let (service, work, mut hook) =
+        (&taken.server().service, &taken.works[0], taken.listening().await);
+    let before = service.policies().files().to_vec();
+    let mut files = before.clone();
+    let (_, rules) = files.iter_mut().find(|(path, _)| path == "clearance.cedar").unwrap();
+    rules.extend(
+        br#"
+        @id("no-evaluation") @says("nothing is cleared for evaluation") @missing("consent")
+        forbid (principal, action == Attestry::Action::"grantClearance", resource is Attestry::Dossier)
+        when { resource.purpose == Attestry::Purpose::"evaluation" };"#,
+    );
+    let mut both = taken.works.each_ref().map(|work| work.id);
+    both.sort();
+    for (files, required) in [(files, Some(Suspended)), (before, None)] {
+        service.adopt_policies(Policies::load(files).unwrap()).await.unwrap();
+        taken.becomes(work, required).await;
+        let kind = if required.is_some() { "release.suspended" } else { "release.reinstated" };
+        service.call_due(&Caller::new(Reach::Loopback).unwrap()).await.unwrap();
+        // The service's own round may have come between the two.
+        let mut told = Vec::new();
+        while told.len() < both.len() {
+            let said = hook.0.next().await.verified(&hook.1);
+            assert_eq!(said["type"], kind);
+            let named = said["data"]["releases"][0]["submissions"].clone();
+            told.extend(serde_json::from_value::<Vec<Uuid>>(named).unwrap());
+        }
+        told.sort();
+        assert_eq!(told, both);
+    }
+}
+
+#[tokio::test]
+async fn a_takedown_suspends_until_its_files_are_erased() {
+    let taken = Taken::new().await;
+    let Taken { officers, works: [work, whole], .. } = &taken;
+    let (server, first) = (taken.server(), &officers.first);
+    let received = json!({ "ground": "gdpr-erasure", "received": "A letter." });
+    let opened = server.post("/api/v1/cases").json(&received).by(first).send().await.status(201);
+    let case = opened.json()["case"].as_str().unwrap().parse().unwrap();
+    officers.reaches(case, "acknowledged").await;
+    let list = server.case_list(first, case, &[format!("{} {}", work.id, work.file())]).await;
+    server.step(first, case, &Step::new("triaged", "content-identified").concerns(list)).await;
+    taken.becomes(work, Some(Suspended)).await;
+    server.step(first, case, &Step::new("quarantined", "content-locked")).await;
+    let hold = taken.hold(hold_on(&[work.id])).await;
+    server.step(first, case, &Step::new("reviewing", "review-begun")).await;
+    server
+        .step(first, case, &Step::new("upheld", "erasure-due").because("It is about them."))
+        .await;
+    let approval =
+        case_approval(server, &officers.second, &server.case(&officers.second, case).await);
+    server.send(&approval, &officers.second).await.status(201);
+    taken.becomes(work, Some(Suspended)).await;
+
+    taken.release_hold(hold).await;
+    server.step(first, case, &Step::new("remediating", "erasure-approved")).await;
+    taken.becomes(work, Some(Recalled)).await;
+    officers.objected(whole).await;
+    taken.becomes(whole, Some(Recalled)).await;
+}
