@@ -150,12 +150,33 @@ fn read_content(path: &Path) -> Result<Content, KeyFileError> {
         return Err(not_a_key());
     }
     let bytes = Zeroizing::new(fs::read(path).map_err(|source| io_error(path, source))?);
-    let pem = std::str::from_utf8(&bytes).map_err(|_| not_a_key())?;
-    match SecretDocument::from_pem(pem) {
+    match SecretDocument::from_pem(&strict_pem(&bytes).ok_or_else(not_a_key)?) {
         Ok((PLAIN, key)) => Ok(Content::Plain(key)),
         Ok((PROTECTED, key)) => Ok(Content::Protected(key)),
         _ => Err(not_a_key()),
     }
+}
+
+/// The one private key of a file in the strict form of RFC 7468, whatever an editor or a mail program did to its white
+/// space, line endings and encoding. Text around the key is ignored.
+fn strict_pem(bytes: &[u8]) -> Option<Zeroizing<String>> {
+    const LINE_CHARACTERS: usize = 64;
+    // PEM is ASCII, so this also reads UTF-16 and drops byte order marks. Sized so that no buffer moves and leaves a copy.
+    let mut text = Zeroizing::new(String::with_capacity(bytes.len()));
+    text.extend(bytes.iter().filter(|byte| byte.is_ascii_graphic()).map(|byte| char::from(*byte)));
+    let mut blocks = [PLAIN, PROTECTED].into_iter().flat_map(|label| {
+        let begin = format!("-----BEGIN{}-----", label.replace(' ', ""));
+        text.split(&begin).skip(1).map(|rest| (label, rest)).collect::<Vec<_>>()
+    });
+    let (label, rest) = blocks.next().filter(|_| blocks.next().is_none())?;
+    let (base64, _) = rest.split_once(&format!("-----END{}-----", label.replace(' ', "")))?;
+    let mut pem = Zeroizing::new(String::with_capacity(2 * text.len()));
+    pem.extend(["-----BEGIN ", label, "-----\n"]);
+    for line in base64.as_bytes().chunks(LINE_CHARACTERS) {
+        pem.extend([std::str::from_utf8(line).ok()?, "\n"]);
+    }
+    pem.extend(["-----END ", label, "-----\n"]);
+    Some(pem)
 }
 
 fn signer(path: &Path, key: &SecretDocument) -> Result<LocalSigner, KeyFileError> {
@@ -306,6 +327,29 @@ fn io_error(path: &Path, source: io::Error) -> KeyFileError {
 mod tests {
     use super::*;
     use crate::{entropy::OsEntropy, keys::Signer as _};
+
+    #[test]
+    fn a_key_is_read_as_editors_save_it() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("key.pem");
+        let key = create(&path, &crate::entropy::OsEntropy).unwrap().to_pkcs8_der().unwrap();
+        let pem = fs::read_to_string(&path).unwrap();
+        let windows = format!("\u{feff}{}", pem.replace('\n', "\r\n"));
+        for saved in [
+            format!("{pem}\n\n  \n").into_bytes(),
+            format!("My key:\n\n  {}Regards\n", pem.replace('\n', " \n  ")).into_bytes(),
+            pem.trim_end().replace('\n', " ").into_bytes(),
+            windows.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            windows.into_bytes(),
+        ] {
+            fs::write(&path, saved).unwrap();
+            assert_eq!(read(&path).unwrap().to_pkcs8_der().unwrap().as_bytes(), key.as_bytes());
+        }
+        for unusable in [pem.repeat(2), pem[..pem.len() / 2].to_owned()] {
+            fs::write(&path, unusable).unwrap();
+            assert!(matches!(read(&path), Err(KeyFileError::NotAKey { .. })));
+        }
+    }
 
     #[test]
     fn a_key_is_read_back_and_never_overwritten() {
