@@ -17,3 +17,17 @@ impl Clock for SystemClock {
         Utc::now()
     }
 }
+
+/// How one clock compares with another that it is `ahead_s` seconds ahead of: "2 minutes ahead of", "3 hours behind".
+pub(crate) fn difference(ahead_s: i64) -> String {
+    let seconds = ahead_s.unsigned_abs();
+    let (unit, name) = match seconds {
+        0..55 => (1, "second"),
+        55..7200 => (60, "minute"),
+        7200..172_800 => (3600, "hour"),
+        _ => (86_400, "day"),
+    };
+    let count = (seconds + unit / 2) / unit;
+    let plural = if count == 1 { "" } else { "s" };
+    format!("{count} {name}{plural} {}", if ahead_s < 0 { "behind" } else { "ahead of" })
+}

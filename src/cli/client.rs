@@ -1,11 +1,14 @@
 //! The service's API as the commands use it: every request is signed by the caller's key.
 
 mod files;
+mod refusal;
+mod transfer;
 
 use std::{
     fs::File,
     io::{self, Write as _},
     path::Path,
+    sync::atomic::{AtomicI64, Ordering},
     time::Duration,
 };
 
@@ -15,9 +18,8 @@ use attestry_proof::{
     size::{LeafIndex, TreeSize},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use bytes::Bytes;
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
-use reqwest::{Method, RequestBuilder, Response};
+use reqwest::{Method, RequestBuilder, Response, header::DATE};
 use serde::{Serialize, de::DeserializeOwned};
 use uuid::Uuid;
 
@@ -40,14 +42,16 @@ use crate::{
         },
     },
     keys::{LocalSigner, Signer as _, file::create_private_directory},
-    service::custody::CUSTODY_EVENTS_MAX,
+    service::{custody::CUSTODY_EVENTS_MAX, register::ISSUED_AT_AHEAD_MAX_S},
 };
 
 pub use files::Part;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
-/// Longest wait for the service to answer anything.
-const READ_TIMEOUT: Duration = Duration::from_secs(60);
+/// Longest time in which no byte of a request or its answer moves.
+const SILENCE_MAX: Duration = Duration::from_secs(60);
+/// Largest difference between the clocks that request tokens make up for.
+const CLOCK_CORRECTION_S_MAX: i64 = 15 * 60;
 
 /// A connection to a service, with or without a key.
 pub struct Client {
@@ -58,6 +62,8 @@ pub struct Client {
     pin: Option<Pin>,
     /// Why sealed content is opened, if it is not one's own.
     purpose: Option<String>,
+    /// Seconds by which this machine's clock is ahead of the `Date` of the latest answer.
+    clock_ahead_s: AtomicI64,
 }
 
 struct Identity {
@@ -81,11 +87,18 @@ impl Client {
         let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let http = reqwest::Client::builder()
             .connect_timeout(CONNECT_TIMEOUT)
-            .read_timeout(READ_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .build()
             .map_err(|error| Failure::service(format!("no HTTP client: {error}")))?;
-        Ok(Self { http, base, identity: None, origin: String::new(), pin: None, purpose: None })
+        Ok(Self {
+            http,
+            base,
+            identity: None,
+            origin: String::new(),
+            pin: None,
+            purpose: None,
+            clock_ahead_s: AtomicI64::new(0),
+        })
     }
 
     /// A client that signs for the log of a pin, once the service has shown that it is this log.
@@ -175,7 +188,8 @@ impl Client {
             reqwest::Url::parse(&url).map_err(|error| Failure::usage(format!("{url}: {error}")))?;
         let mut without_query = parsed.clone();
         without_query.set_query(None);
-        let now = SystemClock.now().timestamp();
+        let correction = Some(self.clock_ahead_s()).filter(|s| s.abs() <= CLOCK_CORRECTION_S_MAX);
+        let now = SystemClock.now().timestamp() - correction.unwrap_or(0);
         let mut token_id = [0_u8; 16];
         OsEntropy.fill(&mut token_id);
         let issuer = signer.public_key().thumbprint();
@@ -275,22 +289,44 @@ impl Client {
     }
 
     async fn send(&self, request: RequestBuilder) -> Result<Response, Failure> {
-        let response = request.send().await.map_err(|error| self.unreachable(&error))?;
+        let response = self.exchange(request).await?;
         if response.status().is_success() {
             return Ok(response);
         }
-        Err(refusal(response).await)
+        Err(refusal::refusal(response, self.clock_ahead_s()).await)
     }
 
-    fn unreachable(&self, error: &reqwest::Error) -> Failure {
-        let mut cause: &dyn std::error::Error = error;
-        while let Some(source) = cause.source() {
-            cause = source;
+    /// The answer to a request, whatever its status.
+    async fn exchange(&self, request: RequestBuilder) -> Result<Response, Failure> {
+        let response = transfer::exchange(request, SILENCE_MAX).await.map_err(|error| {
+            Failure::service(format!(
+                "{} cannot be reached: {}; is the service running there?",
+                self.base,
+                root_cause(&*error)
+            ))
+        })?;
+        let date = response.headers().get(DATE).and_then(|date| date.to_str().ok());
+        if let Some(date) = date.and_then(|date| chrono::DateTime::parse_from_rfc2822(date).ok()) {
+            let ahead_s = SystemClock.now().timestamp() - date.timestamp();
+            self.clock_ahead_s.store(ahead_s, Ordering::Relaxed);
         }
-        Failure::service(format!(
-            "{} cannot be reached: {cause}; is the service running there?",
-            self.base
-        ))
+        Ok(response)
+    }
+
+    fn clock_ahead_s(&self) -> i64 {
+        self.clock_ahead_s.load(Ordering::Relaxed)
+    }
+
+    /// Refuses a clock by which nothing that is signed now would get into the log.
+    pub(super) fn require_clock(&self) -> Result<(), Failure> {
+        match self.clock_ahead_s() {
+            ahead_s if (-CLOCK_CORRECTION_S_MAX..ISSUED_AT_AHEAD_MAX_S).contains(&ahead_s) => {
+                Ok(())
+            }
+            ahead_s => {
+                Err(Failure::refused(refusal::wrong_clock(ahead_s) + ". Nothing was signed"))
+            }
+        }
     }
 
     /// Name, keys and size of the log.
@@ -481,17 +517,9 @@ impl Client {
     }
 }
 
-/// What the service says when it refuses.
-async fn refusal(response: Response) -> Failure {
-    let status = response.status();
-    let body: Bytes = response.bytes().await.unwrap_or_default();
-    let problem: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
-    let text =
-        |member: &str| problem.get(member).and_then(|value| value.as_str()).map(str::to_owned);
-    let detail = text("detail").unwrap_or_else(|| format!("the service answered {status}"));
-    let title = text("title").map_or_else(String::new, |title| format!("{title}: "));
-    let message = format!("{title}{detail}");
-    if status.is_server_error() { Failure::service(message) } else { Failure::refused(message) }
+fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {
+    let causes = std::iter::successors(Some(error), |error| error.source());
+    causes.last().unwrap_or(error).to_string()
 }
 
 async fn json<T: DeserializeOwned>(response: Response) -> Result<T, Failure> {
@@ -502,7 +530,8 @@ async fn json<T: DeserializeOwned>(response: Response) -> Result<T, Failure> {
 
 async fn bytes(response: Response) -> Result<Vec<u8>, Failure> {
     let body = response.bytes().await;
-    body.map(Into::into).map_err(|error| Failure::service(format!("the answer broke off: {error}")))
+    body.map(Into::into)
+        .map_err(|error| Failure::service(format!("the answer broke off: {}", root_cause(&error))))
 }
 
 /// Writes a file for its owner alone, in directories for their owner alone, saying which one when

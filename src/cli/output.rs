@@ -7,6 +7,7 @@ use std::{
     process::ExitCode,
 };
 
+use reqwest::StatusCode;
 use serde::Serialize;
 
 /// Refused, or not verified.
@@ -22,28 +23,38 @@ pub const SERVICE: u8 = 3;
 pub struct Failure {
     code: u8,
     message: String,
+    /// The HTTP status, if this is the answer to a request.
+    status: Option<StatusCode>,
 }
 
 impl Failure {
     /// Something was refused or did not verify.
     pub fn refused(message: impl Display) -> Self {
-        Self { code: REFUSED, message: message.to_string() }
+        Self { code: REFUSED, message: message.to_string(), status: None }
     }
 
     /// The input cannot be used.
     pub fn usage(message: impl Display) -> Self {
-        Self { code: USAGE, message: message.to_string() }
+        Self { code: USAGE, message: message.to_string(), status: None }
     }
 
     /// The service cannot be reached or failed.
     pub fn service(message: impl Display) -> Self {
-        Self { code: SERVICE, message: message.to_string() }
+        Self { code: SERVICE, message: message.to_string(), status: None }
     }
 
     /// The exit code.
     #[must_use]
     pub const fn code(&self) -> u8 {
         self.code
+    }
+
+    pub(crate) fn with_status(self, status: StatusCode) -> Self {
+        Self { status: Some(status), ..self }
+    }
+
+    pub(crate) const fn status(&self) -> Option<StatusCode> {
+        self.status
     }
 }
 

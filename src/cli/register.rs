@@ -50,6 +50,7 @@ pub async fn say(
     let passing = tempfile::tempdir()
         .map_err(|error| Failure::usage(format!("no directory for temporary files: {error}")))?;
     let kept = out.unwrap_or(passing.path());
+    client.require_clock()?;
     let reading = Reading::new(std::slice::from_ref(payload), catalogue)?;
     reading.show(yes && out.is_some(), output);
     submit::confirm(yes)?;

@@ -196,9 +196,10 @@ fn verify(
         )));
     }
     if claims.exp <= now || claims.iat > now + CLOCK_AHEAD_S_MAX {
+        let or_expired = if claims.exp <= now { ", or the token has expired" } else { "" };
         return Err(unauthenticated(format!(
-            "the token is valid from {} to {}, but the time here is {now}; sign a new one and check the clock",
-            claims.iat, claims.exp
+            "your clock is {} the service's{or_expired}; check the clock and try again",
+            crate::clock::difference(claims.iat.saturating_sub(now))
         )));
     }
     if claims.jti.is_empty() || claims.jti.len() > TOKEN_ID_BYTES_MAX {

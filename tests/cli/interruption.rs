@@ -12,8 +12,9 @@ use std::{
 };
 
 use crate::{
+    proxy::{Line, Proxy},
     scene::Scene,
-    support::{DONE, SERVICE, names},
+    support::{DONE, REFUSED, SERVICE, names},
 };
 
 /// How a registration begins on the wire.
@@ -99,4 +100,28 @@ fn a_submission_continues_where_the_service_died() {
     assert_eq!(again, first, "nothing is signed twice");
     let id = done["submission"].as_str().unwrap();
     assert_eq!(scene.custody(id)["events"].as_array().unwrap().len(), 7);
+}
+
+#[test]
+fn uploads_fit_through_a_proxy_and_go_on_while_they_make_progress() {
+    let proxy = Proxy::lay();
+    let scene = Scene::with(&proxy.settings());
+    let submit = |out: &str| scene.submit(&scene.url(), out, &["--yes"]);
+    fs::remove_dir_all(scene.path("work/.git")).unwrap();
+    for number in 0..4 {
+        fs::write(
+            scene.path(&format!("work/{number}.bin")),
+            vec![number + 1; 15_000 * usize::from(number + 1)],
+        )
+        .unwrap();
+    }
+    proxy.set(Line { body_bytes_max: Some(2_000), ..Line::default() });
+    submit("out").exits(REFUSED).says("client_max_body_size");
+    // Smaller than the pack of the small files, than one of them, and than the large one.
+    proxy.set(Line { body_bytes_max: Some(40_000), ..Line::default() });
+    submit("out").exits(DONE);
+    // More cuts than there are attempts.
+    fs::write(scene.path("work/large.bin"), vec![7; 100_000]).unwrap();
+    proxy.set(Line { cut_after_bytes: Some(12_000), ..Line::default() });
+    submit("cut").exits(DONE);
 }

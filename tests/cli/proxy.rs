@@ -30,11 +30,21 @@ pub enum Answer {
 
 type Answers = Arc<Mutex<HashMap<&'static str, Answer>>>;
 
+/// What happens to the bodies of requests.
+#[derive(Clone, Copy, Default)]
+pub struct Line {
+    /// Larger ones are answered with 413, as nginx does.
+    pub body_bytes_max: Option<usize>,
+    /// Only so much of a part of a file arrives, and the sender gets 502.
+    pub cut_after_bytes: Option<usize>,
+}
+
 pub struct Proxy {
     url: String,
     /// Address of the service behind it.
     to: String,
     answers: Answers,
+    line: Arc<Mutex<Line>>,
 }
 
 impl Proxy {
@@ -48,17 +58,29 @@ impl Proxy {
         near.set_nonblocking(true).unwrap();
         let answers = Answers::default();
         let (shared, behind) = (Arc::clone(&answers), format!("http://{to}"));
+        let line = Arc::new(Mutex::new(Line::default()));
+        let set = Arc::clone(&line);
         thread::spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
             runtime.unwrap().block_on(async move {
                 let near = tokio::net::TcpListener::from_std(near).unwrap();
                 let client = reqwest::Client::new();
-                let pass =
-                    move |request| pass(client.clone(), behind.clone(), shared.clone(), request);
+                let pass = move |request| {
+                    pass(
+                        client.clone(),
+                        behind.clone(),
+                        (shared.clone(), *set.lock().unwrap()),
+                        request,
+                    )
+                };
                 axum::serve(near, Router::new().fallback(pass)).await.unwrap();
             });
         });
-        Self { url, to: to.to_string(), answers }
+        Self { url, to: to.to_string(), answers, line }
+    }
+
+    pub fn set(&self, line: Line) {
+        *self.line.lock().unwrap() = line;
     }
 
     /// What the service must be started with.
@@ -72,18 +94,38 @@ impl Proxy {
     }
 }
 
-async fn pass(client: reqwest::Client, to: String, answers: Answers, request: Request) -> Response {
-    let (parts, body) = request.into_parts();
+async fn pass(
+    client: reqwest::Client,
+    to: String,
+    (answers, line): (Answers, Line),
+    request: Request,
+) -> Response {
+    let (mut parts, body) = request.into_parts();
     let answers = answers.lock().unwrap().clone();
     let ends = |end: &&str| parts.uri.path().ends_with(*end);
     let answer = answers.iter().find(|(end, _)| ends(end)).map_or(&Answer::Honest, |(_, a)| a);
-    let body = to_bytes(body, BODY_BYTES_MAX).await.unwrap();
+    let mut body = to_bytes(body, BODY_BYTES_MAX).await.unwrap();
+    let failing = |status: u16| Response::builder().status(status).body("<html>".into()).unwrap();
+    if line.body_bytes_max.is_some_and(|most| body.len() > most) {
+        return failing(413);
+    }
+    let cut = line.cut_after_bytes.filter(|bytes| parts.method == "PATCH" && body.len() > *bytes);
+    if let Some(bytes) = cut {
+        body.truncate(bytes);
+        parts.headers.insert("upload-complete", "?0".parse().unwrap());
+    }
+    // The body is sent on with its own length.
+    parts.headers.remove("content-length");
+    parts.headers.remove("transfer-encoding");
     let sent = client
         .request(parts.method, format!("{to}{}", parts.uri))
         .headers(parts.headers)
         .body(body)
         .send();
     let received = sent.await.unwrap();
+    if cut.is_some() {
+        return failing(502);
+    }
     let mut response = Response::builder().status(received.status());
     for (name, value) in received.headers() {
         if name != "content-length" && name != "transfer-encoding" {

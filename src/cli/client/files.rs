@@ -4,7 +4,7 @@ use attestry_proof::hash::Hash;
 use reqwest::{Body, Method, StatusCode};
 use uuid::Uuid;
 
-use super::{Client, Failure, refusal};
+use super::{Client, Failure, refusal::refusal};
 use crate::http::routes::{
     files::{FilesMissing, FilesQuestion},
     submissions::{ManifestInfo, ManifestRequest},
@@ -62,7 +62,7 @@ impl Client {
     /// As [`Client::missing_files`].
     pub async fn upload_offset(&self, id: Uuid, digest: Hash) -> Result<Option<u64>, Failure> {
         let request = self.signed(Method::HEAD, &file_path(id, digest), None)?;
-        let response = request.send().await.map_err(|error| self.unreachable(&error))?;
+        let response = self.exchange(request).await?;
         let header =
             |name: &str| response.headers().get(name).and_then(|value| value.to_str().ok());
         match response.status() {
@@ -71,7 +71,7 @@ impl Client {
             status if status.is_success() => {
                 Ok(header("upload-offset").and_then(|offset| offset.parse().ok()))
             }
-            _ => Err(refusal(response).await),
+            _ => Err(refusal(response, self.clock_ahead_s()).await),
         }
     }
 
