@@ -15,6 +15,7 @@ pub mod entropy;
 pub mod export;
 pub mod http;
 pub mod keys;
+mod litter;
 pub mod log;
 pub mod mail;
 pub mod ocr;

@@ -32,6 +32,7 @@ mod release;
 mod retold;
 mod review;
 mod scrub;
+mod selection;
 mod serve;
 pub mod submit;
 mod sync;

@@ -187,3 +187,23 @@ fn copies_lose_no_file_and_overwrite_none() {
     attestry(&["scrub", &at("a"), "--html", &one]).exits(USAGE).says("searched");
     assert_eq!(fs::read_to_string(&one).unwrap(), "nothing\n");
 }
+
+#[test]
+fn litter_is_named_and_not_copied_and_minor_findings_are_shown() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = |name: &str| text(&folder.path().join(name)).to_owned();
+    fs::create_dir(at("work")).unwrap();
+    fs::write(at("work/notes.txt"), "Call Dr. Anna Berg on +49 30 901820.\n").unwrap();
+    for name in ["work/.DS_Store", "work/~$memo.docx"] {
+        fs::write(at(name), [0, 0, 0, 1, 255]).unwrap();
+    }
+    let shown = attestry(&["scrub", &at("work")]).exits(DONE).stdout;
+    for words in ["(macOS Finder metadata): work/.DS_Store", "personal.phone", "personal.name"] {
+        assert!(shown.contains(words), "{words} is not in {shown}");
+    }
+    assert!(!shown.contains('✓'), "{shown}");
+    let fixed = attestry(&["--json", "scrub", &at("work"), "--fix", "--out", &at("out")]);
+    let lock = json!({ "path": "work/~$memo.docx", "reason": "Office lock or temporary file" });
+    assert_eq!(fixed.exits(DONE).json()["left_out"][1], lock);
+    assert_eq!(names(&folder.path().join("out")), ["work/notes.txt"]);
+}

@@ -5,8 +5,9 @@ use std::fs;
 use serde_json::Value;
 
 use crate::{
-    scene::{MEMO, Scene},
+    scene::{MEMO, Scene, answers},
     support::{DONE, REFUSED, USAGE, attestry, names},
+    sync::{moved_clock, with_clock},
 };
 
 const KINDS: [&str; 7] = [
@@ -87,7 +88,7 @@ fn what_is_no_plain_file_is_refused_before_anything_is_signed() {
     let link = scene.path("work/link");
     std::os::unix::fs::symlink("/etc/hostname", &link).unwrap();
     let refused = scene.submit(&scene.url(), "out", &["--yes"]).exits(USAGE);
-    refused.says("symbolic link");
+    refused.says("symbolic link").says("--exclude 'work/link'");
     fs::remove_file(&link).unwrap();
     fs::remove_dir_all(scene.path("request")).unwrap();
     scene.submit(&scene.url(), "out", &["--yes"]).exits(USAGE).says("request");
@@ -205,4 +206,104 @@ fn consent_is_taken_back_in_part_and_in_whole() {
     let arguments = ["custody", id, "--server", &url, "--key", &admin];
     attestry(&arguments).exits(REFUSED).says("no submission");
     attestry(&["custody", "x", "--server", &url, "--key", &key]).exits(USAGE);
+}
+
+#[test]
+fn a_run_that_differs_from_what_was_signed_is_refused() {
+    let scene = Scene::new();
+    let id = scene.submitted("out")["submission"].as_str().unwrap().to_owned();
+    let size = scene.entries();
+    let again = |more: &[&str]| scene.submit(&scene.url(), "out", &[&["--yes"], more].concat());
+    let refusing = answers().replace("training = \"granted\"", "training = \"refused\"");
+    fs::write(scene.path("said.toml"), &refusing).unwrap();
+    fs::write(scene.path("work/src/main.rs"), "fn mine() {}\n").unwrap();
+    fs::write(scene.path("request/more.txt"), "And a summary.\n").unwrap();
+    again(&["--exclude", "large.bin"])
+        .exits(USAGE)
+        .says("own-work.consent.training was \"granted\" and is now \"refused\"")
+        .says("work/src/main.rs is not there as it was signed (edited)")
+        .says("work/large.bin is not there as it was signed (removed")
+        .says("request/more.txt was added")
+        .says(&format!("--amend {id} and another --out"));
+    fs::write(scene.path("said.toml"), format!("# A comment changes nothing.\n{}", answers()))
+        .unwrap();
+    fs::write(scene.path("work/src/main.rs"), "fn main() {}\n").unwrap();
+    fs::remove_file(scene.path("request/more.txt")).unwrap();
+    again(&["--amend", &id]).exits(USAGE).says("was not given before");
+    again(&["--unread-because", "Another reason."]).exits(USAGE).says("acceptance of finding");
+    fs::write(scene.path("words.txt"), "write the memo\n").unwrap();
+    again(&["--deny-list", &scene.at("words.txt")]).exits(REFUSED).says("fixed or accepted");
+    again(&[]).exits(DONE);
+    assert_eq!(scene.entries(), size);
+
+    // The advice works, an amendment continues too, and the old folder no longer passes for the last word.
+    fs::write(scene.path("said.toml"), &refusing).unwrap();
+    let amended = scene.amend("me", &id, "amended").exits(DONE).json();
+    assert_eq!(scene.amend("me", &id, "amended").exits(DONE).json(), amended);
+    scene.submit(&scene.url(), "amended", &["--yes"]).exits(USAGE).says("was given before");
+    fs::write(scene.path("said.toml"), answers()).unwrap();
+    again(&[]).exits(REFUSED).says("it was amended since");
+}
+
+#[test]
+fn litter_and_ignored_files_are_left_out_and_named() {
+    let scene = Scene::new();
+    fs::create_dir_all(scene.path("work/node_modules/.bin")).unwrap();
+    std::os::unix::fs::symlink("../tool.js", scene.path("work/node_modules/.bin/tool")).unwrap();
+    fs::write(scene.path("work/.gitignore"), "node_modules/\n*.rs\n").unwrap();
+    let left = [".DS_Store", "~$memo.docx", "Icon\r", "draft.txt", "node_modules/tool.js"];
+    for name in left {
+        fs::write(scene.path("work").join(name), [0, 0, 0, 1, 255]).unwrap();
+    }
+    fs::write(scene.path("work/call.txt"), "Call Dr. Anna Berg on +49 30 901820.\n").unwrap();
+    let more = ["--yes", "--exclude", "draft.txt", "--exclude", "typo.txt"];
+    let done =
+        scene.submit(&scene.url(), "work/out", &more).exits(DONE).says("typo.txt matches none");
+    for line in [
+        "left out (matches --exclude): work/draft.txt",
+        "left out (ignored by git; --include-ignored takes it): work/node_modules/",
+        "left out (macOS Finder metadata): work/.DS_Store, work/Icon\\r",
+        "left out (Office lock or temporary file): work/~$memo.docx",
+        "personal.phone",
+        "personal.name",
+    ] {
+        assert!(done.stdout.contains(line), "{line} is not in {}", done.stdout);
+    }
+    let openings = fs::read_to_string(scene.path("work/out/openings/deliverable.json")).unwrap();
+    assert!(left.iter().all(|name| !openings.contains(name.trim())), "{openings}");
+    assert!(openings.contains("work/src/main.rs"), "tracked, though a pattern matches it");
+    // The folder of --out is inside the deliverable by now, and is no change to it.
+    scene.submit(&scene.url(), "work/out", &more).exits(DONE);
+    scene
+        .submit(&scene.url(), "all", &["--yes", "--include-ignored"])
+        .exits(USAGE)
+        .says(".bin/tool");
+}
+
+#[test]
+fn a_wrong_clock_is_made_up_for_or_named_before_signing() {
+    let scene = Scene::new();
+    let (clock, url, key) = (moved_clock(&scene), scene.url(), scene.key("me"));
+    let (request, said) = (scene.at("request"), scene.at("said.toml"));
+    let submit = |ahead_s: i64| {
+        let out = scene.at(&format!("out{ahead_s}"));
+        let files = ["--request", &request, "--deliverable", &request, "--answers", &said];
+        let rest = ["--out", &out, "--yes", "--server", &url, "--key", &key];
+        with_clock(&clock, ahead_s, &[&["submit"], &files[..], &rest[..]].concat())
+    };
+    submit(120).exits(DONE);
+    submit(-600).exits(DONE);
+    submit(600).exits(REFUSED).says("your clock is 10 minutes ahead");
+    assert!(!scene.path("out600").exists());
+    let custody =
+        ["custody", "3f1f6c2e-6a43-4a0e-9d0b-2f6f3c1f9a10", "--server", &url, "--key", &key];
+    with_clock(&clock, -3 * 3600, &custody).exits(REFUSED).says("your clock is 3 hours behind");
+}
+
+#[test]
+fn an_officer_is_asked_for_the_option_that_states_a_purpose() {
+    let (scene, id) = crate::review::handed_in();
+    let asked = scene.run("rosa", &["custody", &id]).exits(REFUSED).json();
+    let asked = asked["error"].as_str().unwrap();
+    assert!(asked.contains("--purpose review") && !asked.contains("?purpose"), "{asked}");
 }

@@ -17,7 +17,7 @@ fn sync(scene: &Scene, member: &str, state: &str) -> Run {
 }
 
 /// What moves the clock of a program that is started with it.
-fn moved_clock(scene: &Scene) -> String {
+pub fn moved_clock(scene: &Scene) -> String {
     let (source, made) = (Path::new(env!("CARGO_MANIFEST_DIR")), scene.at("clock.so"));
     let source = source.join("tests/cli/clock.c");
     let compiled = Command::new("cc").args(["-shared", "-fPIC", "-o", &made]).arg(source).output();
@@ -146,7 +146,7 @@ fn a_release_is_judged_by_what_was_followed_since() {
 }
 
 /// Runs a command with a clock that is so far ahead.
-fn with_clock(clock: &str, ahead_s: i64, arguments: &[&str]) -> Run {
+pub fn with_clock(clock: &str, ahead_s: i64, arguments: &[&str]) -> Run {
     let mut command = program(arguments);
     command.env("LD_PRELOAD", clock).env("CLOCK_AHEAD_S", ahead_s.to_string());
     finish(command)

@@ -7,10 +7,12 @@ use std::{
 };
 
 use attestry_scrub::File;
-use unicode_normalization::UnicodeNormalization as _;
 
 use super::search::Progress;
-use crate::cli::output::Failure;
+use crate::cli::{
+    output::Failure,
+    selection::{Entry, LeftOut, Selection, name_of},
+};
 
 const BUFFER_BYTES: usize = 256 << 10;
 
@@ -27,32 +29,20 @@ pub struct Found {
     pub link: Option<String>,
 }
 
-/// Finds every file at or below `paths`, links too. A folder keeps its name.
-pub fn find(paths: &[PathBuf]) -> Result<Vec<Found>, Failure> {
-    let mut found = Vec::new();
-    for path in paths {
-        let unusable =
-            |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
-        let top = path.canonicalize().map_err(|error| unusable(&error))?;
-        let base = top.parent().unwrap_or(&top).to_path_buf();
-        for entry in walkdir::WalkDir::new(&top).sort_by_file_name() {
-            let entry = entry.map_err(|error| unusable(&error))?;
-            if entry.file_type().is_dir() {
-                continue;
-            }
-            let name = name_of(&base, entry.path());
-            let link = entry.path_is_symlink().then(|| {
-                let target = std::fs::read_link(entry.path()).unwrap_or_default();
-                target.to_string_lossy().into_owned()
-            });
-            let size = if link.is_some() { 0 } else { entry.metadata().map_or(0, |m| m.len()) };
-            found.push(Found { path: entry.into_path(), name, size, link });
-        }
+impl From<Entry> for Found {
+    fn from(Entry { path, relative, kind }: Entry) -> Self {
+        let link = kind
+            .is_symlink()
+            .then(|| std::fs::read_link(&path).unwrap_or_default().to_string_lossy().into_owned());
+        let size = if link.is_some() { 0 } else { path.metadata().map_or(0, |found| found.len()) };
+        Self { name: name_of(Path::new(""), &relative), path, size, link }
     }
-    if found.is_empty() {
-        return Err(Failure::usage("there are no files at the given paths"));
-    }
-    Ok(found)
+}
+
+/// Finds every file at or below `paths`, links and ignored files too. A folder keeps its name.
+fn find(paths: &[PathBuf]) -> Result<Vec<Found>, Failure> {
+    let entries = Selection::with_ignored().walk(paths, None, &mut LeftOut::default())?;
+    Ok(entries.into_iter().map(Found::from).collect())
 }
 
 /// Every file below a folder, named from there.
@@ -64,13 +54,6 @@ pub fn below(folder: &Path) -> Result<Vec<Found>, Failure> {
         }
     }
     Ok(found)
-}
-
-fn name_of(base: &Path, path: &Path) -> String {
-    let below = path.strip_prefix(base).unwrap_or(path);
-    let names: Vec<String> =
-        below.iter().map(|name| name.to_string_lossy().nfc().collect()).collect();
-    names.join("/")
 }
 
 impl Found {

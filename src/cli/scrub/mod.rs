@@ -20,6 +20,7 @@ use self::{
 use super::{
     client::write,
     output::{Failure, Output, REFUSED, USAGE},
+    selection::{LeftOut, Selection},
 };
 
 const EXIT_CODES: &str = "Exit codes: 0 nothing to deal with, 1 findings at or above the threshold, \
@@ -29,9 +30,12 @@ const EXIT_CODES: &str = "Exit codes: 0 nothing to deal with, 1 findings at or a
 #[derive(clap::Args)]
 #[command(after_help = EXIT_CODES)]
 pub struct Arguments {
-    /// Files and folders; a folder counts with everything in it, hidden files and history too.
+    /// Files and folders; a folder counts with its hidden files and history. As in submit, desktop litter
+    /// and files that git ignores are left out.
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
+    #[command(flatten)]
+    selection: Selection,
     /// Words that must not occur anywhere, however they are spelled: one a line, `#` before remarks.
     #[arg(long, value_name = "FILE")]
     deny_list: Option<PathBuf>,
@@ -62,7 +66,10 @@ fn severity(word: &str) -> Result<Severity, String> {
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let found = files::find(&arguments.paths)?;
+    let mut left_out = LeftOut::default();
+    let found = arguments.selection.walk(&arguments.paths, None, &mut left_out)?;
+    let found: Vec<Found> = found.into_iter().map(Found::from).collect();
+    arguments.selection.show(&left_out, output);
     for path in [&arguments.report, &arguments.html].into_iter().flatten() {
         let written = path.canonicalize();
         if found.iter().any(|one| written.as_ref().is_ok_and(|written| *written == one.path)) {
@@ -98,7 +105,8 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     if output.is_json() {
         let report = serde_json::to_value(&report).map_err(Failure::usage)?;
         let removed = fixed.as_ref().map(|(fixed, _)| fixed);
-        output.json(&serde_json::json!({ "report": report, "fixed": removed }));
+        output
+            .json(&serde_json::json!({ "report": report, "fixed": removed, "left_out": left_out }));
     }
     Ok(outcome(&report, arguments.threshold))
 }

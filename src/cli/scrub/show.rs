@@ -7,7 +7,7 @@ use attestry_scrub::{
     report::{Blocking, NotRead},
 };
 
-use crate::cli::output::Output;
+use crate::cli::{output::Output, selection::printable};
 
 /// Places shown for one rule in one file.
 const PLACES_SHOWN: usize = 5;
@@ -20,12 +20,18 @@ const ID_CHARS: usize = 12;
 pub fn report(report: &Report, threshold: Severity, output: &Output) {
     let blocking = report.blocking(threshold);
     page(&blocking, output);
+    minor(report, threshold, output);
     output.line("");
     let counts = &report.counts;
     let below = counts.findings - blocking.findings.len() as u64;
     let (files, read) = (report.inputs.len(), counts.read);
-    if blocking.is_empty() {
+    if blocking.is_empty() && below == 0 {
         output.good(format_args!("nothing at or above {} in {files} files", word(threshold)));
+    } else if blocking.is_empty() {
+        output.line(format_args!(
+            "nothing at or above {} in {files} files, but check the findings listed above",
+            word(threshold)
+        ));
     } else {
         output.line(format_args!(
             "{} findings at or above {}, {} not read, in {files} files",
@@ -36,6 +42,37 @@ pub fn report(report: &Report, threshold: Severity, output: &Output) {
     }
     output.line(format_args!("  {below} findings below it; {read} files and parts read"));
     output.line(format_args!("  rules {}", &report.rules_digest));
+}
+
+/// Prints the findings below the threshold, by rule. They block nothing, and may still be what must not be shared.
+pub fn minor(report: &Report, threshold: Severity, output: &Output) {
+    let mut rules: BTreeMap<(std::cmp::Reverse<Severity>, &str), Vec<&Finding>> = BTreeMap::new();
+    for finding in report.findings.iter().filter(|finding| finding.severity < threshold) {
+        let key = (std::cmp::Reverse(finding.severity), finding.rule.as_str());
+        rules.entry(key).or_default().push(finding);
+    }
+    if !rules.is_empty() {
+        output.heading(
+            "also found: these do not block, and stay in the files unless you remove them",
+        );
+    }
+    for ((severity, rule), found) in rules {
+        output.line(format_args!(
+            "  {} {}: {}",
+            word(severity.0),
+            output.paint(rule, 1),
+            found[0].why
+        ));
+        for finding in found.iter().take(PLACES_SHOWN) {
+            let file = printable(outermost(&finding.location.path));
+            output.line(format_args!("      {file}: {}", line(finding)));
+        }
+        if found.len() > PLACES_SHOWN {
+            let more = found.len() - PLACES_SHOWN;
+            output
+                .line(format_args!("      and {more} more; attestry scrub --html FILE lists all"));
+        }
+    }
 }
 
 /// Prints what is in the way, by file.

@@ -9,13 +9,18 @@ use std::{
 
 use attestry_proof::{
     hash::Hash,
-    manifest::{FileRecord, Manifest, Role},
+    manifest::{FileRecord, Manifest, ManifestError, Role},
 };
 use attestry_verify::digest::ContentHasher;
 use indicatif::ProgressBar;
-use unicode_normalization::UnicodeNormalization as _;
 
-use crate::{cli::output::Failure, entropy::Entropy};
+use crate::{
+    cli::{
+        output::Failure,
+        selection::{Entry, name_of, printable},
+    },
+    entropy::Entropy,
+};
 
 const READ_BYTES: usize = 1 << 20;
 
@@ -39,45 +44,69 @@ pub struct Side {
     pub sources: Vec<(Hash, PathBuf, u64)>,
 }
 
-/// Finds every file at or below `paths`. A directory keeps its name; everything in it counts,
-/// hidden files too.
-pub fn find(paths: &[PathBuf]) -> Result<Vec<LocalFile>, Failure> {
-    let mut files = Vec::new();
-    for path in paths {
-        let top = path.canonicalize().map_err(|error| unreadable(path, &error))?;
-        let base = top.parent().unwrap_or(&top).to_path_buf();
-        for entry in walkdir::WalkDir::new(&top).sort_by_file_name() {
-            let entry =
-                entry.map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
-            let kind = entry.file_type();
-            if kind.is_dir() {
-                continue;
-            }
-            if !kind.is_file() {
-                return Err(Failure::usage(format!(
-                    "{} is a {}; a manifest lists plain files only: replace it by what it stands for, or leave it out",
-                    entry.path().display(),
-                    if kind.is_symlink() { "symbolic link" } else { "special file" }
-                )));
-            }
-            let metadata = entry.metadata().map_err(|error| Failure::usage(error.to_string()))?;
-            let name = name_of(&base, entry.path())?;
-            files.push(LocalFile { path: entry.into_path(), name, size: metadata.len() });
+/// The files that were selected, if a manifest can list all of them.
+pub(super) fn listable(role: Role, entries: Vec<Entry>) -> Result<Vec<LocalFile>, Failure> {
+    let mut files = Vec::with_capacity(entries.len());
+    for Entry { path, relative, kind } in entries {
+        let name = name_of(Path::new(""), &relative);
+        if !kind.is_file() {
+            return Err(Failure::usage(format!(
+                "{} is a {}; a manifest lists plain files only: replace it with the file itself, or leave it out with \
+                 --exclude '{}'",
+                path.display(),
+                if kind.is_symlink() { "symbolic link" } else { "special file" },
+                printable(&name)
+            )));
         }
+        if relative.to_str().is_none() {
+            let path = path.display();
+            return Err(Failure::usage(format!("{path}: the name is not UTF-8; rename it")));
+        }
+        let size = path.metadata().map_err(|error| unreadable(&path, &error))?.len();
+        files.push(LocalFile { path, name, size });
     }
-    if files.is_empty() {
-        return Err(Failure::usage("there are no files at the given paths"));
-    }
+    // Names are checked here, before the files are scanned and hashed.
+    let unhashed = |(at, file): (usize, &LocalFile)| {
+        record(file, Hash::default(), Hash::of(&at.to_be_bytes()).0)
+    };
+    manifest(role, &files, files.iter().enumerate().map(unhashed).collect())?;
     Ok(files)
 }
 
-fn name_of(base: &Path, path: &Path) -> Result<String, Failure> {
-    let below = path.strip_prefix(base).unwrap_or(path);
-    let names: Option<Vec<&str>> = below.iter().map(|name| name.to_str()).collect();
-    let names = names.ok_or_else(|| {
-        Failure::usage(format!("{}: the name is not UTF-8; rename it", path.display()))
-    })?;
-    Ok(names.join("/").nfc().collect())
+fn record(file: &LocalFile, sha256: Hash, salt: [u8; 32]) -> FileRecord {
+    let media_type =
+        mime_guess::from_path(&file.name).first_or_octet_stream().essence_str().to_owned();
+    FileRecord { path: file.name.clone(), size: file.size, media_type, sha256, salt }
+}
+
+/// The manifest of the records of `files`; an error names paths instead of positions.
+fn manifest(
+    role: Role,
+    files: &[LocalFile],
+    records: Vec<FileRecord>,
+) -> Result<Manifest, Failure> {
+    const ADVICE: &str = "or leave it out with --exclude";
+    let path = |at: usize| printable(&files[at].path.to_string_lossy());
+    Manifest::new(role, records).map_err(|error| {
+        let reason = match error {
+            ManifestError::Record { index, source } => format!("{}: {source}; rename it, {ADVICE}", path(index)),
+            ManifestError::DuplicatePath { first, second } if files[first].path == files[second].path => {
+                format!("{} is given twice", path(first))
+            }
+            ManifestError::DuplicatePath { first, second } => format!(
+                "{} and {} would have the same name where upper and lower case are not told apart; rename one, {ADVICE}",
+                path(first),
+                path(second)
+            ),
+            ManifestError::FileIsDirectory { file, inside } => format!(
+                "{} has the name of a folder of {}, apart from upper and lower case; rename one, {ADVICE}",
+                path(file),
+                path(inside)
+            ),
+            other => other.to_string(),
+        };
+        Failure::usage(format!("the {} cannot be listed: {reason}", role.as_str()))
+    })
 }
 
 /// Hashes the files on every core and makes the manifest.
@@ -92,19 +121,9 @@ pub fn hash(
     for (file, digest) in files.iter().zip(&digests) {
         let mut salt = [0; 32];
         entropy.fill(&mut salt);
-        let media_type =
-            mime_guess::from_path(&file.name).first_or_octet_stream().essence_str().to_owned();
-        records.push(FileRecord {
-            path: file.name.clone(),
-            size: file.size,
-            media_type,
-            sha256: *digest,
-            salt,
-        });
+        records.push(record(file, *digest, salt));
     }
-    let manifest = Manifest::new(role, records).map_err(|error| {
-        Failure::usage(format!("the {} cannot be listed: {error}", role.as_str()))
-    })?;
+    let manifest = manifest(role, files, records)?;
     let sources = files
         .iter()
         .zip(digests)
@@ -176,7 +195,35 @@ fn unreadable(path: &Path, error: &io::Error) -> Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::entropy::OsEntropy;
+    use crate::{
+        cli::selection::{LeftOut, Selection},
+        entropy::OsEntropy,
+    };
+
+    fn find(paths: &[PathBuf]) -> Result<Vec<LocalFile>, Failure> {
+        listable(
+            Role::Deliverable,
+            Selection::default().walk(paths, None, &mut LeftOut::default())?,
+        )
+    }
+
+    #[test]
+    fn names_that_no_manifest_can_hold_are_named() {
+        for (names, said) in [
+            (["notes.txt", "NOTES.txt"], ["/notes.txt", "/NOTES.txt"]),
+            (["plan", "Plan/a.txt"], ["/plan ", "/Plan/a.txt"]),
+            (["a.txt", "line\nbreak"], ["/line\\nbreak", "control character"]),
+            (["a.txt", "back\\slash"], ["/back\\slash", "--exclude"]),
+        ] {
+            let root = tempfile::tempdir().unwrap();
+            for path in names.map(|name| root.path().join(name)) {
+                std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+                std::fs::write(path, "text").unwrap();
+            }
+            let refused = find(&[root.path().to_owned()]).unwrap_err().to_string();
+            assert!(said.iter().all(|words| refused.contains(words)), "{refused}");
+        }
+    }
 
     #[test]
     fn a_directory_keeps_its_name_and_its_hidden_files() {

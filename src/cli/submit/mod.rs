@@ -3,11 +3,12 @@
 //!
 //! Everything signed is written to the output directory before it is sent. The same command with
 //! the same `--out` continues where it was interrupted: nothing is signed twice, nothing that is
-//! stored is sent again.
+//! stored is sent again. A run that differs from what was signed there is refused.
 
 mod files;
 mod prepare;
 mod reading;
+mod resume;
 mod search;
 mod upload;
 
@@ -41,6 +42,7 @@ use super::{
     newest::newest_about,
     output::{Failure, Output},
     pin::Caller,
+    selection::{LeftOut, Selection},
 };
 use crate::{entropy::OsEntropy, keys::Signer as _, service::interview::earlier::Newest};
 
@@ -55,6 +57,8 @@ pub struct Arguments {
     /// What answered it: files or directories, git repositories too; may be repeated.
     #[arg(long, value_name = "PATH", required = true, num_args = 1..)]
     deliverable: Vec<PathBuf>,
+    #[command(flatten)]
+    selection: Selection,
     /// Your answers about this work; docs/samples/answers.example.toml explains them.
     #[arg(long, value_name = "FILE")]
     answers: PathBuf,
@@ -62,7 +66,8 @@ pub struct Arguments {
     /// statement names the one it takes the place of.
     #[arg(long, value_name = "SUBMISSION")]
     amend: Option<Uuid>,
-    /// Directory for statements, payloads, clause texts and openings; the same again continues.
+    /// Directory for statements, payloads, clause texts and openings. The same command continues
+    /// there if it was interrupted; changed files or answers need another directory.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
     /// Words that must not occur in any file, however they are spelled: one a line, `#` before
@@ -117,11 +122,8 @@ pub struct Submitted {
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let text = std::fs::read_to_string(&arguments.answers)
-        .map_err(|error| Failure::usage(format!("{}: {error}", arguments.answers.display())))?;
-    let answers = answers::parse(&text)
-        .map_err(|error| Failure::usage(format!("{}: {error}", arguments.answers.display())))?;
-    let yes = arguments.yes;
+    let answers = answers::read(&arguments.answers)?;
+    let (yes, mut left_out) = (arguments.yes, LeftOut::default());
     let (prepared, submitted, policy) = block_on(async {
         let client = arguments.caller.connect().await?;
         let amends = match arguments.amend {
@@ -141,7 +143,8 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             },
             quiet: output.is_json(),
         };
-        let prepared = prepare(&client, &submission, output, |reading| {
+        let selected = (&arguments.selection, &mut left_out);
+        let prepared = prepare_selected(&client, &submission, selected, output, |reading| {
             reading.show(yes, output);
             confirm(yes)
         })
@@ -164,6 +167,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     ));
     output.json(&serde_json::json!({
         "submission": id, "statements": submitted, "texts": texts, "out": arguments.out,
+        "left_out": left_out,
     }));
     Ok(ExitCode::SUCCESS)
 }
@@ -175,14 +179,36 @@ pub async fn prepare(
     output: &Output,
     confirm: impl FnOnce(&Reading<'_>) -> Result<(), Failure>,
 ) -> Result<Prepared, Failure> {
+    let selected = (&Selection::default(), &mut LeftOut::default());
+    prepare_selected(client, submission, selected, output, confirm).await
+}
+
+async fn prepare_selected(
+    client: &Client,
+    submission: &Submission<'_>,
+    (selection, left_out): (&Selection, &mut LeftOut),
+    output: &Output,
+    confirm: impl FnOnce(&Reading<'_>) -> Result<(), Failure>,
+) -> Result<Prepared, Failure> {
     let issuer = client.signer()?.public_key().thumbprint();
-    if let Some(prepared) = Prepared::read(submission, issuer, client.origin())? {
-        output.line(format_args!("continuing submission {}: nothing is signed again", prepared.id));
-        return Ok(prepared);
-    }
+    let earlier = Prepared::read(submission, issuer, client.origin())?;
     let catalogue = catalogue(client).await?;
     let rules = client.scan_rules().await?;
-    let found = prepare::find(submission)?;
+    let found = prepare::find(submission, selection, left_out)?;
+    selection.show(left_out, output);
+    if let Some((mut signed, manifests)) = earlier {
+        let progress = progress(output, "hashing");
+        let sides = prepare::hash(&found, &OsEntropy, &progress)?;
+        progress.finish_and_clear();
+        let resumed = resume::Resumed::read(client, submission, &signed).await?;
+        resumed.require_unchanged((&manifests, &sides), &catalogue)?;
+        resumed.require_current()?;
+        resumed.require_accepted(&search::search(submission, &found, rules, output)?.accepted)?;
+        output.line(format_args!("continuing submission {}: nothing is signed again", signed.id));
+        signed.sources.extend(sides.into_iter().flat_map(|side| side.sources));
+        return Ok(signed);
+    }
+    client.require_clock()?;
     let searched = search::search(submission, &found, rules, output)?;
     let progress = progress(output, "hashing");
     let drafted =

@@ -1,9 +1,6 @@
 //! Drafting and signing a submission, and taking up one that was signed before.
 
-use std::{
-    collections::HashMap,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
@@ -29,7 +26,11 @@ use super::{
     upload::Source,
 };
 use crate::{
-    cli::{client::write, output::Failure},
+    cli::{
+        client::write,
+        output::Failure,
+        selection::{LeftOut, Selection},
+    },
     clock::{Clock as _, SystemClock},
     entropy::Entropy,
     keys::{LocalSigner, Signer as _},
@@ -73,8 +74,25 @@ const RECORD: &str = "submission.json";
 const ROLES: [Role; 2] = [Role::Request, Role::Deliverable];
 
 /// The files of both sides.
-pub(super) fn find(submission: &Submission<'_>) -> Result<[Vec<files::LocalFile>; 2], Failure> {
-    Ok([files::find(submission.request)?, files::find(submission.deliverable)?])
+pub(super) fn find(
+    submission: &Submission<'_>,
+    selection: &Selection,
+    left_out: &mut LeftOut,
+) -> Result<[Vec<files::LocalFile>; 2], Failure> {
+    let mut side =
+        |role, paths| files::listable(role, selection.walk(paths, Some(submission.out), left_out)?);
+    Ok([side(Role::Request, submission.request)?, side(Role::Deliverable, submission.deliverable)?])
+}
+
+/// Hashes the files of both sides.
+pub(super) fn hash(
+    found: &[Vec<files::LocalFile>; 2],
+    entropy: &dyn Entropy,
+    progress: &ProgressBar,
+) -> Result<Vec<files::Side>, Failure> {
+    progress.set_length(found.iter().flatten().map(|file| file.size).sum());
+    let sides = ROLES.into_iter().zip(found);
+    sides.map(|(role, found)| files::hash(role, found, entropy, progress)).collect()
 }
 
 /// Hashes the files and fills in every payload.
@@ -85,19 +103,14 @@ pub(super) fn draft(
     entropy: &dyn Entropy,
     progress: &ProgressBar,
 ) -> Result<Draft, Failure> {
-    progress.set_length(found.iter().flatten().map(|file| file.size).sum());
-    let mut sides = Vec::with_capacity(2);
-    for (role, found) in ROLES.into_iter().zip(found) {
-        let side = files::hash(role, found, entropy, progress)?;
-        for file in side.manifest.files() {
-            if !searched.contains(&file.path, file.sha256) {
-                return Err(Failure::usage(format!(
-                    "{} changed after it was searched; try again",
-                    file.path
-                )));
-            }
+    let sides = hash(found, entropy, progress)?;
+    for file in sides.iter().flat_map(|side| side.manifest.files()) {
+        if !searched.contains(&file.path, file.sha256) {
+            return Err(Failure::usage(format!(
+                "{} changed after it was searched; try again",
+                file.path
+            )));
         }
-        sides.push(side);
     }
     let id = submission.amends.map_or_else(|| new_id(entropy), |newest| newest.submission);
     let manifests: Vec<ManifestCommitment> =
@@ -222,12 +235,13 @@ impl Prepared {
         ROLES.map(|role| openings_path(out, role))
     }
 
-    /// What an earlier run signed under the same output directory; `None` if there was none.
+    /// What an earlier run signed under the same output directory, with its manifests; `None` if there was none. Its
+    /// sources are only the files in that directory.
     pub(super) fn read(
         submission: &Submission<'_>,
         issuer: Thumbprint,
         origin: &str,
-    ) -> Result<Option<Self>, Failure> {
+    ) -> Result<Option<(Self, Vec<Manifest>)>, Failure> {
         let out = submission.out;
         let path = out.join(RECORD);
         let bytes = match std::fs::read(&path) {
@@ -260,40 +274,18 @@ impl Prepared {
                 Payload::parse(&payload, true).map_err(|error| unusable(error.to_string()))?;
             statements.push((statement, payload));
         }
-        let (mut sources, manifests) = unchanged_sources(submission, &unusable)?;
-        sources.push(report_source(out)?);
-        Ok(Some(Self { id: record.submission, statements, sources, manifests }))
-    }
-}
-
-type Sources = (Vec<Source>, Vec<(Hash, Hash)>);
-
-/// Where the files of the signed manifests are now; they must still be what was signed.
-fn unchanged_sources(
-    submission: &Submission<'_>,
-    unusable: &dyn Fn(String) -> Failure,
-) -> Result<Sources, Failure> {
-    let mut sources = Vec::new();
-    let mut manifests = Vec::new();
-    for (role, paths) in ROLES.into_iter().zip([submission.request, submission.deliverable]) {
-        let path = openings_path(submission.out, role);
-        let openings = read(&path)?;
-        let manifest =
-            Manifest::parse_openings(&openings).map_err(|error| unusable(error.to_string()))?;
-        let found = files::find(paths)?;
-        let found: HashMap<&str, &files::LocalFile> =
-            found.iter().map(|file| (file.name.as_str(), file)).collect();
-        for record in manifest.files() {
-            let file = found.get(record.path.as_str()).filter(|file| file.size == record.size);
-            let file = file.ok_or_else(|| {
-                unusable(format!("{} is not there as it was signed", record.path))
-            })?;
-            sources.push((record.sha256, file.path.clone(), record.size));
+        let (mut sources, mut manifests, mut sides) = (Vec::new(), Vec::new(), Vec::new());
+        for path in ROLES.map(|role| openings_path(out, role)) {
+            let openings = read(&path)?;
+            let manifest =
+                Manifest::parse_openings(&openings).map_err(|error| unusable(error.to_string()))?;
+            manifests.push((manifest.commitment(), Hash::of(&openings)));
+            sources.push((Hash::of(&openings), path, openings.len() as u64));
+            sides.push(manifest);
         }
-        manifests.push((manifest.commitment(), Hash::of(&openings)));
-        sources.push((Hash::of(&openings), path, openings.len() as u64));
+        sources.push(report_source(out)?);
+        Ok(Some((Self { id: record.submission, statements, sources, manifests }, sides)))
     }
-    Ok((sources, manifests))
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, Failure> {

@@ -158,7 +158,7 @@ pub fn kept_texts<'a>(
 }
 
 /// The names are identifiers: no separators, no spaces.
-fn text_path(out: &Path, set: &str, version: &str, locale: &str) -> PathBuf {
+pub(super) fn text_path(out: &Path, set: &str, version: &str, locale: &str) -> PathBuf {
     out.join("texts").join(format!("{set}-{version}-{locale}.md"))
 }
 
@@ -258,7 +258,8 @@ mod tests {
             quiet: true,
         };
         let progress = ProgressBar::hidden();
-        let found = prepare::find(&submission).unwrap();
+        let found =
+            prepare::find(&submission, &Default::default(), &mut Default::default()).unwrap();
         let how = Scan::Manual("Read from end to end.".parse().unwrap());
         let memo = ("memo.txt".to_owned(), Hash::of(b"A memo.\n"));
         let searched = Searched::new(how, Vec::new(), [memo]);

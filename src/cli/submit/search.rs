@@ -25,6 +25,7 @@ use super::{Submission, files::LocalFile};
 use crate::{
     assets,
     cli::{
+        answers,
         client::Client,
         output::{Failure, Output},
         scrub::{
@@ -46,6 +47,8 @@ use crate::{
 const REPORT: &str = "scrub/report.json";
 /// Where the page about what is in the way is.
 const PAGE: &str = "scrub/report.html";
+/// Most bytes of a file of accepted findings.
+const ACCEPT_BYTES_MAX: usize = 64 << 20;
 /// Characters of an id of a report.
 const ID_CHARS: usize = 32;
 /// Folder of the rules in a bundle.
@@ -136,6 +139,7 @@ pub fn search(
     let accepted = accepted(submission, &whole)?;
     let check = submission.answers.hidden_channels();
     contradictions(&whole, check)?;
+    show::minor(&whole, THRESHOLD, output);
     let line = |text: &str| Line::new(text).map_err(Failure::usage);
     let rules_sha256 = Hash::from_hex(&report.rules_digest);
     let scan = Scan::Tool {
@@ -173,7 +177,7 @@ fn accepted(submission: &Submission<'_>, report: &Report) -> Result<Vec<Accepted
     if let Some(path) = submission.search.accept {
         let unusable =
             |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
-        let text = std::fs::read_to_string(path).map_err(|error| unusable(&error))?;
+        let text = answers::read_text(path, ACCEPT_BYTES_MAX)?;
         let file: AcceptFile = serde_json::from_str(&text).map_err(|error| unusable(&error))?;
         reasons.extend(
             file.acceptances.into_iter().map(|said| (said.id.to_string(), (None, said.reason))),
@@ -233,6 +237,7 @@ fn in_the_way(
     let shown = Output::new(false);
     if !submission.quiet {
         show::page(blocking, &shown);
+        show::minor(report, THRESHOLD, &shown);
     }
     let written = scrub::write_page(report, &page);
     let open = blocking.findings.len() as u64 + blocking.not_read_count();
