@@ -46,6 +46,7 @@ fn submitting() -> String {
         QUESTIONS,
         include_str!("submit/kept.js"),
         include_str!("submit/service.js"),
+        include_str!("submit/select.js"),
         include_str!("submit/files.js"),
         include_str!("submit/search.js"),
         include_str!("submit/answers.js"),
@@ -120,6 +121,7 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
         Asset::new("sign.js", script, signing()),
         Asset::new("submit.css", style, include_str!("submit/submit.css").into()),
         Asset::new("submit.js", script, submitting()),
+        Asset::new("ignore.js", script, include_str!("submit/ignore.js").into()),
         Asset::new("listing.js", script, listing()),
     ]
 });
@@ -139,7 +141,13 @@ impl Asset {
 /// No text in a script goes over several lines, which a test looks after.
 fn for_browsers(script: &str) -> String {
     let lines = script.lines().map(str::trim_start);
-    let lines = lines.filter(|line| !line.is_empty() && !line.starts_with("//"));
+    let mut is_in_jsdoc = false;
+    let lines = lines.filter(|line| {
+        let is_jsdoc = is_in_jsdoc || line.starts_with("/**");
+        is_in_jsdoc = is_jsdoc && !line.contains("*/");
+        let is_comment = line.starts_with("//") || is_in_jsdoc || is_jsdoc && line.ends_with("*/");
+        !line.is_empty() && !is_comment
+    });
     lines.flat_map(|line| [line, "\n"]).collect()
 }
 
@@ -194,7 +202,7 @@ mod tests {
 
     #[test]
     fn scripts_keep_every_line_that_does_something() {
-        let script = "// Why.\nif (a) {\n  // How.\n  b(`//`); // Here.\n}\n\n";
+        let script = "// Why.\n/**\n * What.\n */\nif (a) {\n  /** @type {T} */\n  // How.\n  b(`//`); // Here.\n}\n\n";
         assert_eq!(for_browsers(script), "if (a) {\nb(`//`); // Here.\n}\n");
         for asset in ASSETS.iter().filter(|asset| asset.name.ends_with(".js")) {
             let text = std::str::from_utf8(&asset.plain).unwrap();

@@ -62,6 +62,15 @@ function someOf(names) {
   return some.length < names.length ? [...some, "…"] : some;
 }
 
+/**
+ * @param {string} words
+ * @param {string[]} names
+ * @returns {string[]} One line of the words and the names; none without names.
+ */
+function named(words, names) {
+  return names.length > 0 ? [`${words} ${someOf(names).map(printable).join(", ")}`] : [];
+}
+
 class Side {
   constructor(field) {
     this.field = field;
@@ -72,6 +81,8 @@ class Side {
     this.files = new Map();
     // By path: the digest of what was here when the page was left, or the work handed in.
     this.before = new Map(before.files[this.role]);
+    // By path: the files that were left out, and why.
+    this.left = new Map();
     this.busy = 0;
     this.listed = null;
     this.show();
@@ -101,19 +112,24 @@ class Side {
     return this.busy === 0 && this.files.size > 0 && [...this.other, ...this.missing].length === 0;
   }
 
-  async take(found) {
-    if (found.length === 0) return;
+  async take(chosen, { isWithIgnored = false } = {}) {
+    if (chosen.length === 0) return;
     const progress = this.field.querySelector("progress");
     this.busy++;
     this.show();
     this.fault.textContent = "";
     progress.hidden = false;
     progress.value = 0;
-    progress.max = found.reduce((sum, [, file]) => sum + file.size, 1);
     try {
+      const all = chosen.map(([path, file]) => [path.normalize("NFC"), file]);
+      const { taken: found, left } = isWithIgnored ? { taken: all, left: [] } : await select(all);
+      progress.max = found.reduce((sum, [, file]) => sum + file.size, 1);
       const files = found.map(([, file]) => file);
       const digests = await digestsOf(files, (done) => (progress.value += done));
-      this.add(found.map(([path, file], number) => [path.normalize("NFC"), file, digests[number]]));
+      const removed = isWithIgnored ? [] : this.forgetFolders(all, found);
+      for (const [path] of found) this.left.delete(path);
+      for (const one of left) this.left.set(one.chosen[0], one);
+      this.add(found.map(([path, file], number) => [path, file, digests[number]]), removed);
     } catch {
       this.fault.textContent = this.chooser.dataset.gone;
     }
@@ -122,8 +138,28 @@ class Side {
     this.changed();
   }
 
-  // Adds files, and says which of them took the place of others.
-  add(found) {
+  /**
+   * A folder that is chosen again replaces what was listed of it.
+   * @param {Chosen[]} chosen
+   * @param {Chosen[]} taken
+   * @returns {string[]} The paths that are no longer in it.
+   */
+  forgetFolders(chosen, taken) {
+    const folderOf = (path) => path.slice(0, path.indexOf("/") + 1);
+    const folders = new Set(chosen.map(([path]) => folderOf(path)).filter(Boolean));
+    const [there, stays] = [new Map(chosen), new Map(taken)];
+    const gone = [...this.files.keys(), ...this.left.keys()].filter((it) => folders.has(folderOf(it)) && !stays.has(it));
+    for (const path of gone) this.left.delete(path);
+    return gone.filter((path) => this.files.delete(path) && !there.has(path));
+  }
+
+  /** @returns {Chosen[]} */
+  get ignored() {
+    return [...this.left.values()].filter(({ kind }) => kind === IGNORED).map(({ chosen }) => chosen);
+  }
+
+  // Adds files, and says which of them took the place of others, and which were removed.
+  add(found, removed) {
     const replaced = new Set();
     for (const [path, file, digest] of found) {
       const earlier = this.files.get(path);
@@ -132,7 +168,8 @@ class Side {
       this.files.set(path, { file, digest, salt });
     }
     const told = this.field.querySelector("[data-replaced]");
-    told.textContent = replaced.size > 0 ? `${told.dataset.replaced} ${someOf([...replaced]).join(", ")}` : "";
+    const lines = [[told.dataset.replaced, [...replaced]], [told.dataset.removed, removed]];
+    told.textContent = lines.flatMap(([words, names]) => named(words, names)).join(" · ");
   }
 
   async drop(entries) {
@@ -146,6 +183,8 @@ class Side {
 
   clear() {
     this.files.clear();
+    this.left.clear();
+    this.fault.textContent = "";
     this.changed();
   }
 
@@ -161,7 +200,10 @@ class Side {
 
   show() {
     const { none, busy } = this.chooser.dataset;
-    object(this.chooser, this.busy > 0 ? busy : this.files.size === 0 ? none : "");
+    const [unfit = ""] = named(this.chooser.dataset.names, unlistable([...this.files.keys()]));
+    object(this.chooser, this.busy > 0 ? busy : this.files.size === 0 ? none : unfit);
+    this.fault.textContent ||= unfit;
+    this.showLeftOut();
     const chosen = this.field.querySelector(".chosen");
     chosen.hidden = this.files.size === 0;
     chosen.querySelector("[data-count]").textContent = this.files.size;
@@ -171,13 +213,22 @@ class Side {
     this.compare();
   }
 
+  /** Says what was left out, and why. */
+  showLeftOut() {
+    const told = this.field.querySelector("[data-ignored]");
+    const left = [...this.left.values()];
+    const namesOf = (kind) => [...new Set(left.filter((one) => one.kind === kind).map(({ name }) => name))];
+    const lines = Object.entries(told.dataset).flatMap(([kind, words]) => named(words, namesOf(kind)));
+    told.replaceChildren(...lines.map((line) => element("p", {}, line)));
+    this.field.querySelector("[data-do=include]").hidden = this.ignored.length === 0;
+  }
+
   // Says how the files compare with those that were here before.
   compare() {
     if (this.before.size === 0) return;
     const told = this.field.querySelector("[data-same]");
     const { again, same, absent, differs } = told.dataset;
-    const say = (words, names) => (names.length > 0 ? [`${words} ${someOf(names).join(", ")}`] : []);
-    const lines = [...say(differs, this.other), ...say(this.files.size > 0 ? absent : again, this.missing)];
+    const lines = [...named(differs, this.other), ...named(this.files.size > 0 ? absent : again, this.missing)];
     told.textContent = this.isAsBefore ? same : lines.join(" · ");
   }
 
@@ -221,6 +272,10 @@ for (const side of sides) {
     );
   }
   side.field.querySelector("[data-do=clear]").addEventListener("click", () => side.clear());
+  side.field.querySelector("[data-do=include]").addEventListener("click", () => {
+    side.take(side.ignored, { isWithIgnored: true });
+    side.chooser.focus();
+  });
   side.field.addEventListener("drop", (event) => {
     side.drop([...event.dataTransfer.items].map((item) => item.webkitGetAsEntry()).filter(Boolean));
   });

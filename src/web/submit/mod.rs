@@ -49,6 +49,7 @@ use crate::{
             submissions::submission_id,
         },
     },
+    litter,
     service::{
         ServiceError,
         authorize::{Action, Thing},
@@ -58,7 +59,7 @@ use crate::{
         scan::THRESHOLD,
     },
     store::{ledger::KeyRecord, sessions::SessionMethod},
-    vault::{PACK_BYTES_MAX, PACKED_FILE_BYTES_MAX, PACKED_FILES_MAX, PART_BYTES_MAX},
+    vault::{PACK_BYTES_MAX, PACKED_FILE_BYTES_MAX, PACKED_FILES_MAX, PART_BYTES_MAX, PARTS_MAX},
 };
 
 const SEVERITIES: [Severity; 4] =
@@ -85,6 +86,8 @@ struct SubmitPage<'a> {
     harmless: String,
     /// What says of a hidden place that nothing is in it.
     denials: String,
+    /// Names of desktop litter with their kinds, for scripts.
+    litter: String,
     thumbprint: String,
     receipt_key: String,
     /// None yet: the page puts them together.
@@ -120,6 +123,7 @@ struct Limits {
     packed_file: usize,
     packed_files: usize,
     part: u64,
+    parts: u32,
     /// Seconds for which a browser keeps answers. What was sent is kept as long.
     kept: i64,
 }
@@ -133,6 +137,7 @@ impl Limits {
         packed_file: PACKED_FILE_BYTES_MAX,
         packed_files: PACKED_FILES_MAX,
         part: PART_BYTES_MAX,
+        parts: PARTS_MAX,
         kept: ABANDONED_AFTER_S,
     };
 }
@@ -189,6 +194,7 @@ fn show(
         severities: words(SEVERITIES.into_iter().filter(|severity| *severity >= THRESHOLD)),
         harmless: words(HARMLESS),
         denials: words(ChannelResult::ALL.iter().filter(|result| denies(**result))),
+        litter: json!(litter::NAMES).to_string(),
         thumbprint: caller.key.key.thumbprint().to_string(),
         receipt_key: sign::receipt_key(app),
         statements: Vec::new(),

@@ -51,6 +51,7 @@ function forgetSearch() {
   object(consent, consent.dataset.none);
   at("found").hidden = true;
   at("found").querySelector("ul").replaceChildren();
+  showMinor([]);
   searchStatus.textContent = "";
   compareChannels();
 }
@@ -99,6 +100,32 @@ function showGroup(group, number) {
   return item;
 }
 
+/**
+ * Shows, by rule, the findings that need no reason to stay: names, companies and phone numbers among them.
+ * @param {{rule: string, why: string, what: string}[]} findings
+ */
+function showMinor(findings) {
+  const rules = new Map();
+  for (const finding of findings) {
+    if (!rules.has(finding.rule)) rules.set(finding.rule, []);
+    rules.get(finding.rule).push(finding);
+  }
+  const card = (found) => {
+    const list = (some) => {
+      const places = some.map((finding) => element("li", {}, placeText(finding)));
+      return element("ul", { className: "small", dir: "auto" }, ...places);
+    };
+    const [{ why, what }] = found;
+    const words = [element("h3", { lang: "en" }, why), element("p", { className: "hint", lang: "en" }, what)];
+    const rest = found.slice(NAMES_SHOWN);
+    const more = element("details", { hidden: rest.length === 0 }, element("summary", {}, `+ ${rest.length}`));
+    more.addEventListener("toggle", () => more.append(list(rest)), { once: true });
+    return element("li", {}, ...words, list(found.slice(0, NAMES_SHOWN)), more);
+  };
+  at("minor").querySelector("ul").replaceChildren(...[...rules.values()].map(card));
+  at("minor").hidden = findings.length === 0;
+}
+
 async function takeReport(bytes) {
   const digest = hex(await sha256(bytes));
   let says, groups, channels;
@@ -115,10 +142,12 @@ async function takeReport(bytes) {
   report = { bytes, sha256: digest, groups, channels };
   at("found").querySelector("ul").replaceChildren(...groups.map(showGroup));
   at("found").hidden = groups.length === 0;
-  const { clean, found, much } = searchStatus.dataset;
+  const lesser = says.findings.filter(({ severity }) => !severe.includes(severity));
+  showMinor(lesser);
+  const { clean, minor, found, much } = searchStatus.dataset;
   const isTooMuch = groups.flatMap(({ items }) => items).length > Number(form.dataset.accepted);
   object(consent, isTooMuch ? much : "");
-  searchStatus.textContent = isTooMuch ? much : groups.length === 0 ? clean : found;
+  searchStatus.textContent = isTooMuch ? much : groups.length > 0 ? found : lesser.length > 0 ? minor : clean;
   compareChannels();
   keepFiles();
 }
@@ -139,7 +168,11 @@ async function searchHere() {
   }
   const parts = files.flatMap(({ path, file }) => [cborText(path), cborHead(2, file.size), file]);
   const headers = { "content-type": "application/cbor-seq" };
-  const answer = await ask(place("findings"), { headers, body: new Blob(parts), attempts: 1 });
+  const answer = await ask(place("findings"), { headers, body: new Blob(parts), attempts: 1, outcomes: [TOO_LARGE] });
+  if (answer.status === TOO_LARGE) {
+    at("by-tool").open = true;
+    fail(searchStatus.dataset.large);
+  }
   await takeReport(new Uint8Array(await answer.arrayBuffer()));
 }
 

@@ -1,16 +1,54 @@
 // Sends files: small ones together, large ones in parts that go on where they stopped. What is there is
-// not sent again.
+// not sent again. The size of a request follows the speed of the link and the limit of any proxy.
 
 const DIGESTS_ASKED = 10_000;
 const CONFLICT = 409;
 const NOT_FOUND = 404;
 
+// Bytes that a digest takes in a question, and that surround a file in a pack.
+const DIGEST_BYTES = 68;
+const FRAME_BYTES = 40;
+// The first request is below the 1 MiB that nginx allows by default, and none shrinks below the least.
+const FIRST_BYTES = 512 * 1024;
+const LEAST_BYTES = 16 * 1024;
+// A request that is quicker than the one doubles the next; one that is slower than the other halves it.
+const QUICK_MS = 4000;
+const SLOW_MS = 16_000;
+// The size of the next request, and what no proxy has refused as too large.
+const pace = { bytes: FIRST_BYTES, most: Number(form.dataset.partBytes) };
+
+/**
+ * Makes a request, and sizes the next one by how it went.
+ * @param {number} length Bytes of its body.
+ * @param {() => Promise<Response>} request
+ * @returns {Promise<Response | null>} Null if it was too large for a proxy, and a smaller one is worth trying.
+ */
+async function paced(length, request) {
+  const started = performance.now();
+  const half = Math.max(Math.min(Math.floor(length / 2), pace.bytes), LEAST_BYTES);
+  try {
+    const answer = await request();
+    const took = performance.now() - started;
+    if (took < QUICK_MS) pace.bytes = Math.min(Math.max(pace.bytes, 2 * length), pace.most);
+    else if (took > SLOW_MS) pace.bytes = half;
+    return answer;
+  } catch (error) {
+    if (length <= LEAST_BYTES) throw error;
+    pace.bytes = half;
+    if (error.status !== TOO_LARGE) throw error;
+    pace.most = half;
+    return null;
+  }
+}
+
 async function missing(digests) {
   const found = new Set();
-  for (let from = 0; from < digests.length; from += DIGESTS_ASKED) {
-    const question = { sha256: digests.slice(from, from + DIGESTS_ASKED) };
-    const answer = await askJson(place("files/missing"), question);
+  for (let from = 0; from < digests.length; ) {
+    const sha256 = digests.slice(from, from + Math.min(DIGESTS_ASKED, Math.floor(pace.bytes / DIGEST_BYTES)));
+    const answer = await paced(sha256.length * DIGEST_BYTES, () => askJson(place("files/missing"), { sha256 }));
+    if (answer === null) continue;
     for (const digest of (await answer.json()).missing) found.add(digest);
+    from += sha256.length;
   }
   return found;
 }
@@ -36,15 +74,18 @@ async function sendLarge(digest, file, told) {
     return null;
   };
   told(offset ?? file.size);
+  // Half of the parts that a file may have are left for requests that break off.
+  const least = Math.ceil(file.size / (Number(form.dataset.parts) / 2));
   while (offset !== null) {
-    const end = Math.min(offset + Number(form.dataset.partBytes), file.size);
+    require(least <= pace.most, form.dataset.tooLarge);
+    const end = Math.min(offset + Math.max(pace.bytes, least), file.size);
     const headers = {
       "content-type": "application/partial-upload", "upload-offset": offset, "upload-length": file.size,
       "upload-complete": end === file.size ? "?1" : "?0",
     };
     const body = file.slice(offset, end);
     const request = { method: "PATCH", headers, body, outcomes: [CONFLICT], attempts: 1 };
-    const answer = await ask(path, request).catch(waitForLine);
+    const answer = await paced(body.size, () => ask(path, request)).catch(waitForLine);
     // What arrived before the line was cut stays there, and an earlier try may have got further than anybody heard.
     const isHeard = answer !== null && answer.status !== CONFLICT;
     const next = isHeard ? offsetIn(answer) : await offsetOf(path);
@@ -60,32 +101,26 @@ async function sendLarge(digest, file, told) {
   }
 }
 
-async function sendPack(pack) {
+function sendPack(pack) {
   const parts = pack.flatMap(([digest, file]) => [cborBytes(hashOfHex(digest)), cborHead(2, file.size), file]);
-  await ask(place("files"), { headers: { "content-type": "application/cbor-seq" }, body: new Blob(parts) });
+  const body = new Blob(parts);
+  return paced(body.size, () => ask(place("files"), { headers: { "content-type": "application/cbor-seq" }, body }));
 }
 
 // Sends these files, by digest; `told` hears of bytes that are there.
 async function sendFiles(files, told) {
   const { packBytes, packedBytes, packedFiles } = form.dataset;
   const absent = await missing([...files.keys()]);
-  let [pack, bytes] = [[], 0];
-  const sendWhatIsPacked = async () => {
-    if (pack.length > 0) await sendPack(pack);
-    told(bytes);
-    [pack, bytes] = [[], 0];
-  };
+  const small = [];
   for (const [digest, file] of files) {
-    if (!absent.has(digest)) {
-      told(file.size);
-    } else if (file.size > Number(packedBytes)) {
-      await sendLarge(digest, file, told);
-    } else {
-      const isFull = pack.length === Number(packedFiles) || bytes + file.size > Number(packBytes);
-      if (isFull) await sendWhatIsPacked();
-      pack.push([digest, file]);
-      bytes += file.size;
-    }
+    if (!absent.has(digest)) told(file.size);
+    else if (file.size > Number(packedBytes)) await sendLarge(digest, file, told);
+    else small.push([digest, file]);
   }
-  await sendWhatIsPacked();
+  while (small.length > 0) {
+    let room = Math.min(pace.bytes, Number(packBytes));
+    const pack = small.slice(0, Number(packedFiles)).filter(([, file]) => (room -= file.size + FRAME_BYTES) >= 0);
+    if (pack.length === 0) await sendLarge(...small.shift(), told);
+    else if (await sendPack(pack)) told(small.splice(0, pack.length).reduce((sum, [, file]) => sum + file.size, 0));
+  }
 }

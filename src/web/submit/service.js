@@ -3,6 +3,7 @@
 
 const ATTEMPTS = 5;
 const FIRST_PAUSE = 250;
+const TOO_LARGE = 413;
 let csrfToken = form.dataset.csrf;
 
 // Each session has a token of its own.
@@ -56,8 +57,9 @@ async function ask(path, { method = "POST", headers = {}, body, outcomes = [], a
       await pause(attempt);
     } else {
       const said = await answer?.json().catch(() => null);
-      const told = { place: said?.place, type: said?.type, isForLater: isForLater(answer) };
-      throw Object.assign(new Fault(said?.detail ?? offline), told);
+      const told = { place: said?.place, type: said?.type, status: answer?.status, isForLater: isForLater(answer) };
+      const words = said?.detail ?? (told.status === TOO_LARGE ? form.dataset.tooLarge : offline);
+      throw Object.assign(new Fault(words), told);
     }
   }
 }

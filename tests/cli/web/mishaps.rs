@@ -199,3 +199,89 @@ fn what_a_report_hid_is_for_the_reviewer_to_accept() {
     let review = until("reviewed", || event("review"));
     assert!(review["summary"].to_string().contains("onerror"), "{review}");
 }
+
+/// A proxy that refuses uploads above 40 kB.
+const SMALL_PROXY: &str = "
+    const asIs = window.fetch;
+    window.fetch = async (path, request) =>
+        path.includes('/files') && request.body?.size > 40000 ? new Response('', { status: 413 }) : asIs(path, request)";
+
+/// Makes `repo`: a git repository with ignored files, litter, and two names that differ only in case.
+fn untidy_repository(scene: &Scene) {
+    let write = |name: &str, text: &str| {
+        let path = scene.path("repo").join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    };
+    write(".gitignore", "node_modules/\n*.log\n/build/**\n");
+    write("src/.gitignore", "!keep.log\n");
+    let others = "node_modules/a.js build/a.txt run.log tracked.log src/keep.log private.txt old.txt .DS_Store ~$memo.docx";
+    others.split(' ').for_each(|name| write(name, "Nothing.\n"));
+    write("call.txt", "Call Dr. Anna Berg on +49 30 901820.\n");
+    write("sums.txt", &"The sums are right.\n".repeat(5_000));
+    write("more.txt", &"The sums are right.\n".repeat(3_000));
+    for arguments in [
+        &["init", "--quiet", "--template="][..],
+        &["update-index", "--add", "--info-only", "tracked.log"],
+    ] {
+        let git = std::process::Command::new("git")
+            .current_dir(scene.path("repo"))
+            .args(arguments)
+            .status();
+        assert!(git.unwrap().success());
+    }
+    write(".git/info/exclude", "private.txt\n");
+    write("CALL.txt", "Nothing.\n");
+}
+
+#[test]
+fn a_real_folder_is_sifted_its_findings_are_shown_and_it_passes_a_proxy() {
+    let scene = reviewed_program();
+    untidy_repository(&scene);
+    let site = Site::of(&scene);
+    let browser = &site.browser;
+    site.sign_in(NEW, &scene.key("cara"));
+    begins(&site);
+    site.is_sound("submit-empty");
+    browser.choose("#request-files", &scene.path("request/mail.txt"));
+    let choose = || {
+        browser.run("document.getElementById('deliverable-folder').value = ''");
+        browser.choose("#deliverable-folder", &scene.path("repo"));
+    };
+    choose();
+    says(&site, "differ only in upper and lower case");
+    says(&site, "Left out (macOS Finder metadata): repo/.DS_Store");
+    says(&site, "Left out (Office lock or temporary file): repo/~$memo.docx");
+    for name in ["repo/old.txt", "repo/CALL.txt"] {
+        fs::remove_file(scene.path(name)).unwrap();
+    }
+    choose();
+    says(&site, "no longer in the folder");
+    assert!(site.words().contains("repo/node_modules/"), "{}", site.words());
+    go_to(&site, "search");
+    browser.click("#consent");
+    browser.click("#search-here");
+    says(&site, "details that may be sensitive");
+    let minor = browser.text("return document.getElementById('minor').innerText");
+    assert!(minor.matches("repo/call.txt").count() >= 2, "{minor}");
+    site.is_sound("submit-minor");
+    answer_all(&site);
+    read(&site, "own-work");
+    browser.run(SMALL_PROXY);
+    let id = finish(&site);
+    // The command line takes the same files.
+    let scanned = attestry(&["--json", "scrub", &scene.at("repo")]).exits(DONE).json();
+    let names: Vec<&str> = scanned["report"]["inputs"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| it["name"].as_str().unwrap())
+        .collect();
+    assert!(
+        names.contains(&"repo/tracked.log") && names.contains(&"repo/src/keep.log"),
+        "{names:?}"
+    );
+    let custody = scene.run("cara", &["custody", &id]).exits(DONE).json();
+    let mut manifests = custody["submission"]["manifests"].as_array().unwrap().iter();
+    assert_eq!(manifests.find(|it| it["role"] == "deliverable").unwrap()["files"], names.len());
+}
