@@ -46,7 +46,6 @@ fn submitting() -> String {
         QUESTIONS,
         include_str!("submit/kept.js"),
         include_str!("submit/service.js"),
-        include_str!("submit/select.js"),
         include_str!("submit/files.js"),
         include_str!("submit/search.js"),
         include_str!("submit/answers.js"),
@@ -54,6 +53,12 @@ fn submitting() -> String {
         include_str!("submit/page.js"),
     ];
     signing() + &parts.concat()
+}
+
+/// What sorts out the chosen files, with the names of desktop litter.
+fn selecting() -> String {
+    let litter = serde_json::json!(crate::litter::NAMES);
+    format!("const LITTER = {litter};\n{}", include_str!("submit/select.js"))
 }
 
 /// What lists files beside a page, which stays awake meanwhile.
@@ -121,6 +126,7 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
         Asset::new("sign.js", script, signing()),
         Asset::new("submit.css", style, include_str!("submit/submit.css").into()),
         Asset::new("submit.js", script, submitting()),
+        Asset::new("select.js", script, selecting()),
         Asset::new("ignore.js", script, include_str!("submit/ignore.js").into()),
         Asset::new("listing.js", script, listing()),
     ]
@@ -128,7 +134,7 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
 
 impl Asset {
     fn new(name: &'static str, kind: &'static str, text: String) -> Self {
-        let text = if name.ends_with(".js") { for_browsers(&text) } else { text };
+        let text = if name.ends_with(".svg") { text } else { for_browsers(&text) };
         let digest = Hash::of(text.as_bytes()).to_hex();
         let (stem, end) = name.split_once('.').unwrap_or((name, ""));
         let path = format!("/assets/{stem}-{}.{end}", &digest[..DIGEST_LETTERS]);
@@ -137,15 +143,15 @@ impl Asset {
     }
 }
 
-/// A script without what only its readers need: comments on lines of their own, and what stands before lines.
+/// A script or style sheet without what only its readers need: comments on lines of their own, and what stands before lines.
 /// No text in a script goes over several lines, which a test looks after.
 fn for_browsers(script: &str) -> String {
     let lines = script.lines().map(str::trim_start);
-    let mut is_in_jsdoc = false;
+    let mut is_in_block = false;
     let lines = lines.filter(|line| {
-        let is_jsdoc = is_in_jsdoc || line.starts_with("/**");
-        is_in_jsdoc = is_jsdoc && !line.contains("*/");
-        let is_comment = line.starts_with("//") || is_in_jsdoc || is_jsdoc && line.ends_with("*/");
+        let is_block = is_in_block || line.starts_with("/*");
+        is_in_block = is_block && !line.contains("*/");
+        let is_comment = line.starts_with("//") || is_in_block || is_block && line.ends_with("*/");
         !line.is_empty() && !is_comment
     });
     lines.flat_map(|line| [line, "\n"]).collect()

@@ -8,6 +8,9 @@ const start = () => new Worker(trusted?.createScriptURL("") ?? form.dataset.work
 // Two, since the digest of a large file keeps one of them busy.
 const workers = [start(), start()];
 let tasks = 0;
+/** @typedef {import("./select.js").Chosen} Chosen */
+/** @type {typeof import("./select.js") | null} Loaded with the first files. */
+let selection = null;
 
 // Has something done beside the page; `told` hears how much of it is.
 function beside(worker, act, what, told) {
@@ -60,6 +63,14 @@ function sizeText(bytes) {
 function someOf(names) {
   const some = names.slice(0, NAMES_SHOWN);
   return some.length < names.length ? [...some, "…"] : some;
+}
+
+/**
+ * @param {string} name
+ * @returns {string} The same with its control characters made visible.
+ */
+function printable(name) {
+  return name.replace(/\p{Cc}/gu, (character) => JSON.stringify(character).slice(1, -1));
 }
 
 /**
@@ -121,8 +132,10 @@ class Side {
     progress.hidden = false;
     progress.value = 0;
     try {
+      selection ??= await import(form.dataset.select);
       const all = chosen.map(([path, file]) => [path.normalize("NFC"), file]);
-      const { taken: found, left } = isWithIgnored ? { taken: all, left: [] } : await select(all);
+      const sorted = isWithIgnored ? { taken: all, left: [] } : await selection.select(all, form.dataset.ignore);
+      const { taken: found, left } = sorted;
       progress.max = found.reduce((sum, [, file]) => sum + file.size, 1);
       const files = found.map(([, file]) => file);
       const digests = await digestsOf(files, (done) => (progress.value += done));
@@ -155,7 +168,7 @@ class Side {
 
   /** @returns {Chosen[]} */
   get ignored() {
-    return [...this.left.values()].filter(({ kind }) => kind === IGNORED).map(({ chosen }) => chosen);
+    return [...this.left.values()].filter(({ kind }) => kind === "ignored").map(({ chosen }) => chosen);
   }
 
   // Adds files, and says which of them took the place of others, and which were removed.
@@ -200,7 +213,7 @@ class Side {
 
   show() {
     const { none, busy } = this.chooser.dataset;
-    const [unfit = ""] = named(this.chooser.dataset.names, unlistable([...this.files.keys()]));
+    const [unfit = ""] = named(this.chooser.dataset.names, selection?.unlistable([...this.files.keys()]) ?? []);
     object(this.chooser, this.busy > 0 ? busy : this.files.size === 0 ? none : unfit);
     this.fault.textContent ||= unfit;
     this.showLeftOut();

@@ -49,7 +49,6 @@ use crate::{
             submissions::submission_id,
         },
     },
-    litter,
     service::{
         ServiceError,
         authorize::{Action, Thing},
@@ -86,8 +85,6 @@ struct SubmitPage<'a> {
     harmless: String,
     /// What says of a hidden place that nothing is in it.
     denials: String,
-    /// Names of desktop litter with their kinds, for scripts.
-    litter: String,
     thumbprint: String,
     receipt_key: String,
     /// None yet: the page puts them together.
@@ -194,7 +191,6 @@ fn show(
         severities: words(SEVERITIES.into_iter().filter(|severity| *severity >= THRESHOLD)),
         harmless: words(HARMLESS),
         denials: words(ChannelResult::ALL.iter().filter(|result| denies(**result))),
-        litter: json!(litter::NAMES).to_string(),
         thumbprint: caller.key.key.thumbprint().to_string(),
         receipt_key: sign::receipt_key(app),
         statements: Vec::new(),

@@ -1,10 +1,8 @@
 // Which of the chosen files are left out, as in `attestry submit`: desktop litter, and what a git repository ignores.
+// The submit page loads this module when files are chosen. It is served with `LITTER` before it: names in lower case,
+// where `*` stands for any text, each with its kind.
 
 /** @typedef {[string, File]} Chosen A file with its path. */
-
-/** @type {[string, string][]} Names in lower case, where `*` stands for any text, with the kind of litter. */
-const LITTER = JSON.parse(form.dataset.litter);
-const IGNORED = "ignored";
 
 /**
  * @param {string} name
@@ -29,16 +27,17 @@ function stepsTo(path) {
 
 /**
  * @param {Chosen[]} found
+ * @param {string} ignoreModule The address of ignore.js.
  * @returns {Promise<{taken: Chosen[], left: {chosen: Chosen, kind: string, name: string}[]}>}
  *   `name` is the path of what is left out, or of the folder that it is left out with.
  */
-async function select(found) {
+export async function select(found, ignoreModule) {
   const files = new Map(found);
   const repositories = new Map();
   for (const path of files.keys()) {
     const root = path.slice(0, -".git/HEAD".length);
     if (!path.endsWith("/.git/HEAD")) continue;
-    const { ignoredBy } = await import(form.dataset.ignore);
+    const { ignoredBy } = await import(ignoreModule);
     repositories.set(root, await ignoredBy(files, root, stepsTo));
   }
   const [taken, left] = [[], []];
@@ -50,7 +49,7 @@ async function select(found) {
     const roots = steps.filter((step) => repositories.has(step));
     const ignored = roots.map((root, at) => repositories.get(root)(roots[at + 1] ?? chosen[0])).find(Boolean);
     if (litter) left.push({ chosen, kind: kindOf(litter), name: litter });
-    else if (ignored) left.push({ chosen, kind: IGNORED, name: ignored });
+    else if (ignored) left.push({ chosen, kind: "ignored", name: ignored });
     else taken.push(chosen);
   }
   return { taken, left };
@@ -60,19 +59,11 @@ async function select(found) {
  * @param {string[]} paths
  * @returns {string[]} Those that no manifest can list: for a character in them, or because they differ only in case.
  */
-function unlistable(paths) {
+export function unlistable(paths) {
   const folded = (path) => path.toUpperCase().toLowerCase();
   const counts = new Map();
   for (const path of paths.map(folded)) counts.set(path, (counts.get(path) ?? 0) + 1);
   const folders = new Set([...counts.keys()].flatMap((path) => stepsTo(path).slice(0, -1)));
   const collides = (path) => counts.get(path) > 1 || folders.has(`${path}/`);
   return paths.filter((path) => /[\p{Cc}\\]|^[a-z]:/iu.test(path) || collides(folded(path)));
-}
-
-/**
- * @param {string} name
- * @returns {string} The same with its control characters made visible.
- */
-function printable(name) {
-  return name.replace(/\p{Cc}/gu, (character) => JSON.stringify(character).slice(1, -1));
 }

@@ -269,6 +269,8 @@ fn a_real_folder_is_sifted_its_findings_are_shown_and_it_passes_a_proxy() {
     read(&site, "own-work");
     browser.run(SMALL_PROXY);
     let id = finish(&site);
+    // The page asks how much of each large file is there, and at first nothing is.
+    site.complaints().retain(|it| !(it.contains("/files/") && it.contains("a status of 404")));
     // The command line takes the same files.
     let scanned = attestry(&["--json", "scrub", &scene.at("repo")]).exits(DONE).json();
     let names: Vec<&str> = scanned["report"]["inputs"]
