@@ -13,6 +13,7 @@ mod demo;
 mod draw;
 mod enroll;
 mod export;
+mod facts;
 mod flags;
 mod fsck;
 mod held;
@@ -124,7 +125,7 @@ enum Command {
     Verify(attestry_verify::Arguments),
     /// Follow a log, and learn which submissions may not be used any more.
     Sync(sync::Arguments),
-    /// Remove what was taken back from a release on disk, and sign that it is gone (consumers).
+    /// Delete what was recalled from a release on disk, keep what is suspended, and sign that it is gone (consumers).
     Purge(purge::Arguments),
     /// Show the main job from end to end, on built-in samples.
     Demo(demo::Arguments),

@@ -19,7 +19,7 @@ use std::{
 };
 
 use attestry_proof::{
-    cose::{Attachments, SignedStatement, key::encode_key_set},
+    cose::{SignedStatement, key::encode_key_set},
     payload::Payload,
     size::LeafIndex,
 };
@@ -236,9 +236,7 @@ pub async fn finish(
     }
     let mut places = Vec::with_capacity(prepared.statements.len());
     for (statement, payload) in &prepared.statements {
-        let attachments =
-            Attachments { payload: Some(payload.to_bytes()), ..Attachments::default() };
-        let bytes = attachments.encode(statement).map_err(Failure::usage)?;
+        let bytes = super::facts::for_registration(client.signer()?, statement, payload)?;
         places.push(client.register(bytes).await?.index);
     }
     let out = submission.out;

@@ -97,7 +97,11 @@ impl<'a> Reading<'a> {
                 }
             }
         }
-        page
+        let payloads = self.parts.iter().filter_map(|part| match part {
+            Part::Payload(payload) => Some(*payload),
+            Part::Text(_) => None,
+        });
+        page + &crate::cli::facts::section(payloads, heading)
     }
 
     /// Prints all of it. In JSON mode it goes to standard error, apart from the object, unless it is
