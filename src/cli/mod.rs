@@ -30,7 +30,6 @@ mod program;
 mod purge;
 mod register;
 mod release;
-mod retold;
 mod review;
 mod scrub;
 mod selection;

@@ -1,18 +1,14 @@
 //! What reviewers and officers sign besides what they have to say: role, clause text, answers.
 
-use attestry_policy::clauses::{ClauseCatalogue, ClauseText};
+use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::payload::{
-    envelope::{ClauseReference, ElectronicSignature},
-    fields::Timestamp,
-    key_event::MemberRole,
-    office::OfficialEnvelope,
-    text::Passage,
+    fields::Timestamp, key_event::MemberRole, office::OfficialEnvelope, text::Passage,
 };
 
 use super::{output::Failure, submit};
 use crate::{
     clock::{Clock as _, SystemClock},
-    service::envelopes::{self, EnvelopeError, Office},
+    service::envelopes::{EnvelopeError, Office},
 };
 
 /// How whoever speaks in an office signs.
@@ -70,22 +66,6 @@ impl Signing {
         };
         self.exceptions.iter().map(read).collect()
     }
-}
-
-/// Consent to the electronic form, under the current disclosures.
-///
-/// # Errors
-/// A [`Failure`] if there are none in this language.
-pub(super) fn electronic_signature(
-    catalogue: &ClauseCatalogue,
-    locale: &str,
-) -> Result<ElectronicSignature, Failure> {
-    envelopes::electronic_signature(catalogue, locale).map_err(unusable)
-}
-
-/// Names a clause text.
-pub(super) fn reference(text: &ClauseText) -> Result<ClauseReference, Failure> {
-    envelopes::reference(text).map_err(unusable)
 }
 
 fn unusable(error: EnvelopeError) -> Failure {

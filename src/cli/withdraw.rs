@@ -7,13 +7,12 @@ use attestry_proof::{
     cose::Subject,
     hash::Hash,
     payload::{
-        Attestation, Payload, StatementKind,
+        Attestation, Payload,
         envelope::{Answer, ClauseAnswer, ClauseReference, Envelope},
         fields::{Digest, Salt, Timestamp},
         text::{Name, Passage},
         withdrawal::{Erasure, Purpose, Scope, Withdrawal, WithdrawalReason},
     },
-    size::LeafIndex,
 };
 use uuid::Uuid;
 
@@ -23,12 +22,11 @@ use super::{
     output::{Failure, Output},
     pin::Caller,
     register::say,
-    retold, submit,
+    submit,
 };
 use crate::{
     clock::{Clock as _, SystemClock},
     entropy::{OsEntropy, random_bytes},
-    keys::Signer as _,
 };
 
 /// What to withdraw.
@@ -98,7 +96,8 @@ pub(super) async fn draft(
     (reason, erase): (WithdrawalReason, bool),
     note: Option<Passage>,
 ) -> Result<Payload, Failure> {
-    let earlier = earlier(client, subject, catalogue).await?;
+    let earlier: Envelope =
+        client.get_signed(&format!("/api/v1/submissions/{subject}/envelope")).await?;
     let locale = earlier.clauses.locale.as_str();
     let text = catalogue.current("withdrawal", locale).ok_or_else(|| {
         Failure::service(format!("the service has no text for withdrawals in {locale:?}"))
@@ -128,29 +127,4 @@ pub(super) async fn draft(
     let body = Withdrawal { scope, reason, note, erasure };
     let salt = Salt(random_bytes(&OsEntropy));
     Ok(Attestation::new(salt, envelope, body).map_err(Failure::usage)?.into())
-}
-
-/// The envelope of the newest attestation about the submission.
-async fn earlier(
-    client: &Client,
-    subject: Uuid,
-    catalogue: &ClauseCatalogue,
-) -> Result<Envelope, Failure> {
-    let attested =
-        |kind: &String| StatementKind::parse(kind).is_some_and(StatementKind::is_contractor);
-    let mut events = client.custody(subject).await?.into_iter().rev();
-    let newest = events.find(|event| event.kind.as_ref().is_some_and(attested));
-    let newest =
-        newest.ok_or_else(|| Failure::refused("nothing was attested about this submission"))?;
-    let submission = client.submission(subject).await?;
-    let own = client.signer()?.public_key().thumbprint().to_string();
-    if submission.owner != own {
-        return retold::envelope(&newest, &submission, catalogue);
-    }
-    let bytes = client.payload(LeafIndex(newest.index)).await?;
-    let payload = Payload::parse(&bytes, true).map_err(Failure::service)?;
-    payload
-        .envelope()
-        .cloned()
-        .ok_or_else(|| Failure::service("the newest statement is no attestation"))
 }

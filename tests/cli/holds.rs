@@ -54,6 +54,18 @@ fn whoever_a_hold_names_is_written_to_and_answers() {
     assert!(letter["headers"]["subject"].as_str().unwrap().contains("any more"), "{letter}");
 }
 
+#[test]
+fn a_contractor_can_withdraw_consent_during_a_hold() {
+    let scene = Scene::new();
+    scene.join("main", "legal", "lena");
+    let id = scene.submission_of("me");
+    let matter = ["--matter", "A v. B", "--authority", "A letter.", "--yes"];
+    let place = ["hold", "place", "--program", "main", "--submission", &id];
+    scene.run("lena", &[&place[..], &matter].concat()).exits(DONE);
+    scene.run("me", &["withdraw", &id, "--yes"]).exits(DONE);
+    assert_eq!(scene.custody(&id)["submission"]["withdrawn"], true);
+}
+
 /// In every form, to its officers.
 fn the_chain_of_a_hold_is_told(scene: &Scene, hold: &str) {
     let (html, csv) = (scene.at("hold.html"), scene.at("hold.csv"));

@@ -35,6 +35,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(list))
         .routes(routes!(show))
         .routes(routes!(custody))
+        .routes(routes!(envelope))
         .routes(routes!(stage_payload))
         .routes(routes!(put_manifest))
 }
@@ -240,6 +241,31 @@ async fn custody(
         .custody(&caller.key, submission_id(&id)?, LeafIndex(page.from), &stated)
         .await?;
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
+}
+
+/// The envelope of the newest attestation without its answers, for drafting a withdrawal. It is available during a
+/// legal hold, and to a key that replaced the lost one.
+#[utoipa::path(
+    get, path = "/api/v1/submissions/{id}/envelope", operation_id = "submission_envelope", tag = "Submissions",
+    params(("id" = Uuid, Path, description = "Submission")),
+    responses(
+        (status = 200, body = Object, description = "Signer, governing law and manifests, as in a payload"),
+        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 403, body = Problem, description = "The caller may not withdraw it"),
+        (status = 404, body = Problem, description = "No such submission for this caller, or no attestation"),
+    ),
+    security(("request-token" = []))
+)]
+async fn envelope(
+    State(app): App,
+    Path(id): Path<String>,
+    caller: Caller,
+) -> Result<Json<attestry_proof::payload::envelope::Envelope>, Problem> {
+    let signed = app.service.signed_last(&caller.key, submission_id(&id)?).await?;
+    let mut envelope =
+        signed.ok_or_else(|| Problem::not_found("nothing was attested about this submission"))?;
+    envelope.answers.clear();
+    Ok(Json(envelope))
 }
 
 /// Send a payload ahead of its statement, for tools that register plain COSE.

@@ -123,6 +123,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /api/v1/submissions/{id}/files/missing", WRITTEN),
     ("POST /api/v1/submissions/{id}/files/banned", WRITTEN),
     ("GET /api/v1/submissions/{id}/flags", WORK),
+    ("GET /api/v1/submissions/{id}/envelope", WORK),
     ("POST /api/v1/lifted-bans", LOG),
     // ....................................................................................
     ("GET /verify.html", LOG),
@@ -506,6 +507,7 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
         "GET /api/v1/submissions/{id}" => server.get(path(String::new())),
         "GET /api/v1/submissions/{id}/custody" => server.get(path(format!("/custody{purpose}"))),
         "GET /api/v1/submissions/{id}/pack" => server.get(path(format!("/pack{purpose}"))),
+        "GET /api/v1/submissions/{id}/envelope" => server.get(path("/envelope".into())),
         "GET /api/v1/submissions/{id}/lineage" => server.get(path("/lineage".into())),
         "GET /api/v1/submissions/{id}/cases" => server.get(path("/cases".into())),
         "POST /api/v1/submissions/{id}/clearance" => {
