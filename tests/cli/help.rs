@@ -2,14 +2,16 @@
 
 use crate::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 29] = [
+const COMMANDS: [&str; 31] = [
     "serve", "key", "trust", "enroll", "invite", "scrub", "submit", "review", "clear", "withdraw",
     "custody", "verify", "fsck", "bench", "demo", "program", "policy", "notice", "case", "hold",
     "export", "search", "sync", "release", "use", "lineage", "purge", "removals", "webhook",
+    "waive", "ban",
 ];
 
 /// Commands that have commands of their own.
-const GROUPS: [(&str, &[&str]); 10] = [
+const GROUPS: [(&str, &[&str]); 11] = [
+    ("ban", &["lift"]),
     ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
     ("program", &["open", "list", "members", "forget", "retention", "agreement", "work"]),
     ("policy", &["check", "explain", "replay"]),

@@ -74,7 +74,7 @@ impl Rules {
             let name = super::name_of(&list.0, path);
             list.1.iter().rfind(|pattern| pattern.matches(&name, is_folder, ignores_case))
         });
-        self.is_ignored || verdict.is_some_and(|pattern| !pattern.is_negative)
+        self.is_ignored || verdict.is_some_and(|pattern| !pattern.is_negative())
     }
 
     fn of_repository(root: &Path, git: &Path) -> Result<Self, Failure> {

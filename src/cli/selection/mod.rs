@@ -158,7 +158,7 @@ impl<'a> Exclusion<'a> {
         let path = std::path::absolute(given)
             .ok()
             .and_then(|path| Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?)));
-        Self { given, pattern: Pattern::parse(&pattern).filter(|it| !it.is_negative), path }
+        Self { given, pattern: Pattern::parse(&pattern).filter(|it| !it.is_negative()), path }
     }
 
     /// A pattern may begin with the name of the given folder, or inside it.

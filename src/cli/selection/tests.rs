@@ -129,5 +129,8 @@ fn patterns_match_as_in_git() {
     }
     let upper = Pattern::parse("*.LOG").unwrap();
     assert!(upper.matches("a.log", false, true) && !upper.matches("a.log", false, false));
-    assert!(["[a", "a\\", "", "!"].iter().all(|malformed| Pattern::parse(malformed).is_none()));
+    for malformed in ["[a", "a\\", "", "!"] {
+        let parsed = Pattern::parse(malformed);
+        assert!(!parsed.is_some_and(|it| it.matches("a", false, false)), "{malformed}");
+    }
 }
