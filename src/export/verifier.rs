@@ -133,7 +133,9 @@ mod tests {
         let page = page();
         assert_eq!((page.matches("<script").count(), page.matches("</script").count()), (1, 1));
         assert_eq!((page.matches("<style").count(), page.matches("</style").count()), (1, 1));
-        assert!(!page.contains("{{") && !page.contains("<!--"));
+        // JSDoc types have double braces too; no placeholder may be left outside them.
+        let mut code = page.lines().filter(|line| !line.trim_start().starts_with("* @"));
+        assert!(!code.any(|line| line.contains("{{")) && !page.contains("<!--"));
         // The name of SVG is an address that nobody asks for.
         let elsewhere: Vec<&str> =
             page.lines().filter(|line| line.contains("http:") || line.contains("https:")).collect();
