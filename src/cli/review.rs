@@ -72,7 +72,11 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         let client = arguments.caller.connect().await?.for_purpose("review");
         let catalogue = submit::catalogue(&client).await?;
         let payload = draft(&client, &catalogue, subject, signing, verdict).await?;
-        let raised = client.flags(subject).await?;
+        // Locked content has no flags to show; the service then says why it refuses the review.
+        let raised = client.flags(subject).await.unwrap_or_else(|failure| {
+            output.caution(format_args!("the flags cannot be shown: {failure}"));
+            Default::default()
+        });
         flags::tell(&raised, output);
         let out = signing.out.as_deref();
         let about = Subject::Submission(subject);

@@ -74,7 +74,7 @@ fn a_release_is_fetched_by_its_link_and_goes_on_where_it_broke_off() {
     let whole = fetch(&link, &half).exits(DONE).json();
     assert_eq!((&whole["verified"], &whole["submissions"]), (&json!(true), &json!(2)), "{whole}");
     // The digest is one over the whole file. If that is another one, the file comes anew the next time.
-    let other = [&[8][..], &came[1..]].concat();
+    let other = [&[!came[0]][..], &came[1..]].concat();
     fs::write(scene.path("damaged").join(&large), other).unwrap();
     let refused = fetch(&link, &damaged).exits(SERVICE).json();
     assert!(refused["error"].as_str().unwrap().contains("other content"), "{refused}");

@@ -198,7 +198,7 @@ fn whoever_took_a_release_along_sees_what_to_remove_and_how() {
     assert!(site.words().contains("You are on it"), "{}", site.words());
     until(&site, "/releases/1.0", gone);
     let tag = "return document.querySelector('main .tag').textContent";
-    assert_eq!(site.browser.text(tag), "Taken back");
+    assert_eq!(site.browser.text(tag), "Recalled");
     site.is_sound("release-taken-back");
 
     let mut words: Vec<&str> = command.split(' ').collect();

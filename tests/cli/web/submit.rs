@@ -408,6 +408,11 @@ fn is_corrected(site: &Site, scene: &Scene, id: &str) {
     is_stated_anew(scene, id);
     accept(scene, "rosa", id);
     site.go(&format!("/submissions/{id}"));
+    says(site, "Reviewed, not cleared");
+    scene.join("pilot", "legal", "lena");
+    let (unread, unlicensed) = ("agreement-not-read=I read it.", "no-license=The client agreed.");
+    scene.run("lena", &["waive", id, "--flag", unread, "--flag", unlicensed, "--yes"]).exits(DONE);
+    site.go(&format!("/submissions/{id}"));
     says(site, "May be used");
     facts_are_signed(scene);
 }
