@@ -379,6 +379,15 @@ pub fn keyring(fixture: &Fixture) -> Vec<Damage> {
             format!("UPDATE submission_keys SET wrapped = NULL, epoch = NULL {of}"),
         ),
         damage("kek", "", format!("UPDATE submission_keys SET epoch = 9 {of}")),
+        // Not the first: that one is the sample by which the key-encryption key is checked.
+        damage(
+            "files_keys",
+            "*",
+            format!(
+                "UPDATE files_keys SET wrapped = {} WHERE rowid = (SELECT max(rowid) FROM files_keys)",
+                flipped("wrapped", 40)
+            ),
+        ),
         damage("object_keys", "*", format!("DELETE FROM object_keys {of}")),
         damage(
             "object_keys",
