@@ -92,6 +92,17 @@ impl Service {
         Ok(released.iter().filter_map(recall).collect())
     }
 
+    /// What the newest status of a member, which was `earlier` suspended or recalled, means for a release.
+    pub(crate) async fn disposition_now(
+        &self,
+        submission: Uuid,
+        release: &ReleaseRecord,
+        earlier: Disposition,
+    ) -> Result<Option<Disposition>, ServiceError> {
+        let newest = self.status_before(submission, LeafIndex(u64::MAX)).await?;
+        Ok(newest.map_or(Some(earlier), |said| disposition_in(&said, release)))
+    }
+
     /// The newest status that was published about a submission before a position.
     pub(super) async fn status_before(
         &self,

@@ -86,11 +86,13 @@ pub(super) async fn show(
     let ReleaseTold { record, said } = &release;
     let may = |action| app.service.authorize(Some(key), action, Thing::Program(program)).is_ok();
     let from = LeafIndex(page.from.unwrap_or(record.index.0));
-    let (mut taken_back, further) = taken_back(&app, key, record, from).await?;
-    // Only the newest of a submission says what to do with it.
-    let mut seen = HashSet::new();
-    taken_back.reverse();
-    taken_back.retain(|(it, _)| seen.insert(it.said.subject.0));
+    let (found, further) = taken_back(&app, key, record, from).await?;
+    // Only a submission's newest status says what to do with it; that may be past this page, or clear it again.
+    let (mut seen, mut taken_back) = (HashSet::new(), Vec::new());
+    for (it, earlier) in found.into_iter().rev().filter(|(it, _)| seen.insert(it.said.subject.0)) {
+        let now = app.service.disposition_now(it.said.subject.0, record, earlier).await?;
+        taken_back.extend(now.map(|now| (it, now)));
+    }
     let files = app.service.size_of_release(&release).await?;
     Ok(f.show(&ReleasePage {
         f: &f,

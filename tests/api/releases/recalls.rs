@@ -1,10 +1,7 @@
 //! Each reason for which a released member stops being usable suspends it or recalls it, alike in the log, the feed,
 //! the pages and the notices.
 
-use attestry::{
-    service::policies::Policies,
-    webhook::{Caller, Reach},
-};
+use attestry::service::policies::Policies;
 use attestry_proof::payload::{
     Payload, StatementKind,
     hold::HoldScope,
@@ -85,25 +82,19 @@ impl Taken {
         (receiver, webhook["secret"].as_str().unwrap().to_owned())
     }
 
-    /// The one call that is due has this type, and is about these submissions.
-    async fn is_called(
-        &self,
-        (receiver, secret): &mut (Receiver, String),
-        kind: &str,
-        about: &[Uuid],
-    ) {
-        self.server().service.call_due(&Caller::new(Reach::Loopback).unwrap()).await.unwrap();
-        let said = receiver.next().await.verified(secret);
-        let named = &said["data"]["releases"][0]["submissions"];
-        assert_eq!((&said["type"], named), (&json!(kind), &json!(about)), "{said}");
-        receiver.is_left_alone();
-    }
-
     async fn page(&self, path: &str) -> String {
         let cookie = sign_in(self.server(), &self.lab).await.cookie();
         let page = self.server().get(path).header("cookie", cookie).send().await.status(200);
         String::from_utf8(page.body).unwrap()
     }
+}
+
+/// The service's next call has this type, and is about these submissions.
+async fn is_called((receiver, secret): &mut (Receiver, String), kind: &str, about: &[Uuid]) {
+    let said = receiver.next().await.verified(secret);
+    let named = &said["data"]["releases"][0]["submissions"];
+    assert_eq!((&said["type"], named), (&json!(kind), &json!(about)), "{said}");
+    receiver.is_left_alone();
 }
 
 #[tokio::test]
@@ -112,7 +103,7 @@ async fn a_hold_suspends_and_defers_a_withdrawal_until_it_is_released() {
     let (work, mut hook) = (&taken.works[0], taken.listening().await);
     let hold = taken.hold(hold_on(&[work.id])).await;
     taken.becomes(work, Some(Suspended)).await;
-    taken.is_called(&mut hook, "release.suspended", &[work.id]).await;
+    is_called(&mut hook, "release.suspended", &[work.id]).await;
     let mut post = MailServer::start().await;
     taken.server().service.send_due(Some(&mut courier(post.port))).await.unwrap();
     let mail = loop {
@@ -128,6 +119,7 @@ async fn a_hold_suspends_and_defers_a_withdrawal_until_it_is_released() {
     taken.becomes(work, Some(Suspended)).await;
     assert_eq!(taken.asked_to_remove().await, json!([]));
     let page = taken.page("/releases/1.0").await;
+    assert!(page.find("href=\"#back\"").unwrap() < page.find("id=\"take\"").unwrap(), "{page}");
     assert!(
         page.contains("preserve your copies") && !page.contains("Delete your copies"),
         "{page}"
@@ -136,7 +128,7 @@ async fn a_hold_suspends_and_defers_a_withdrawal_until_it_is_released() {
     taken.release_hold(hold).await;
     taken.becomes(work, Some(Recalled)).await;
     assert_eq!(taken.asked_to_remove().await[0]["submissions"], json!([work.id]));
-    taken.is_called(&mut hook, "recipient.asked", &[work.id]).await;
+    is_called(&mut hook, "recipient.asked", &[work.id]).await;
     let page = taken.page("/releases/1.0").await;
     assert!(
         page.contains("Delete your copies") && !page.contains("preserve your copies"),
@@ -158,6 +150,9 @@ async fn a_hold_on_a_release_also_suspends_what_was_recalled_before() {
     taken.release_hold(hold).await;
     taken.becomes(gone, Some(Recalled)).await;
     taken.becomes(other, None).await;
+    let page = taken.page("/releases/1.0").await;
+    let is_listed = |work: &Work| page.contains(&work.id.to_string());
+    assert!(is_listed(gone) && !is_listed(other) && !page.contains("preserve your"), "{page}");
 }
 
 #[tokio::test]
@@ -169,15 +164,15 @@ async fn withdrawing_the_purpose_recalls_and_a_hold_defers_that_too() {
     taken.becomes(free, None).await;
     taken.officers.withdraw_for(free.id, only(Purpose::Evaluation)).await;
     taken.becomes(free, Some(Recalled)).await;
-    taken.is_called(&mut hook, "consent.narrowed", &[free.id]).await;
+    is_called(&mut hook, "consent.narrowed", &[free.id]).await;
 
     let hold = taken.hold(hold_on(&[held.id])).await;
     taken.officers.withdraw_for(held.id, only(Purpose::Evaluation)).await;
     taken.becomes(held, Some(Suspended)).await;
-    taken.is_called(&mut hook, "release.suspended", &[held.id]).await;
+    is_called(&mut hook, "release.suspended", &[held.id]).await;
     taken.release_hold(hold).await;
     taken.becomes(held, Some(Recalled)).await;
-    taken.is_called(&mut hook, "release.recalled", &[held.id]).await;
+    is_called(&mut hook, "release.recalled", &[held.id]).await;
     fsck(taken.officers.server).await;
 }
 
@@ -213,7 +208,6 @@ async fn new_rules_suspend_also_for_one_purpose_alone() {
         service.adopt_policies(Policies::load(files).unwrap()).await.unwrap();
         taken.becomes(work, required).await;
         let kind = if required.is_some() { "release.suspended" } else { "release.reinstated" };
-        service.call_due(&Caller::new(Reach::Loopback).unwrap()).await.unwrap();
         // The service's own round may have come between the two.
         let mut told = Vec::new();
         while told.len() < both.len() {

@@ -29,6 +29,7 @@ release-check-unpack = Packen Sie das Archiv aus:
 release-check-offline = Ab hier brauchen Sie kein Netz. Jede Datei wird mit der Liste verglichen, die Liste mit dem Register:
 release-check-state = Das Register hat jetzt { $size } Einträge. Um auch mit dem zu vergleichen, was später darin steht, nehmen Sie zuerst seinen Stand mit:
 release-back = Seither zurückgenommen
+release-back-warning = Einreichungen dieser Freigabe sind ausgesetzt oder zurückgerufen. Ansehen, welche und was zu tun ist.
 release-back-none = Bisher ist nichts bekannt.
 release-back-part = Nur ein Teil des Registers wurde durchsucht. An anderer Stelle kann etwas zurückgenommen worden sein.
 release-back-newest = Ansehen, was zuletzt zurückgenommen wurde

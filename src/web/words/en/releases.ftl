@@ -29,6 +29,7 @@ release-check-unpack = Unpack the archive:
 release-check-offline = From here on you need no network. Every file is held against the list, the list against the log:
 release-check-state = The log has { $size } entries now. To check against what it says later, bring its state along first:
 release-back = Taken back since
+release-back-warning = Submissions in this release are suspended or recalled. See which, and what to do.
 release-back-none = Nothing that is known so far.
 release-back-part = Only a part of the log was looked at. Something may have been taken back elsewhere in it.
 release-back-newest = See what was taken back last
