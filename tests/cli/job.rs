@@ -148,6 +148,11 @@ fn a_real_folder_goes_from_submission_to_erasure() {
     scene.run("lena", &erase).exits(DONE);
     let shown = || scene.run("lena", &["case", "show", &case]).exits(DONE).json();
     until("the recipient is notified", || shown()["case"]["state"] == "propagating");
+    // The status follows in the service's next round; until then `purge` keeps the files as suspended.
+    let sync = ["sync", "--state", &scene.at("log.state")];
+    until("the recall is published", || {
+        scene.run("lab", &sync).exits(DONE).json()["recalled"][0] == study.as_str()
+    });
     purge(&scene).exits(DONE);
     assert!(!has(&names(&scene.path("1.0")), "docs/memo.docx"));
     until("the case is closed", || shown()["case"]["state"] == "closed");
