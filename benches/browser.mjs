@@ -41,7 +41,9 @@ export class Browser {
     });
     const browser = new Browser(driver, `http://127.0.0.1:${port}/session`);
     try {
-      const args = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage"];
+      const args = ["--headless=new", "--disable-dev-shm-usage"];
+      // Chromium refuses to start its sandbox as root.
+      if (process.geteuid() === 0) args.push("--no-sandbox");
       const wanted = { browserName: "chrome", "goog:chromeOptions": { args }, timeouts: { script: PATIENCE_MS } };
       const { sessionId } = await browser.call("", { capabilities: { alwaysMatch: wanted } });
       browser.session += `/${sessionId}`;

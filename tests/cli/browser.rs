@@ -52,7 +52,11 @@ impl Browser {
         let session = format!("http://127.0.0.1:{port}/session");
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
         let mut browser = Self { driver, runtime, client, session };
-        let arguments = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage"];
+        let mut arguments = vec!["--headless=new", "--disable-dev-shm-usage"];
+        // Chromium refuses to start its sandbox as root.
+        if rustix::process::geteuid().is_root() {
+            arguments.push("--no-sandbox");
+        }
         let opened = browser.call(
             Method::POST,
             "",
