@@ -143,7 +143,8 @@ fn token(headers: &HeaderMap) -> Result<(&str, Thumbprint), Problem> {
     let value = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
     let token = value.and_then(|value| value.strip_prefix("Bearer ")).ok_or_else(|| {
         unauthenticated(
-            "this route needs a token signed by your key: Authorization: Bearer <JWT>, or the cookie of a session",
+            "this route requires a token signed by your key (Authorization: Bearer <JWT>) or a \
+             session cookie",
         )
     })?;
     if token.len() > TOKEN_BYTES_MAX {
@@ -209,7 +210,7 @@ fn verify(
     }
     if claims.htm != method.as_str() || !names_request(&claims.htu, &app.base_url, uri) {
         return Err(unauthenticated(format!(
-            "the token was signed for {} {}, but this service is called at {}",
+            "the token was signed for {} {}, but this service's URL is {}",
             claims.htm, claims.htu, app.base_url
         )));
     }
@@ -228,7 +229,9 @@ async fn spend(app: &AppState, claims: &Claims, key: &PublicKey) -> Result<(), P
     let fresh = app.service.ledger().spend_token(&id, claims.exp, app.service.now()).await;
     match fresh.map_err(ServiceError::from)? {
         true => Ok(()),
-        false => Err(unauthenticated("the token was used before; sign a new one for each request")),
+        false => {
+            Err(unauthenticated("the token was already used; sign a new one for each request"))
+        }
     }
 }
 
@@ -278,7 +281,9 @@ pub(super) async fn answer_challenge(
     let (key, claims) = by_token(app, parts).await?;
     require_digest(vouched(&claims)?, body)?;
     let nonce = claims.nonce.as_deref().ok_or_else(|| {
-        unauthenticated("the token must carry a nonce; POST /api/v1/sessions/challenges gives one")
+        unauthenticated(
+            "the token must include a nonce; request one with POST /api/v1/sessions/challenges",
+        )
     })?;
     app.service.answer_challenge(nonce, key.key.thumbprint())?;
     spend(app, &claims, &key.key).await?;
@@ -328,9 +333,7 @@ impl Possession {
     ) -> Result<Self, Problem> {
         let (token, kid) = token(&parts.headers)?;
         if key.thumbprint() != kid {
-            return Err(unauthenticated(
-                "the token must be signed by the key that is to be enrolled",
-            ));
+            return Err(unauthenticated("the token must be signed by the key being enrolled"));
         }
         let claims = verify(app, token, &key, (&parts.method, &parts.uri))?;
         require_digest(vouched(&claims)?, &bytes)?;
@@ -349,7 +352,7 @@ pub fn require_digest(vouched: Vouched, bytes: &[u8]) -> Result<(), Problem> {
         Vouched::Digest(digest) if digest == Hash::of(bytes) => Ok(()),
         Vouched::Nothing if bytes.is_empty() => Ok(()),
         Vouched::Digest(_) => {
-            Err(unauthenticated("the body is not the one that the token was signed for"))
+            Err(unauthenticated("the request body does not match the token's body claim"))
         }
         Vouched::Nothing => {
             Err(unauthenticated("the token has no body claim, but the request has a body"))

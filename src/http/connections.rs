@@ -105,7 +105,8 @@ impl Connections {
             if self.0.crowding.allows() {
                 tracing::warn!(
                     limit = self.0.open_max,
-                    "too many connections are open: idle ones are closed early; `ulimit -n` sets the limit"
+                    "too many open connections: closing idle ones early; raise the limit with \
+                     `ulimit -n`"
                 );
             }
         }

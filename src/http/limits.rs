@@ -106,7 +106,7 @@ impl Admission {
 }
 
 fn busy() -> Problem {
-    let detail = "the service has more to do than it can hold; nothing was read, try again";
+    let detail = "the service is overloaded and did not read the request; try again";
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "busy", "Busy", detail)
 }
 
@@ -127,8 +127,7 @@ pub(super) async fn admit(
         None => None,
         Some(Some(guest)) => Some(guest),
         Some(None) => {
-            let detail =
-                "this address sends too many requests at once; wait for some answers first";
+            let detail = "too many concurrent requests from this address; wait for some to finish";
             let (status, title) = (StatusCode::TOO_MANY_REQUESTS, "Too many requests");
             return Problem::new(status, "too-many-requests", title, detail).into_response();
         }
@@ -168,8 +167,8 @@ pub(super) async fn watch(
         // Whoever streams has said what is stored, and from where to go on.
         (Verdict::Fine, _) | (Verdict::Slow, BodyUse::Streamed) => response,
         (Verdict::Slow, BodyUse::Whole) => {
-            let detail = "the body came too slowly; send it again";
-            let (status, title) = (StatusCode::REQUEST_TIMEOUT, "Too slow");
+            let detail = "the request body arrived too slowly; send it again";
+            let (status, title) = (StatusCode::REQUEST_TIMEOUT, "Request timeout");
             Problem::new(status, "too-slow", title, detail).into_response()
         }
         (Verdict::NoRoom, _) => busy().into_response(),
@@ -220,9 +219,9 @@ impl Held {
 /// Why a body ends early.
 #[derive(Debug, thiserror::Error)]
 enum BodyError {
-    #[error("its sender is too slow")]
+    #[error("the client is sending too slowly")]
     Slow,
-    #[error("there is no room for it now")]
+    #[error("the service has no capacity for it right now")]
     NoRoom,
     #[error("{0}")]
     Broken(axum::Error),

@@ -48,7 +48,7 @@ pub const NO_ROUTE: &str = "no such route; GET /docs lists them";
 /// Who may read entry bundles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum EntriesAccess {
-    /// Anybody.
+    /// Everyone.
     Public,
     /// Enrolled keys.
     Members,
@@ -135,7 +135,8 @@ async fn time_limit(request: Request, next: Next) -> Response {
             StatusCode::SERVICE_UNAVAILABLE,
             "timeout",
             "Timed out",
-            "the request took too long; a statement that was sent may be logged: send it again to learn",
+            "the request timed out; a statement in it may still have been logged; send it again \
+             to find out (registration is idempotent)",
         )
         .into_response(),
     }
@@ -146,7 +147,7 @@ async fn method_not_allowed() -> Problem {
         StatusCode::METHOD_NOT_ALLOWED,
         "method-not-allowed",
         "Method not allowed",
-        "this route has other methods; GET /docs lists them",
+        "this route does not support this method; GET /docs lists the methods",
     )
 }
 
@@ -155,8 +156,8 @@ fn panicked(_cause: Box<dyn std::any::Any + Send + 'static>) -> Response {
     Problem::new(
         StatusCode::INTERNAL_SERVER_ERROR,
         "internal",
-        "Service failure",
-        "the service failed; the operator's log says why",
+        "Internal error",
+        "an internal error occurred; the operator can find the cause in the service log",
     )
     .into_response()
 }

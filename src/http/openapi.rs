@@ -16,23 +16,25 @@ use super::{AppState, session::SESSION_COOKIE};
 #[openapi(
     info(
         title = "Attestry",
-        description = "A compliance and provenance ledger: signed attestations about contributed work, in a Merkle log.\n\n\
-            Statements authenticate themselves. Everything else but public reads needs a request token: \
-            `Authorization: Bearer <JWT>`, signed by the caller's key for this one request.\n\n\
-            Beside the routes listed here, the log serves C2SP tlog-tiles under `/checkpoint` and `/tile/`, and \
-            resumable uploads (draft-ietf-httpbis-resumable-upload) under `/api/v1/submissions/{id}/files/{sha256}`.",
+        description = "A compliance and provenance ledger: signed attestations about contributed work, in \
+             a Merkle log.\n\nStatements are authenticated by their own signatures. All other \
+             requests, except public reads, need a single-use token signed by the caller's key: \
+             `Authorization: Bearer <JWT>`.\n\nIn addition to the routes listed here, the log \
+             serves C2SP tlog-tiles under `/checkpoint` and `/tile/`, and resumable uploads \
+             (draft-ietf-httpbis-resumable-upload) under \
+             `/api/v1/submissions/{id}/files/{sha256}`.",
         license(name = "Apache-2.0")
     ),
     tags(
         (name = "SCRAPI", description = "Transparency service (IETF SCITT)"),
-        (name = "Log", description = "The log itself"),
+        (name = "Log", description = "Log metadata and consistency proofs"),
         (name = "Entries", description = "Entries and their proofs"),
-        (name = "Statements", description = "Registration with JSON answers"),
-        (name = "Submissions", description = "Submissions and their custody"),
+        (name = "Statements", description = "Statement registration with JSON responses"),
+        (name = "Submissions", description = "Submissions and their chain of custody"),
         (name = "Files", description = "Files of submissions"),
         (name = "Keys", description = "Invitations and keys"),
-        (name = "Sessions", description = "Signing in, and what is signed in"),
-        (name = "Policies", description = "Rules and clause texts in force, and why they decide as they do"),
+        (name = "Sessions", description = "Sign-in and sessions"),
+        (name = "Policies", description = "Policies, clause texts and decision explanations"),
         (name = "Operations", description = "Health and metrics")
     )
 )]
@@ -52,8 +54,8 @@ pub(super) fn document() -> Document {
     components.add_security_scheme("request-token", SecurityScheme::Http(token));
     let cookie = ApiKeyValue::with_description(
         SESSION_COOKIE,
-        "Begun by POST /api/v1/sessions; accepted wherever a token of an enrolled key is. Methods that change \
-         something also need X-CSRF-Token",
+        "Issued by POST /api/v1/sessions and accepted wherever a token of an enrolled key is. \
+         State-changing methods also require X-CSRF-Token",
     );
     components.add_security_scheme("session", SecurityScheme::ApiKey(ApiKey::Cookie(cookie)));
     document

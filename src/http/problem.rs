@@ -27,8 +27,8 @@ const RETRY_AFTER_S: u16 = 1;
 /// Longest text of a refusal that the framework wrote.
 const FRAMEWORK_TEXT_BYTES_MAX: usize = 4096;
 /// What a caller can know when the log stopped.
-const STOPPED_DETAIL: &str = "the service stopped; what was sent may be logged all the same: \
-                              once it runs again, send it again to learn";
+const STOPPED_DETAIL: &str = "the service stopped, but the statement may still have been logged; send it again after the \
+     service restarts to find out";
 /// Routes whose callers read CBOR.
 const SCRAPI_ROUTES: [&str; 2] = ["/entries", "/.well-known/scitt-keys"];
 
@@ -223,11 +223,14 @@ impl From<ServiceError> for Problem {
             let detail = match status {
                 // It may have stopped between the commit and the answer.
                 _ if kind == "stopped" => STOPPED_DETAIL,
-                _ if kind == "busy" => "others are being served; try again in a moment",
+                _ if kind == "busy" => "the service is busy; try again in a moment",
                 StatusCode::SERVICE_UNAVAILABLE => {
-                    "the service cannot write right now; nothing was stored, try again"
+                    "the service cannot write right now and stored nothing; try again"
                 }
-                _ => "the service failed; the operator's log says why",
+                _ => {
+                    "an internal error occurred; the operator can find the cause in the service \
+                     log"
+                }
             };
             return Self::new(status, kind, title, detail);
         }
@@ -268,8 +271,9 @@ pub(super) async fn unify(request: Request, next: Next) -> Response {
         }
         status => {
             tracing::error!(%text, "the framework failed");
-            let detail = "the service failed; the operator's log says why";
-            Problem::new(status, "internal", "Service failure", detail)
+            let detail =
+                "an internal error occurred; the operator can find the cause in the service log";
+            Problem::new(status, "internal", "Internal error", detail)
         }
     };
     if concise { problem.concise() } else { problem.into_response() }
@@ -286,58 +290,56 @@ fn classify(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
         E::WrongAudience { .. } => (S::BAD_REQUEST, "wrong-audience", "Statement for another log"),
         E::UnknownKey { .. } => (S::FORBIDDEN, "unknown-key", "Key not enrolled"),
         E::RevokedKey { .. } => (S::FORBIDDEN, "revoked-key", "Key revoked"),
-        E::StaleIssuedAt { .. } => (S::BAD_REQUEST, "stale-iat", "Time of issue not accepted"),
+        E::StaleIssuedAt { .. } => (S::BAD_REQUEST, "stale-iat", "Issue time out of range"),
         E::ReservedContentType { .. } => {
             (S::FORBIDDEN, "reserved-type", "Type reserved for the service")
         }
         E::PayloadMissing { .. } => (S::BAD_REQUEST, "payload-missing", "Payload Missing"),
-        E::DigestMismatch { .. } => (S::BAD_REQUEST, "digest-mismatch", "Digest does not match"),
-        E::Payload(_) => (UNPROCESSABLE, "payload-schema", "Payload not acceptable"),
+        E::DigestMismatch { .. } => (S::BAD_REQUEST, "digest-mismatch", "Digest mismatch"),
+        E::Payload(_) => (UNPROCESSABLE, "payload-schema", "Invalid payload"),
         E::Clauses(_) => (UNPROCESSABLE, "clauses", "Clauses do not match"),
-        E::TextSuperseded { .. } => (UNPROCESSABLE, "text-superseded", "Text no longer in force"),
-        E::ManifestNotStored { .. } => {
-            (S::CONFLICT, "manifest-not-stored", "Files of the manifest not stored")
-        }
-        E::ManifestDiffers { .. } => (UNPROCESSABLE, "manifest-differs", "Manifest differs"),
+        E::TextSuperseded { .. } => (UNPROCESSABLE, "text-superseded", "Clause text superseded"),
+        E::ManifestNotStored { .. } => (S::CONFLICT, "manifest-not-stored", "Manifest not stored"),
+        E::ManifestDiffers { .. } => (UNPROCESSABLE, "manifest-differs", "Manifest mismatch"),
         E::FilesMissing { .. } => (S::CONFLICT, "files-missing", "Files missing"),
-        E::Openings { .. } => (UNPROCESSABLE, "openings", "Openings not usable"),
-        E::NotYours { .. } => (S::FORBIDDEN, "not-yours", "Submission of another key"),
+        E::Openings { .. } => (UNPROCESSABLE, "openings", "Invalid openings"),
+        E::NotYours { .. } => (S::FORBIDDEN, "not-yours", "Submission belongs to another key"),
         E::Withdrawn { .. } => (S::CONFLICT, "withdrawn", "Submission withdrawn"),
-        E::Locked { .. } => (S::CONFLICT, "locked", "Submission locked"),
+        E::Locked { .. } => (S::CONFLICT, "locked", "Submission quarantined"),
         E::FileErased { .. } => (S::CONFLICT, "file-erased", "File was erased"),
         E::Erased { .. } => (S::GONE, "erased", "Submission erased"),
-        E::OnHold { .. } | E::OwnerOnHold => (S::CONFLICT, "on-hold", "On hold"),
+        E::OnHold { .. } | E::OwnerOnHold => (S::CONFLICT, "on-hold", "On legal hold"),
         E::CaseStep { .. } => (S::CONFLICT, "case-step", "Step not possible"),
-        E::CaseMovedOn { .. } => (S::CONFLICT, "case-moved-on", "Case moved on"),
-        E::ConcernedList { .. } => (UNPROCESSABLE, "concerned-list", "List not usable"),
+        E::CaseMovedOn { .. } => (S::CONFLICT, "case-moved-on", "Case has changed"),
+        E::ConcernedList { .. } => (UNPROCESSABLE, "concerned-list", "Invalid list"),
         E::Abandoned { .. } => (S::GONE, "abandoned", "Submission abandoned"),
         E::TooManyOpen { .. } => {
-            (S::TOO_MANY_REQUESTS, "too-many-open", "Too many submissions without statement")
+            (S::TOO_MANY_REQUESTS, "too-many-open", "Too many unfinished submissions")
         }
         E::TooManyAnswers { .. } => (S::CONFLICT, "too-many-answers", "Too many answers"),
-        E::NoticeRepeated { .. } => (S::CONFLICT, "notice-repeated", "Notice came before"),
+        E::NoticeRepeated { .. } => (S::CONFLICT, "notice-repeated", "Duplicate notice"),
         E::LastAdmin { .. } => (S::CONFLICT, "last-admin", "Last administrator"),
         E::SupersedesNothing { .. } => {
-            (UNPROCESSABLE, "supersedes-nothing", "Supersedes something else")
+            (UNPROCESSABLE, "supersedes-nothing", "Invalid superseded statement")
         }
         E::ReviewOfNothing { .. } => {
-            (UNPROCESSABLE, "review-of-nothing", "Review of something else")
+            (UNPROCESSABLE, "review-of-nothing", "Invalid statement in review")
         }
-        E::ReviewOutdated { .. } => (S::CONFLICT, "review-outdated", "Review overtaken"),
+        E::ReviewOutdated { .. } => (S::CONFLICT, "review-outdated", "Review out of date"),
         E::NotApproved { .. } => (S::FORBIDDEN, "not-approved", "Not approved by two officers"),
-        E::PurposeMissing => (S::BAD_REQUEST, "purpose-missing", "Purpose not stated"),
-        E::HasKey { .. } => (S::CONFLICT, "has-key", "Has a key in this program"),
+        E::PurposeMissing => (S::BAD_REQUEST, "purpose-missing", "Purpose required"),
+        E::HasKey { .. } => (S::CONFLICT, "has-key", "Already has a key in this program"),
         E::Forbidden(_) => (S::FORBIDDEN, "forbidden", "Not allowed"),
         E::Unauthenticated { .. } => (S::UNAUTHORIZED, "unauthenticated", "Not authenticated"),
         E::NothingGranted { .. } => (S::FORBIDDEN, "nothing-granted", "No role granted"),
         E::RolesNotGranted { .. } => (S::FORBIDDEN, "roles-not-granted", "Roles not granted"),
         E::InvitedOnly { .. } => (S::FORBIDDEN, "invited-only", "By invitation only"),
         E::ProgramUnclear { .. } => (S::CONFLICT, "program-unclear", "Several programs"),
-        E::IdentityTaken => (S::CONFLICT, "identity-taken", "Identity of somebody else"),
-        E::AddressKnown => (S::CONFLICT, "address-known", "Address known here"),
-        E::InvitationInvalid => (S::FORBIDDEN, "invitation", "Invitation not valid"),
-        E::KeyEnrolled { .. } => (S::CONFLICT, "key-enrolled", "Key enrolled already"),
-        E::PublicKey(_) => (S::BAD_REQUEST, "public-key", "Public key not acceptable"),
+        E::IdentityTaken => (S::CONFLICT, "identity-taken", "Identity belongs to another member"),
+        E::AddressKnown => (S::CONFLICT, "address-known", "E-mail address already registered"),
+        E::InvitationInvalid => (S::FORBIDDEN, "invitation", "Invalid invitation"),
+        E::KeyEnrolled { .. } => (S::CONFLICT, "key-enrolled", "Key already enrolled"),
+        E::PublicKey(_) => (S::BAD_REQUEST, "public-key", "Invalid public key"),
         E::NotFound { .. } | E::Beyond { .. } | E::NoSuchPosition { .. } => NOT_FOUND,
         E::Malformed { .. } => (S::BAD_REQUEST, "malformed-request", "Malformed request"),
         E::TooLarge { .. } => (S::PAYLOAD_TOO_LARGE, "too-large", "Too large"),
@@ -354,15 +356,15 @@ const fn release(error: &ServiceError) -> (StatusCode, &'static str, &'static st
     use ServiceError as E;
     use StatusCode as S;
     match error {
-        E::VersionTaken { .. } => (S::CONFLICT, "version-taken", "Version used before"),
-        E::RunStated { .. } => (S::CONFLICT, "run-stated", "Run stated before"),
+        E::VersionTaken { .. } => (S::CONFLICT, "version-taken", "Version already exists"),
+        E::RunStated { .. } => (S::CONFLICT, "run-stated", "Run already recorded"),
         E::AgreementNotAccepted { .. } => {
             (S::FORBIDDEN, "agreement-not-accepted", "Agreement not accepted")
         }
-        E::LinkExpired => (S::GONE, "link-expired", "Link has ended"),
+        E::LinkExpired => (S::GONE, "link-expired", "Link expired"),
         E::NothingToRelease { .. } => (S::CONFLICT, "nothing-to-release", "Nothing to release"),
         // What is left is a failure underneath, which is for the operator.
-        _ => (S::INTERNAL_SERVER_ERROR, "internal", "Service failure"),
+        _ => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
     }
 }
 
@@ -370,9 +372,9 @@ fn log(error: &LogError) -> (StatusCode, &'static str, &'static str) {
     use LogError as E;
     use StatusCode as S;
     match error {
-        E::Stale(_) => (S::CONFLICT, "stale", "Overtaken by another change"),
+        E::Stale(_) => (S::CONFLICT, "stale", "Conflicting change"),
         E::Proof(_) => (S::BAD_REQUEST, "malformed-request", "Malformed request"),
-        E::Tiles(_) => (S::INTERNAL_SERVER_ERROR, "internal", "Service failure"),
+        E::Tiles(_) => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
         E::Stopped(_) => (S::SERVICE_UNAVAILABLE, "stopped", "Service stopped"),
         _ => (S::SERVICE_UNAVAILABLE, "unavailable", "Service cannot write"),
     }
@@ -386,7 +388,7 @@ fn statement(error: &StatementError) -> (StatusCode, &'static str, &'static str)
             (S::PAYLOAD_TOO_LARGE, "too-large", "Too large")
         }
         E::Attachment(AttachmentError::PayloadMismatch { .. }) => {
-            (S::BAD_REQUEST, "digest-mismatch", "Digest does not match")
+            (S::BAD_REQUEST, "digest-mismatch", "Digest mismatch")
         }
         // The title is SCRAPI's.
         E::Message(MessageError::UnknownAlgorithm { .. }) => {
@@ -407,7 +409,7 @@ fn vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
         VaultError::ObjectKeyGone { .. } | VaultError::Keys(KeysError::Destroyed { .. }) => {
             (S::GONE, "erased", "Erased")
         }
-        _ => (S::INTERNAL_SERVER_ERROR, "internal", "Service failure"),
+        _ => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
     }
 }
 

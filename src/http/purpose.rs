@@ -42,12 +42,15 @@ impl PurposeQuery {
             // Releases alone are for use, and say so themselves.
             let known = AccessPurpose::parse(word).filter(|known| *known != AccessPurpose::Use);
             known.ok_or_else(|| {
-                Problem::malformed("purposes are: review, legal, audit, support, case")
+                Problem::malformed(
+                    "the purpose must be one of: review, legal, audit, support, case",
+                )
             })
         };
         let line = |text: &String| {
-            Line::new(text.as_str())
-                .map_err(|error| Problem::malformed(format!("note is one line of text: {error}")))
+            Line::new(text.as_str()).map_err(|error| {
+                Problem::malformed(format!("the note must be one line of text: {error}"))
+            })
         };
         Ok(Stated {
             purpose: self.purpose.as_ref().map(parse).transpose()?,

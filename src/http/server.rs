@@ -36,9 +36,9 @@ pub struct TlsFiles {
 pub enum ListenError {
     /// Tokens and files would cross a network in the clear.
     #[error(
-        "{address} is reachable from other machines, and without TLS everything would cross the network in the clear: \
-         give --tls-cert and --tls-key, or listen on 127.0.0.1 behind a proxy that ends TLS (--trusted-proxy allows \
-         another address)"
+        "{address} is reachable from other machines, and without TLS all traffic would be \
+         unencrypted; pass --tls-cert and --tls-key, or listen on 127.0.0.1 behind a proxy that \
+         terminates TLS (--trusted-proxy allows another address)"
     )]
     PlainBeyondLoopback {
         /// Address asked for.
@@ -46,8 +46,8 @@ pub enum ListenError {
     },
     /// Requests are signed for an address that callers do not use.
     #[error(
-        "callers do not use the address {address}, but their requests are signed for the one they use: say which, with \
-         --public-url https://log.example.com"
+        "clients do not connect to {address} directly, and they sign requests for the URL they \
+         use; specify it with --public-url https://log.example.com"
     )]
     NoPublicUrl {
         /// Address asked for.

@@ -60,8 +60,9 @@ pub fn set_cookie(
     );
     HeaderValue::try_from(text).map_err(|error| {
         tracing::error!(%error, "a cookie cannot be set");
-        let detail = "the service failed; the operator's log says why";
-        Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Service failure", detail)
+        let detail =
+            "an internal error occurred; the operator can find the cause in the service log";
+        Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal error", detail)
     })
 }
 
@@ -159,7 +160,7 @@ type Opened = (SessionSecret, SessionRecord, Arc<KeyRecord>);
 async fn opened(app: &AppState, headers: &HeaderMap) -> Result<Option<Opened>, Problem> {
     let Some(text) = cookie(headers, SESSION_COOKIE) else { return Ok(None) };
     let secret = SessionSecret::parse(text).ok_or_else(|| ServiceError::Unauthenticated {
-        reason: "the session cookie is not one of this service; sign in again".into(),
+        reason: "the session cookie was not issued by this service; sign in again".into(),
     })?;
     require_own_page(headers)?;
     let (session, key) = app.service.session(&secret).await?;
@@ -172,8 +173,8 @@ fn require_own_page(headers: &HeaderMap) -> Result<(), Problem> {
     match headers.get("sec-fetch-site").map(HeaderValue::as_bytes) {
         None | Some(b"same-origin" | b"none") => Ok(()),
         Some(_) => {
-            let detail = "a page of another address may not use this session";
-            Err(Problem::new(StatusCode::FORBIDDEN, "csrf", "Request from elsewhere", detail))
+            let detail = "this session cannot be used from another origin";
+            Err(Problem::new(StatusCode::FORBIDDEN, "csrf", "Cross-site request rejected", detail))
         }
     }
 }
@@ -188,8 +189,9 @@ fn changes_something(method: &Method) -> bool {
 fn require_key(method: SessionMethod, path: &str) -> Result<(), Problem> {
     match method {
         SessionMethod::Oidc if !path.starts_with(SESSIONS_PATH) => {
-            let detail = "signed in through the identity provider you can read; for this, sign in with your key";
-            Err(Problem::new(StatusCode::FORBIDDEN, "key-needed", "Key needed", detail))
+            let detail = "a session from the identity provider is read-only; sign in with your key to do \
+                 this";
+            Err(Problem::new(StatusCode::FORBIDDEN, "key-needed", "Key required", detail))
         }
         _ => Ok(()),
     }
@@ -201,8 +203,8 @@ fn require_csrf(found: Option<&HeaderValue>, secret: &SessionSecret) -> Result<(
     if Hash::of(found) == Hash::of(secret.csrf_token().as_bytes()) {
         return Ok(());
     }
-    let detail = "with the session cookie, this method needs the header X-CSRF-Token with the token that the sign-in \
-                  gave; GET /api/v1/sessions/current tells it again";
+    let detail = "with a session cookie, this method requires the X-CSRF-Token header; get the token from \
+         the sign-in response or GET /api/v1/sessions/current";
     Err(Problem::new(StatusCode::FORBIDDEN, "csrf", "CSRF token missing or wrong", detail))
 }
 

@@ -179,7 +179,7 @@ impl Service {
         };
         let number = self.program(program).await?.id;
         if said.subject.0 != number {
-            return Err(malformed("it is about another number than that of the program"));
+            return Err(malformed("its subject is not the ID of this program"));
         }
         // Counted first: whatever is set after that makes the judgement stale.
         let versions = self.ledger.agreements().versions(number).await?;
@@ -192,7 +192,7 @@ impl Service {
         }
         if answers.iter().any(|answer| answer.answer != Answer::Yes) {
             return Err(malformed(
-                "an agreement is accepted as it stands: answer every clause yes",
+                "the agreement must be accepted unchanged; answer yes to every clause",
             ));
         }
         let change = AgreementChange::Accepted { program: number, version, holder };
@@ -245,7 +245,7 @@ impl Service {
         match self.valid_key(key).await {
             Ok(record) if record.program == program && is_recipient(&record) => Ok(record),
             Ok(_) | Err(ServiceError::UnknownKey { .. } | ServiceError::RevokedKey { .. }) => {
-                let id = format!("with the valid key {key} in the program {program}");
+                let id = format!("with the active key {key} in the program {program}");
                 Err(ServiceError::NotFound { what: "consumer", id })
             }
             Err(error) => Err(error),
@@ -264,10 +264,10 @@ fn require_readable(text: &str) -> Result<(), ServiceError> {
         return Err(ServiceError::TooLarge { what, found, limit });
     }
     let reason = match (text.trim().is_empty(), is_shown_as_written(text)) {
-        (true, _) => "there is no text",
+        (true, _) => "the text is empty",
         (_, false) => {
-            "it has characters that are invisible, reorder others or steer a terminal; write lines that end in a \
-             line feed alone"
+            "it contains invisible, bidirectional or control characters; remove them and use LF \
+             line endings"
         }
         _ => return Ok(()),
     };

@@ -131,7 +131,7 @@ impl Service {
         if Hash::of(&bytes) == sha256 {
             return Ok(bytes);
         }
-        tracing::error!(%sha256, "a kept policy file is damaged");
+        tracing::error!(%sha256, "an archived policy file is damaged");
         Err(not_found())
     }
 }

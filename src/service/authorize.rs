@@ -180,5 +180,5 @@ fn gist(engine: &attestry_policy::engine::PolicyEngine, decision: &Decision) -> 
     if near.is_empty() {
         return "no rule allows it".to_owned();
     }
-    format!("no rule allows it here; those that could: {}", near.join("; "))
+    format!("no rule allows it in this case; relevant rules: {}", near.join("; "))
 }

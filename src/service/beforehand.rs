@@ -29,10 +29,10 @@ static SEARCHING: Mutex<BTreeSet<Thumbprint>> = Mutex::new(BTreeSet::new());
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Busy {
     /// An earlier search for the same key goes on.
-    #[error("your last search is not over yet; try again in a minute")]
+    #[error("your previous scan is still running; try again in a minute")]
     Yours,
     /// Others were first, for too long.
-    #[error("the service is searching the files of others; try again in a minute")]
+    #[error("the scanner is busy; try again in a minute")]
     Others,
 }
 

@@ -231,15 +231,17 @@ impl Service {
         let malformed =
             |reason: &str| ServiceError::Malformed { what: "hold", reason: reason.into() };
         if self.entry(record.placed).await?.leaf_hash != said.placed.0 {
-            return Err(malformed("another statement placed it; read it again"));
+            return Err(malformed(
+                "it was placed by a different statement; reload the legal hold and try again",
+            ));
         }
         if record.released.is_some() {
-            return Err(malformed("it ended: nothing need be kept for it any more"));
+            return Err(malformed("it has been released, so there is nothing to acknowledge"));
         }
         let custodians = self.ledger.custodians().custodians(hold).await?;
         let mut own = custodians.iter().filter(|it| it.holder == holder);
         if own.all(|it| it.acknowledged.is_some()) {
-            return Err(malformed("you acknowledged it before"));
+            return Err(malformed("you have already acknowledged it"));
         }
         let change = CustodianChange::Acknowledge { hold, holder, at: self.now() };
         Ok((vec![Precondition::HoldInPlace { hold }], vec![Effect::Custodian(change)]))
@@ -364,24 +366,26 @@ fn what_to_keep(said: &Hold) -> String {
     let (program, hold) = (&said.program, said.hold);
     let listed = || {
         let count = said.scope.submissions().len();
-        format!("{count} in the program {program}; they are listed by: attestry hold show {hold}")
+        format!("{count} in the program {program}; to list them, run: attestry hold show {hold}")
     };
     let covers = match &said.scope {
         HoldScope::Submissions(_) => format!("Submissions: {}", listed()),
         HoldScope::Query(found) => {
-            format!("Submissions found by: {}\n{INDENT}There are {}", found.query, listed())
+            format!("Submissions matching: {}\n{INDENT}Matches: {}", found.query, listed())
         }
         HoldScope::Contractor(key) => {
-            format!("Whatever was submitted with the key {key}, and what comes later")
+            format!("All current and future submissions made with the key {key}")
         }
-        HoldScope::Program => format!("Whatever is in the program {program}, now and later"),
-        HoldScope::Release(name) => format!("Whatever is in the release {name}"),
+        HoldScope::Program => {
+            format!("All current and future submissions in the program {program}")
+        }
+        HoldScope::Release(name) => format!("All submissions in the release {name}"),
     };
     format!("{INDENT}{}\n{INDENT}{covers}", said.matter)
 }
 
 fn noted(hold: Uuid, done: Result<(), ServiceError>) {
     if let Err(error) = done {
-        tracing::warn!(%hold, %error, "those whom a hold names are told later");
+        tracing::warn!(%hold, %error, "custodians could not be notified; will retry");
     }
 }

@@ -115,7 +115,7 @@ impl Service {
         };
         found.map_err(|error| match error {
             ServiceError::NotFound { .. } => {
-                ServiceError::NotFound { what: "case or hold", id: id.to_string() }
+                ServiceError::NotFound { what: "case or legal hold", id: id.to_string() }
             }
             error => error,
         })

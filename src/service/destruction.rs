@@ -104,7 +104,7 @@ impl Destroyer<'_> {
 
     /// Destroys what was stored for a case that was never logged.
     pub(super) async fn unopened_case(self, case: Uuid) -> Result<(), ServiceError> {
-        require(is_own_id(case), case, "it is not the id of a case")?;
+        require(is_own_id(case), case, "it is not a case ID")?;
         self.require_unlogged(case).await?;
         Ok(self.vault.erase_submission(case).await?)
     }
@@ -146,6 +146,6 @@ fn require(allowed: bool, id: Uuid, why_not: &str) -> Result<(), ServiceError> {
     if allowed {
         return Ok(());
     }
-    let reason = format!("the key of {id} is not destroyed: {why_not}");
+    let reason = format!("the key of {id} was not destroyed: {why_not}");
     Err(ServiceError::Malformed { what: "erasure", reason })
 }

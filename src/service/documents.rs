@@ -149,7 +149,7 @@ impl Service {
         });
         let made = made.await.map_err(|error| failed(&error))?;
         if let Err(error) = &made {
-            tracing::warn!(%error, "--office-program has made no PDF file of a document");
+            tracing::warn!(%error, "--office-program did not convert a document to PDF");
         }
         Ok(made.ok())
     }

@@ -181,10 +181,10 @@ impl Rooms {
             match self.sweep().await {
                 Ok(swept) if swept == Swept::default() => {}
                 Ok(Swept { drafts, uploads }) => {
-                    tracing::info!(drafts, uploads, "deleted what was left behind");
+                    tracing::info!(drafts, uploads, "deleted abandoned drafts and uploads");
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "what was left behind could not be deleted");
+                    tracing::warn!(%error, "abandoned drafts and uploads could not be deleted");
                 }
             }
             tokio::time::sleep(SWEEP_EVERY).await;
@@ -204,7 +204,7 @@ impl Rooms {
             match self.delete_draft(draft.1).await {
                 Ok(()) => swept.drafts += 1,
                 Err(error) => {
-                    tracing::warn!(%error, submission = %draft.1, "what was left behind stays for now");
+                    tracing::warn!(%error, submission = %draft.1, "an abandoned draft could not be deleted yet");
                 }
             }
         }

@@ -164,7 +164,7 @@ impl Service {
         if roles.as_slice().is_empty() {
             return Err(ServiceError::Malformed {
                 what: "roles",
-                reason: "name at least one role".into(),
+                reason: "specify at least one role".into(),
             });
         }
         let code = URL_SAFE_NO_PAD.encode(self.random::<24>());

@@ -25,7 +25,7 @@ const ESIGN_SET: &str = "e-sign";
 #[derive(Debug, thiserror::Error)]
 pub enum EnvelopeError {
     /// No text in this language.
-    #[error("there is no text {set:?} in {locale:?}")]
+    #[error("there is no clause set {set:?} for the language {locale:?}")]
     NoText {
         /// Clause set.
         set: String,
@@ -41,7 +41,7 @@ pub enum EnvelopeError {
         known: String,
     },
     /// An identifier that statements cannot carry.
-    #[error("the clause texts have an identifier that statements cannot carry: {0}")]
+    #[error("the clause texts contain an identifier that is not valid in a statement: {0}")]
     Name(#[from] ValueError),
 }
 

@@ -112,7 +112,7 @@ impl Service {
                 orders.into_iter().partition(is_due)
             };
             let due = self.destroyer().not_held(due).await?;
-            tracing::debug!(due = due.len(), stuck = stuck.len(), "orders to erase");
+            tracing::debug!(due = due.len(), stuck = stuck.len(), "erasure orders");
             if !due.is_empty() {
                 done += self.erase(&due).await?;
             }
@@ -355,7 +355,7 @@ impl Service {
         let whole: Vec<Uuid> = whole.map(|target| target.submission).collect();
         self.forget_documents();
         for (submission, error) in &left {
-            tracing::error!(%submission, %error, "is not erased in full; see to it that it can be");
+            tracing::error!(%submission, %error, "erasure is incomplete; fix the error so that it can finish");
         }
         // Without a key nothing is read that would make them findable again.
         self.forget_terms(&whole).await?;
@@ -431,7 +431,7 @@ impl Service {
         tracing::warn!(
             targets = targets.len(),
             objects,
-            "a restored backup or a crash left what was erased; erased again"
+            "erased content reappeared after a restore or a crash and was erased again"
         );
         Ok(targets.len() as u64)
     }

@@ -30,7 +30,8 @@ pub enum ServiceError {
     Statement(#[from] StatementError),
     /// The statement is for another log.
     #[error(
-        "the statement is for the log {found:?}, this is {required:?}; sign it again for this one"
+        "the statement is addressed to the log {found:?}, but this log is {required:?}; sign it \
+         again for this log"
     )]
     WrongAudience {
         /// Audience in the statement.
@@ -47,7 +48,7 @@ pub enum ServiceError {
         thumbprint: Thumbprint,
     },
     /// The key was revoked.
-    #[error("the key {thumbprint} was revoked by entry {at}; sign with the key that replaced it")]
+    #[error("the key {thumbprint} was revoked in entry {at}; sign with the key that replaced it")]
     RevokedKey {
         /// Which key.
         thumbprint: Thumbprint,
@@ -56,8 +57,8 @@ pub enum ServiceError {
     },
     /// The claimed time is too far from the service's.
     #[error(
-        "the statement says it was issued at {found} (Unix seconds), but only {earliest} to {latest} is accepted now; \
-         check the clock and sign again"
+        "the statement's issue time is {found} (Unix seconds), outside the accepted range \
+         {earliest} to {latest}; check your clock and sign again"
     )]
     StaleIssuedAt {
         /// Claimed time.
@@ -68,7 +69,7 @@ pub enum ServiceError {
         latest: i64,
     },
     /// Only the service itself makes statements of this type.
-    #[error("statements of type {found} are made by the service, not registered from outside")]
+    #[error("only the service can issue statements of type {found}")]
     ReservedContentType {
         /// The type.
         found: &'static str,
@@ -83,7 +84,7 @@ pub enum ServiceError {
         digest: Hash,
     },
     /// Bytes do not have the digest they were announced with.
-    #[error("the bytes have SHA-256 {found}, announced was {required}")]
+    #[error("the content has SHA-256 {found}, but {required} was declared")]
     DigestMismatch {
         /// Digest of the bytes.
         found: Hash,
@@ -91,13 +92,15 @@ pub enum ServiceError {
         required: Hash,
     },
     /// The payload does not fit its schema.
-    #[error("the payload is not acceptable: {0}")]
+    #[error("the payload is invalid: {0}")]
     Payload(#[from] PayloadError),
     /// The payload answers other clauses than it should.
     #[error("the clauses do not match: {0}")]
     Clauses(#[from] ClauseError),
     /// A newer text is in force.
-    #[error("version {newest} of the text {set:?} is in force; read that one, and sign it")]
+    #[error(
+        "the current version of the clause set {set:?} is {newest}; read and sign that version"
+    )]
     TextSuperseded {
         /// Clause set.
         set: String,
@@ -106,23 +109,26 @@ pub enum ServiceError {
     },
     /// No batch of entries ended at this size, or nothing was said of the submission until then.
     #[error(
-        "the log was never {size} entries long when something was acknowledged about the submission; leave the \
-         position out, or take it from the index of an earlier pack"
+        "log size {size} is not a valid export position for this submission; omit the position, \
+         or use the one in the index of an earlier audit pack"
     )]
     NoSuchPosition {
         /// The size asked for.
         size: TreeSize,
     },
     /// What a pack would hold does not verify.
-    #[error("the pack would not verify, so it is not handed over: {fault}; run: attestry fsck")]
+    #[error(
+        "the audit pack was not exported because it would fail verification: {fault}; run: \
+         attestry fsck"
+    )]
     PackIncomplete {
         /// The first thing that is wrong.
         fault: attestry_proof::pack::PackFault,
     },
     /// There is a release of this version, for another purpose, of another selection or with another name.
     #[error(
-        "version {version} is a release for another purpose, of other submissions or with another name; choose \
-         another version"
+        "release version {version} already exists with a different purpose, selection or name; \
+         choose another version"
     )]
     VersionTaken {
         /// The version.
@@ -130,8 +136,8 @@ pub enum ServiceError {
     },
     /// A run cannot be stated as well as what was stated of it before.
     #[error(
-        "this run was stated at entry {at}, with this release or with another model, kind or results; \
-         give another run another id"
+        "this run is already recorded in entry {at}, for this release or with a different model, \
+         kind or results; use a new run ID for a new run"
     )]
     RunStated {
         /// Position of that statement.
@@ -139,8 +145,8 @@ pub enum ServiceError {
     },
     /// The program's agreement has to be accepted first.
     #[error(
-        "releases of the program {program} are for those who accepted its agreement: version {version}, SHA-256 \
-         {sha256}; read it and accept it with: attestry release accept {program}"
+        "you must accept the data use agreement of the program {program} (version {version}, \
+         SHA-256 {sha256}) to download its releases; run: attestry release accept {program}"
     )]
     AgreementNotAccepted {
         /// The program.
@@ -151,12 +157,12 @@ pub enum ServiceError {
         sha256: Hash,
     },
     /// A link to a release is over.
-    #[error("this link has ended; whoever made it makes another one with: attestry release link")]
+    #[error("this link has expired; its owner can create a new one with: attestry release link")]
     LinkExpired,
     /// Nothing in the program can be released.
     #[error(
-        "nothing in the program {program} is cleared for {purpose} and free of holds and open cases; \
-         reviews come first, and decisions follow them within seconds"
+        "no submission in the program {program} is cleared for {purpose} and free of legal holds \
+         and open cases; a submission is cleared a few seconds after a reviewer accepts it"
     )]
     NothingToRelease {
         /// The program.
@@ -165,12 +171,12 @@ pub enum ServiceError {
         purpose: Purpose,
     },
     /// Members cannot be listed.
-    #[error("the members are no release: {0}")]
+    #[error("the member list of the release is invalid: {0}")]
     Members(#[from] ListError),
     /// A manifest was stated before all of its files were stored.
     #[error(
-        "no stored files stand behind the manifest {commitment} of submission {submission}; upload files and openings \
-         first, then PUT /api/v1/submissions/{{id}}/manifests/{{commitment}}"
+        "the manifest {commitment} of submission {submission} is not stored; upload its files \
+         and openings first, then PUT /api/v1/submissions/{{id}}/manifests/{{commitment}}"
     )]
     ManifestNotStored {
         /// Of which submission.
@@ -180,7 +186,8 @@ pub enum ServiceError {
     },
     /// The statement and the stored manifest differ.
     #[error(
-        "the manifest statement does not repeat the role, count and size of the stored manifest {commitment}"
+        "the manifest statement does not match the role, count and size of the stored manifest \
+         {commitment}"
     )]
     ManifestDiffers {
         /// The commitment they share.
@@ -188,7 +195,8 @@ pub enum ServiceError {
     },
     /// Files of a manifest are not stored.
     #[error(
-        "{missing} of the manifest's files are not stored, the first is {first}; upload them and try again"
+        "{missing} of the manifest's files are not stored (the first is {first}); upload them \
+         and try again"
     )]
     FilesMissing {
         /// How many.
@@ -197,7 +205,7 @@ pub enum ServiceError {
         first: Hash,
     },
     /// The openings are not those of the manifest.
-    #[error("the openings are not usable: {reason}")]
+    #[error("the openings are invalid: {reason}")]
     Openings {
         /// What is wrong with them.
         reason: String,
@@ -215,7 +223,7 @@ pub enum ServiceError {
         submission: Uuid,
     },
     /// A case locks the submission.
-    #[error("submission {submission} is locked while somebody objects to it; start a new one")]
+    #[error("submission {submission} is quarantined by a takedown case; start a new one")]
     Locked {
         /// Which submission.
         submission: Uuid,
@@ -227,27 +235,28 @@ pub enum ServiceError {
         sha256: Hash,
     },
     /// Content is, or will be, erased.
-    #[error("submission {submission} is erased, or is about to be; nothing stops that any more")]
+    #[error("submission {submission} has been erased or is being erased; this cannot be undone")]
     Erased {
         /// Which submission.
         submission: Uuid,
     },
     /// Others have what there is only once, for too long.
-    #[error("others are being served; try again in a moment")]
+    #[error("the service is busy; try again in a moment")]
     Busy,
     /// A hold keeps content from being destroyed.
-    #[error("a hold is on submission {submission}; release it first")]
+    #[error("submission {submission} is on legal hold; release the hold first")]
     OnHold {
         /// Which submission.
         submission: Uuid,
     },
     /// A hold keeps the name of somebody.
     #[error(
-        "a hold is on work of this person, so it is kept who they are; a legal officer releases the hold first"
+        "this person's work is on legal hold, so their identity cannot be erased; a legal \
+         officer must release the hold first"
     )]
     OwnerOnHold,
     /// A step of a case is not possible.
-    #[error("the case {case} is {state}; {reason}")]
+    #[error("case {case} is in the state {state}; {reason}")]
     CaseStep {
         /// Which case.
         case: Uuid,
@@ -257,7 +266,7 @@ pub enum ServiceError {
         reason: String,
     },
     /// A step was signed about a state of the case that is not the present one.
-    #[error("the case {case} moved on to {state} meanwhile; read it and sign again")]
+    #[error("case {case} has since moved to the state {state}; reload it and sign again")]
     CaseMovedOn {
         /// Which case.
         case: Uuid,
@@ -265,7 +274,7 @@ pub enum ServiceError {
         state: CaseState,
     },
     /// The list that a statement names is not there, or not as it says.
-    #[error("the list {sha256} is not usable: {reason}")]
+    #[error("the list {sha256} cannot be used: {reason}")]
     ConcernedList {
         /// SHA-256 that the statement names.
         sha256: Hash,
@@ -277,8 +286,8 @@ pub enum ServiceError {
     Journal(#[from] JournalError),
     /// The submission was begun, left without a statement, and deleted.
     #[error(
-        "submission {submission} was left without a statement for too long, and what was sent for it was deleted; \
-         start a new one"
+        "submission {submission} expired because no statement was registered in time, and its \
+         uploads were deleted; start a new one"
     )]
     Abandoned {
         /// Which submission.
@@ -286,7 +295,8 @@ pub enum ServiceError {
     },
     /// The key prepares too many submissions at once.
     #[error(
-        "this key has {limit} submissions with files or payloads and no statement; register statements about them first"
+        "this key has {limit} unfinished submissions (uploads without a statement); finish one \
+         of them first"
     )]
     TooManyOpen {
         /// Most allowed.
@@ -294,7 +304,7 @@ pub enum ServiceError {
     },
     /// Enough was said in a case.
     #[error(
-        "that is as much as can be said here: {limit}; write to the officers of the case instead"
+        "this case has reached its limit of {limit} answers; contact the legal officers directly"
     )]
     TooManyAnswers {
         /// Most allowed.
@@ -302,8 +312,8 @@ pub enum ServiceError {
     },
     /// The same notice is handled already.
     #[error(
-        "this very notice came before, and is case {case}; follow it by the link that you were given, or say more than \
-         before"
+        "an identical notice was already received as case {case}; follow it with the link you \
+         were given, or add new information"
     )]
     NoticeRepeated {
         /// Which case.
@@ -311,7 +321,8 @@ pub enum ServiceError {
     },
     /// Nobody could invite any more.
     #[error(
-        "{thumbprint} is the only key of an administrator; enrol another administrator's first, then revoke it"
+        "{thumbprint} is the only administrator key; enroll another administrator before you \
+         revoke it"
     )]
     LastAdmin {
         /// Which key.
@@ -328,7 +339,8 @@ pub enum ServiceError {
     },
     /// The groups that a provider vouches for give nothing here.
     #[error(
-        "none of your groups at the identity provider gives a role here{}; ask for the group, then sign in again",
+        "none of your groups at the identity provider grants a role here{}; ask to be added to a \
+         group that does, then sign in again",
         program.as_ref().map(|name| format!(" in the program {name:?}")).unwrap_or_default()
     )]
     NothingGranted {
@@ -337,8 +349,8 @@ pub enum ServiceError {
     },
     /// The key may do more than the groups give.
     #[error(
-        "your key in the program {program:?} has the roles {roles}, and your groups at the identity provider do not give \
-         all of them; sign in with the key itself"
+        "your key in the program {program:?} has the roles {roles}, but your groups at the \
+         identity provider do not grant all of them; sign in with the key instead"
     )]
     RolesNotGranted {
         /// In which program.
@@ -348,56 +360,61 @@ pub enum ServiceError {
     },
     /// What the groups would give is for people whom an administrator invited.
     #[error(
-        "legal officers of the program {program:?} are invited by an administrator, whatever their groups are; enrol a \
-         key by such an invitation, sign in with it, and then through the provider in the same browser"
+        "legal officers of the program {program:?} must be invited by an administrator, \
+         regardless of their groups; enroll a key with that invitation, sign in with it, then \
+         sign in through the identity provider in the same browser"
     )]
     InvitedOnly {
         /// In which program.
         program: String,
     },
     /// The groups give roles in several programs.
-    #[error("your groups give roles in several programs; open /api/v1/oidc/login?program=NAME with one of: {}", programs.join(", "))]
+    #[error("your groups grant roles in several programs; open /api/v1/oidc/login?program=NAME with \
+         one of: {}", programs.join(", "))]
     ProgramUnclear {
         /// Which programs.
         programs: Vec<String>,
     },
     /// The identity is linked to another person than the one signed in.
     #[error(
-        "this identity at the provider belongs to somebody else here than the key you are signed in with; sign out first"
+        "this identity is linked to a different member than the key you are signed in with; sign \
+         out first"
     )]
     IdentityTaken,
     /// Somebody is known under the address, and it is not shown that they are the same.
     #[error(
-        "somebody is known here under your address; sign in with your key first, and then through the provider in the \
-         same browser"
+        "a member with your e-mail address already exists; sign in with your key first, then \
+         through the identity provider in the same browser"
     )]
     AddressKnown,
     /// The invitation does not exist, was used or has expired.
     #[error("the invitation code is unknown, used or expired; ask for a new one")]
     InvitationInvalid,
     /// The key is enrolled already.
-    #[error("the key {thumbprint} is enrolled already; one key serves one program")]
+    #[error("the key {thumbprint} is already enrolled; each program needs its own key")]
     KeyEnrolled {
         /// Which key.
         thumbprint: Thumbprint,
     },
     /// A statement takes the place of something else than it could.
     #[error(
-        "the statement supersedes {leaf}, which is no statement of its kind about this submission"
+        "the statement supersedes {leaf}, which is not a statement of the same type about this \
+         submission"
     )]
     SupersedesNothing {
         /// Leaf hash named.
         leaf: Hash,
     },
     /// A review names a statement that is not about the submission.
-    #[error("the review rests on {leaf}, which is no statement about this submission")]
+    #[error("the review refers to {leaf}, which is not a statement about this submission")]
     ReviewOfNothing {
         /// Leaf hash named.
         leaf: Hash,
     },
     /// A review leaves out a statement that counts now.
     #[error(
-        "the review of {submission} does not name the statement {unread}, which counts now; read it and review again"
+        "the review of {submission} does not cover the current statement {unread}; read it and \
+         review again"
     )]
     ReviewOutdated {
         /// Which submission.
@@ -407,7 +424,8 @@ pub enum ServiceError {
     },
     /// Two officers have not approved it.
     #[error(
-        "two officers must first state that the key {replacement} may take the place of {lost}: attestry key approve"
+        "two officers must first approve replacing the key {lost} with {replacement}: attestry \
+         key approve"
     )]
     NotApproved {
         /// The lost key.
@@ -417,12 +435,14 @@ pub enum ServiceError {
     },
     /// Somebody else's sealed content is opened without saying why.
     #[error(
-        "say for which purpose you open it: ?purpose=review, legal, audit, support or case; it is logged who read what and why"
+        "state the purpose of your access with ?purpose=review, legal, audit, support or case; \
+         every access is logged with its purpose"
     )]
     PurposeMissing,
     /// The person has a key in this program.
     #[error(
-        "this person has a valid key in the program {program:?}; it is replaced by rotation, not by another invitation"
+        "this person already has an active key in the program {program:?}; rotate that key \
+         instead of sending another invitation"
     )]
     HasKey {
         /// Which program.
@@ -440,7 +460,7 @@ pub enum ServiceError {
         id: String,
     },
     /// A request value is malformed.
-    #[error("{what} is malformed: {reason}")]
+    #[error("{what} is invalid: {reason}")]
     Malformed {
         /// Which value.
         what: &'static str,
@@ -448,7 +468,7 @@ pub enum ServiceError {
         reason: String,
     },
     /// Something sent is larger than accepted.
-    #[error("{what} has {found} bytes, at most {limit} are accepted")]
+    #[error("{what} has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// What it is.
         what: &'static str,
@@ -478,7 +498,7 @@ pub enum ServiceError {
     #[error(transparent)]
     Vault(#[from] VaultError),
     /// A sealed payload cannot be sealed or opened.
-    #[error("a sealed payload cannot be used: {0}")]
+    #[error("an encrypted payload cannot be read: {0}")]
     SealedPayload(crate::vault::PayloadError),
     /// The service could not sign.
     #[error(transparent)]

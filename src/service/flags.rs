@@ -174,7 +174,9 @@ impl Service {
         self.authorize(Some(officer), Action::HandleCases, Thing::Program(&record.program))?;
         match (officer.person, owner.person) {
             (Some(officer), Some(owner)) if officer != owner => Ok(record),
-            _ => Err(refused("the officer must be known to be another person than the contractor")),
+            _ => Err(refused(
+                "the officer must be on record as a different person from the contractor",
+            )),
         }
     }
 
@@ -194,7 +196,7 @@ impl Service {
         if let Some(other) = named.find(|flag| !waivable.contains(flag)) {
             let there = if waivable.is_empty() { "none".to_owned() } else { waivable.join(", ") };
             return Err(refused(format!(
-                "{other:?} cannot be waived here; flags that can: {there}"
+                "{other:?} cannot be waived for this submission; flags that can be waived: {there}"
             )));
         }
         Ok((vec![Precondition::LastSaid { submission, at: record.said }], Vec::new()))

@@ -127,7 +127,8 @@ pub async fn check(
     check.settle("cosignatures", cosignatures);
     check.stored().await;
     if check.checked.payloads_sealed > 0 {
-        let remark = format!("{} sealed payloads were not opened", check.checked.payloads_sealed);
+        let remark =
+            format!("{} encrypted payloads were not decrypted", check.checked.payloads_sealed);
         check.findings.note(Place::whole("payloads"), remark);
     }
     Ok(check.checked)

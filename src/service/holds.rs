@@ -54,7 +54,7 @@ pub struct HoldTold {
 /// What a hold says of a search for everything that somebody has.
 #[must_use]
 pub fn what_somebody_has(key: Thumbprint) -> String {
-    format!("whatever the key {key} handed in or took along with releases")
+    format!("everything the key {key} submitted or downloaded in a release")
 }
 
 /// Which holds are listed.
@@ -143,8 +143,9 @@ impl Service {
             found.extend(answer.found.into_iter().map(|Found(record)| record.id));
             if found.len() > MAX_HELD {
                 return Err(malformed(format!(
-                    "more than {MAX_HELD} submissions were found, and one hold names no more: look for more words, \
-                     or place it on a person's work, a release or the program"
+                    "more than {MAX_HELD} submissions match, which is the limit for one legal \
+                     hold; narrow the search, or place the hold on a contractor, a release or \
+                     the program"
                 )));
             }
             if answer.next.is_none() || answer.next == looked_for.after {
@@ -153,7 +154,9 @@ impl Service {
             looked_for.after = answer.next;
         }
         if found.is_empty() {
-            return Err(malformed("nothing was found, so there is nothing to hold".into()));
+            return Err(malformed(
+                "no submissions match, so there is nothing to place on legal hold".into(),
+            ));
         }
         let submissions = found.into_iter().map(SubmissionId).collect();
         Ok(HoldScope::Query(HeldByQuery { query, submissions }))

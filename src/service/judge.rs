@@ -277,7 +277,7 @@ impl Service {
         if said.program.as_str() != record.program {
             return Err(ServiceError::Malformed {
                 what: "program",
-                reason: format!("the lost key is for the program {:?}", record.program),
+                reason: format!("the lost key belongs to the program {:?}", record.program),
             });
         }
         let unchanged = Precondition::Key { thumbprint: lost, version: record.version };

@@ -100,7 +100,7 @@ impl Service {
         let manifest = self.manifest_in_turn(submission, openings).await?;
         if manifest.commitment() != commitment {
             let reason = format!(
-                "they give the commitment {}, announced was {commitment}",
+                "they produce the commitment {}, but {commitment} was declared",
                 manifest.commitment()
             );
             return Err(ServiceError::Openings { reason });

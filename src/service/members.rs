@@ -52,7 +52,7 @@ impl Service {
         if !plausible || !short || profile.name.trim().is_empty() {
             return Err(ServiceError::Malformed {
                 what: "person",
-                reason: "a name and an e-mail address of at most 254 bytes each are needed".into(),
+                reason: "a name and an e-mail address are required, each at most 254 bytes".into(),
             });
         }
         let address = self.address_fingerprint(program, &email).await?;

@@ -83,7 +83,7 @@ pub async fn keep_sending(service: Weak<Service>, mut courier: Option<Courier>) 
             Ok(Round::Done) => LOOK_EVERY,
             Ok(Round::NoServer) => LOOK_AGAIN,
             Err(error) => {
-                tracing::warn!(%error, "messages are left for later");
+                tracing::warn!(%error, "the outbox could not be processed; will retry");
                 LOOK_AGAIN
             }
         };
@@ -155,15 +155,15 @@ impl Service {
         for (record, sealed) in due {
             let now = self.now();
             let attempt = if now >= record.queued_at.saturating_add(GIVE_UP_AFTER_S) {
-                let last = record.problem.as_deref().unwrap_or("there is no mail server");
-                Attempt::Failed { problem: format!("given up: {last}") }
+                let last = record.problem.as_deref().unwrap_or("no mail server is configured");
+                Attempt::Failed { problem: format!("gave up: {last}") }
             } else {
                 let Some(courier) = courier.as_deref_mut() else { continue };
                 let delivery = match self.outgoing(&record, &sealed).await {
                     Ok(outgoing) => courier.deliver(&outgoing).await,
                     Err(error) => {
-                        tracing::warn!(id = %record.id, %error, "a message cannot be opened");
-                        Delivery::Never("it cannot be opened".into())
+                        tracing::warn!(id = %record.id, %error, "a message cannot be decrypted");
+                        Delivery::Never("it cannot be decrypted".into())
                     }
                 };
                 if matches!(delivery, Delivery::NoServer(_)) {
@@ -264,10 +264,10 @@ pub(super) fn noted(record: &MessageRecord, attempt: &Attempt) {
     match attempt {
         Attempt::Sent => tracing::info!(%id, occasion, "message sent"),
         Attempt::Again { problem, .. } => {
-            tracing::warn!(%id, occasion, problem, "message not sent; it is tried again");
+            tracing::warn!(%id, occasion, problem, "message not sent; will retry");
         }
         Attempt::Failed { problem } => {
-            tracing::error!(%id, occasion, problem, "message not sent, and given up");
+            tracing::error!(%id, occasion, problem, "message not sent; giving up");
         }
     }
 }

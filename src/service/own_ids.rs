@@ -31,7 +31,7 @@ pub(super) fn require_submission_id(id: Uuid) -> Result<(), ServiceError> {
     }
     Err(ServiceError::Malformed {
         what: "submission",
-        reason: "UUIDs of version 8 are the service's own; choose a random one, of version 4"
+        reason: "version 8 UUIDs are reserved for the service; use a random (version 4) UUID"
             .into(),
     })
 }
@@ -65,7 +65,10 @@ impl Service {
         if entries.is_empty() && self.ledger.people().person(id).await?.is_none() {
             return Ok(());
         }
-        Err(ServiceError::Malformed { what, reason: "this id is in use; choose a new one".into() })
+        Err(ServiceError::Malformed {
+            what,
+            reason: "this ID is already in use; choose a new one".into(),
+        })
     }
 }
 

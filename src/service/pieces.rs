@@ -47,7 +47,7 @@ pub(super) fn send(
             let pieces = Pieces { sender, runtime };
             let written = write(Sink::with_capacity(PIECE_BYTES, pieces.clone()));
             if let Err(error) = &written {
-                tracing::error!(%error, "an answer was not written to its end");
+                tracing::error!(%error, "a response was cut short");
             }
             // Nobody waits for it any more if this fails.
             let _ended = pieces.send(written.map(|()| END));
@@ -60,7 +60,7 @@ pub(super) fn send(
             Some(Ok(piece)) => Some((Ok(piece), Some(receiver))),
             Some(Err(error)) => Some((Err(error), None)),
             // Whoever wrote it is gone without a word.
-            None => Some((Err(io::Error::other("it was not written to its end")), None)),
+            None => Some((Err(io::Error::other("the response was cut short")), None)),
         }
     })
 }
@@ -74,7 +74,7 @@ pub(super) struct Pieces {
 
 impl Pieces {
     fn send(&self, piece: io::Result<Bytes>) -> io::Result<()> {
-        let gone = |_| io::Error::new(io::ErrorKind::BrokenPipe, "nobody reads it any more");
+        let gone = |_| io::Error::new(io::ErrorKind::BrokenPipe, "the client has disconnected");
         let sent = async { tokio::time::timeout(PAUSE_MAX, self.sender.send(piece)).await };
         self.runtime.block_on(sent)?.map_err(gone)
     }

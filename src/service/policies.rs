@@ -281,7 +281,7 @@ impl Service {
             // adopt nothing again.
             tokio::time::sleep(SAME_SECOND).await;
         }
-        tracing::info!(digest = %policies.digest(), version = version + 1, "policies in force");
+        tracing::info!(digest = %policies.digest(), version = version + 1, "current policy");
         Ok(version + 1)
     }
 }

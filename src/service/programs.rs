@@ -72,7 +72,7 @@ impl Service {
             return Err(ServiceError::Malformed {
                 what: "clearance policy",
                 reason: format!(
-                    "no rule in force permits clearance under {:?}",
+                    "no current rule permits clearance under {:?}",
                     new.clearance_policy
                 ),
             });
@@ -99,7 +99,7 @@ impl Service {
                 days => self.set_retention(caller, new.name, days).await,
             };
         }
-        let reason = format!("the program {:?} was opened before", new.name);
+        let reason = format!("the program {:?} already exists", new.name);
         Err(ServiceError::Malformed { what: "program", reason })
     }
 

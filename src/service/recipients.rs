@@ -46,7 +46,7 @@ const NAME_CHARS_MAX: usize = 200;
 /// Most that officers note about one recipient of a case.
 const NOTED_MAX: usize = 50;
 /// Why recipients are left to the officers once their time is over.
-pub(super) const LATE: &str = "they did not confirm in time";
+pub(super) const LATE: &str = "the recipient did not confirm deletion by the deadline";
 
 /// Somebody with a copy, for the officers of the case.
 #[derive(Clone, Debug)]
@@ -185,11 +185,13 @@ impl Service {
         let reason = seen_to.reason.trim();
         if reason.is_empty() || reason.chars().count() > REASON_CHARS_MAX {
             let most = REASON_CHARS_MAX;
-            return Err(malformed(format!("say what was done, in at most {most} characters")));
+            return Err(malformed(format!("describe what was done, in at most {most} characters")));
         }
         if seen_to.wrote_to.is_some_and(|name| name.chars().count() > NAME_CHARS_MAX) {
             let most = NAME_CHARS_MAX;
-            return Err(malformed(format!("whom you wrote to has at most {most} characters")));
+            return Err(malformed(format!(
+                "the name of the contact can have at most {most} characters"
+            )));
         }
         let officer = caller.key.thumbprint();
         let concerned = self.concerned_by(case).await?;
@@ -209,7 +211,9 @@ impl Service {
             }
         }
         if earlier.len() >= NOTED_MAX {
-            return Err(malformed(format!("{NOTED_MAX} notes about one recipient are the most")));
+            return Err(malformed(format!(
+                "the limit of {NOTED_MAX} notes for one recipient has been reached"
+            )));
         }
         let said = Escalation {
             officer: officer.to_string(),
@@ -290,7 +294,7 @@ impl Service {
             after = Some(*last);
             for (case, recipient) in due {
                 if let Err(error) = self.write_to(case, recipient).await {
-                    tracing::warn!(%case, %recipient, %error, "a recipient is told later");
+                    tracing::warn!(%case, %recipient, %error, "a recipient could not be notified; will retry");
                 }
             }
         }
@@ -306,7 +310,7 @@ impl Service {
             removals.iter().map(|it| (&it.record.release, &it.submissions[..])).collect();
         let notices = self.notices((case, Occasion::RecipientAsked), recipient, &copies).await?;
         let written = match notices.is_empty() {
-            true => Err("nobody knows where to write to"),
+            true => Err("no e-mail address or webhook is on record"),
             false => Ok(&notices[..]),
         };
         Ok(self.ledger.recipients().note_written((case, recipient), self.now(), written).await?)
@@ -389,8 +393,8 @@ impl Service {
 
 fn nothing_asked((case, recipient): (Uuid, Thumbprint)) -> ServiceError {
     ServiceError::NotFound {
-        what: "open request to remove something",
-        id: format!("to {recipient} in the case {case}"),
+        what: "open deletion request",
+        id: format!("to {recipient} in case {case}"),
     }
 }
 
@@ -408,7 +412,7 @@ pub(super) fn named(copies: &[Copies<'_>]) -> String {
             let _written = writeln!(text, "    {id}");
         }
         if submissions.len() > NAMED_IN_LETTER {
-            let _written = writeln!(text, "    and more, which the log names");
+            let _written = writeln!(text, "    and more; the log has the full list");
         }
     }
     text.trim_end().to_owned()

@@ -90,7 +90,7 @@ impl Service {
                     // The new rules are logged, and in force in a moment.
                     tokio::time::sleep(POLICY_CHANGE).await;
                 }
-                tracing::debug!(?precondition, "judging again");
+                tracing::debug!(?precondition, "a precondition changed; evaluating again");
                 let candidate = self.judge(statement, payload).await?;
                 match self.log.append(self.keep_signed_facts(candidate, facts).await?).await {
                     Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),

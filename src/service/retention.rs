@@ -105,7 +105,7 @@ impl Service {
     pub async fn open_retention_cases(&self) -> Result<(), ServiceError> {
         for program in self.ledger.retention().programs_due(self.now(), PAGE).await? {
             if let Err(error) = self.open_cases_in(&program).await {
-                tracing::warn!(program = program.name, %error, "what is due is left for later");
+                tracing::warn!(program = program.name, %error, "the retention check failed; will retry");
             }
         }
         Ok(())
@@ -119,7 +119,7 @@ impl Service {
             let due = store.over(&program.name, until, CASE_SUBMISSIONS_MAX).await?;
             if !due.is_empty() {
                 let (count, case) = (due.len(), self.open_retention_case(program, due).await?);
-                tracing::info!(program = program.name, %case, count, "need not be kept any more");
+                tracing::info!(program = program.name, %case, count, "submissions are due for disposal");
                 if count == CASE_SUBMISSIONS_MAX as usize {
                     continue;
                 }
@@ -134,7 +134,7 @@ pub(super) fn require_days(days: Option<u32>) -> Result<(), ServiceError> {
     if days.is_none_or(|days| (1..=MAX_RETENTION_DAYS).contains(&days)) {
         return Ok(());
     }
-    let reason = format!("content is kept for 1 to {MAX_RETENTION_DAYS} days, or no time is set");
+    let reason = format!("the retention period must be 1 to {MAX_RETENTION_DAYS} days, or unset");
     Err(ServiceError::Malformed { what: "retention", reason })
 }
 

@@ -49,7 +49,7 @@ impl Service {
         if effective_at > now || effective_at.timestamp() < self.enrolled_at(&record).await? {
             return Err(ServiceError::Malformed {
                 what: "effective_at",
-                reason: "a key ends between its enrolment and now".into(),
+                reason: "the revocation time must be between the key's enrollment and now".into(),
             });
         }
         let by = match by == thumbprint {

@@ -71,7 +71,7 @@ pub async fn keep_scanning(service: Weak<Service>) {
         let due = match service.ledger.people().submissions_unscanned(limit).await {
             Ok(due) => due,
             Err(error) => {
-                tracing::warn!(%error, "submissions that wait for a scan could not be found");
+                tracing::warn!(%error, "submissions awaiting a scan could not be listed");
                 continue;
             }
         };
@@ -83,7 +83,7 @@ pub async fn keep_scanning(service: Weak<Service>) {
                 continue;
             }
             if let Err(error) = service.scan(&record).await {
-                tracing::warn!(submission = %record.id, %error, "a scan is left for later");
+                tracing::warn!(submission = %record.id, %error, "a scan failed; will retry");
                 failed.insert(record.id, Instant::now());
             }
         }
@@ -115,7 +115,8 @@ impl Service {
         let submission = record.id;
         let about = self.statements_about(submission).await?;
         // Without these there is nothing to search or to compare with; an erased one was said once.
-        let matter = matter(&about).ok_or_else(|| malformed(&"what it is about is gone"))?;
+        let matter =
+            matter(&about).ok_or_else(|| malformed(&"the content to scan no longer exists"))?;
         let report = self.search(submission, &matter.sides).await?;
         let bytes = report.to_canonical_json();
         let digest = Hash::of(&bytes);
@@ -344,7 +345,8 @@ fn statement(
         tool: Tool { name: Line::new(report.tool)?, version: Line::new(report.version)? },
         picture_reader: report.ocr.as_deref().map(Line::new).transpose()?,
         rules_sha256: Digest(
-            Hash::from_hex(&report.rules_digest).ok_or("the digest of the rules is none")?,
+            Hash::from_hex(&report.rules_digest)
+                .ok_or("the digest of the scanner rules is invalid")?,
         ),
         report_sha256: Digest(digest),
         compared_with: Digest(matter.leaf),

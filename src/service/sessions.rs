@@ -126,9 +126,10 @@ impl Service {
     ) -> Result<(), ServiceError> {
         let answered = self.challenges.redeem(nonce, self.now(), |given| *given == thumbprint);
         answered.map(drop).ok_or_else(|| ServiceError::Unauthenticated {
-            reason: "the token's nonce was not given to this key, was used before or is over; ask for another: \
-                     POST /api/v1/sessions/challenges"
-                .into(),
+            reason:
+                "the token's nonce was not issued to this key, was already used or has expired; \
+                 request a new one: POST /api/v1/sessions/challenges"
+                    .into(),
         })
     }
 
@@ -225,7 +226,7 @@ impl Service {
 }
 
 fn over() -> ServiceError {
-    ServiceError::Unauthenticated { reason: "the session is over; sign in again".into() }
+    ServiceError::Unauthenticated { reason: "the session has expired; sign in again".into() }
 }
 
 #[cfg(test)]

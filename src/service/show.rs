@@ -306,9 +306,7 @@ fn find(sides: &[Manifest], sha256: Hash) -> Option<(Role, FileRecord)> {
 /// What was drawn, if anything; only a missing process is the operator's to know.
 fn drawn<T>(drawn: Result<T, DrawError>) -> Option<T> {
     if matches!(drawn, Err(DrawError::Unavailable)) {
-        tracing::warn!(
-            "pages of PDF files are not shown: no process can be started that draws them"
-        );
+        tracing::warn!("PDF previews are disabled: the rendering process cannot be started");
     }
     drawn.ok()
 }

@@ -186,8 +186,9 @@ impl Service {
         if verified.is_empty() {
             tracing::warn!(
                 program,
-                "the identity provider gave no verified e-mail address: this member's key cannot review, \
-                 approve or have its work reviewed, and gets no e-mail; see --oidc-trust-email"
+                "the identity provider gave no verified e-mail address: this member's key cannot \
+                 review, approve or have its work reviewed, and receives no e-mail; see \
+                 --oidc-trust-email"
             );
         }
         Ok(person)
@@ -207,7 +208,8 @@ impl Service {
             if !self.reserve_address(&key.program, &profile.email, person).await? {
                 tracing::warn!(
                     key = %key.key.thumbprint(),
-                    "the address that the provider verifies for this key's holder is another member's"
+                    "the address that the identity provider verified for this key's holder \
+                     belongs to another member"
                 );
                 return Ok(());
             }

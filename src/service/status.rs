@@ -34,7 +34,7 @@ pub async fn keep_up(service: Weak<Service>) {
     loop {
         let Some(service) = next_round(&service, LOOK_EVERY).await else { return };
         if let Err(error) = service.catch_up().await {
-            tracing::warn!(%error, "what follows from statements is left for later");
+            tracing::warn!(%error, "follow-up work for statements failed; will retry");
         }
     }
 }
@@ -42,7 +42,7 @@ pub async fn keep_up(service: Weak<Service>) {
 /// Notes what could not be done now; it is found again.
 pub(super) fn left_for_later(submission: Uuid, done: Result<(), ServiceError>) {
     if let Err(error) = done {
-        tracing::warn!(%submission, %error, "what follows from a statement is left for later");
+        tracing::warn!(%submission, %error, "follow-up work for a statement failed; will retry");
     }
 }
 
@@ -66,18 +66,18 @@ impl Service {
         });
         join_all(words).await;
         is_behind |= self.check_statuses().await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "suspensions and recalls are checked later");
+            tracing::warn!(%error, "suspensions and recalls could not be checked; will retry");
             false
         });
         // Once all of a large change is published, so that few notices cover it.
         if !is_behind && let Err(error) = self.notify_consumers().await {
-            tracing::warn!(%error, "consumers are notified later");
+            tracing::warn!(%error, "consumers could not be notified; will retry");
         }
         if let Err(error) = self.remind_custodians().await {
-            tracing::warn!(%error, "those whom holds name are told later");
+            tracing::warn!(%error, "custodians could not be notified; will retry");
         }
         if let Err(error) = self.open_retention_cases().await {
-            tracing::warn!(%error, "what need not be kept is looked for later");
+            tracing::warn!(%error, "the retention check failed; will retry");
         }
         self.follow_cases().await
     }

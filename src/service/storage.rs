@@ -69,7 +69,7 @@ impl Service {
                 Ok(Some(StorageTold { room, files, last_check }))
             }
             Err(error) => {
-                tracing::error!(%error, "how much room there is cannot be found out");
+                tracing::error!(%error, "free disk space cannot be determined");
                 Ok(None)
             }
         }

@@ -60,7 +60,7 @@ pub async fn keep_stamping(service: Weak<Service>, authority: Authority) {
     loop {
         let Some(service) = next_round(&service, LOOK_EVERY).await else { return };
         if let Err(error) = service.stamp_due(&authority, &mut attempts).await {
-            tracing::warn!(%error, "time stamps are left for later");
+            tracing::warn!(%error, "timestamping failed; will retry");
         }
     }
 }
@@ -93,9 +93,9 @@ impl Service {
             Err(problem) => {
                 attempts.fail(now, every_s);
                 if waiting_s > every_s.saturating_mul(INTERVALS_MAX) {
-                    tracing::error!(%problem, waiting_s, "the newest time stamp is too old");
+                    tracing::error!(%problem, waiting_s, "the latest timestamp is too old");
                 } else {
-                    tracing::warn!(%problem, "no time stamp; the authority is asked again later");
+                    tracing::warn!(%problem, "the timestamp authority gave no timestamp; will retry");
                 }
             }
         }
@@ -128,7 +128,7 @@ impl Service {
         };
         let (time, now) = (stamped.stamp.time, self.now());
         if (time.timestamp() - now).abs() > CLOCKS_APART_S {
-            tracing::warn!(authority = %time, here = now, "the authority's clock is another than this machine's");
+            tracing::warn!(authority = %time, here = now, "the timestamp authority's clock differs from this machine's");
         }
         let record = TimestampRecord {
             size: checkpoint.head.size,
@@ -139,7 +139,7 @@ impl Service {
             stored_at: now,
         };
         self.ledger.timestamps().keep(&record).await?;
-        tracing::info!(size = %record.size, authority = record.authority, "checkpoint stamped");
+        tracing::info!(size = %record.size, authority = record.authority, "checkpoint timestamped");
         Ok(Ok(()))
     }
 
@@ -174,7 +174,7 @@ impl Service {
 pub fn time_bound(record: &TimestampRecord) -> Result<TimeBound, ServiceError> {
     let existed_by = Timestamp::from_unix_seconds(record.existed_by);
     let existed_by = existed_by.ok_or(ServiceError::Malformed {
-        what: "time stamp",
+        what: "timestamp",
         reason: "it states a time outside the years 0 to 9999".into(),
     })?;
     Ok(TimeBound { size: record.size.0, existed_by, authority: record.authority.clone() })

@@ -61,12 +61,12 @@ pub enum NamedError {
         reason: ValueError,
     },
     /// There is no id.
-    #[error("it names no submission")]
+    #[error("it lists no submissions")]
     Nothing,
     /// More than fit into a statement.
     #[error(
-        "it names {found} submissions, a statement names at most {MAX_NAMED}; name none, and the run counts as one \
-         that used all"
+        "it lists {found} submissions, but the limit is {MAX_NAMED}; omit the list to record \
+         that the run used the whole release"
     )]
     TooMany {
         /// How many.
@@ -158,7 +158,8 @@ impl Service {
         let release = self.release_spoken_of(key, act, (said.release, said.stated)).await?;
         let Removed::Submissions(named) = &said.removed else {
             let reason = format!(
-                "what is in a list elsewhere confirms nothing here: name up to {MAX_NAMED} in each statement"
+                "an external list cannot confirm deletion; list up to {MAX_NAMED} submissions in \
+                 each statement"
             );
             return Err(ServiceError::Malformed { what: "list of submissions", reason });
         };
@@ -213,7 +214,7 @@ impl Service {
         let record = record.ok_or_else(|| no_release(id.0))?;
         self.authorize(Some(key), act, Thing::Program(&record.program))?;
         if record.leaf != stated.0 {
-            let reason = format!("it was made by the statement {}", record.leaf);
+            let reason = format!("it was created by the statement {}", record.leaf);
             return Err(ServiceError::Malformed { what: "release", reason });
         }
         self.tell_release(record).await

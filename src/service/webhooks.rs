@@ -62,7 +62,7 @@ pub async fn keep_calling(service: Weak<Service>, caller: Caller) {
     loop {
         let Some(service) = next_round(&service, LOOK_EVERY).await else { return };
         if let Err(error) = service.call_due(&caller).await {
-            tracing::warn!(%error, "calls are left for later");
+            tracing::warn!(%error, "webhook deliveries could not be processed; will retry");
         }
     }
 }
@@ -82,7 +82,7 @@ impl Service {
     ) -> Result<(WebhookTold, String), ServiceError> {
         self.authorize(Some(caller), Action::KeepWebhook, Thing::Program(&caller.program))?;
         let url = reach.parse(url).map_err(|error| ServiceError::Malformed {
-            what: "address of the webhook",
+            what: "webhook URL",
             reason: error.to_string(),
         })?;
         let (url, secret) = (url.to_string(), Secret::new(self.random()).to_text());
@@ -117,7 +117,9 @@ impl Service {
         let key = caller.key.thumbprint();
         match self.ledger.webhooks().drop_webhook(key).await? {
             true => Ok(()),
-            false => Err(ServiceError::NotFound { what: "webhook of", id: key.to_string() }),
+            false => {
+                Err(ServiceError::NotFound { what: "webhook for the key", id: key.to_string() })
+            }
         }
     }
 
@@ -180,15 +182,15 @@ impl Service {
     async fn call(&self, caller: &Caller, record: &MessageRecord, sealed: &[u8]) -> Attempt {
         let now = self.now();
         if now >= record.queued_at.saturating_add(GIVE_UP_AFTER_S) {
-            let last = record.problem.as_deref().unwrap_or("nobody was called");
-            return Attempt::Failed { problem: format!("given up: {last}") };
+            let last = record.problem.as_deref().unwrap_or("no delivery was attempted");
+            return Attempt::Failed { problem: format!("gave up: {last}") };
         }
         let answer = match self.notice_of_call(record, sealed).await {
             Ok(Some(notice)) => caller.call(&notice).await,
             Ok(None) => Answer::Never("the webhook was removed".into()),
             Err(error) => {
-                tracing::warn!(id = %record.id, %error, "a call cannot be opened");
-                Answer::Never("it cannot be opened".into())
+                tracing::warn!(id = %record.id, %error, "a webhook delivery cannot be decrypted");
+                Answer::Never("it cannot be decrypted".into())
             }
         };
         match answer {

@@ -64,7 +64,7 @@ pub async fn keep_cosigning(service: Weak<Service>, witness: Arc<Witness>) {
     loop {
         let Some(service) = next_round(&service, LOOK_EVERY).await else { return };
         if let Err(error) = service.cosign_due(&witness, &mut attempts).await {
-            tracing::warn!(%error, witness = witness.name(), "cosignatures are left for later");
+            tracing::warn!(%error, witness = witness.name(), "cosigning failed; will retry");
         }
     }
 }
@@ -144,7 +144,7 @@ impl Service {
                 if problem.is_grave() || is_late(witness, waiting_s) {
                     tracing::error!(%problem, witness = name, waiting_s, "no cosignature");
                 } else {
-                    tracing::warn!(%problem, witness = name, "no cosignature; asked again later");
+                    tracing::warn!(%problem, witness = name, "no cosignature; will retry");
                 }
                 // The first one stands until it is settled.
                 if problem.is_conflict() && conflict.is_none() {
@@ -185,7 +185,7 @@ impl Service {
             let answer = tokio::select! {
                 biased;
                 () = self.closing.cancelled() => {
-                    return Ok(Err(WitnessError::Silent { reason: "the service closes".into() }));
+                    return Ok(Err(WitnessError::Silent { reason: "the service is shutting down".into() }));
                 }
                 answer = asked => answer,
             };
@@ -224,7 +224,7 @@ impl Service {
         match self.ledger.cosignatures().of_size(newest.head.size).await {
             Ok(cosignatures) => with_lines(&newest.note, &cosignatures),
             Err(error) => {
-                tracing::warn!(%error, "the checkpoint is given out without its cosignatures");
+                tracing::warn!(%error, "the checkpoint is served without its cosignatures");
                 newest.note.clone()
             }
         }

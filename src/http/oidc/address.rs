@@ -79,7 +79,7 @@ impl Address {
             .map_err(|error| reasons(&error))?;
         let answer = fetch.call(request).await.map_err(|error| reasons(&error))?;
         if !answer.status().is_success() {
-            return Err(format!("it answers {}", answer.status()));
+            return Err(format!("it returned {}", answer.status()));
         }
         let claims: UserInfoClaims<MoreClaims, CoreGenderClaim> =
             UserInfoClaims::from_json::<FetchError>(answer.body(), Some(subject))

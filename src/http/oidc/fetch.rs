@@ -17,13 +17,13 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AddressError {
     /// It is no URL.
-    #[error("{found:?} is no URL")]
+    #[error("{found:?} is not a URL")]
     NoUrl {
         /// What it is.
         found: String,
     },
     /// What is said there could be read and changed on the way.
-    #[error("{found} is not https, and not on this machine")]
+    #[error("{found} must use https unless it is on this machine")]
     Open {
         /// The address.
         found: String,
@@ -37,16 +37,16 @@ pub enum FetchError {
     #[error(transparent)]
     Address(#[from] AddressError),
     /// Nothing came back, or not in time.
-    #[error("no answer: {0}")]
+    #[error("no response: {0}")]
     Request(#[from] reqwest::Error),
     /// The answer is too large.
-    #[error("the answer has more than {limit} bytes")]
+    #[error("the response is larger than {limit} bytes")]
     TooLarge {
         /// Most bytes accepted.
         limit: usize,
     },
     /// The answer is no HTTP answer.
-    #[error("no HTTP answer: {0}")]
+    #[error("invalid HTTP response: {0}")]
     Http(#[from] http::Error),
 }
 

@@ -66,13 +66,13 @@ pub enum OidcError {
     #[error("discovery: {0}")]
     Address(#[from] AddressError),
     /// The provider has no place to exchange codes.
-    #[error("discovery: the provider names no token endpoint")]
+    #[error("discovery: the provider has no token endpoint")]
     NoTokenEndpoint,
     /// The provider advertises no signature that is believed.
-    #[error("discovery: the provider signs ID tokens with none of RS256, ES256, EdDSA")]
+    #[error("discovery: the provider supports none of RS256, ES256 and EdDSA for ID tokens")]
     NoAlgorithm,
     /// Others wait for the provider already.
-    #[error("the provider is slow, and others wait for it")]
+    #[error("too many requests are waiting for the provider")]
     Busy,
     /// The provider cannot be reached for the exchange, or answers what cannot be read.
     #[error("exchange: {0}")]
@@ -81,10 +81,10 @@ pub enum OidcError {
     #[error("exchange: {0}")]
     Configuration(#[from] ConfigurationError),
     /// The provider refuses the code.
-    #[error("the provider refuses the code: {0}")]
+    #[error("the provider rejected the code: {0}")]
     CodeRefused(CoreErrorResponseType),
     /// The answer names another issuer (RFC 9207).
-    #[error("the answer is by {found:?}, not by {required:?}")]
+    #[error("the response is from {found:?} instead of {required:?}")]
     OtherIssuer {
         /// Issuer in the answer; `None` if it should be there and is not.
         found: Option<String>,
@@ -92,13 +92,13 @@ pub enum OidcError {
         required: String,
     },
     /// There is no ID token.
-    #[error("the provider gave no ID token")]
+    #[error("the provider returned no ID token")]
     NoIdToken,
     /// The ID token is not acceptable.
-    #[error("the ID token is not acceptable: {0}")]
+    #[error("the ID token is invalid: {0}")]
     IdToken(#[from] ClaimsVerificationError),
     /// The ID token was made for another client.
-    #[error("the ID token was made for {found:?}")]
+    #[error("the ID token was issued for {found:?}")]
     OtherParty {
         /// Claim `azp`.
         found: String,
@@ -183,7 +183,7 @@ pub enum OidcSetupError {
     #[error("{0}")]
     Url(#[from] url::ParseError),
     /// There is no client to ask the provider with.
-    #[error("no HTTP client: {0}")]
+    #[error("cannot create an HTTP client: {0}")]
     Client(#[from] reqwest::Error),
 }
 
@@ -398,7 +398,7 @@ impl Oidc {
                 .set_issue_time_verifier_fn(move |issued| {
                     match (now - ISSUED_AGO_MAX..=now + ISSUED_AHEAD_MAX).contains(&issued) {
                         true => Ok(()),
-                        false => Err(format!("issued at {issued}, but the time here is {now}")),
+                        false => Err(format!("issued at {issued}, but the local time is {now}")),
                     }
                 });
         let claims = token.claims(&verifier, nonce)?;

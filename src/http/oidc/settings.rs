@@ -82,15 +82,15 @@ pub enum SettingsError {
         source: AddressError,
     },
     /// Nobody could sign in.
-    #[error("{path}: there is no [[grant]], so nobody could sign in")]
+    #[error("{path}: there is no [[grant]], so no one could sign in")]
     NoGrant {
         /// Which file.
         path: PathBuf,
     },
     /// A grant names a role that does not exist, or none.
     #[error(
-        "{path}: the grant for the group {group:?}: roles are admin, contractor, reviewer, legal, consumer, auditor, \
-         and at least one is needed"
+        "{path}: the grant for the group {group:?} needs at least one role, from: admin, \
+         contractor, reviewer, legal, consumer, auditor"
     )]
     Roles {
         /// Which file.
@@ -99,7 +99,7 @@ pub enum SettingsError {
         group: String,
     },
     /// A grant names a program that cannot exist.
-    #[error("{path}: the grant for the group {group:?}: {program:?} is no name of a program")]
+    #[error("{path}: the grant for the group {group:?}: {program:?} is not a valid program name")]
     Program {
         /// Which file.
         path: PathBuf,

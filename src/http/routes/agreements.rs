@@ -74,15 +74,15 @@ pub struct AgreementInfo {
     pub due: bool,
 }
 
-/// What consumers of a program accept before they take releases along.
+/// Get the data use agreement that consumers must accept before they download releases.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/agreement", operation_id = "show_agreement", tag = "Releases",
     params(("name" = String, Path, description = "Program"), Whose),
     responses(
-        (status = 200, body = AgreementInfo, description = "The text in force, and whether the caller accepted it"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller"),
-        (status = 404, body = Problem, description = "Nothing has to be accepted, or no such consumer"),
+        (status = 200, body = AgreementInfo, description = "The current agreement, and whether the caller has accepted it"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "The program has no agreement, or no such consumer"),
     ),
     security(("request-token" = []))
 )]
@@ -107,19 +107,19 @@ async fn show(
     }))
 }
 
-/// Set what consumers of a program accept before they take releases along (administrators). Another text has to
-/// be accepted anew.
+/// Set the program's data use agreement (administrators). Consumers must accept a changed text
+/// again.
 #[utoipa::path(
     put, path = "/api/v1/programs/{name}/agreement", operation_id = "set_agreement", tag = "Releases",
     params(("name" = String, Path, description = "Program")), request_body = AgreementRequest,
     responses(
-        (status = 200, body = AgreementSet, description = "It counts from now on"),
-        (status = 400, body = Problem, description = "No text that everybody is shown as it is written"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = AgreementSet, description = "The agreement takes effect immediately"),
+        (status = 400, body = Problem, description = "The text is empty or contains invisible or control characters"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not an administrator of the program"),
         (status = 404, body = Problem, description = "No such consumer in the program"),
-        (status = 409, body = Problem, description = "Somebody else set one at the same time"),
-        (status = 413, body = Problem, description = "More than 64 KiB"),
+        (status = 409, body = Problem, description = "A concurrent request changed the agreement"),
+        (status = 413, body = Problem, description = "Larger than 64 KiB"),
     ),
     security(("request-token" = []))
 )]

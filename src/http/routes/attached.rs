@@ -57,7 +57,8 @@ async fn attach(
     Ok(unkept(StatusCode::CREATED, case))
 }
 
-/// A file that whoever sent the notice attached (legal officers). Nobody has looked at it: open it with care.
+/// Download a file that the claimant attached (legal officers). It has not been checked: open it
+/// with care.
 #[utoipa::path(
     get, path = "/api/v1/cases/{id}/files/{sha256}", operation_id = "take_attached_file", tag = "Takedown",
     params(
@@ -66,8 +67,8 @@ async fn attach(
     ),
     responses(
         (status = 200, body = Vec<u8>, content_type = "application/octet-stream", description = "The file"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such case for this caller, or no such file was attached"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Case not found or not visible to the caller, or no such attachment"),
     ),
     security(("request-token" = []))
 )]

@@ -75,9 +75,9 @@ fn busy(why: Busy) -> Problem {
 }
 
 fn too_long() -> Problem {
-    let detail = "sending and searching these files took too long; send fewer of them, or search them yourself: \
-                  attestry scrub";
-    Problem::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "Too slow", detail)
+    let detail = "uploading and scanning these files took too long; send fewer files, or scan them \
+         locally: attestry scrub";
+    Problem::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "Request timeout", detail)
 }
 
 fn named_files(mut bytes: Bytes) -> Result<Vec<(String, Bytes)>, Problem> {
@@ -87,7 +87,8 @@ fn named_files(mut bytes: Bytes) -> Result<Vec<(String, Bytes)>, Problem> {
             next_string(&mut bytes, TEXT).and_then(|name| String::from_utf8(name.into()).ok());
         let (Some(name), Some(content)) = (name, next_string(&mut bytes, BYTES)) else {
             return Err(Problem::malformed(
-                "the body must be a CBOR sequence: the name of each file as a text and its content as bytes, in turn",
+                "the body must be a CBOR sequence that alternates each file's name (text) and \
+                 content (bytes)",
             ));
         };
         files.push((name, content));

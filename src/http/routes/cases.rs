@@ -345,15 +345,15 @@ impl From<&AlikeCase> for AlikeInfo {
 }
 
 pub(super) fn case_id(text: &str) -> Result<Uuid, Problem> {
-    text.parse().map_err(|_| Problem::malformed("the id of a case or hold is a UUID"))
+    text.parse().map_err(|_| Problem::malformed("a case or legal hold ID must be a UUID"))
 }
 
-/// Cases that the caller handles, newest first (legal officers).
+/// List the cases that the caller handles, newest first (legal officers).
 #[utoipa::path(
     get, path = "/api/v1/cases", operation_id = "list_cases", tag = "Takedown", params(Before),
     responses(
         (status = 200, body = Vec<CaseInfo>, description = "At most 50, newest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a legal officer"),
     ),
     security(("request-token" = []))
@@ -367,14 +367,14 @@ async fn list(
     Ok(Json(cases.iter().map(CaseInfo::from).collect()))
 }
 
-/// Open a case for somebody who wrote by other means, or for an order that came on paper (legal officers).
+/// Open a case for a notice or order that arrived by e-mail, post or other means (legal officers).
 #[utoipa::path(
     post, path = "/api/v1/cases", operation_id = "open_case", tag = "Takedown",
     request_body = OpenCaseRequest,
     responses(
         (status = 201, body = CaseOpenedInfo, description = "A case in the caller's program"),
-        (status = 400, body = Problem, description = "No such ground, means or day, or nothing is said"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 400, body = Problem, description = "Invalid ground, channel or date, or an empty notice"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a legal officer"),
     ),
     security(("request-token" = []))
@@ -387,7 +387,7 @@ async fn open(
     let known = |word: String| {
         Means::parse(&word).ok_or_else(|| {
             let words: Vec<&str> = Means::ALL.iter().map(|means| means.as_str()).collect();
-            Problem::malformed(format!("the means is one of: {}", words.join(", ")))
+            Problem::malformed(format!("the means must be one of: {}", words.join(", ")))
         })
     };
     let day = |text: String| {
@@ -398,15 +398,15 @@ async fn open(
     Ok((StatusCode::CREATED, Json(CaseOpenedInfo { case })))
 }
 
-/// A case with notice, list, history, clocks and possible steps (legal officers). A step itself is a
-/// statement: POST /api/v1/statements.
+/// Get a case with its notice, affected content, history, deadlines and available steps (legal
+/// officers). To take a step, register a statement: POST /api/v1/statements.
 #[utoipa::path(
     get, path = "/api/v1/cases/{id}", operation_id = "show_case", tag = "Takedown",
     params(("id" = Uuid, Path, description = "Case")),
     responses(
         (status = 200, body = CaseShown, description = "The case"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such case for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Case not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -432,17 +432,17 @@ async fn show(
     }))
 }
 
-/// Keep a list of what a case concerns, for a step that names it (legal officers): lines SUBMISSION or
-/// SUBMISSION SHA256, sorted, each ended by a line feed.
+/// Upload the list of content that a case affects, for a step to refer to (legal officers): one
+/// SUBMISSION or SUBMISSION SHA256 per line, sorted, each ending in a line feed.
 #[utoipa::path(
     put, path = "/api/v1/cases/{id}/list", operation_id = "keep_case_list", tag = "Takedown",
     request_body(content = String, content_type = "text/plain"),
     params(("id" = Uuid, Path, description = "Case")),
     responses(
-        (status = 201, body = ListInfo, description = "What a step names"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such case or submission for this caller"),
-        (status = 422, body = Problem, description = "Not in the form of a list"),
+        (status = 201, body = ListInfo, description = "The reference to the list, for use in a case step"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Case or submission not found or not visible to the caller"),
+        (status = 422, body = Problem, description = "Invalid list format"),
     ),
     security(("request-token" = []))
 )]

@@ -61,17 +61,18 @@ impl From<Decided> for ClearAnswer {
     }
 }
 
-/// Ask what a submission may be used for (reviewers). An accepting review does so by itself.
+/// Request clearance decisions for a submission (reviewers). Accepting a submission does this
+/// automatically.
 #[utoipa::path(
     post, path = "/api/v1/submissions/{id}/clearance", operation_id = "clear_submission", tag = "Submissions",
     request_body = ClearRequest,
     params(("id" = uuid::Uuid, Path, description = "Submission")),
     responses(
-        (status = 201, body = Vec<ClearAnswer>, description = "The decisions, each a statement"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not a reviewer, or one's own work"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
-        (status = 409, body = Problem, description = "Somebody spoke about it in between; ask again"),
+        (status = 201, body = Vec<ClearAnswer>, description = "The clearance decisions, one statement each"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not a reviewer, or the caller's own work"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+        (status = 409, body = Problem, description = "The submission changed during the request; try again"),
     ),
     security(("request-token" = []))
 )]
@@ -88,7 +89,7 @@ async fn clear(
     let purposes = match request.purposes {
         None => None,
         Some(words) => Some(parse(words).ok_or_else(|| {
-            Problem::malformed("purposes are: training, evaluation, redistribution")
+            Problem::malformed("the purpose must be one of: training, evaluation, redistribution")
         })?),
     };
     let decided = app.service.clear(&body.key, id, purposes).await?;

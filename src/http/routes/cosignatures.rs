@@ -48,7 +48,7 @@ struct Before {
     before: Option<u64>,
 }
 
-/// Checkpoints that witnesses cosigned, the newest first.
+/// List the checkpoints that witnesses cosigned, newest first.
 #[utoipa::path(
     get, path = "/api/v1/cosignatures", operation_id = "list_cosignatures", tag = "Log", params(Before),
     responses((status = 200, body = Vec<CosignedCheckpoint>, description = "At most 100 checkpoints, newest first"))
@@ -78,10 +78,10 @@ fn info(record: &CosignatureRecord) -> Result<CosignatureInfo, ServiceError> {
     Ok(CosignatureInfo { witness: record.witness.clone(), cosigned_at: at.to_string() })
 }
 
-/// A checkpoint with all cosignatures that there are for it: what `/checkpoint` was at that size.
+/// Get a checkpoint with all of its cosignatures, as `/checkpoint` served it at that size.
 #[utoipa::path(
     get, path = "/api/v1/cosignatures/{size}/checkpoint", operation_id = "cosigned_checkpoint", tag = "Log",
-    params(("size" = u64, Path, description = "Entries under the checkpoint")),
+    params(("size" = u64, Path, description = "Tree size of the checkpoint")),
     responses(
         (status = 200, body = String, content_type = "text/plain", description = "The signed note"),
         (status = 404, body = Problem, description = "No witness cosigned a checkpoint of this size"),

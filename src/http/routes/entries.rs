@@ -50,13 +50,13 @@ pub struct EntryInfo {
     pub payload_sha256: String,
 }
 
-/// What the log shows of an entry.
+/// Get the public header of an entry.
 #[utoipa::path(
     get, path = "/api/v1/entries/{index}", tag = "Entries",
     params(("index" = u64, Path, description = "Position")),
     responses(
         (status = 200, body = EntryInfo, description = "The entry's header"),
-        (status = 401, body = Problem, description = "Sealed entries are for members here"),
+        (status = 401, body = Problem, description = "This log restricts encrypted entries to members"),
         (status = 404, body = Problem, description = "No such entry"),
     )
 )]
@@ -86,8 +86,8 @@ struct Wait {
     wait: bool,
 }
 
-/// A `.tlog-proof` (C2SP tlog-proof) under a checkpoint that witnesses cosigned if one covers the entry, else under the
-/// newest.
+/// Get a `.tlog-proof` (C2SP tlog-proof) against a cosigned checkpoint if one covers the entry,
+/// otherwise against the latest.
 #[utoipa::path(
     get, path = "/api/v1/entries/{index}/proof", tag = "Entries",
     params(("index" = u64, Path, description = "Position"), Wait),
@@ -108,14 +108,14 @@ async fn proof(
         .into_response())
 }
 
-/// The transparent statement: the entry with a receipt, a checkpoint proof and the signer's key
+/// Get the transparent statement: the entry with a receipt, a checkpoint proof and the signer's key
 /// attached.
 #[utoipa::path(
     get, path = "/api/v1/entries/{index}/statement", tag = "Entries",
     params(("index" = u64, Path, description = "Position"), Wait),
     responses(
         (status = 200, body = Vec<u8>, content_type = "application/cose", description = "The transparent statement"),
-        (status = 401, body = Problem, description = "Sealed entries are for members here"),
+        (status = 401, body = Problem, description = "This log restricts encrypted entries to members"),
         (status = 404, body = Problem, description = "No such entry, or no checkpoint covers it yet"),
     )
 )]
@@ -144,15 +144,15 @@ async fn transparent_statement(
     Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(COSE))], bytes).into_response())
 }
 
-/// The exact bytes that the statement commits to: for the submission's owner and those who may read
-/// any.
+/// Get the exact bytes that the statement commits to (the submission's owner, and roles that may
+/// read all content).
 #[utoipa::path(
     get, path = "/api/v1/entries/{index}/payload", tag = "Entries",
     params(("index" = u64, Path, description = "Position"), PurposeQuery),
     responses(
         (status = 200, body = String, content_type = "application/json", description = "The payload"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such entry for this caller, or its payload was erased"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Entry not found or not visible to the caller, or its payload was erased"),
     ),
     security(("request-token" = []))
 )]

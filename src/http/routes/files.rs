@@ -99,14 +99,14 @@ pub struct FilesMissing {
     pub missing: Vec<String>,
 }
 
-/// Which of these files still have to be sent.
+/// Check which of these files still need to be uploaded.
 #[utoipa::path(
     post, path = "/api/v1/submissions/{id}/files/missing", tag = "Files", request_body = FilesQuestion,
     params(("id" = Uuid, Path, description = "Submission")),
     responses(
-        (status = 200, body = FilesMissing, description = "Those that are not stored"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 200, body = FilesMissing, description = "The files that are not stored yet"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -119,7 +119,7 @@ async fn missing(
     app.service.writable_submission(&body.key, Action::Upload, id).await?;
     let question: FilesQuestion = json_body(&body.bytes)?;
     if question.sha256.len() > DIGESTS_MAX {
-        return Err(Problem::malformed(format!("ask about at most {DIGESTS_MAX} files at a time")));
+        return Err(Problem::malformed(format!("query at most {DIGESTS_MAX} files at a time")));
     }
     let digests = question.sha256.iter().map(|hex| digest(hex)).collect::<Result<Vec<_>, _>>()?;
     let stored = app.service.vault().stored(id, &digests).await?;
@@ -143,7 +143,7 @@ async fn upload_state(
     let (id, sha256) = file_path(path)?;
     app.service.writable_submission(&caller.key, Action::Upload, id).await?;
     let state = app.service.vault().upload_state(id, sha256).await?;
-    let state = state.ok_or_else(|| Problem::not_found("no upload of this file was begun"))?;
+    let state = state.ok_or_else(|| Problem::not_found("no upload of this file is in progress"))?;
     Ok((StatusCode::NO_CONTENT, state_headers(state)).into_response())
 }
 
@@ -157,13 +157,13 @@ async fn upload_part(
     let (id, sha256) = file_path(path)?;
     require_content_type(&headers, PARTIAL_UPLOAD)?;
     let offset = number(&headers, &UPLOAD_OFFSET)?
-        .ok_or_else(|| Problem::malformed("say where the part begins: Upload-Offset"))?;
+        .ok_or_else(|| Problem::malformed("the Upload-Offset header is required"))?;
     let complete = match headers.get(&UPLOAD_COMPLETE).map(HeaderValue::as_bytes) {
         Some(b"?1") => true,
         Some(b"?0") => false,
         _ => {
             return Err(Problem::malformed(
-                "say whether this part is the last one: Upload-Complete: ?1 or ?0",
+                "the Upload-Complete header is required: ?1 for the last part, otherwise ?0",
             ));
         }
     };
@@ -194,7 +194,7 @@ async fn upload_whole(
     // Some clients leave out the length of a body that is empty.
     let size = content_length(&headers)
         .or_else(|| body.size_hint().exact())
-        .ok_or_else(|| Problem::malformed("say how long the file is: Content-Length"))?;
+        .ok_or_else(|| Problem::malformed("the Content-Length header is required"))?;
     let sending = Sending { offset: 0, size: Some(size), complete: true, headers: &headers };
     receive(&app, target, &caller, sending, body).await
 }
@@ -325,7 +325,8 @@ async fn to_the_end<T: Send + 'static>(
 fn parse_files(mut bytes: Bytes) -> Result<Vec<(Hash, Bytes)>, Problem> {
     let malformed = || {
         Problem::malformed(
-            "the body must be a CBOR sequence of byte strings: SHA-256 and content of each file in turn",
+            "the body must be a CBOR sequence of byte strings that alternates each file's \
+             SHA-256 hash and content",
         )
     };
     let mut files = Vec::new();
@@ -464,16 +465,14 @@ pub(crate) fn upload_problem(error: &UploadError) -> Problem {
         E::FileTooLarge { .. } | E::BatchTooLarge { .. } => {
             (StatusCode::PAYLOAD_TOO_LARGE, "too-large", "Too large")
         }
-        E::SizeDiffers { .. } => (StatusCode::CONFLICT, "size-differs", "File size differs"),
+        E::SizeDiffers { .. } => (StatusCode::CONFLICT, "size-differs", "File size mismatch"),
         E::NotOpen => (StatusCode::NOT_FOUND, "not-found", "No such upload"),
         E::Offset { .. } => (StatusCode::CONFLICT, "upload-offset", "Upload offset does not match"),
-        E::PastEnd { .. } => (StatusCode::BAD_REQUEST, "past-end", "More bytes than announced"),
+        E::PastEnd { .. } => (StatusCode::BAD_REQUEST, "past-end", "More bytes than declared"),
         E::TooManyParts { .. } => (StatusCode::BAD_REQUEST, "too-many-parts", "Too many parts"),
         E::Interrupted { .. } => (StatusCode::BAD_REQUEST, "interrupted", "Upload interrupted"),
-        E::Incomplete { .. } => (StatusCode::BAD_REQUEST, "incomplete", "Bytes missing"),
-        E::DigestDiffers { .. } => {
-            (StatusCode::BAD_REQUEST, "digest-mismatch", "Digest does not match")
-        }
+        E::Incomplete { .. } => (StatusCode::BAD_REQUEST, "incomplete", "Upload incomplete"),
+        E::DigestDiffers { .. } => (StatusCode::BAD_REQUEST, "digest-mismatch", "Digest mismatch"),
         E::Vault(error) => return vault_problem(error),
     };
     Problem::new(status, kind, title, error.to_string())
@@ -487,8 +486,8 @@ fn vault_problem(error: &VaultError) -> Problem {
             Problem::new(
                 StatusCode::INTERNAL_SERVER_ERROR,
                 "internal",
-                "Service failure",
-                "the service failed; the operator's log says why",
+                "Internal error",
+                "an internal error occurred; the operator can find the cause in the service log",
             )
         }
     }

@@ -102,16 +102,16 @@ impl From<CaseDuplicate> for DuplicateInfo {
     }
 }
 
-/// Adverse answers and duplicate content of a submission. A legal officer waives flags with a statement:
-/// POST /api/v1/statements.
+/// List the adverse answers and duplicate content of a submission. A legal officer waives flags
+/// with a statement: POST /api/v1/statements.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/flags", operation_id = "submission_flags", tag = "Submissions",
     params(("id" = Uuid, Path, description = "Submission"), PurposeQuery),
     responses(
-        (status = 200, body = FlagsInfo, description = "The flags; showing any is logged as an access"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = FlagsInfo, description = "The flags; viewing them is logged as an access"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "The caller may not read its content"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -143,15 +143,15 @@ pub(crate) struct BannedAnswer {
     pub banned: Vec<String>,
 }
 
-/// Which of these files were erased in a takedown and would be refused; ask before signing.
+/// Check, before signing, which of these files were erased in a takedown and would be rejected.
 #[utoipa::path(
     post, path = "/api/v1/submissions/{id}/files/banned", operation_id = "banned_files", tag = "Files",
     request_body = BannedQuestion,
     params(("id" = Uuid, Path, description = "Submission")),
     responses(
-        (status = 200, body = BannedAnswer, description = "Those that are banned"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 200, body = BannedAnswer, description = "The files that are banned"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -164,9 +164,7 @@ async fn banned(
     app.service.writable_submission(&body.key, Action::Upload, id).await?;
     let BannedQuestion { sha256, common } = json_body(&body.bytes)?;
     if sha256.len() + common.len() > FILES_ASKED_MAX {
-        return Err(Problem::malformed(format!(
-            "ask about at most {FILES_ASKED_MAX} files at a time"
-        )));
+        return Err(Problem::malformed(format!("query at most {FILES_ASKED_MAX} files at a time")));
     }
     let asked = sha256.iter().map(|it| (it, false)).chain(common.iter().map(|it| (it, true)));
     let asked = asked.map(|(hex, is_common)| Ok((digest(hex)?, is_common)));
@@ -196,10 +194,10 @@ pub(crate) struct Lifted {
     post, path = "/api/v1/lifted-bans", operation_id = "lift_ban", tag = "Takedown",
     request_body = LiftRequest,
     responses(
-        (status = 201, body = Lifted, description = "The ban is lifted, and that is logged"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 201, body = Lifted, description = "The ban was lifted and the action logged"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a legal officer"),
-        (status = 404, body = Problem, description = "No such ban, or it is of another program's case"),
+        (status = 404, body = Problem, description = "No such ban, or it belongs to another program's case"),
     ),
     security(("request-token" = []))
 )]

@@ -116,14 +116,14 @@ impl From<HoldTold> for HoldInfo {
     }
 }
 
-/// Holds, newest first: those of the caller's program for its legal officers, and for everybody else
-/// those that name them.
+/// List legal holds, newest first. Legal officers see those of their program; other members see
+/// those that name them as custodians.
 #[utoipa::path(
     get, path = "/api/v1/holds", operation_id = "list_holds", tag = "Takedown", params(Before, Which),
     responses(
         (status = 200, body = Vec<HoldInfo>, description = "At most 50, newest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "No key that is enrolled"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The key is not enrolled"),
     ),
     security(("request-token" = []))
 )]
@@ -138,15 +138,15 @@ async fn holds(
     Ok(Json(holds.into_iter().map(HoldInfo::from).collect()))
 }
 
-/// A hold (legal officers, and whoever it names). It is acknowledged by a statement:
+/// Get a legal hold (legal officers and its custodians). To acknowledge it, register a statement:
 /// POST /api/v1/statements.
 #[utoipa::path(
     get, path = "/api/v1/holds/{id}", operation_id = "show_hold", tag = "Takedown",
-    params(("id" = Uuid, Path, description = "Hold")),
+    params(("id" = Uuid, Path, description = "Legal hold")),
     responses(
-        (status = 200, body = HoldInfo, description = "The hold"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such hold for this caller"),
+        (status = 200, body = HoldInfo, description = "The legal hold"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Legal hold not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]

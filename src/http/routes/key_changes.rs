@@ -46,15 +46,15 @@ pub struct RevokeRequest {
     pub effective_at: Option<DateTime<Utc>>,
 }
 
-/// Revoke one's own key, or any key (administrators).
+/// Revoke your own key, or any key (administrators).
 #[utoipa::path(
     post, path = "/api/v1/keys/{thumbprint}/revocation", tag = "Keys", request_body = RevokeRequest,
     params(("thumbprint" = String, Path, description = "COSE key thumbprint, base64url")),
     responses(
-        (status = 201, body = Registered, description = "Revoked from the next entry on"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Neither one's own key nor an administrator, or revoked before"),
-        (status = 409, body = Problem, description = "The only key of an administrator"),
+        (status = 201, body = Registered, description = "Revoked as of the next entry"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Neither the key's owner nor an administrator, or already revoked"),
+        (status = 409, body = Problem, description = "The key is the only administrator key"),
     ),
     security(("request-token" = []))
 )]
@@ -66,7 +66,7 @@ async fn revoke(
     let request: RevokeRequest = json_body(&body.bytes)?;
     let reason = RevocationReason::parse(&request.reason).ok_or_else(|| {
         Problem::malformed(
-            "reasons are: compromised, lost, left-program, misuse, enrolled-in-error",
+            "the reason must be one of: compromised, lost, left-program, misuse, enrolled-in-error",
         )
     })?;
     let logged = app
@@ -89,14 +89,14 @@ pub struct RotateRequest {
     pub reason: String,
 }
 
-/// Replace one's own key by the next one, which takes over roles and submissions.
+/// Rotate your own key. The new key takes over its roles and submissions.
 #[utoipa::path(
     post, path = "/api/v1/keys/{thumbprint}/rotation", tag = "Keys", request_body = RotateRequest,
     params(("thumbprint" = String, Path, description = "Thumbprint of the outgoing key, base64url")),
     responses(
-        (status = 201, body = EnrollAnswer, description = "The new key counts from the next entry on, the old one no more"),
-        (status = 401, body = Problem, description = "Not signed by the outgoing key, or possession of the new one not proven"),
-        (status = 409, body = Problem, description = "Key enrolled already"),
+        (status = 201, body = EnrollAnswer, description = "The new key replaces the old one as of the next entry"),
+        (status = 401, body = Problem, description = "Not signed by the outgoing key, or no proof of possession of the new key"),
+        (status = 409, body = Problem, description = "Key already enrolled"),
     ),
     security(("request-token" = []))
 )]
@@ -115,7 +115,9 @@ async fn rotate(
     }
     let request: RotateRequest = json_body(&bytes)?;
     let reason = RotationReason::parse(&request.reason).ok_or_else(|| {
-        Problem::malformed("reasons are: scheduled, suspected-compromise, device-change")
+        Problem::malformed(
+            "the reason must be one of: scheduled, suspected-compromise, device-change",
+        )
     })?;
     let key = public_key(&request.public_key)?;
     let message = possession_message(app.service.log().origin(), from, key.thumbprint());
@@ -138,16 +140,15 @@ pub struct ReplaceRequest {
     pub public_key: String,
 }
 
-/// Take the place of a lost key, once two officers have stated that they approve; the token must be
-/// signed by the new key.
+/// Replace a lost key after two officers have approved. The token must be signed by the new key.
 #[utoipa::path(
     post, path = "/api/v1/keys/{thumbprint}/replacement", tag = "Keys", request_body = ReplaceRequest,
     params(("thumbprint" = String, Path, description = "Thumbprint of the lost key, base64url")),
     responses(
-        (status = 201, body = EnrollAnswer, description = "Enrolled; the lost key has ended"),
-        (status = 401, body = Problem, description = "Possession of the key not proven"),
+        (status = 201, body = EnrollAnswer, description = "Enrolled; the lost key is no longer valid"),
+        (status = 401, body = Problem, description = "No proof of possession of the key"),
         (status = 403, body = Problem, description = "Not approved by two different officers"),
-        (status = 409, body = Problem, description = "Key enrolled already"),
+        (status = 409, body = Problem, description = "Key already enrolled"),
     ),
     security(("request-token" = []))
 )]
@@ -172,7 +173,7 @@ async fn replace(
 
 fn public_key(text: &str) -> Result<PublicKey, Problem> {
     let bytes = URL_SAFE_NO_PAD.decode(text);
-    let bytes =
-        bytes.map_err(|_| Problem::malformed("public_key is 32 bytes in unpadded base64url"))?;
+    let bytes = bytes
+        .map_err(|_| Problem::malformed("public_key must be 32 bytes in unpadded base64url"))?;
     Ok(PublicKey::from_bytes(&bytes).map_err(ServiceError::from)?)
 }

@@ -84,7 +84,7 @@ pub struct InviteAnswer {
     post, path = "/api/v1/invitations", tag = "Keys", request_body = InviteRequest,
     responses(
         (status = 201, body = InviteAnswer, description = "The code, shown once"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not an administrator"),
     ),
     security(("request-token" = []))
@@ -108,7 +108,9 @@ pub async fn invited(
 ) -> Result<InviteAnswer, Problem> {
     let roles: Option<Vec<Role>> = request.roles.iter().map(|word| Role::parse(word)).collect();
     let roles = roles.ok_or_else(|| {
-        Problem::malformed("roles are: admin, contractor, reviewer, legal, consumer, auditor")
+        Problem::malformed(
+            "each role must be one of: admin, contractor, reviewer, legal, consumer, auditor",
+        )
     })?;
     let roles = Roles::new(roles);
     let invited = match request.person {
@@ -157,12 +159,12 @@ struct After {
     after: Option<String>,
 }
 
-/// Invitations that can still be used, without their codes (administrators).
+/// List open invitations, without their codes (administrators).
 #[utoipa::path(
     get, path = "/api/v1/invitations", operation_id = "list_invitations", tag = "Keys", params(After),
     responses(
-        (status = 200, body = Vec<InvitationInfo>, description = "At most 500, by id"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = Vec<InvitationInfo>, description = "At most 500, ordered by ID"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not an administrator"),
     ),
     security(("request-token" = []))
@@ -177,15 +179,15 @@ async fn invitations(
     Ok(Json(open.iter().map(InvitationInfo::from).collect()))
 }
 
-/// Cancel an invitation that was not used yet (administrators).
+/// Revoke an unused invitation (administrators).
 #[utoipa::path(
     delete, path = "/api/v1/invitations/{id}", tag = "Keys",
-    params(("id" = String, Path, description = "Id of the invitation, hex")),
+    params(("id" = String, Path, description = "Invitation ID, hex")),
     responses(
-        (status = 204, description = "Its code is good for nothing now"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 204, description = "The invitation was revoked"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not an administrator"),
-        (status = 404, body = Problem, description = "No such invitation, or it was used"),
+        (status = 404, body = Problem, description = "No such invitation, or it was already used"),
     ),
     security(("request-token" = []))
 )]
@@ -253,14 +255,14 @@ pub struct EnrollAnswer {
     pub registered: Registered,
 }
 
-/// Enrol a key with an invitation; the token must be signed by that key.
+/// Enroll a key with an invitation. The token must be signed by that key.
 #[utoipa::path(
     post, path = "/api/v1/keys", tag = "Keys", request_body = EnrollRequest,
     responses(
         (status = 201, body = EnrollAnswer, description = "Enrolled"),
-        (status = 401, body = Problem, description = "Possession of the key not proven"),
+        (status = 401, body = Problem, description = "No proof of possession of the key"),
         (status = 403, body = Problem, description = "Invitation unknown, used or expired"),
-        (status = 409, body = Problem, description = "Key enrolled already"),
+        (status = 409, body = Problem, description = "Key already enrolled"),
     ),
     security(("request-token" = []))
 )]
@@ -274,7 +276,7 @@ async fn enroll(
     let asked: EnrollRequest = json_body(&bytes)?;
     let key = URL_SAFE_NO_PAD.decode(&asked.public_key);
     let key =
-        key.map_err(|_| Problem::malformed("public_key is 32 bytes in unpadded base64url"))?;
+        key.map_err(|_| Problem::malformed("public_key must be 32 bytes in unpadded base64url"))?;
     let key = PublicKey::from_bytes(&key).map_err(ServiceError::from)?;
     // Before the token: it is written down, and whoever has no invitation makes nobody write.
     app.service.require_invitation(&asked.code).await?;
@@ -291,7 +293,7 @@ struct Page {
     from: u64,
 }
 
-/// Keys in order of enrolment. They are public, who holds them is not.
+/// List keys in order of enrollment. Keys are public; their holders are not.
 #[utoipa::path(
     get, path = "/api/v1/keys", operation_id = "list_keys", tag = "Keys", params(Page),
     responses(
@@ -312,7 +314,7 @@ async fn list(
     Ok(Json(keys.iter().map(KeyInfo::from).collect()))
 }
 
-/// One key.
+/// Get a key.
 #[utoipa::path(
     get, path = "/api/v1/keys/{thumbprint}", operation_id = "show_key", tag = "Keys",
     params(("thumbprint" = String, Path, description = "COSE key thumbprint, base64url")),
@@ -338,6 +340,7 @@ async fn show(
 /// # Errors
 /// A problem with status 400.
 pub fn parse_thumbprint(text: &str) -> Result<Thumbprint, Problem> {
-    Thumbprint::from_base64url(text)
-        .ok_or_else(|| Problem::malformed("a thumbprint is 43 characters of unpadded base64url"))
+    Thumbprint::from_base64url(text).ok_or_else(|| {
+        Problem::malformed("a key ID (thumbprint) must be 43 characters of unpadded base64url")
+    })
 }

@@ -48,17 +48,17 @@ pub struct LinkInfo {
     pub expires_at: String,
 }
 
-/// Make a link by which this release is taken along without further credentials, such as on a machine that has no
-/// key. It is good for what the caller may do when it is used.
+/// Create a link that downloads this release without further credentials, for example on a machine
+/// that has no key. The caller's access is checked each time it is used.
 #[utoipa::path(
     post, path = "/api/v1/programs/{name}/releases/{version}/links", operation_id = "link_release", tag = "Releases",
     params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version")),
     request_body = LinkRequest,
     responses(
         (status = 201, body = LinkInfo, description = "The link"),
-        (status = 400, body = Problem, description = "Too short or too long a time"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller, or the agreement is not accepted"),
+        (status = 400, body = Problem, description = "The validity period is out of range"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access, or has not accepted the agreement"),
         (status = 404, body = Problem, description = "No such release"),
     ),
     security(("request-token" = []))
@@ -75,17 +75,18 @@ async fn link(
     Ok((StatusCode::CREATED, Json(LinkInfo { link, expires_at: time(made.expires_at) })))
 }
 
-/// The release of a link, as a tar archive that begins with the list of members. Each use is logged as a download
-/// by whoever made the link, and judged anew.
+/// Download a release by link, as a tar archive that starts with the member list. Each use is
+/// authorized again and logged as a download by the link's owner.
 #[utoipa::path(
     get, path = "/api/v1/downloads/{secret}", operation_id = "download_by_link", tag = "Releases",
-    params(("secret" = String, Path, description = "End of the link"), After),
+    params(("secret" = String, Path, description = "The secret at the end of the link"), After),
     responses(
-        (status = 200, body = Vec<u8>, content_type = "application/x-tar", description = "Members that may still be handed over, in ascending order; the list of all comes first, unless `after` says that it is there"),
-        (status = 403, body = Problem, description = "Whoever made the link may not any more"),
+        (status = 200, body = Vec<u8>, content_type = "application/x-tar", description = "The members that are still cleared, in ascending order, preceded by the full member \
+             list unless `after` is given"),
+        (status = 403, body = Problem, description = "The link's owner no longer has access"),
         (status = 404, body = Problem, description = "No such link"),
-        (status = 410, body = Problem, description = "Its time is over"),
-        (status = 429, body = Problem, description = "Used too often; `Retry-After` says when to come back"),
+        (status = 410, body = Problem, description = "The link has expired"),
+        (status = 429, body = Problem, description = "Rate limit exceeded; see `Retry-After`"),
     )
 )]
 async fn download(

@@ -73,10 +73,10 @@ impl From<&ClauseText> for ClauseSetInfo {
     }
 }
 
-/// The log's name, keys, size and clause sets.
+/// Get the log's name, keys, size and clause sets.
 #[utoipa::path(
     get, path = "/api/v1/log", tag = "Log",
-    responses((status = 200, body = About, description = "The log as it is now"))
+    responses((status = 200, body = About, description = "The current state of the log"))
 )]
 async fn about(State(app): App, _: ReadsLog) -> Json<About> {
     let (log, policies) = (app.service.log(), app.service.policies());
@@ -112,12 +112,12 @@ pub struct Consistency {
     pub path: Vec<String>,
 }
 
-/// Proof that the tree of size `to` continues the tree of size `from`.
+/// Get a proof that the tree of size `to` extends the tree of size `from`.
 #[utoipa::path(
     get, path = "/api/v1/consistency", tag = "Log", params(Sizes),
     responses(
         (status = 200, body = Consistency, description = "The proof"),
-        (status = 404, body = Problem, description = "The log was never of these sizes"),
+        (status = 404, body = Problem, description = "The log never had these sizes"),
     )
 )]
 async fn consistency(
@@ -130,7 +130,7 @@ async fn consistency(
     Ok(Json(Consistency { from: sizes.from, to: sizes.to, path }))
 }
 
-/// A published payload (genesis, policy, keys, status) by its SHA-256.
+/// Get a published payload (genesis, policy, keys, status) by its SHA-256 hash.
 #[utoipa::path(
     get, path = "/api/v1/payloads/{sha256}", tag = "Log",
     params(("sha256" = String, Path, description = "SHA-256 in hex")),
@@ -149,7 +149,7 @@ async fn published_payload(
         .into_response())
 }
 
-/// The exact text of a clause set.
+/// Get the exact text of a clause set.
 #[utoipa::path(
     get, path = "/api/v1/clauses/{set}/{version}/{locale}", tag = "Log",
     params(
@@ -177,5 +177,5 @@ async fn clause_text(
 
 pub(super) fn digest(hex: &str) -> Result<Hash, Problem> {
     Hash::from_hex(hex)
-        .ok_or_else(|| Problem::malformed("a SHA-256 is written as 64 lowercase hex digits"))
+        .ok_or_else(|| Problem::malformed("a SHA-256 hash must be 64 lowercase hex digits"))
 }

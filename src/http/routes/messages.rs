@@ -59,14 +59,14 @@ impl From<MessageRecord> for MessageInfo {
     }
 }
 
-/// Messages about a case, oldest first.
+/// List the messages about a case, oldest first.
 #[utoipa::path(
     get, path = "/api/v1/cases/{id}/messages", operation_id = "list_case_messages", tag = "Takedown",
     params(("id" = Uuid, Path, description = "The case")),
     responses(
         (status = 200, body = Vec<MessageInfo>, description = "The first 1,000"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such case for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Case not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]

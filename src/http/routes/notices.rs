@@ -129,16 +129,17 @@ impl From<PublicCase> for PublicCaseInfo {
     }
 }
 
-/// Object to content. Nobody needs an account; the answer has a link that follows the case.
+/// File a takedown notice or erasure request. No account is needed; the response includes a link
+/// for following the case.
 #[utoipa::path(
     post, path = "/api/v1/notices", operation_id = "send_notice", tag = "Takedown",
     request_body = NoticeRequest,
     responses(
         (status = 201, body = NoticeAnswer, description = "A case was opened"),
-        (status = 400, body = Problem, description = "No such ground, or fields that its form asks for are missing"),
-        (status = 409, body = Problem, description = "The very same notice is handled already"),
-        (status = 413, body = Problem, description = "More than 64 KiB"),
-        (status = 429, body = Problem, description = "Too many notices; `Retry-After` says when to come back"),
+        (status = 400, body = Problem, description = "Unknown ground, or required fields are missing"),
+        (status = 409, body = Problem, description = "An identical notice was already received"),
+        (status = 413, body = Problem, description = "Larger than 64 KiB"),
+        (status = 429, body = Problem, description = "Too many notices; see `Retry-After`"),
     )
 )]
 async fn send(
@@ -154,7 +155,7 @@ async fn send(
             StatusCode::PAYLOAD_TOO_LARGE,
             "too-large",
             "Too large",
-            "a notice has at most 64 KiB; name files by their SHA-256",
+            "a notice can be at most 64 KiB; identify files by their SHA-256 hashes",
         ));
     }
     let NoticeRequest { ground, fields, files } = json_body(&body)?;
@@ -167,7 +168,7 @@ async fn send(
 pub fn too_many(wait: Duration) -> Problem {
     // Rounded up: who comes back then is not refused again.
     let seconds = u16::try_from(wait.as_secs() + 1).unwrap_or(u16::MAX);
-    let detail = format!("too much came at once; send this again in {seconds} seconds");
+    let detail = format!("too many requests; try again in {seconds} seconds");
     let problem = Problem::new(
         StatusCode::TOO_MANY_REQUESTS,
         "too-many-requests",
@@ -177,7 +178,8 @@ pub fn too_many(wait: Duration) -> Problem {
     problem.retry_after(seconds)
 }
 
-/// Every case: class of ground, dates, state, counts. Never who objects, or what they wrote.
+/// List all cases with their class, dates, state and counts. The claimant and the text of the
+/// notice are never included.
 #[utoipa::path(
     get, path = "/api/v1/register/cases", operation_id = "list_public_cases", tag = "Takedown", params(Before),
     responses((status = 200, body = Vec<PublicCaseInfo>, description = "At most 50, newest first"))
@@ -191,11 +193,11 @@ async fn register(
     Ok(Json(cases.into_iter().map(PublicCaseInfo::from).collect()))
 }
 
-/// The same as a table.
+/// List all cases as CSV.
 #[utoipa::path(
     get, path = "/api/v1/register/cases.csv", operation_id = "list_public_cases_csv", tag = "Takedown",
     params(Before),
-    responses((status = 200, body = String, content_type = "text/csv", description = "One line for each of at most 50 cases, newest first"))
+    responses((status = 200, body = String, content_type = "text/csv", description = "One row per case, at most 50, newest first"))
 )]
 async fn register_csv(
     State(app): App,

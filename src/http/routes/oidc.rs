@@ -59,14 +59,14 @@ struct Where {
     program: Option<String>,
 }
 
-/// Sign in through the identity provider: a browser is sent there. Whoever is signed in with a key
-/// also links that key's holder to the identity they come back with.
+/// Redirect a browser to the identity provider to sign in. If the browser is already signed in with
+/// a key, the identity is linked to that key's holder.
 #[utoipa::path(
     get, path = "/api/v1/oidc/login", tag = "Sessions", params(Where),
     responses(
-        (status = 303, description = "To the provider"),
+        (status = 303, description = "Redirect to the identity provider"),
         (status = 404, body = Problem, description = "This service has no identity provider"),
-        (status = 503, body = Problem, description = "The provider cannot be asked"),
+        (status = 503, body = Problem, description = "The identity provider is unavailable"),
     )
 )]
 async fn login(
@@ -83,7 +83,7 @@ async fn login(
         .await
         .map_err(|error| refusal(&error))?;
     let location = HeaderValue::try_from(begun.url)
-        .map_err(|_| refusal(&OidcError::Exchange("the provider's address is no URL".into())))?;
+        .map_err(|_| refusal(&OidcError::Exchange("the provider's address is not a URL".into())))?;
     // Sent along when the provider sends the browser back, so not strict.
     let browser = set_cookie(BROWSER_COOKIE, &begun.browser, SameSite::Lax, SIGN_IN_SECONDS_MAX)?;
     let headers = [NO_STORE, (header::SET_COOKIE, browser), (header::LOCATION, location)];
@@ -138,15 +138,15 @@ pub struct SignInInvitation {
     pub expires_at: i64,
 }
 
-/// Where the provider sends the browser back to.
+/// Complete a sign-in when the identity provider redirects the browser back.
 #[utoipa::path(
     get, path = "/api/v1/oidc/callback", tag = "Sessions", params(Answer),
     responses(
         (status = 200, body = SignInAnswer, description = "Signed in, or invited; a page for browsers"),
-        (status = 403, body = Problem, description = "The sign-in is not acceptable, or the groups give nothing"),
+        (status = 403, body = Problem, description = "The sign-in was rejected, or the user's groups grant no role"),
         (status = 404, body = Problem, description = "This service has no identity provider"),
         (status = 409, body = Problem, description = "Several programs, or another person's identity or address"),
-        (status = 503, body = Problem, description = "The provider cannot be asked"),
+        (status = 503, body = Problem, description = "The identity provider is unavailable"),
     )
 )]
 async fn callback(State(app): App, _: SignsIn, request: Request) -> Result<Response, Problem> {
@@ -160,10 +160,10 @@ async fn callback(State(app): App, _: SignsIn, request: Request) -> Result<Respo
     let returned = cookie(&parts.headers, BROWSER_COOKIE)
         .and_then(|browser| oidc.returned(&answer.state, browser, now.timestamp()))
         .ok_or_else(|| {
-            refused("this browser did not begin the sign-in, or it is over; begin again")
+            refused("this sign-in has expired or was started in another browser; start again")
         })?;
     let code = answer.code.filter(|_| answer.error.is_none());
-    let code = code.ok_or_else(|| refused("the identity provider did not let you in"))?;
+    let code = code.ok_or_else(|| refused("the identity provider denied the sign-in"))?;
     let issuer = answer.iss.as_deref();
     let vouched = oidc.finish_with_unverified(returned, code, issuer, now).await;
     let (VouchedFor { identity, groups, wish }, unverified) =
@@ -214,10 +214,11 @@ fn page(base_url: &str, answer: &SignInAnswer) -> String {
     let said = match &answer.invitation {
         None => format!("<h1>Signed in</h1><p><a href=\"{base}/\">Continue</a></p>"),
         Some(invitation) => format!(
-            "<h1>One step is left: your key</h1><p>You may be {} in the program {}. Within an hour, and once, this \
-             enrols the key that you will sign with; the link is not shown again.</p>\
-             <p><a href=\"{link}\">Make the key in this browser</a></p><p>Or with the program:</p>\
-             <pre>attestry key new --out key.pem\nattestry enroll '{link}' --key key.pem</pre>",
+            "<h1>Last step: enroll your key</h1><p>You are eligible for the role {} in the \
+             program {}. Use this link to enroll your signing key. It works once, expires in an \
+             hour and will not be shown again.</p><p><a href=\"{link}\">Create a key in this \
+             browser</a></p><p>Or use the command-line tool:</p><pre>attestry key new --out \
+             key.pem\nattestry enroll '{link}' --key key.pem</pre>",
             escaped(&invitation.roles.join(", ")),
             escaped(&invitation.program),
             link = escaped(&invitation.link),
@@ -245,15 +246,14 @@ fn escaped(text: &str) -> String {
 }
 
 fn refused(detail: impl Into<String>) -> Problem {
-    Problem::new(StatusCode::FORBIDDEN, "sign-in-refused", "Sign-in not acceptable", detail)
+    Problem::new(StatusCode::FORBIDDEN, "sign-in-refused", "Sign-in rejected", detail)
 }
 
 /// What whoever signs in reads; the operator's log has the rest.
 fn refusal(error: &OidcError) -> Problem {
     tracing::warn!(%error, "a sign-in through the identity provider failed");
     if error.is_outage() {
-        let detail =
-            "the identity provider cannot be asked now; try again, or sign in with your key";
+        let detail = "the identity provider is unavailable; try again, or sign in with your key";
         let title = "Identity provider unavailable";
         return Problem::new(
             StatusCode::SERVICE_UNAVAILABLE,

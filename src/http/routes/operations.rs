@@ -20,9 +20,9 @@ use crate::{
 };
 
 const LOG_STOPPED: &str = "the log has stopped";
-const CONTRADICTED: &str = "a witness saw something that is not in this log";
+const CONTRADICTED: &str = "a witness has seen a checkpoint that is inconsistent with this log";
 const DISK_FULL: &str = "the disk is full";
-const DATABASE_SILENT: &str = "the database does not answer";
+const DATABASE_SILENT: &str = "the database is not responding";
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
@@ -57,12 +57,12 @@ struct Health {
     warning: Option<&'static str>,
 }
 
-/// Whether the log accepts entries, the disk has room and the database answers.
+/// Check that the log accepts entries, the disk has space and the database responds.
 #[utoipa::path(
     get, path = "/health", tag = "Operations",
     responses(
-        (status = 200, body = Health, description = "It does"),
-        (status = 503, body = Health, description = "It does not, and why"),
+        (status = 200, body = Health, description = "Healthy"),
+        (status = 503, body = Health, description = "Unhealthy, with the reason"),
     )
 )]
 async fn health(State(app): App, _: Probes) -> Response {
@@ -80,7 +80,7 @@ async fn health(State(app): App, _: Probes) -> Response {
 /// Why nothing is accepted any more, if that is so. Anybody may ask, so the words are fixed.
 pub async fn ailment(app: &AppState) -> Option<&'static str> {
     if let Some(reason) = app.service.log().stopped() {
-        tracing::warn!(%reason, "asked for its health, the log has stopped");
+        tracing::warn!(%reason, "health check: the log has stopped");
         return Some(LOG_STOPPED);
     }
     if app.service.is_disk_full(0).await {
@@ -88,19 +88,19 @@ pub async fn ailment(app: &AppState) -> Option<&'static str> {
         return Some(DISK_FULL);
     }
     let error = app.service.ledger().ping().await.err()?;
-    tracing::error!(%error, "asked for its health, the database does not answer");
+    tracing::error!(%error, "health check: the database is not responding");
     Some(DATABASE_SILENT)
 }
 
 /// A database that fails has a word of its own.
 async fn is_contradicted(app: &AppState) -> bool {
     app.service.is_contradicted().await.unwrap_or_else(|error| {
-        tracing::warn!(%error, "whether a witness contradicts the log is not known");
+        tracing::warn!(%error, "could not check whether a witness contradicts the log");
         false
     })
 }
 
-/// Counts and durations in Prometheus' text format.
+/// Get metrics in the Prometheus text format.
 #[utoipa::path(
     get, path = "/metrics", tag = "Operations",
     responses(

@@ -40,24 +40,24 @@ impl PackQuery {
             None => Reader::Legal,
             Some(word) => Reader::parse(word).ok_or_else(|| {
                 let known = Reader::ALL.map(Reader::as_str).join(", ");
-                Problem::malformed(format!("packs are made for: {known}"))
+                Problem::malformed(format!("the audience must be one of: {known}"))
             })?,
         };
         Ok(PackRequest { reader, natives: self.natives, at: self.at.map(TreeSize) })
     }
 }
 
-/// Everything about a submission that a stranger needs to check it, in one archive: the same bytes
-/// for the same position of the log, as long as nothing is erased.
+/// Export an audit pack: one archive with everything a third party needs to verify a submission. It
+/// is byte-identical for the same log position unless content has been erased.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/pack", tag = "Submissions",
     params(("id" = uuid::Uuid, Path, description = "Submission"), PackQuery, PurposeQuery),
     responses(
-        (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The pack"),
-        (status = 400, body = Problem, description = "No purpose stated, or no such reader"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller"),
-        (status = 404, body = Problem, description = "No such submission for this caller, or no such position"),
+        (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The audit pack"),
+        (status = 400, body = Problem, description = "Purpose missing, or unknown audience"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller, or no such position"),
     ),
     security(("request-token" = []))
 )]
@@ -73,7 +73,7 @@ async fn pack(
     let pack = app.service.audit_pack(&caller.key, id, request, &stated).await?;
     let name = format!("attachment; filename=\"pack-{id}-{}.zip\"", pack.dossier().size());
     let name = HeaderValue::from_str(&name)
-        .map_err(|_| Problem::malformed("the submission has no name for a file"))?;
+        .map_err(|_| Problem::malformed("no file name can be derived for the submission"))?;
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static("application/zip")),
         (header::CACHE_CONTROL, HeaderValue::from_static("private, no-store")),

@@ -282,13 +282,14 @@ pub(super) fn unkept(status: StatusCode, case: FollowedCase) -> Response {
     (status, headers, Json(FollowedCaseInfo::from(case))).into_response()
 }
 
-/// Where the case of a notice stands, what is asked and what was decided, for whoever has its link.
+/// Get the status of a case, any request for information and the decision (the claimant, by case
+/// link).
 #[utoipa::path(
     get, path = "/api/v1/notices/{secret}", operation_id = "follow_notice", tag = "Takedown",
-    params(("secret" = String, Path, description = "The end of the case link")),
+    params(("secret" = String, Path, description = "The secret at the end of the case link")),
     responses(
         (status = 200, body = FollowedCaseInfo, description = "The case"),
-        (status = 303, description = "To the page of the case, for browsers"),
+        (status = 303, description = "Redirect to the case page, for browsers"),
         (status = 404, body = Problem, description = "No case has this link"),
     )
 )]
@@ -308,18 +309,19 @@ async fn follow(
     Ok(unkept(StatusCode::OK, app.service.case_by_link(&secret).await?))
 }
 
-/// Answer what is asked, take the objection back, or say that you went to court, for whoever has the link.
+/// Answer a request for information, withdraw the notice or report a court action (the claimant, by
+/// case link).
 #[utoipa::path(
     post, path = "/api/v1/notices/{secret}/answers", operation_id = "answer_notice", tag = "Takedown",
-    params(("secret" = String, Path, description = "The end of the case link")),
+    params(("secret" = String, Path, description = "The secret at the end of the case link")),
     request_body = AnswerRequest,
     responses(
-        (status = 201, body = FollowedCaseInfo, description = "It was taken; where the case stands now"),
-        (status = 400, body = Problem, description = "It says nothing, or a field is not filled in as the form asks"),
+        (status = 201, body = FollowedCaseInfo, description = "The answer was recorded; the current status of the case"),
+        (status = 400, body = Problem, description = "The answer is empty, or a field is invalid"),
         (status = 404, body = Problem, description = "No case has this link"),
-        (status = 409, body = Problem, description = "It cannot be said now, or enough was said"),
-        (status = 413, body = Problem, description = "More than 64 KiB"),
-        (status = 429, body = Problem, description = "Too many answers; `Retry-After` says when to come back"),
+        (status = 409, body = Problem, description = "This answer is not accepted at this stage, or the answer limit was reached"),
+        (status = 413, body = Problem, description = "Larger than 64 KiB"),
+        (status = 429, body = Problem, description = "Too many answers; see `Retry-After`"),
     )
 )]
 async fn answer(
@@ -334,27 +336,28 @@ async fn answer(
     app.service.require_link(&secret).await?;
     app.notices.take_answer(peer).map_err(too_many)?;
     if body.len() > NOTICE_BYTES_MAX {
-        let detail = "an answer has at most 64 KiB; name files by their SHA-256";
+        let detail = "an answer can be at most 64 KiB; identify files by their SHA-256 hashes";
         return Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", "Too large", detail));
     }
     let AnswerRequest { says, text, fields, files } = json_body(&body)?;
     let words = || AnswerSays::ALL.iter().map(|it| it.as_str()).collect::<Vec<_>>().join(", ");
     let says = AnswerSays::parse(&says)
-        .ok_or_else(|| Problem::malformed(format!("says is one of: {}", words())))?;
+        .ok_or_else(|| Problem::malformed(format!("`says` must be one of: {}", words())))?;
     let answer = Answer { says, text, fields, files };
     let case = app.service.answer_by_link(&secret, &answer).await?;
     Ok(unkept(StatusCode::CREATED, case))
 }
 
-/// Takedown cases about a submission, for whoever submitted it: where they stand, why, and how to object.
+/// List the takedown cases about a submission, with their status, reasons and counter-notice
+/// options (the contractor).
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/cases", operation_id = "list_own_cases", tag = "Takedown",
     params(("id" = Uuid, Path, description = "Submission")),
     responses(
-        (status = 200, body = Vec<OwnCaseInfo>, description = "Those that concern it, or did, oldest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Submitted by somebody else: see the cases themselves"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 200, body = Vec<OwnCaseInfo>, description = "Current and past cases about the submission, oldest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The submission belongs to another contractor; use the case routes instead"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]

@@ -90,7 +90,7 @@ struct Before {
     before: Option<u64>,
 }
 
-/// Policy bundles that were in force, newest first.
+/// List current and past policy bundles, newest first.
 #[utoipa::path(
     get, path = "/api/v1/policies", operation_id = "list_policies", tag = "Policies", params(Before),
     responses((status = 200, body = Vec<PolicyVersionInfo>, description = "At most 50, newest first"))
@@ -105,13 +105,13 @@ async fn versions(
     Ok(Json(versions.iter().map(PolicyVersionInfo::from).collect()))
 }
 
-/// A file of a policy bundle that was in force, such as a rule file or a clause text.
+/// Get a file of a current or past policy bundle, such as a rule file or a clause text.
 #[utoipa::path(
     get, path = "/api/v1/policies/files/{sha256}", operation_id = "policy_file", tag = "Policies",
     params(("sha256" = String, Path, description = "SHA-256 in hex")),
     responses(
         (status = 200, body = String, content_type = "text/plain", description = "Its exact bytes"),
-        (status = 404, body = Problem, description = "No such file was ever in force"),
+        (status = 404, body = Problem, description = "No policy version contains this file"),
     )
 )]
 async fn file(
@@ -196,10 +196,10 @@ impl ClauseInfo {
     }
 }
 
-/// Clause texts, old versions too, and who signs again where one changed.
+/// List all versions of the clause texts, and who must sign again after a change.
 #[utoipa::path(
     get, path = "/api/v1/clauses", operation_id = "list_clauses", tag = "Policies",
-    responses((status = 200, body = Vec<ClauseInfo>, description = "In the order of the catalogue"))
+    responses((status = 200, body = Vec<ClauseInfo>, description = "In catalog order"))
 )]
 async fn clauses(State(app): App, _: ReadsLog) -> Json<Vec<ClauseInfo>> {
     let policies = app.service.policies();
@@ -229,13 +229,12 @@ impl ExplainRequest {
     /// A problem with status 400 for a name that can be none.
     pub fn question(&self) -> Result<Question, Problem> {
         let thumbprint = |text: &str| {
-            Thumbprint::from_base64url(text).ok_or_else(|| {
-                Problem::malformed(format!("{text:?} is no thumbprint of 43 characters"))
-            })
+            Thumbprint::from_base64url(text)
+                .ok_or_else(|| Problem::malformed(format!("{text:?} is not a 43-character key ID")))
         };
         let action = Action::parse(&self.action).ok_or_else(|| {
             let all: Vec<&str> = Action::ALL.iter().map(|action| action.as_str()).collect();
-            Problem::malformed(format!("actions are: {}", all.join(", ")))
+            Problem::malformed(format!("the action must be one of: {}", all.join(", ")))
         })?;
         let what = match self.what.as_str() {
             "log" => Named::Log,
@@ -245,7 +244,8 @@ impl ExplainRequest {
                 (None, Ok(id)) => Named::Submission(id),
                 (None, Err(_)) => Named::Key(thumbprint(what).map_err(|_| {
                     Problem::malformed(
-                        "what is log, program:NAME, new-submission, a thumbprint or the id of a submission",
+                        "`what` must be log, program:NAME, new-submission, a key ID or a \
+                         submission ID",
                     )
                 })?),
             },
@@ -259,15 +259,16 @@ impl ExplainRequest {
     }
 }
 
-/// Why something is or would be allowed (administrators, legal officers and auditors).
+/// Explain why an action is or would be allowed or denied (administrators, legal officers and
+/// auditors).
 #[utoipa::path(
     post, path = "/api/v1/policy/explain", operation_id = "explain_decision", tag = "Policies",
     request_body = ExplainRequest,
     responses(
         (status = 200, body = ExplainAnswer, description = "The decision, rule by rule"),
         (status = 400, body = Problem, description = "No such action, or a malformed name"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for the caller, or about another program"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access, or the request is about another program"),
         (status = 404, body = Problem, description = "No such key or submission"),
     ),
     security(("request-token" = []))

@@ -111,14 +111,14 @@ impl ProgramInfo {
     }
 }
 
-/// Open a program (administrators of operations).
+/// Create a program (administrators of the operations program).
 #[utoipa::path(
     post, path = "/api/v1/programs", operation_id = "open_program", tag = "Programs", request_body = OpenRequest,
     responses(
-        (status = 201, body = ProgramInfo, description = "Opened"),
-        (status = 400, body = Problem, description = "Name taken, or terms that no rule knows"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not an administrator of operations"),
+        (status = 201, body = ProgramInfo, description = "Created"),
+        (status = 400, body = Problem, description = "The name is taken, or no rule supports the terms"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not an administrator of the operations program"),
     ),
     security(("request-token" = []))
 )]
@@ -127,8 +127,9 @@ async fn open(
     body: SignedBody,
 ) -> Result<(StatusCode, Json<ProgramInfo>), Problem> {
     let request: OpenRequest = json_body(&body.bytes)?;
-    let allowed_risk = ResidualRisk::parse(&request.allowed_risk)
-        .ok_or_else(|| Problem::malformed("allowed_risk is: none-known, low, medium or high"))?;
+    let allowed_risk = ResidualRisk::parse(&request.allowed_risk).ok_or_else(|| {
+        Problem::malformed("allowed_risk must be one of: none-known, low, medium, high")
+    })?;
     let profile = ProgramProfile {
         title: request.title.unwrap_or_default(),
         client: request.client.unwrap_or_default(),
@@ -152,12 +153,12 @@ struct After {
     after: String,
 }
 
-/// Programs that the caller may see.
+/// List the programs that the caller may see.
 #[utoipa::path(
     get, path = "/api/v1/programs", operation_id = "list_programs", tag = "Programs", params(After),
     responses(
-        (status = 200, body = Vec<ProgramInfo>, description = "By name"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = Vec<ProgramInfo>, description = "Ordered by name"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
     ),
     security(("request-token" = []))
 )]
@@ -191,13 +192,13 @@ struct From {
     from: u64,
 }
 
-/// Who the members of a program are (administrators, legal officers).
+/// List the members of a program (administrators, legal officers).
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/members", tag = "Programs",
     params(("name" = String, Path, description = "Program"), From),
     responses(
-        (status = 200, body = Vec<MemberInfo>, description = "At most 200, by enrolment"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = Vec<MemberInfo>, description = "At most 200, in order of enrollment"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Neither administrator nor legal officer of the program"),
     ),
     security(("request-token" = []))
@@ -218,17 +219,17 @@ async fn members(
     Ok(Json(members.collect()))
 }
 
-/// Erase who holds a key: name, address, and that all keys of the person are one person's. The keys
-/// stay valid (administrators, legal officers).
+/// Erase the identity of a key's holder: name, e-mail address and the link between their keys. The
+/// keys stay valid (administrators, legal officers).
 #[utoipa::path(
     delete, path = "/api/v1/keys/{thumbprint}/person", operation_id = "forget_person", tag = "Programs",
     params(("thumbprint" = String, Path, description = "COSE key thumbprint, base64url")),
     responses(
         (status = 204, description = "Erased in every program"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "No key that is enrolled, or not for every program of the person"),
-        (status = 404, body = Problem, description = "Nobody knows who holds it, or it was erased"),
-        (status = 409, body = Problem, description = "A hold is on work of the person"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The key is not enrolled, or the caller lacks access to one of the person's programs"),
+        (status = 404, body = Problem, description = "The key's holder is unknown or already erased"),
+        (status = 409, body = Problem, description = "The person's work is on legal hold"),
     ),
     security(("request-token" = []))
 )]
@@ -250,13 +251,13 @@ struct Work {
     before: Option<u64>,
 }
 
-/// What a program received, such as a reviewer's work list.
+/// List a program's submissions, for example as a review queue.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/submissions", operation_id = "work_list", tag = "Programs",
     params(("name" = String, Path, description = "Program"), Work),
     responses(
         (status = 200, body = Vec<SubmissionInfo>, description = "At most 200, newest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a reviewer, legal officer or auditor of the program"),
     ),
     security(("request-token" = []))
@@ -272,7 +273,11 @@ async fn work(
         "waiting" => WorkFilter::Waiting,
         "sent-back" => WorkFilter::SentBack,
         "cleared" => WorkFilter::Cleared,
-        _ => return Err(Problem::malformed("show is: all, waiting, sent-back or cleared")),
+        _ => {
+            return Err(Problem::malformed(
+                "`show` must be one of: all, waiting, sent-back, cleared",
+            ));
+        }
     };
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
     let records = app.service.work_list(&caller.key, &name, filter, before, WORK_MAX).await?;

@@ -122,12 +122,12 @@ impl From<Removal> for RemovalInfo {
     }
 }
 
-/// What the caller has to remove from releases that they took along.
+/// List the caller's deletion requests for releases they downloaded.
 #[utoipa::path(
     get, path = "/api/v1/removals", operation_id = "list_removals", tag = "Releases",
     responses(
-        (status = 200, body = Vec<RemovalInfo>, description = "At most 1,000, what is not confirmed first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = Vec<RemovalInfo>, description = "At most 1,000, unconfirmed requests first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
     ),
     security(("request-token" = []))
 )]
@@ -136,14 +136,14 @@ async fn removals(State(app): App, caller: Caller) -> Result<Json<Vec<RemovalInf
     Ok(Json(removals.into_iter().map(RemovalInfo::from).collect()))
 }
 
-/// Say that what a case asks to remove was read. That it is gone is a statement: `purge-confirmed`.
+/// Acknowledge a deletion request. To confirm the deletion, register a `purge-confirmed` statement.
 #[utoipa::path(
     post, path = "/api/v1/removals/{case}/acknowledgement", operation_id = "acknowledge_removal", tag = "Releases",
-    params(("case" = Uuid, Path, description = "The case that asks for it")),
+    params(("case" = Uuid, Path, description = "The case that requests the deletion")),
     responses(
-        (status = 200, body = Vec<RemovalInfo>, description = "What it asks of the caller"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "It asks nothing of the caller"),
+        (status = 200, body = Vec<RemovalInfo>, description = "The caller's deletion requests in this case"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "The case has no deletion request for the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -156,7 +156,7 @@ async fn acknowledge(
     Ok(Json(removals.into_iter().map(RemovalInfo::from).collect()))
 }
 
-/// Have somebody else deal with a recipient who does not confirm (legal officers).
+/// Escalate a recipient who has not confirmed deletion (legal officers).
 #[utoipa::path(
     post, path = "/api/v1/cases/{id}/recipients/{key}/escalation", operation_id = "escalate_recipient", tag = "Takedown",
     params(
@@ -166,10 +166,11 @@ async fn acknowledge(
     request_body = EscalateRequest,
     responses(
         (status = 200, body = Vec<RecipientInfo>, description = "The recipient's releases"),
-        (status = 400, body = Problem, description = "No reason"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such case for this caller, or nothing is asked of this recipient any more"),
-        (status = 409, body = Problem, description = "The caller has a part in the case"),
+        (status = 400, body = Problem, description = "The reason is missing"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Case not found or not visible to the caller, or this recipient has no open deletion \
+             request"),
+        (status = 409, body = Problem, description = "The caller is a party to the case"),
     ),
     security(("request-token" = []))
 )]

@@ -115,16 +115,16 @@ impl From<&YearOfCases> for YearInfo {
     }
 }
 
-/// On which grounds anybody may object, and what each form asks.
+/// List the grounds for a notice and the fields that each form requires.
 #[utoipa::path(
     get, path = "/api/v1/notices/forms", operation_id = "list_notice_forms", tag = "Takedown",
-    responses((status = 200, body = Vec<NoticeFormInfo>, description = "In the order of the takedown rules"))
+    responses((status = 200, body = Vec<NoticeFormInfo>, description = "In the order of the takedown policy"))
 )]
 async fn forms(State(app): App, _: FilesNotices) -> Result<Json<Vec<NoticeFormInfo>>, Problem> {
     Ok(Json(app.service.notice_forms()?.into_iter().map(NoticeFormInfo::from).collect()))
 }
 
-/// What became of objections, by the year in which they came and class of their ground.
+/// Get case outcomes by year of receipt and class.
 #[utoipa::path(
     get, path = "/api/v1/register/years", operation_id = "count_public_cases", tag = "Takedown",
     responses((status = 200, body = Vec<YearInfo>, description = "Oldest first; at most a minute old"))
@@ -133,10 +133,10 @@ async fn years(State(app): App, _: FilesNotices) -> Result<Json<Vec<YearInfo>>, 
     Ok(Json(app.service.years_of_cases().await?.iter().map(YearInfo::from).collect()))
 }
 
-/// The same as a table.
+/// Get case outcomes as CSV.
 #[utoipa::path(
     get, path = "/api/v1/register/years.csv", operation_id = "count_public_cases_csv", tag = "Takedown",
-    responses((status = 200, body = String, content_type = "text/csv", description = "One line for each year and class"))
+    responses((status = 200, body = String, content_type = "text/csv", description = "One row per year and class"))
 )]
 async fn years_csv(State(app): App, _: FilesNotices) -> Result<Response, Problem> {
     let mut table = String::from(

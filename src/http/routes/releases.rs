@@ -115,18 +115,18 @@ impl From<&ReleaseTold> for ReleaseInfo {
     }
 }
 
-/// Release what is cleared in a program for a purpose, all of it or a selection (administrators). The same version
-/// again is answered with the release that was made.
+/// Create a release of all or some of the submissions that are cleared for a purpose
+/// (administrators). Idempotent: repeating a version returns the existing release.
 #[utoipa::path(
     post, path = "/api/v1/programs/{name}/releases", operation_id = "create_release", tag = "Releases",
     params(("name" = String, Path, description = "Program")), request_body = ReleaseRequest,
     responses(
-        (status = 201, body = ReleaseInfo, description = "Made"),
-        (status = 200, body = ReleaseInfo, description = "Made before"),
-        (status = 400, body = Problem, description = "No such purpose or selection, or a name that cannot be one"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 201, body = ReleaseInfo, description = "Created"),
+        (status = 200, body = ReleaseInfo, description = "Already exists"),
+        (status = 400, body = Problem, description = "Invalid purpose, selection or name"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not an administrator of the program"),
-        (status = 409, body = Problem, description = "Nothing to release, or a version used for another purpose or selection"),
+        (status = 409, body = Problem, description = "Nothing to release, or the version exists with a different purpose or selection"),
     ),
     security(("request-token" = []))
 )]
@@ -152,8 +152,9 @@ pub async fn make(
     program: String,
     mut request: ReleaseRequest,
 ) -> Result<(ReleaseTold, bool), Problem> {
-    let purpose = Purpose::parse(&request.purpose)
-        .ok_or_else(|| Problem::malformed("purposes are: training, evaluation, redistribution"))?;
+    let purpose = Purpose::parse(&request.purpose).ok_or_else(|| {
+        Problem::malformed("the purpose must be one of: training, evaluation, redistribution")
+    })?;
     let selection = request.selection().map_err(|error| Problem::malformed(error.to_string()))?;
     let service = Arc::clone(&app.service);
     // On its own: a large one takes longer than a request may, and whoever asks again is shown it.
@@ -167,20 +168,21 @@ pub async fn make(
         service.create_release(&key, &program, new).await
     });
     let failed = |_| {
-        let (status, detail) = (StatusCode::INTERNAL_SERVER_ERROR, "the release was not made");
-        Problem::new(status, "internal", "Service failure", detail)
+        let (status, detail) =
+            (StatusCode::INTERNAL_SERVER_ERROR, "the release could not be created");
+        Problem::new(status, "internal", "Internal error", detail)
     };
     Ok(made.await.map_err(failed)??)
 }
 
-/// Releases of a program.
+/// List the releases of a program.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/releases", operation_id = "list_releases", tag = "Releases",
     params(("name" = String, Path, description = "Program"), Before),
     responses(
         (status = 200, body = Vec<ReleaseInfo>, description = "At most 200, newest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
     ),
     security(("request-token" = []))
 )]
@@ -194,14 +196,14 @@ async fn list(
     Ok(Json(releases.iter().map(ReleaseInfo::from).collect()))
 }
 
-/// One release.
+/// Get a release.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/releases/{version}", operation_id = "show_release", tag = "Releases",
     params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version")),
     responses(
         (status = 200, body = ReleaseInfo, description = "The release"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
         (status = 404, body = Problem, description = "No such release"),
     ),
     security(("request-token" = []))
@@ -215,14 +217,14 @@ async fn show(
     Ok(Json(ReleaseInfo::from(&release)))
 }
 
-/// Members of a release, one JSON object a line: what its commitment is over.
+/// List the members of a release as JSON Lines: the data that its commitment covers.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/releases/{version}/members", operation_id = "release_members", tag = "Releases",
     params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version")),
     responses(
-        (status = 200, body = String, content_type = "application/jsonl", description = "In ascending order of submissions"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller"),
+        (status = 200, body = String, content_type = "application/jsonl", description = "In ascending order of submission ID"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
         (status = 404, body = Problem, description = "No such release"),
     ),
     security(("request-token" = []))
@@ -285,14 +287,15 @@ fn or_nothing<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Uuid>
     id.map_err(serde::de::Error::custom)
 }
 
-/// Files of a release with all that proves them, as a tar archive. The download is logged first.
+/// Download the files of a release and their proofs as a tar archive. Every download is logged
+/// first.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/releases/{version}/content", operation_id = "release_content", tag = "Releases",
     params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version"), After, Listed),
     responses(
-        (status = 200, body = Vec<u8>, content_type = "application/x-tar", description = "Members that may still be handed over, in ascending order"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller"),
+        (status = 200, body = Vec<u8>, content_type = "application/x-tar", description = "The members that are still cleared, in ascending order"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
         (status = 404, body = Problem, description = "No such release"),
     ),
     security(("request-token" = []))

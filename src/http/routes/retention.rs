@@ -93,13 +93,13 @@ struct After {
     after: Option<Uuid>,
 }
 
-/// What a program need not keep much longer: what comes due within 30 days.
+/// List the submissions that are due for disposal within 30 days.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/retention", operation_id = "coming_due", tag = "Programs",
     params(("name" = String, Path, description = "Program"), After),
     responses(
-        (status = 200, body = RetentionInfo, description = "At most 200 submissions, the oldest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = RetentionInfo, description = "At most 200 submissions, oldest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a legal officer or auditor of the program"),
     ),
     security(("request-token" = []))
@@ -114,15 +114,15 @@ async fn coming(
     Ok(Json(told.into()))
 }
 
-/// Set for how long a program keeps content. When the time is over, officers are asked.
+/// Set a program's retention period. Legal officers are notified when it expires for a submission.
 #[utoipa::path(
     put, path = "/api/v1/programs/{name}/retention", operation_id = "set_retention", tag = "Programs",
     params(("name" = String, Path, description = "Program")), request_body = RetentionRequest,
     responses(
-        (status = 200, body = RetentionSet, description = "It counts from now on, also for what is there"),
-        (status = 400, body = Problem, description = "No days, or too many"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not an administrator of the program or of operations"),
+        (status = 200, body = RetentionSet, description = "The retention period takes effect immediately, also for existing content"),
+        (status = 400, body = Problem, description = "The number of days is out of range"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not an administrator of this program or of the operations program"),
     ),
     security(("request-token" = []))
 )]

@@ -30,15 +30,16 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(key))
 }
 
-/// Register a signed statement; its signature is the authentication.
+/// Register a signed statement. Its signature authenticates the request.
 ///
-/// The payload travels in the unprotected header under `attestry-payload`, or was staged before.
-/// The answer is the receipt, at once. The same statement again gets a receipt again.
+/// Put the payload in the unprotected header under `attestry-payload`, or stage it first. The
+/// response is the receipt. Registration is idempotent: sending the same statement again returns a
+/// receipt again.
 #[utoipa::path(
     post, path = "/entries", operation_id = "register_signed_statement", tag = "SCRAPI",
     request_body(content = Vec<u8>, content_type = "application/cose"),
     responses(
-        (status = 201, body = Vec<u8>, description = "Registered; this is the receipt", content_type = "application/cose"),
+        (status = 201, body = Vec<u8>, description = "Registered; the body is the receipt", content_type = "application/cose"),
         (status = 400, description = "Malformed statement, wrong audience, stale time, payload missing"),
         (status = 403, description = "Key not enrolled or revoked, signature invalid, not allowed"),
     )
@@ -57,7 +58,7 @@ async fn register(
     Ok((StatusCode::CREATED, headers, logged.receipt).into_response())
 }
 
-/// A fresh receipt for an entry.
+/// Get a fresh receipt for an entry.
 #[utoipa::path(
     get, path = "/entries/{id}", tag = "SCRAPI",
     params(("id" = String, Path, description = "Position of the entry")),
@@ -81,7 +82,7 @@ async fn resolve_receipt(
     Ok((headers, receipt).into_response())
 }
 
-/// The keys that receipts verify under, as a COSE key set.
+/// Get the keys that verify receipts, as a COSE key set.
 #[utoipa::path(
     get, path = "/.well-known/scitt-keys", tag = "SCRAPI",
     responses((status = 200, body = Vec<u8>, description = "COSE key set", content_type = "application/cbor"))
@@ -91,7 +92,7 @@ async fn keys(State(app): App, _: ReadsLog) -> Response {
     cbor(encode_key_set(&[key]))
 }
 
-/// One key by its thumbprint in base64url.
+/// Get a key by its thumbprint in base64url.
 #[utoipa::path(
     get, path = "/.well-known/scitt-keys/{kid}", tag = "SCRAPI",
     params(("kid" = String, Path, description = "COSE key thumbprint, base64url")),

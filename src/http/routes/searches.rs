@@ -110,9 +110,7 @@ impl SearchRequest {
     pub(crate) fn looked_for(self) -> Result<LookedFor, Problem> {
         let digest = |hex: String| {
             Hash::from_hex(&hex.to_lowercase()).ok_or_else(|| {
-                Problem::malformed(
-                    "a file is named by its SHA-256: 64 digits and letters from a to f",
-                )
+                Problem::malformed("identify a file by its SHA-256 hash: 64 lowercase hex digits")
             })
         };
         let holder = |key: String| {
@@ -122,7 +120,7 @@ impl SearchRequest {
         let state = |word: String| {
             findable_states().find(|state| state.as_str() == word).ok_or_else(|| {
                 let words: Vec<&str> = findable_states().map(|state| state.as_str()).collect();
-                Problem::malformed(format!("the state is one of: {}", words.join(", ")))
+                Problem::malformed(format!("the state must be one of: {}", words.join(", ")))
             })
         };
         Ok(LookedFor {
@@ -145,23 +143,21 @@ impl SearchRequest {
 /// When a day begins, in Unix seconds.
 fn first_second(day: &str) -> Result<i64, Problem> {
     let read = day.parse::<NaiveDate>().map_err(|_| {
-        Problem::malformed(format!(
-            "{day:?} is no day: write year, month and day, as in 2026-03-01"
-        ))
+        Problem::malformed(format!("{day:?} is not a date; use the format 2026-03-01"))
     })?;
     Ok(read.and_time(NaiveTime::MIN).and_utc().timestamp())
 }
 
-/// Find submissions by words of what was stated, names of files, files, words in them, who has copies, where they
-/// stand and when they were handed in. Each one found keeps a record of that.
+/// Search submissions by attestation keywords, file name, file hash, excerpt, recipient, status or
+/// submission date. An access record is logged for each result.
 #[utoipa::path(
     post, path = "/api/v1/searches", operation_id = "search_sealed", tag = "Takedown",
     params(PurposeQuery), request_body = SearchRequest,
     responses(
-        (status = 200, body = SearchAnswer, description = "What was found"),
-        (status = 400, body = Problem, description = "Nothing to look for, or no purpose stated"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Not for this caller"),
+        (status = 200, body = SearchAnswer, description = "The search results"),
+        (status = 400, body = Problem, description = "No search criteria, or no purpose"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
         (status = 404, body = Problem, description = "No such case or program"),
     ),
     security(("request-token" = []))

@@ -54,12 +54,12 @@ pub struct ChallengeAnswer {
     pub expires_at: i64,
 }
 
-/// Ask for a nonce to sign in with.
+/// Request a nonce for signing in.
 #[utoipa::path(
     post, path = "/api/v1/sessions/challenges", tag = "Sessions", request_body = ChallengeRequest,
     responses(
-        (status = 201, body = ChallengeAnswer, description = "A nonce for this key, good once and for two minutes"),
-        (status = 400, body = Problem, description = "No thumbprint"),
+        (status = 201, body = ChallengeAnswer, description = "A single-use nonce for this key, valid for two minutes"),
+        (status = 400, body = Problem, description = "Invalid thumbprint"),
     )
 )]
 async fn challenge(State(app): App, _: SignsIn, request: Request) -> Result<Response, Problem> {
@@ -116,12 +116,12 @@ impl SessionAnswer {
     }
 }
 
-/// Sign in: the token must be signed by an enrolled key and carry a `nonce`.
+/// Sign in. The token must be signed by an enrolled key and include a `nonce`.
 #[utoipa::path(
     post, path = "/api/v1/sessions", tag = "Sessions",
     responses(
         (status = 201, body = SessionAnswer, description = "Signed in; the cookie `__Host-attestry` is the session"),
-        (status = 401, body = Problem, description = "Token or nonce not acceptable"),
+        (status = 401, body = Problem, description = "Invalid token or nonce"),
     ),
     security(("request-token" = []))
 )]
@@ -141,13 +141,13 @@ struct Whose {
     key: Option<String>,
 }
 
-/// Sessions that are not over: one's own, or those of another key (administrators).
+/// List active sessions: your own, or those of another key (administrators).
 #[utoipa::path(
     get, path = "/api/v1/sessions", operation_id = "list_sessions", tag = "Sessions", params(Whose),
     responses(
         (status = 200, body = Vec<SessionInfo>, description = "Newest first"),
-        (status = 401, body = Problem, description = "No acceptable token or session"),
-        (status = 403, body = Problem, description = "Neither one's own key nor an administrator"),
+        (status = 401, body = Problem, description = "Missing or invalid token or session"),
+        (status = 403, body = Problem, description = "Neither the key's owner nor an administrator"),
     ),
     security(("request-token" = []), ("session" = []))
 )]
@@ -164,13 +164,13 @@ async fn list(
     Ok(Json(sessions.iter().map(SessionInfo::from).collect()))
 }
 
-/// The session that this request's cookie is for, with its CSRF token.
+/// Get the current session and its CSRF token.
 #[utoipa::path(
     get, path = "/api/v1/sessions/current", operation_id = "current_session", tag = "Sessions",
     responses(
         (status = 200, body = SessionAnswer, description = "The session"),
         (status = 401, body = Problem, description = "No session"),
-        (status = 404, body = Problem, description = "The request has a token of its own"),
+        (status = 404, body = Problem, description = "The request uses a token instead of a session"),
     ),
     security(("session" = []))
 )]
@@ -187,10 +187,10 @@ async fn current(State(app): App, request: Request) -> Result<Response, Problem>
 #[utoipa::path(
     delete, path = "/api/v1/sessions/current", operation_id = "end_current_session", tag = "Sessions",
     responses(
-        (status = 204, description = "The session is over, and its cookie gone"),
+        (status = 204, description = "The session was ended and its cookie cleared"),
         (status = 401, body = Problem, description = "No session"),
         (status = 403, body = Problem, description = "CSRF token missing or wrong"),
-        (status = 404, body = Problem, description = "The request has a token of its own"),
+        (status = 404, body = Problem, description = "The request uses a token instead of a session"),
     ),
     security(("session" = []))
 )]
@@ -202,18 +202,18 @@ async fn end_current(State(app): App, caller: Caller) -> Result<Response, Proble
 }
 
 fn no_session() -> Problem {
-    Problem::not_found("this request has a token of its own, not the cookie of a session")
+    Problem::not_found("this request is authenticated by a token, so it has no session")
 }
 
-/// End a session: one's own, or somebody else's (administrators).
+/// End your own session, or any session (administrators).
 #[utoipa::path(
     delete, path = "/api/v1/sessions/{id}", operation_id = "end_session", tag = "Sessions",
-    params(("id" = Uuid, Path, description = "Id of the session")),
+    params(("id" = Uuid, Path, description = "Session ID")),
     responses(
-        (status = 204, description = "The session is over"),
-        (status = 401, body = Problem, description = "No acceptable token or session"),
-        (status = 403, body = Problem, description = "Neither one's own nor an administrator, or CSRF token wrong"),
-        (status = 404, body = Problem, description = "No such session, or it is over"),
+        (status = 204, description = "The session was ended"),
+        (status = 401, body = Problem, description = "Missing or invalid token or session"),
+        (status = 403, body = Problem, description = "Neither the session's owner nor an administrator, or wrong CSRF token"),
+        (status = 404, body = Problem, description = "No such session, or it has expired"),
     ),
     security(("request-token" = []), ("session" = []))
 )]

@@ -65,9 +65,9 @@ pub enum BulkResult {
 
 /// Register statements, each authenticated by its own signature.
 ///
-/// `application/cose`: one statement, answered with its place. `application/cose-seq`: up to 256
-/// statements one after the other (RFC 8742), answered with one result each, in order; a refused
-/// one does not affect the others.
+/// `application/cose`: one statement; the response gives its position. `application/cose-seq`: a
+/// sequence of up to 256 statements (RFC 8742); the response has one result for each, in order. A
+/// rejected statement does not affect the others.
 #[utoipa::path(
     post, path = "/api/v1/statements", operation_id = "register_statements", tag = "Statements",
     request_body(content = Vec<u8>, content_type = "application/cose"),
@@ -78,7 +78,7 @@ pub enum BulkResult {
         (status = 403, body = Problem, description = "Signature invalid, key not enrolled or revoked, or not allowed"),
         (status = 409, body = Problem, description = "Submission withdrawn, or files of the manifest not stored"),
         (status = 413, body = Problem, description = "Too large"),
-        (status = 422, body = Problem, description = "Payload or clauses not acceptable"),
+        (status = 422, body = Problem, description = "Invalid payload or clauses"),
     )
 )]
 async fn register(State(app): App, headers: HeaderMap, body: Bytes) -> Result<Response, Problem> {
@@ -115,8 +115,8 @@ async fn register_all(app: &AppState, body: &[u8]) -> Result<Vec<BulkResult>, Pr
         Err(_) => refused(Problem::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "internal",
-            "Service failure",
-            "the service failed on this statement",
+            "Internal error",
+            "an internal error occurred while registering this statement",
         )),
     });
     Ok(results.collect().await)
@@ -129,5 +129,5 @@ fn refused(problem: Problem) -> BulkResult {
 /// Reads a JSON body into a request type.
 pub(super) fn json_body<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
     serde_json::from_slice(bytes)
-        .map_err(|error| Problem::malformed(format!("the body is not as described: {error}")))
+        .map_err(|error| Problem::malformed(format!("the body does not match the schema: {error}")))
 }

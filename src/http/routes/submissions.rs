@@ -110,12 +110,12 @@ struct Before {
     before: Option<u64>,
 }
 
-/// The caller's submissions, newest first.
+/// List the caller's submissions, newest first.
 #[utoipa::path(
     get, path = "/api/v1/submissions", operation_id = "list_submissions", tag = "Submissions", params(Before),
     responses(
         (status = 200, body = Vec<SubmissionInfo>, description = "At most 200, newest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
     ),
     security(("request-token" = []))
 )]
@@ -135,14 +135,14 @@ async fn list(
     Ok(Json(submissions))
 }
 
-/// One submission.
+/// Get a submission.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}", operation_id = "show_submission", tag = "Submissions",
     params(("id" = Uuid, Path, description = "Submission")),
     responses(
         (status = 200, body = SubmissionInfo, description = "The submission"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -216,15 +216,15 @@ struct Start {
     from: u64,
 }
 
-/// Every statement about a submission, in order, linked by leaf hashes. The id of a case or hold gives those about
-/// it (legal officers).
+/// Get the chain of custody: every statement about a submission, in order, linked by leaf hashes.
+/// Legal officers can also pass the ID of a case or legal hold.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/custody", tag = "Submissions",
-    params(("id" = Uuid, Path, description = "Submission, case or hold"), Start, PurposeQuery),
+    params(("id" = Uuid, Path, description = "Submission, case or legal hold"), Start, PurposeQuery),
     responses(
         (status = 200, body = Vec<CustodyInfo>, description = "At most 1,000 events, oldest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -243,16 +243,16 @@ async fn custody(
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
 }
 
-/// The envelope of the newest attestation without its answers, for drafting a withdrawal. It is available during a
-/// legal hold, and to a key that replaced the lost one.
+/// Get the envelope of the latest attestation without its answers, for drafting a withdrawal. It is
+/// available during a legal hold, and to a key that replaced the lost one.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/envelope", operation_id = "submission_envelope", tag = "Submissions",
     params(("id" = Uuid, Path, description = "Submission")),
     responses(
         (status = 200, body = Object, description = "Signer, governing law and manifests, as in a payload"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "The caller may not withdraw it"),
-        (status = 404, body = Problem, description = "No such submission for this caller, or no attestation"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller, or it has no attestation"),
     ),
     security(("request-token" = []))
 )]
@@ -263,12 +263,12 @@ async fn envelope(
 ) -> Result<Json<attestry_proof::payload::envelope::Envelope>, Problem> {
     let signed = app.service.signed_last(&caller.key, submission_id(&id)?).await?;
     let mut envelope =
-        signed.ok_or_else(|| Problem::not_found("nothing was attested about this submission"))?;
+        signed.ok_or_else(|| Problem::not_found("this submission has no attestation"))?;
     envelope.answers.clear();
     Ok(Json(envelope))
 }
 
-/// Send a payload ahead of its statement, for tools that register plain COSE.
+/// Stage a payload before its statement, for tools that register plain COSE.
 #[utoipa::path(
     put, path = "/api/v1/submissions/{id}/payloads/{sha256}", tag = "Submissions",
     params(
@@ -277,13 +277,13 @@ async fn envelope(
     ),
     request_body(content = String, content_type = "application/json"),
     responses(
-        (status = 204, description = "Kept until its statement comes"),
-        (status = 400, body = Problem, description = "Another digest than in the path"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
-        (status = 410, body = Problem, description = "Left without a statement for too long"),
+        (status = 204, description = "Staged until its statement is registered"),
+        (status = 400, body = Problem, description = "The digest does not match the path"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+        (status = 410, body = Problem, description = "The submission expired without a statement"),
         (status = 422, body = Problem, description = "Not the payload of a statement about this submission"),
-        (status = 429, body = Problem, description = "Too many submissions without a statement"),
+        (status = 429, body = Problem, description = "Too many unfinished submissions"),
     ),
     security(("request-token" = []))
 )]
@@ -309,8 +309,8 @@ pub struct ManifestRequest {
     pub openings: String,
 }
 
-/// Record a manifest: its openings and every file it lists must be stored. Only then may it be
-/// attested to.
+/// Record a manifest so that it can be attested to. Its openings and every file it lists must
+/// already be stored.
 #[utoipa::path(
     put, path = "/api/v1/submissions/{id}/manifests/{commitment}", tag = "Submissions",
     params(
@@ -320,10 +320,10 @@ pub struct ManifestRequest {
     request_body = ManifestRequest,
     responses(
         (status = 200, body = ManifestInfo, description = "Recorded"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
         (status = 409, body = Problem, description = "Files of the manifest are not stored"),
-        (status = 422, body = Problem, description = "The openings do not give the commitment"),
+        (status = 422, body = Problem, description = "The openings do not match the commitment"),
     ),
     security(("request-token" = []))
 )]
@@ -356,5 +356,5 @@ async fn put_manifest(
 /// A problem with status 400.
 pub fn submission_id(text: &str) -> Result<Uuid, Problem> {
     let id = Uuid::try_parse(text).ok().filter(|id| id.hyphenated().to_string() == text);
-    id.ok_or_else(|| Problem::malformed("a submission id is a UUID in lowercase with hyphens"))
+    id.ok_or_else(|| Problem::malformed("a submission ID must be a lowercase, hyphenated UUID"))
 }

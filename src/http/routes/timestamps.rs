@@ -50,7 +50,7 @@ struct Before {
     before: Option<u64>,
 }
 
-/// Checkpoints that an authority stamped, the newest first.
+/// List timestamped checkpoints, newest first.
 #[utoipa::path(
     get, path = "/api/v1/timestamps", operation_id = "list_timestamps", tag = "Log", params(Before),
     responses((status = 200, body = Vec<TimeStampInfo>, description = "At most 100, newest first"))
@@ -67,13 +67,13 @@ async fn list(
     Ok(Json(bounds.collect::<Result<_, _>>()?))
 }
 
-/// A checkpoint exactly as it was stamped: `openssl ts -verify -data` takes it as it is.
+/// Get a checkpoint exactly as it was timestamped, for use with `openssl ts -verify -data`.
 #[utoipa::path(
     get, path = "/api/v1/timestamps/{size}/checkpoint", operation_id = "stamped_checkpoint", tag = "Log",
-    params(("size" = u64, Path, description = "Entries under the checkpoint")),
+    params(("size" = u64, Path, description = "Tree size of the checkpoint")),
     responses(
         (status = 200, body = String, content_type = "text/plain", description = "The signed note"),
-        (status = 404, body = Problem, description = "No checkpoint of this size was stamped"),
+        (status = 404, body = Problem, description = "No checkpoint of this size was timestamped"),
     )
 )]
 async fn checkpoint(
@@ -84,13 +84,13 @@ async fn checkpoint(
     Ok(unchanging("text/plain; charset=utf-8", of_size(&app, &size).await?.checkpoint))
 }
 
-/// The token (RFC 3161) over that checkpoint, DER.
+/// Get the RFC 3161 timestamp token for a checkpoint, in DER.
 #[utoipa::path(
     get, path = "/api/v1/timestamps/{size}/token", operation_id = "timestamp_token", tag = "Log",
-    params(("size" = u64, Path, description = "Entries under the checkpoint")),
+    params(("size" = u64, Path, description = "Tree size of the checkpoint")),
     responses(
         (status = 200, body = Vec<u8>, content_type = "application/vnd.etsi.timestamp-token", description = "The token"),
-        (status = 404, body = Problem, description = "No checkpoint of this size was stamped"),
+        (status = 404, body = Problem, description = "No checkpoint of this size was timestamped"),
     )
 )]
 async fn token(
@@ -102,7 +102,7 @@ async fn token(
 }
 
 async fn of_size(app: &AppState, size: &str) -> Result<TimestampRecord, Problem> {
-    let missing = || Problem::not_found("no checkpoint of this size was stamped");
+    let missing = || Problem::not_found("no checkpoint of this size was timestamped");
     let size = TreeSize(size.parse().map_err(|_| missing())?);
     let found = app.service.ledger().timestamps().of_size(size).await;
     found.map_err(ServiceError::from)?.ok_or_else(missing)

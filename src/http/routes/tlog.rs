@@ -45,7 +45,7 @@ pub(super) fn note(bytes: Vec<u8>) -> Response {
 }
 
 async fn tile(State(app): App, _: ReadsLog, Path(path): Path<String>) -> Result<Response, Problem> {
-    let missing = || Problem::not_found("no such tile at the size of the newest checkpoint");
+    let missing = || Problem::not_found("no such tile at the size of the latest checkpoint");
     let tile = TileId::parse(&format!("tile/{path}"))
         .map_err(|error| Problem::not_found(error.to_string()))?;
     if !tile.exists_at(app.service.log().checkpoint().head.size) {
@@ -67,7 +67,7 @@ async fn entry_bundle(
         EntriesAccess::Members => IMMUTABLE_PRIVATE,
     };
     let missing =
-        || Problem::not_found("no such entry bundle at the size of the newest checkpoint");
+        || Problem::not_found("no such entry bundle at the size of the latest checkpoint");
     let bundle = EntryBundleId::parse(&format!("tile/entries/{path}"))
         .map_err(|error| Problem::not_found(error.to_string()))?;
     if !bundle.exists_at(app.service.log().checkpoint().head.size) {

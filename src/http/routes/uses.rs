@@ -152,15 +152,15 @@ impl From<&ReleaseOf> for ReleaseLineage {
     }
 }
 
-/// Runs that used releases of the caller's program, newest first. Legal officers, administrators and
-/// auditors see all, consumers their own.
+/// List the runs that used releases of the caller's program, newest first. Legal officers,
+/// administrators and auditors see all runs; consumers see their own.
 #[utoipa::path(
     get, path = "/api/v1/uses", operation_id = "list_uses", tag = "Releases", params(Run, Before),
     responses(
         (status = 200, body = Vec<UseInfo>, description = "At most 200, newest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Neither a consumer nor one who sees all of the program"),
-        (status = 404, body = Problem, description = "No such case for this caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not a consumer, legal officer, administrator or auditor of the program"),
+        (status = 404, body = Problem, description = "Case not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]
@@ -175,19 +175,19 @@ async fn list(
         (run, None) => app.service.uses(key, run, before).await?,
         (None, Some(case)) => app.service.uses_in_case(key, case_id(case)?, before).await?,
         (Some(_), Some(_)) => {
-            return Err(Problem::malformed("ask about a run or about a case, not about both"));
+            return Err(Problem::malformed("filter by run or by case, not both"));
         }
     };
     Ok(Json(uses.iter().map(UseInfo::from).collect()))
 }
 
-/// What a run used, as `GET` with `run`, without its name in the address.
+/// Look up what a run used. Same as `GET` with `run`, but keeps the run's name out of the URL.
 #[utoipa::path(
     post, path = "/api/v1/uses", operation_id = "find_uses", tag = "Releases", request_body = RunQuestion,
     responses(
         (status = 200, body = Vec<UseInfo>, description = "At most 200, newest first"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Neither a consumer nor one who sees all of the program"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not a consumer, legal officer, administrator or auditor of the program"),
     ),
     security(("request-token" = []))
 )]
@@ -198,15 +198,15 @@ async fn find(State(app): App, body: SignedBody) -> Result<Json<Vec<UseInfo>>, P
     Ok(Json(uses.iter().map(UseInfo::from).collect()))
 }
 
-/// Where a submission went: releases that list it, where they arrived, and runs that used it, newest first, 200
-/// at a time. Consumers see what they did with it themselves.
+/// Get the lineage of a submission: its releases, their recipients and the runs that used it,
+/// newest first, 200 at a time. Consumers see only their own activity.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/lineage", operation_id = "show_lineage", tag = "Releases",
     params(("id" = Uuid, Path, description = "Submission"), Before),
     responses(
-        (status = 200, body = LineageInfo, description = "Where it went"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 404, body = Problem, description = "No such submission for this caller"),
+        (status = 200, body = LineageInfo, description = "The submission's lineage"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
     security(("request-token" = []))
 )]

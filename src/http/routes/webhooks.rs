@@ -45,12 +45,12 @@ impl WebhookInfo {
     }
 }
 
-/// Where the caller is called: nowhere, or at one address (consumers).
+/// Get the caller's webhook, if any (consumers).
 #[utoipa::path(
     get, path = "/api/v1/webhooks", operation_id = "list_webhooks", tag = "Releases",
     responses(
-        (status = 200, body = Vec<WebhookInfo>, description = "None or one"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 200, body = Vec<WebhookInfo>, description = "The caller's webhook, if any"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a consumer"),
     ),
     security(("request-token" = []))
@@ -60,14 +60,14 @@ async fn show(State(app): App, caller: Caller) -> Result<Json<Vec<WebhookInfo>>,
     Ok(Json(told.into_iter().map(|told| WebhookInfo::of(told, None)).collect()))
 }
 
-/// Be called when a takedown case asks to remove something, at this address and no other (consumers).
+/// Register a webhook for deletion requests, replacing any existing one (consumers).
 #[utoipa::path(
     post, path = "/api/v1/webhooks", operation_id = "register_webhook", tag = "Releases",
     request_body = WebhookRequest,
     responses(
-        (status = 201, body = WebhookInfo, description = "With the secret that calls are signed with"),
-        (status = 400, body = Problem, description = "An address that is not called"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 201, body = WebhookInfo, description = "The webhook, with the secret that signs its deliveries"),
+        (status = 400, body = Problem, description = "The URL is not allowed"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a consumer"),
     ),
     security(("request-token" = []))
@@ -81,14 +81,14 @@ async fn register(
     Ok((StatusCode::CREATED, Json(WebhookInfo::of(told, Some(secret)))))
 }
 
-/// Be called no more (consumers).
+/// Remove the caller's webhook (consumers).
 #[utoipa::path(
     delete, path = "/api/v1/webhooks", operation_id = "remove_webhook", tag = "Releases",
     responses(
-        (status = 204, description = "Nobody is called, nor for what waits"),
-        (status = 401, body = Problem, description = "No acceptable token"),
+        (status = 204, description = "Removed; pending deliveries are canceled"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a consumer"),
-        (status = 404, body = Problem, description = "There is none"),
+        (status = 404, body = Problem, description = "No webhook is registered"),
     ),
     security(("request-token" = []))
 )]

@@ -122,13 +122,14 @@ struct Since {
     wait: Option<u64>,
 }
 
-/// What was taken back from releases of the caller's program. No proof that it is all: that takes the log.
+/// List recalls and suspensions in the releases of the caller's program. Only the log can prove
+/// that the list is complete.
 #[utoipa::path(
     get, path = "/api/v1/withdrawals", operation_id = "list_withdrawals", tag = "Releases", params(Begin),
     responses(
-        (status = 200, body = DispositionsInfo, description = "In the order of the log; `next` says where to go on"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Neither a consumer nor one who sees the releases of the program"),
+        (status = 200, body = DispositionsInfo, description = "In log order; `next` is the cursor for the next page"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access to the program's releases"),
     ),
     security(("request-token" = []))
 )]
@@ -143,16 +144,17 @@ async fn list(
     Ok(Json(DispositionsInfo { withdrawals, next: next.0 }))
 }
 
-/// The same as it happens: Server-Sent Events of the type `withdrawal`, each with the position of its word
-/// as id. The answer ends after some seconds; come back with `Last-Event-ID`, and nothing is missed.
+/// Stream recalls and suspensions as Server-Sent Events of the type `withdrawal`, each with the log
+/// position of its status entry as ID. The response ends after a few seconds; reconnect with
+/// `Last-Event-ID` to miss nothing.
 #[utoipa::path(
     get, path = "/api/v1/withdrawals/events", operation_id = "follow_withdrawals", tag = "Releases",
-    params(Since, ("Last-Event-ID" = Option<u64>, Header, description = "Id of the last event that came")),
+    params(Since, ("Last-Event-ID" = Option<u64>, Header, description = "ID of the last event received")),
     responses(
-        (status = 200, body = String, content_type = "text/event-stream", description = "Events; one without data only moves the id on"),
-        (status = 400, body = Problem, description = "`Last-Event-ID` is none of ours"),
-        (status = 401, body = Problem, description = "No acceptable token"),
-        (status = 403, body = Problem, description = "Neither a consumer nor one who sees the releases of the program"),
+        (status = 200, body = String, content_type = "text/event-stream", description = "An event stream; an event without data only advances the ID"),
+        (status = 400, body = Problem, description = "Invalid `Last-Event-ID`"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access to the program's releases"),
     ),
     security(("request-token" = []))
 )]
@@ -194,7 +196,7 @@ fn last_seen(headers: &HeaderMap) -> Result<Option<u64>, Problem> {
     };
     let id = id.to_str().ok().and_then(|id| id.parse().ok());
     id.map(Some).ok_or_else(|| {
-        let detail = "Last-Event-ID is not the id of an event: leave it out to begin anew";
+        let detail = "Last-Event-ID is not a valid event ID; omit it to start from the beginning";
         Problem::new(StatusCode::BAD_REQUEST, "malformed-request", "Malformed request", detail)
     })
 }
@@ -237,7 +239,7 @@ impl Telling {
             match self.service.dispositions(&self.key, self.next).await {
                 Ok(page) => self.take(&page),
                 Err(error) => {
-                    tracing::warn!(%error, "what is taken back is told later");
+                    tracing::warn!(%error, "recalls and suspensions could not be streamed");
                     return None;
                 }
             }

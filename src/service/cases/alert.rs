@@ -32,7 +32,7 @@ impl Service {
     pub(in super::super) async fn route_notices(&self) {
         let Some(notices) = self.ledger.notices() else { return };
         if let Err(error) = self.route_unrouted(notices).await {
-            tracing::warn!(%error, "public notices are routed later");
+            tracing::warn!(%error, "public notices could not be routed; will retry");
         }
     }
 
@@ -44,7 +44,7 @@ impl Service {
             after = last.opened;
             for record in &page {
                 if let Err(error) = self.route(notices, &staff, record).await {
-                    tracing::warn!(case = %record.id, %error, "a public notice is routed later");
+                    tracing::warn!(case = %record.id, %error, "a public notice could not be routed; will retry");
                 }
             }
         }

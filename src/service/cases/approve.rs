@@ -28,23 +28,29 @@ impl Service {
             reason: reason.into(),
         };
         if !matches!(record.state, CaseState::Upheld | CaseState::PartlyUpheld) {
-            return Err(refused("a decision to destroy is approved while it is upheld"));
+            return Err(refused(
+                "an erasure can be approved only while the case is upheld or partly upheld",
+            ));
         }
         if said.approves.0 != record.step_leaf {
             return Err(ServiceError::CaseMovedOn { case, state: record.state });
         }
         if record.concerned != Some(said.concerned.sha256.0) {
-            return Err(refused("the case concerns another list than the one that is approved"));
+            return Err(refused(
+                "the approval refers to a different list than the one in the case",
+            ));
         }
         let decided_by = Thumbprint(self.entry(record.step).await?.issuer);
         let decider = self.key(decided_by).await?;
         match (decider.person, key.person) {
             (Some(decider), Some(second)) if decider != second => {}
-            (Some(_), Some(_)) => return Err(refused("whoever decided cannot approve it as well")),
-            _ => return Err(refused("it must be known that both officers are different people")),
+            (Some(_), Some(_)) => {
+                return Err(refused("the officer who made the decision cannot also approve it"));
+            }
+            _ => return Err(refused("the two officers must be on record as different people")),
         }
         if self.is_party(key, &self.concerned_by(case).await?).await? {
-            return Err(refused("whoever has a part in the case takes no step in it"));
+            return Err(refused("an officer who is a party to the case cannot act on it"));
         }
         let unchanged = vec![
             Precondition::Case { case, at: record.step },

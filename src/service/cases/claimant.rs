@@ -141,7 +141,10 @@ impl Service {
             return Err(ServiceError::TooManyAnswers { limit: ANSWERS_MAX });
         }
         if !may_say(&record, &said, rules, ground)?.contains(&answer.says) {
-            let reason = format!("{:?} cannot be said now", answer.says.as_str());
+            let reason = format!(
+                "an answer of type {:?} is not accepted at this stage",
+                answer.says.as_str()
+            );
             return Err(ServiceError::CaseStep { case: record.id, state: record.state, reason });
         }
         self.store_unstated(record.id, sha256, bytes).await?;
@@ -267,18 +270,18 @@ fn problem_with(answer: &Answer, rules: &Rules, ground: &Ground) -> Option<Strin
     let Answer { says, text, fields, files } = answer;
     if text.len() > ANSWER_BYTES_MAX {
         let found = text.len();
-        return Some(format!("text has {found} bytes, at most {ANSWER_BYTES_MAX} are accepted"));
+        return Some(format!("the text has {found} bytes; the limit is {ANSWER_BYTES_MAX}"));
     }
     if *says == AnswerSays::Answer
         && text.trim().is_empty()
         && fields.is_empty()
         && files.is_empty()
     {
-        return Some("it says nothing: write a text, fill in fields or name files".into());
+        return Some("it is empty; enter text, fill in the fields or list files".into());
     }
     let in_form = || match rules.form(ground) {
         Some(form) => rules.problem_with(form, &lent(fields), true),
-        None => (!fields.is_empty()).then(|| "there is no form with fields".into()),
+        None => (!fields.is_empty()).then(|| "this answer takes no form fields".into()),
     };
     problem_in(fields).or_else(in_form).or_else(|| problem_in_files(files))
 }

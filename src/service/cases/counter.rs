@@ -69,7 +69,7 @@ impl Service {
             reason: reason.into(),
         };
         let form = self.counter_form_of(&record)?;
-        let form = form.ok_or_else(|| refused("on its ground there is no form to object by"))?;
+        let form = form.ok_or_else(|| refused("its ground does not allow a counter-notice"))?;
         self.require_counter_form(&form, said)?;
         let counters = self.ledger.parties().counters(case).await?;
         let own = || counters.iter().filter(|it| it.submission == submission);
@@ -82,7 +82,7 @@ impl Service {
             let given = self.given_to_counter(&record, submission).await?;
             self.require_step(&record, CaseState::Countered, MovedBecause::CounterNotice, &given)?;
         } else if own().any(|it| it.index >= since) {
-            return Err(refused("you objected already, and are heard"));
+            return Err(refused("you have already filed a counter-notice"));
         }
         let owner = key.key.thumbprint();
         let owned = Precondition::SubmissionOf {
@@ -182,7 +182,7 @@ impl Service {
     fn require_counter_form(&self, form: &Form, said: &CounterNotice) -> Result<(), ServiceError> {
         let malformed = |reason: String| ServiceError::Malformed { what: "counter-notice", reason };
         if said.form.as_str() != form.as_str() {
-            return Err(malformed(format!("the form is {:?}", form.as_str())));
+            return Err(malformed(format!("the required form is {:?}", form.as_str())));
         }
         let policies = self.policies();
         let fields = said.fields.iter().map(|it| (it.name.as_str(), it.text.as_str())).collect();

@@ -43,15 +43,17 @@ impl Service {
         }
         let refused = |reason: String| ServiceError::CaseStep { case, state: record.state, reason };
         if self.is_party(key, &self.concerned_by(case).await?).await? {
-            return Err(refused("whoever has a part in the case takes no step in it".into()));
+            return Err(refused("an officer who is a party to the case cannot act on it".into()));
         }
         let (deadline, clocks) = (said.deadline.as_str(), self.clocks_of(&record).await?);
         let mut named = clocks.iter().filter(|clock| clock.name == deadline);
         let due = named.find_map(|clock| clock.due_if_extended).ok_or_else(|| {
-            refused(format!("the time {deadline:?} cannot be made longer, or not any more"))
+            refused(format!(
+                "the deadline {deadline:?} cannot be extended, or can no longer be extended"
+            ))
         })?;
         if due.timestamp() != said.due.unix_seconds() {
-            return Err(refused(format!("made longer, the time {deadline:?} is over at {due}")));
+            return Err(refused(format!("the extended deadline {deadline:?} falls on {due}")));
         }
         let known = self.ledger.parties().extensions(case).await?.len();
         let unchanged = vec![

@@ -77,7 +77,7 @@ impl Service {
             if due == Due::Order || due == Due::Finish {
                 // Before, so that nothing is ordered again that waits to be carried out.
                 if let Err(error) = self.erase_due().await {
-                    tracing::warn!(%error, "orders to erase are left for later");
+                    tracing::warn!(%error, "erasure orders could not be issued; will retry");
                 }
             }
             self.follow_all(due).await?;
@@ -185,10 +185,10 @@ impl Service {
         for (order, it) in futures_util::future::join_all(orders).await.iter().zip(targets) {
             match order {
                 Err(error) if is_stopped(error) => {
-                    tracing::debug!(submission = %it.submission, "is held, or ordered before");
+                    tracing::debug!(submission = %it.submission, "erasure skipped: on legal hold or already ordered");
                 }
                 Err(error) => {
-                    tracing::warn!(submission = %it.submission, %error, "not ordered");
+                    tracing::warn!(submission = %it.submission, %error, "erasure could not be ordered");
                 }
                 Ok(()) => {}
             }
@@ -208,7 +208,7 @@ impl Service {
         let approval = approvals.last().ok_or(ServiceError::CaseStep {
             case: record.id,
             state: record.state,
-            reason: "nobody approved it".into(),
+            reason: "the erasure has not been approved by a second officer".into(),
         })?;
         Ok(Decision { case: record.id, decision: approval.approves, approval: approval.leaf })
     }
@@ -302,6 +302,6 @@ impl Service {
 
 fn noted(id: Uuid, done: Result<(), ServiceError>) {
     if let Err(error) = done {
-        tracing::warn!(%id, %error, "what is due in a case is left for later");
+        tracing::warn!(%id, %error, "a due case action failed; will retry");
     }
 }

@@ -28,7 +28,7 @@ use crate::store::{
 };
 
 /// What stands for the link once it is not kept any more.
-const YOUR_LINK: &str = "(the link in the first letter about this case)";
+const YOUR_LINK: &str = "(the link in the first e-mail about this case)";
 
 /// What a letter says besides where the case stands.
 #[derive(Clone, Copy)]

@@ -86,7 +86,8 @@ impl Service {
         if bytes.len() > LIST_BYTES_MAX {
             return Err(unusable("it is too long"));
         }
-        let form = "lines SUBMISSION or SUBMISSION SHA256, sorted, each ended by a line feed";
+        let form =
+            "one SUBMISSION or SUBMISSION SHA256 per line, sorted, each ending in a line feed";
         let concerned = read(&bytes).ok_or_else(|| unusable(form))?;
         self.require_concerned(self.office_in(caller, &record), &concerned).await?;
         let (named, bytes) = write(&concerned);
@@ -119,7 +120,7 @@ impl Service {
         let file = match self.vault.open_file(record.id, sha256, None).await {
             Ok(file) => file,
             Err(VaultError::FileUnknown { .. }) => {
-                return Err(unusable("send it first: PUT /api/v1/cases/{id}/list"));
+                return Err(unusable("upload it first: PUT /api/v1/cases/{id}/list"));
             }
             Err(error) => return Err(error.into()),
         };
@@ -127,9 +128,9 @@ impl Service {
             return Err(unusable("it is too long"));
         }
         let bytes = file.into_bytes().await.map_err(VaultError::from)?;
-        let concerned = read(&bytes).ok_or_else(|| unusable("it is not in the form of a list"))?;
+        let concerned = read(&bytes).ok_or_else(|| unusable("it is not in the list format"))?;
         if write(&concerned).0 != named {
-            return Err(unusable("it has another number of lines"));
+            return Err(unusable("its line count differs from the statement"));
         }
         self.require_concerned(self.office_in(caller, record), &concerned).await?;
         Ok(concerned)
@@ -153,9 +154,10 @@ impl Service {
             if let Some(named) = manifests.iter().find(|named| files.contains(&named.openings)) {
                 return Err(ServiceError::ConcernedList {
                     sha256: named.openings,
-                    reason: "it says which files the submission has, and goes with all of it: name the whole \
-                             submission"
-                        .into(),
+                    reason:
+                        "this file is the submission's manifest and cannot be erased on its own; \
+                         list the whole submission"
+                            .into(),
                 });
             }
         }

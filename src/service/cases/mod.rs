@@ -66,8 +66,8 @@ fn state_of(state: CaseState) -> Result<State, ServiceError> {
 }
 
 fn unruled(word: &str) -> ServiceError {
-    let reason = format!("the takedown rules in force do not know {word:?}");
-    ServiceError::Malformed { what: "takedown rules", reason }
+    let reason = format!("the current takedown policy does not define {word:?}");
+    ServiceError::Malformed { what: "takedown policy", reason }
 }
 
 /// The takedown rules of a bundle.

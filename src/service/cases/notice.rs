@@ -101,7 +101,7 @@ impl Service {
         self.authorize(Some(officer), Action::HandleCases, Thing::Program(&officer.program))?;
         self.require_form(notice, true)?;
         if notice.files.is_empty() && notice.fields.values().all(|text| text.trim().is_empty()) {
-            return Err(malformed("it says nothing: fill in what you were told"));
+            return Err(malformed("it is empty; enter the details of the notice"));
         }
         let entered = self.entered_by(officer, Some(arrival.means), Some(arrival.on))?;
         let secret = self.secret_of(arrival.form, &entered, notice).await?;
@@ -134,11 +134,9 @@ impl Service {
         // Somewhere it is tomorrow already.
         let latest = (self.clock.now() + TimeDelta::hours(14)).date_naive();
         match arrived_on {
-            Some(day) if day.0 > latest => {
-                Err(malformed("the day on which it came is still to come"))
-            }
+            Some(day) if day.0 > latest => Err(malformed("the date of receipt is in the future")),
             Some(day) if day.0.year() < ARRIVED_IN_MIN => {
-                Err(malformed("the day on which it came is too long ago: look at the year"))
+                Err(malformed("the date of receipt is too far in the past; check the year"))
             }
             _ => Ok(Entered { by: KeyId(officer.key.thumbprint()), means, arrived_on }),
         }
@@ -192,7 +190,7 @@ impl Service {
             .collect();
         let ground = rules.ground(&notice.ground).filter(|ground| rules.form(ground).is_some());
         let ground = ground
-            .ok_or_else(|| malformed(format!("the ground is one of: {}", asked.join(", "))))?;
+            .ok_or_else(|| malformed(format!("the ground must be one of: {}", asked.join(", "))))?;
         let problem = rules.form(ground).and_then(|form| {
             problem_in(&notice.fields)
                 .or_else(|| rules.problem_with(form, &lent(&notice.fields), may_lack))
@@ -215,16 +213,16 @@ pub(super) fn lent(fields: &BTreeMap<String, String>) -> BTreeMap<&str, &str> {
 pub(super) fn problem_in(fields: &BTreeMap<String, String>) -> Option<String> {
     let (name, text) = fields.iter().find(|(_, text)| text.len() > FIELD_BYTES_MAX)?;
     let found = text.len();
-    Some(format!("{name} has {found} bytes, at most {FIELD_BYTES_MAX} are accepted"))
+    Some(format!("{name} has {found} bytes; the limit is {FIELD_BYTES_MAX}"))
 }
 
 /// What is wrong with digests of files.
 pub(super) fn problem_in_files(files: &[String]) -> Option<String> {
     if files.len() > FILES_MAX {
-        return Some(format!("{} files are named, at most {FILES_MAX} are accepted", files.len()));
+        return Some(format!("{} files are listed; the limit is {FILES_MAX}", files.len()));
     }
     let other = files.iter().find(|hex| Hash::from_hex(hex).is_none())?;
-    Some(format!("{other:?} is no SHA-256 in lowercase hex"))
+    Some(format!("{other:?} is not a SHA-256 hash in lowercase hex"))
 }
 
 /// All that is kept of a case link.

@@ -79,11 +79,11 @@ impl Service {
         let rules = rules_of(&policies)?;
         if rules.ground(ground).is_none() {
             let known: Vec<&str> = rules.grounds().iter().map(|it| it.as_str()).collect();
-            return Err(malformed(format!("the ground is one of: {}", known.join(", "))));
+            return Err(malformed(format!("the ground must be one of: {}", known.join(", "))));
         }
         if received.trim().is_empty() || received.len() > RECEIVED_BYTES_MAX {
             return Err(malformed(format!(
-                "say what was received, in at most {RECEIVED_BYTES_MAX} bytes"
+                "describe what was received, in at most {RECEIVED_BYTES_MAX} bytes"
             )));
         }
         let new = NewCase {
@@ -124,7 +124,7 @@ impl Service {
             return;
         }
         if let Err(error) = self.destroyer().unopened_case(case).await {
-            tracing::warn!(%case, %error, "something is left of a case that was not opened");
+            tracing::warn!(%case, %error, "could not clean up after a case that failed to open");
         }
     }
 

@@ -171,7 +171,7 @@ impl Service {
             self.add_leads(case, named.iter().map(|it| it.id).collect()).await
         };
         if let Err(error) = noted.await {
-            tracing::warn!(%case, %error, "what a notice names is noted later");
+            tracing::warn!(%case, %error, "the content that a notice identifies could not be recorded; will retry");
         }
     }
 

@@ -61,7 +61,7 @@ impl Service {
         let rules = rules_of(&policies)?;
         let ground = rules.ground(&record.ground).ok_or_else(|| unruled(&record.ground))?;
         if said.ground.as_str() != record.ground {
-            let reason = format!("the case is on the ground {:?}", record.ground);
+            let reason = format!("the ground of this case is {:?}", record.ground);
             return Err(ServiceError::Malformed { what: "ground", reason });
         }
         let new_list = match said.concerned {
@@ -134,7 +134,9 @@ impl Service {
             case: record.id,
             state: record.state,
             reason: format!(
-                "nobody objected for {first}{}: weigh both sides (quarantined, reviewing), and uphold it for what stays locked",
+                "no counter-notice was filed for {first}{}; return the case to review \
+                 (quarantined, then reviewing) and uphold it for the content that stays \
+                 quarantined",
                 match others.len() {
                     1 => String::new(),
                     all => format!(" and {} more", all - 1),
@@ -154,17 +156,18 @@ impl Service {
         let (says, way_on) = match (record.state, said.to) {
             (CaseState::Countered, CaseState::Restored) => (
                 AnswerSays::ActionFiled,
-                "a court was asked: keep it locked (propagating, action-filed), or weigh both sides \
-                 (quarantined)",
+                "the claimant has filed a court action; keep the content restricted \
+                 (propagating, action-filed) or return the case to review (quarantined)",
             ),
             (_, CaseState::Remediating) if said.statement.is_none() => (
                 AnswerSays::ObjectionWithdrawn,
-                "the objection was taken back: take another step, or say in a statement of reasons \
-                 why it is destroyed all the same",
+                "the claimant withdrew the notice; choose another step, or explain in a \
+                 statement of reasons why the content must still be erased",
             ),
             (CaseState::NeedsInfo, CaseState::Rejected) if said.reason.as_str() == NO_ANSWER => (
                 AnswerSays::FileSent,
-                "a file was sent since the question: look at it, and give another reason",
+                "the claimant attached a file after the request for information; review it and \
+                 give a different reason",
             ),
             _ => return Ok(None),
         };
@@ -196,7 +199,7 @@ impl Service {
         Err(ServiceError::CaseStep {
             case: record.id,
             state: record.state,
-            reason: "the statement of reasons must name the other case by its number".into(),
+            reason: "the statement of reasons must include the ID of the other case".into(),
         })
     }
 

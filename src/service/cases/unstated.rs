@@ -35,7 +35,7 @@ impl Service {
     /// before. If that cannot be noted, the next start finds it out.
     pub(super) async fn note_stated(&self, case: Uuid, files: &[Hash]) {
         if let Err(error) = self.ledger.parties().forget_unstated(case, files).await {
-            tracing::warn!(%case, %error, "files of a case are looked at again at the next start");
+            tracing::warn!(%case, %error, "case attachments could not be checked; will retry at the next start");
         }
     }
 
@@ -53,10 +53,10 @@ impl Service {
             match self.destroy_unnamed(case, &files).await {
                 Ok(0) => {}
                 Ok(destroyed) => {
-                    tracing::warn!(%case, destroyed, "destroyed files that no statement names");
+                    tracing::warn!(%case, destroyed, "erased files that no statement refers to");
                 }
                 Err(error) => {
-                    tracing::warn!(%case, %error, "files that no statement names stay for now");
+                    tracing::warn!(%case, %error, "files that no statement refers to could not be erased yet");
                 }
             }
         }

@@ -251,8 +251,7 @@ impl Service {
             None => self.program(&caller.program).await?.id,
         };
         let note = format!("Ban lifted {sha256}: {}", reason.trim());
-        let note =
-            Line::new(&note).map_err(|_| malformed("give it in at most 120 characters".into()))?;
+        let note = Line::new(&note).map_err(|_| malformed("use at most 120 characters".into()))?;
         let stated = Stated { purpose: Some(AccessPurpose::Case), note: Some(note), session };
         self.note_access(caller, record, (AccessAct::View, AccessObject::Record), &stated).await?;
         self.decide_again(store.lift(ban.fingerprint, sha256).await?).await;

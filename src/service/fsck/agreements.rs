@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Of rows whose statement is another one.
-const NOT_SAID: &str = "the entry there says no such thing that can be read";
+const NOT_SAID: &str = "its log entry is not a matching, readable statement";
 
 impl Check<'_> {
     /// Compares agreements and acceptances with what was said of them, and opens the texts.
@@ -98,12 +98,12 @@ impl Check<'_> {
         let (program, sha256) = (Uuid::from_slice(program).ok()?, Hash::from_slice(sha256)?);
         let key = match self.subject.vault?.existing_key(program).await {
             Ok(key) => key,
-            Err(error) => return Some(format!("its text cannot be opened: {error}")),
+            Err(error) => return Some(format!("its text cannot be decrypted: {error}")),
         };
         match open_payload(&key, program, &sha256, text) {
             Ok(text) if Hash::of(&text) == sha256 => None,
-            Ok(_) => Some("its text has another SHA-256".to_owned()),
-            Err(error) => Some(format!("its text cannot be opened: {error}")),
+            Ok(_) => Some("its text has a different SHA-256 hash".to_owned()),
+            Err(error) => Some(format!("its text cannot be decrypted: {error}")),
         }
     }
 
@@ -115,7 +115,7 @@ impl Check<'_> {
 
     fn tell_missing(&mut self, table: &'static str, missing: &BTreeSet<u64>) {
         for index in missing {
-            let problem = "is missing, but the entry there says it";
+            let problem = "is missing, but the log entry at that position records it";
             self.findings.report(Place::row(table, index), problem);
         }
     }

@@ -49,8 +49,10 @@ impl Check<'_> {
             return Ok(Some("the log had no checkpoint of that size"));
         };
         let found = cosigned(origin, root, row);
-        Ok((found != Some(row.cosigned_at))
-            .then_some("it is no signature of that witness and time on the log's checkpoint"))
+        Ok((found != Some(row.cosigned_at)).then_some(
+            "it is not a valid signature by that witness, at that time, on the log's \
+                 checkpoint",
+        ))
     }
 }
 

@@ -78,7 +78,8 @@ impl Check<'_> {
                 && found != named
             {
                 let (found, named) = (found.thumbprint(), named.thumbprint());
-                let problem = format!("it is the key {found}, the log's first entry names {named}");
+                let problem =
+                    format!("it is the key {found}, but the log's first entry names {named}");
                 self.findings.report(Place::whole(file), problem);
             }
         }
@@ -133,25 +134,32 @@ impl Check<'_> {
             let place = || Place::row("policy_versions", known.index);
             let Some(row) = i64::try_from(known.index).ok().and_then(|index| rows.remove(&index))
             else {
-                self.findings.report(place(), "is missing, but the entry there adopted one");
+                self.findings.report(
+                    place(),
+                    "is missing, but the log entry at that position adopted a policy",
+                );
                 continue;
             };
             if row.version != version {
                 let problem = format!(
-                    "its version is {}, counted from the start it is {version}",
+                    "its version is {}, but the log makes it version {version}",
                     row.version
                 );
                 self.findings.report(place(), problem);
             }
             if let Some(digest) = known.digest.filter(|digest| row.digest != digest.as_bytes()) {
-                let problem =
-                    format!("its digest is {}, the entry says {digest}", hex::encode(&row.digest));
+                let problem = format!(
+                    "its digest is {}, but the entry says {digest}",
+                    hex::encode(&row.digest)
+                );
                 self.findings.report(place(), problem);
             }
         }
         for index in rows.keys() {
-            self.findings
-                .report(Place::row("policy_versions", index), "the entry there adopted no policy");
+            self.findings.report(
+                Place::row("policy_versions", index),
+                "the log entry at that position did not adopt a policy",
+            );
         }
         Ok(())
     }
@@ -181,7 +189,7 @@ impl Check<'_> {
             Some((first, issuer)) => {
                 if *first != row.opened {
                     let problem = format!(
-                        "opened_index is {}, the first entry about it is {first}",
+                        "opened_index is {}, but the first entry about it is {first}",
                         row.opened
                     );
                     self.findings.report(place(), problem);
@@ -260,7 +268,7 @@ impl Check<'_> {
 
     async fn invitations(&mut self) -> Result<(), StoreError> {
         for code in self.subject.ledger.invitations_of_nobody(ROWS_PER_PAGE).await? {
-            let problem = "it was made or used by a key that is not enrolled";
+            let problem = "it was created or used by a key that is not enrolled";
             self.findings.report(Place::row("invitations", hex::encode(code)), problem);
         }
         Ok(())
@@ -268,7 +276,7 @@ impl Check<'_> {
 
     async fn drafts(&mut self) -> Result<(), StoreError> {
         for submission in self.subject.ledger.drafts_of_nobody(ROWS_PER_PAGE).await? {
-            let problem = "it was begun by a key that is not enrolled";
+            let problem = "it was started by a key that is not enrolled";
             self.findings.report(Place::bytes("drafts", &submission), problem);
         }
         Ok(())
@@ -299,7 +307,9 @@ impl Check<'_> {
                 };
                 match open_payload(&key, subject, &digest, &row.body) {
                     Ok(bytes) if Hash::of(&bytes) == digest => {}
-                    Ok(_) => self.findings.report(place(), "its bytes have another SHA-256"),
+                    Ok(_) => {
+                        self.findings.report(place(), "its content has a different SHA-256 hash")
+                    }
                     Err(error) => self.findings.report(place(), error),
                 }
             }
@@ -315,17 +325,17 @@ fn owner_problems(row: &RawSubmission, first: i64, issuer: &[u8], facts: &Facts)
     if owner.is_none_or(|owner| owner.0.as_bytes().as_slice() != row.owner) {
         let (found, signer) = (key_text(&row.owner), key_text(issuer));
         problems.push(match owner.filter(|owner| Some(*owner) != opened_by) {
-            None => format!("its owner is {found}, entry {first} was signed by {signer}"),
+            None => format!("its owner is {found}, but entry {first} was signed by {signer}"),
             Some(owner) => format!(
-                "its owner is {found}, entry {first} was signed by {signer}, which {owner} took \
-                 over from"
+                "its owner is {found}, but entry {first} was signed by {signer}, which {owner} \
+                 replaced"
             ),
         });
     }
     let known = owner.and_then(|owner| facts.keys.get(&owner)?.details.as_ref());
     if let Some(details) = known.filter(|details| details.program != row.program) {
         let (found, required) = (&row.program, &details.program);
-        problems.push(format!("program is {found:?}, its owner's is {required:?}"));
+        problems.push(format!("program is {found:?}, but its owner's is {required:?}"));
     }
     problems
 }
@@ -336,7 +346,7 @@ fn key_problems(row: &RawKey, known: &KnownKey, stands_in_for: Option<Thumbprint
     let position = |index: u64| i64::try_from(index).unwrap_or(i64::MAX);
     if row.enrolled != position(known.enrolled) {
         problems.push(format!(
-            "enrolled_index is {}, entry {} enrolled it",
+            "enrolled_index is {}, but entry {} enrolled it",
             row.enrolled, known.enrolled
         ));
     }
@@ -345,13 +355,15 @@ fn key_problems(row: &RawKey, known: &KnownKey, stands_in_for: Option<Thumbprint
             index.map_or_else(|| "never".into(), |index| format!("by entry {index}"))
         };
         let (found, said) = (text(row.revoked), text(known.revoked.map(position)));
-        problems.push(format!("it is recorded as revoked {found}, the entries revoke it {said}"));
+        problems.push(format!(
+            "its revocation is recorded as \"{found}\", but the log says \"{said}\""
+        ));
     }
     // Erasing who holds a key changes it without an entry, once.
     let erased = i64::from(row.holder_may_be_erased);
     if !(known.changes..=known.changes + erased).contains(&row.version) {
         problems.push(format!(
-            "version is {}, entries changed it {} times",
+            "version is {}, but entries changed it {} times",
             row.version, known.changes
         ));
     }
@@ -362,7 +374,7 @@ fn key_problems(row: &RawKey, known: &KnownKey, stands_in_for: Option<Thumbprint
     if let Some(details) = &known.details {
         if row.roles != details.roles.to_words() {
             problems.push(format!(
-                "roles are {:?}, its entry says {:?}",
+                "roles are {:?}, but its entry says {:?}",
                 row.roles,
                 details.roles.to_words()
             ));
@@ -371,11 +383,12 @@ fn key_problems(row: &RawKey, known: &KnownKey, stands_in_for: Option<Thumbprint
         if row.replaces.as_deref() != lost {
             let text = |key: Option<&[u8]>| key.map_or_else(|| "none".into(), key_text);
             let (found, said) = (text(row.replaces.as_deref()), text(lost));
-            problems.push(format!("the lost key it replaces is {found}, its entry says {said}"));
+            problems
+                .push(format!("the lost key it replaces is {found}, but its entry says {said}"));
         }
         if row.program != details.program {
             problems.push(format!(
-                "program is {:?}, its entry says {:?}",
+                "program is {:?}, but its entry says {:?}",
                 row.program, details.program
             ));
         }

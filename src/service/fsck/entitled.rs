@@ -15,22 +15,24 @@ use crate::store::ledger::Roles;
 /// Why a statement is not its issuer's to make.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Unentitled {
-    #[error("a {kind} is made by the service, this one by the key {issuer}")]
+    #[error("a {kind} must be signed by the service, but this one is signed by the key {issuer}")]
     NotTheService { kind: StatementKind, issuer: Thumbprint },
-    #[error("a {kind} is made by a member, this one by the service")]
+    #[error("a {kind} must be signed by a member, but this one is signed by the service")]
     NotAMember { kind: StatementKind },
-    #[error("a {kind} takes the role {required}, the key {issuer} was enrolled as {found}")]
+    #[error("a {kind} requires the role {required}, but the key {issuer} was enrolled as {found}")]
     RoleMissing { kind: StatementKind, required: String, issuer: Thumbprint, found: String },
-    #[error("it is signed by the key {issuer}, the submission was opened by {owner}")]
+    #[error("it is signed by the key {issuer}, but the submission was created by {owner}")]
     NotTheOwner { issuer: Thumbprint, owner: Thumbprint },
     #[error(
-        "it is signed by a key that stands in for the lost one {lost}: that may withdraw what was \
-         submitted with the lost key, and attest to none of it"
+        "it is signed by the replacement for the lost key {lost}, which may withdraw that key's \
+         submissions but not attest to them"
     )]
     ReplacementAttests { lost: Thumbprint },
-    #[error("the reviewer's key {issuer} and the contractor's, {owner}, are of one holder")]
+    #[error(
+        "the reviewer's key {issuer} and the contractor's key {owner} belong to the same person"
+    )]
     OwnReview { issuer: Thumbprint, owner: Thumbprint },
-    #[error("the officer's key {issuer} and the lost one {lost} are of one holder")]
+    #[error("the officer's key {issuer} and the lost key {lost} belong to the same person")]
     OwnKeyApproved { issuer: Thumbprint, lost: Thumbprint },
 }
 

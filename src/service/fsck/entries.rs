@@ -100,14 +100,14 @@ impl Check<'_> {
         }
         for (index, subject) in std::mem::take(&mut facts.missing) {
             if !facts.is_erased(index, subject) {
-                let problem = "is missing, and nothing erased it";
+                let problem = "is missing, but was never erased";
                 self.findings.report(Place::row("payloads", index), problem);
             }
         }
         let end = i64::try_from(extent.entries_end).unwrap_or(i64::MAX);
         for index in self.subject.ledger.payloads_outside(0, end, super::ROWS_PER_PAGE).await? {
             self.findings
-                .report(Place::row("payloads", index), "there is no entry with this position");
+                .report(Place::row("payloads", index), "there is no entry at this position");
         }
         Ok(())
     }
@@ -364,7 +364,8 @@ fn number(index: u64) -> i64 {
 fn require_place(index: u64, found: ContentType, findings: &mut crate::log::fsck::Findings) {
     if (index == 0) != (found == ContentType::Genesis) {
         let problem = format!(
-            "a statement of type {} cannot be here: genesis is entry 0 alone",
+            "a statement of type {} is not allowed here: entry 0, and only entry 0, is the \
+             genesis entry",
             found.as_str()
         );
         findings.report(Place::row("entries", index), problem);
@@ -385,10 +386,9 @@ fn examine(row: Row, origin: Option<&str>) -> Examined {
     };
     let Some(entry) = entry else {
         if payload.is_some() {
-            examined.problems.push((
-                Place::row("payloads", index),
-                "there is no entry with this position".into(),
-            ));
+            examined
+                .problems
+                .push((Place::row("payloads", index), "there is no entry at this position".into()));
         }
         return examined;
     };
@@ -401,7 +401,9 @@ fn examine(row: Row, origin: Option<&str>) -> Examined {
             examined.problems.extend(problems.into_iter().map(|problem| (place(), problem)));
             examined.statement = Some(statement);
         }
-        Err(error) => examined.problems.push((place(), format!("its bytes are no entry: {error}"))),
+        Err(error) => {
+            examined.problems.push((place(), format!("its bytes are not a valid entry: {error}")))
+        }
     }
     examine_payload(&mut examined, payload);
     examined
@@ -411,14 +413,19 @@ fn columns(row: &RawEntry, statement: &SignedStatement, origin: Option<&str>) ->
     let header = statement.header();
     let mut problems = Vec::new();
     if statement.entry_bytes() != row.entry {
-        problems.push("its bytes are not in the one form that entries have".into());
+        problems.push("its bytes are not in canonical form".into());
     }
     if let Some(origin) = origin.filter(|origin| *origin != header.audience) {
-        problems.push(format!("it is for the log {:?}, this is {origin:?}", header.audience));
+        problems.push(format!(
+            "it is addressed to the log {:?}, but this log is {origin:?}",
+            header.audience
+        ));
     }
     if row.issued_at != header.issued_at {
-        problems
-            .push(format!("issued_at is {}, the entry says {}", row.issued_at, header.issued_at));
+        problems.push(format!(
+            "issued_at is {}, but the entry says {}",
+            row.issued_at, header.issued_at
+        ));
     }
     let subject: &[u8] = match &header.subject {
         StatementSubject::Submission(id) => id.as_bytes(),
@@ -426,21 +433,21 @@ fn columns(row: &RawEntry, statement: &SignedStatement, origin: Option<&str>) ->
     };
     if row.subject != subject {
         problems.push(format!(
-            "subject is {}, the entry says {}",
+            "subject is {}, but the entry says {}",
             hex::encode(&row.subject),
             header.subject.uri()
         ));
     }
     if row.issuer != header.issuer.0.as_bytes() {
         problems.push(format!(
-            "issuer is {}, the entry says {}",
+            "issuer is {}, but the entry says {}",
             hex::encode(&row.issuer),
             header.issuer
         ));
     }
     if row.content_type != header.content_type.as_str() {
         let (found, said) = (&row.content_type, header.content_type.as_str());
-        problems.push(format!("content_type is {found:?}, the entry says {said:?}"));
+        problems.push(format!("content_type is {found:?}, but the entry says {said:?}"));
     }
     problems
 }
@@ -457,13 +464,13 @@ fn examine_payload(examined: &mut Examined, payload: Option<RawPayload>) {
         let kind = if sealed { "sealed" } else { "published" };
         examined
             .problems
-            .push((place, format!("it is marked wrongly: payloads of this type are {kind}")));
+            .push((place, format!("it is marked incorrectly: payloads of this type are {kind}")));
         return;
     }
     let digest = statement.payload_digest();
     if row.digest != digest.as_bytes() {
         let problem =
-            format!("digest is {}, the entry commits to {digest}", hex::encode(&row.digest));
+            format!("digest is {}, but the entry commits to {digest}", hex::encode(&row.digest));
         examined.problems.push((place.clone(), problem));
     }
     if sealed {
@@ -484,13 +491,15 @@ pub(super) fn fitting(
 ) -> Result<Payload, String> {
     let (found, required) = (Hash::of(bytes), statement.payload_digest());
     if found != required {
-        return Err(format!("its bytes have SHA-256 {found}, the entry commits to {required}"));
+        return Err(format!(
+            "its content has SHA-256 {found}, but the entry commits to {required}"
+        ));
     }
-    let payload =
-        Payload::parse(bytes, sealed).map_err(|error| format!("it is no payload: {error}"))?;
+    let payload = Payload::parse(bytes, sealed)
+        .map_err(|error| format!("it is not a valid payload: {error}"))?;
     payload
         .check(statement.header())
-        .map_err(|error| format!("it does not fit its entry: {error}"))?;
+        .map_err(|error| format!("it does not match its entry: {error}"))?;
     Ok(payload)
 }
 
@@ -524,7 +533,7 @@ pub(super) fn open(
     let required = sealing_id(statement.header().subject, &payload);
     match *under == required || *under == sealed_under(statement.header().subject) {
         true => Ok(payload),
-        false => Err(format!("it is sealed under the key of {under}, not of {required}")),
+        false => Err(format!("it is encrypted with the key of {under} instead of {required}")),
     }
 }
 

@@ -110,10 +110,11 @@ pub(super) struct GenesisKeys {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Unauthorized {
     #[error(
-        "statements of type {content_type} are made by the service, this one by the key {issuer}"
+        "statements of type {content_type} must be signed by the service, but this one is signed \
+         by the key {issuer}"
     )]
     NotTheService { content_type: &'static str, issuer: Thumbprint },
-    #[error("it is signed by the key {issuer}, which no entry before it enrolled")]
+    #[error("it is signed by the key {issuer}, which no earlier entry enrolled")]
     NotEnrolled { issuer: Thumbprint },
     #[error("it is signed by the key {issuer}, which entry {revoked} had revoked")]
     Revoked { issuer: Thumbprint, revoked: u64 },

@@ -43,7 +43,7 @@ impl Check<'_> {
 
     async fn parts_of_nothing(&mut self) -> Result<(), StoreError> {
         for object in self.subject.ledger.parts_of_nothing(ROWS_PER_PAGE).await? {
-            let problem = "its parts are on record, but no file or upload has it";
+            let problem = "its parts are recorded, but it belongs to no file or upload";
             self.findings.report(Place::bytes("parts", &object), problem);
         }
         Ok(())
@@ -60,7 +60,7 @@ impl Check<'_> {
             for subject in &page {
                 let place = || Place::bytes("submission_keys", subject);
                 match Uuid::from_slice(subject) {
-                    Err(_) => self.findings.report(place(), "its id is malformed"),
+                    Err(_) => self.findings.report(place(), "its ID is malformed"),
                     Ok(id) => {
                         match vault.existing_key(id).await {
                             // What was erased, or left without a statement. Where something is on
@@ -79,7 +79,7 @@ impl Check<'_> {
             }
         }
         let mut after: Option<Vec<u8>> = None;
-        let mut orphans = Orphans::new("object_keys", "the key of no file or upload");
+        let mut orphans = Orphans::new("object_keys", "the key belongs to no file or upload");
         loop {
             let page = keyring.object_keys(after.as_deref(), OBJECTS_PER_QUESTION as u32).await?;
             let Some(last) = page.last() else { break };
@@ -155,7 +155,7 @@ impl Check<'_> {
                 (Place::bytes("submission", &found), Place::bytes("submission", subject));
             self.findings.report(
                 place,
-                format_args!("it is filed under {found}, its file belongs to {required}"),
+                format_args!("it is stored under {found}, but its file belongs to {required}"),
             );
         }
         Ok(())
@@ -205,7 +205,7 @@ impl Check<'_> {
             Ok(received) if i64::try_from(received) == Ok(row.received) => {}
             Ok(received) => {
                 let problem =
-                    format!("received is {}, its parts have {received} bytes", row.received);
+                    format!("received is {}, but its parts have {received} bytes", row.received);
                 self.findings.report(place(), problem);
             }
             Err(error) => self.broken(place(), &error),
@@ -283,7 +283,8 @@ impl Check<'_> {
 
     /// Objects that no record names: left by a crash between writing and recording.
     async fn orphans(&mut self, vault: &Vault) -> Result<(), StoreError> {
-        let mut orphans = Orphans::new("objects", "no record names it; a crash may have left it");
+        let mut orphans =
+            Orphans::new("objects", "no record refers to it; it may be left over from a crash");
         let mut listed = vault.stored_parts().chunks(OBJECTS_PER_QUESTION);
         while let Some(parts) = listed.next().await {
             let mut objects = Vec::with_capacity(parts.len());
@@ -335,7 +336,7 @@ impl Orphans {
         if let Some(more) = self.count.checked_sub(ORPHANS_NAMED_MAX).filter(|more| *more > 0) {
             check.findings.note(
                 Place::whole(self.kind),
-                format_args!("and {more} more that no record names"),
+                format_args!("and {more} more that no record refers to"),
             );
         }
     }

@@ -238,7 +238,7 @@ impl HoldTold {
 
 pub(super) fn different(same: &[(&str, bool)]) -> Vec<String> {
     let different = same.iter().filter(|(_, same)| !same);
-    different.map(|(column, _)| format!("{column} is not what its statements come to")).collect()
+    different.map(|(column, _)| format!("{column} does not match its statements")).collect()
 }
 
 impl Check<'_> {
@@ -310,7 +310,7 @@ impl Check<'_> {
             },
         };
         let Some(told) = told else {
-            return Ok(vec!["its list is not the one that statements name".to_owned()]);
+            return Ok(vec!["its list is not the one that its statements refer to".to_owned()]);
         };
         let mut rows: BTreeMap<Vec<u8>, Option<Vec<u8>>> = rows.into_iter().collect();
         let mut problems = Vec::new();
@@ -325,7 +325,7 @@ impl Check<'_> {
             };
             if !same {
                 let id = it.submission;
-                problems.push(format!("{id} is not there as the list of the case names it"));
+                problems.push(format!("{id} is not recorded as the list of the case specifies"));
             }
         }
         let others = rows.keys().map(hex::encode);
@@ -345,7 +345,7 @@ impl Check<'_> {
                 let known = Uuid::from_slice(&id).is_ok_and(|id| facts.matters.contains(&id));
                 if let Some(table) = TABLES.into_iter().find(|it| *it == table && !known) {
                     let problem = match table {
-                        "programs" => "no statement says how long it keeps content",
+                        "programs" => "no statement sets its retention period",
                         _ => "no statement opened it",
                     };
                     self.findings.report(Place::bytes(table, &id), problem);

@@ -54,7 +54,7 @@ impl Check<'_> {
                 let known = Hash::from_slice(&row.leaf).map(|leaf| (position, leaf));
                 let in_journal = known.is_some_and(|order| journalled.contains(&order));
                 if self.subject.journal.is_some() && row.journalled && !in_journal {
-                    problems.push("the erasure journal does not have it, though it had".into());
+                    problems.push("it has disappeared from the erasure journal".into());
                 }
                 for problem in problems {
                     self.findings.report(Place::row("erasures", row.ordered), problem);
@@ -62,11 +62,14 @@ impl Check<'_> {
             }
         }
         for index in unrecorded {
-            let problem = "is missing, but the entry there ordered it";
+            let problem = "is missing, but the log entry at that position ordered it";
             self.findings.report(Place::row("erasures", index), problem);
         }
         for record in journal.iter().filter(|it| !facts.orders.contains(&it.ordered.0)) {
-            let problem = format!("it has an order at entry {}, the log has none", record.ordered);
+            let problem = format!(
+                "it has an erasure order at entry {}, but the log has none",
+                record.ordered
+            );
             self.findings.report(Place::whole("erasure journal"), problem);
         }
         Ok(())
@@ -82,7 +85,9 @@ impl Check<'_> {
             Payload::ErasureOrdered(order) => Some((said.leaf_hash, order.body().clone())),
             _ => None,
         }) else {
-            return Ok(vec!["the entry there is no order that can be read".into()]);
+            return Ok(vec![
+                "the log entry at that position is not a readable erasure order".into(),
+            ]);
         };
         let mut same = vec![
             ("order_leaf", leaf == row.leaf),
@@ -101,7 +106,7 @@ impl Check<'_> {
             same.push(("refused_files", self.refuses(&order).await?));
         }
         let different = same.into_iter().filter(|(_, same)| !same);
-        Ok(different.map(|(what, _)| format!("{what} is not what its statements say")).collect())
+        Ok(different.map(|(what, _)| format!("{what} does not match its statements")).collect())
     }
 
     /// Whether single files that were erased are kept from coming back.

@@ -48,7 +48,9 @@ impl Check<'_> {
                 let place = Place::row("key_approvals", row.index);
                 let index = u64::try_from(row.index).unwrap_or(u64::MAX);
                 match facts.approvals.get(&index) {
-                    None => self.findings.report(place, "the entry there approves no key"),
+                    None => self
+                        .findings
+                        .report(place, "the log entry at that position does not approve a key"),
                     Some(known) => {
                         let same = |key: Thumbprint, column: &[u8]| key.0.as_bytes() == column;
                         let RawApproval { lost, replacement, officer, .. } = &row;
@@ -56,7 +58,7 @@ impl Check<'_> {
                             && same(known.officer, officer)
                             && known.replacement.is_none_or(|key| same(key, replacement));
                         if !agrees {
-                            self.findings.report(place, "it is not what the entry there says");
+                            self.findings.report(place, "it does not match its log entry");
                         }
                     }
                 }
@@ -64,7 +66,7 @@ impl Check<'_> {
             }
         }
         for index in facts.approvals.keys().filter(|index| !seen.contains(index)) {
-            let problem = "is missing, but the entry there approves a key";
+            let problem = "is missing, but the log entry at that position approves a key";
             self.findings.report(Place::row("key_approvals", index), problem);
         }
         Ok(())
@@ -86,7 +88,8 @@ impl Check<'_> {
                 for_this.map(|approval| facts.first_key(approval.officer)).collect();
             if officers.len() < OFFICERS_REQUIRED {
                 let problem = format!(
-                    "it replaces the lost key {lost}, which {} of {OFFICERS_REQUIRED} officers approved before",
+                    "it replaces the lost key {lost}, but only {} of {OFFICERS_REQUIRED} \
+                     officers had approved",
                     officers.len()
                 );
                 self.findings.report(Place::row("entries", known.enrolled), problem);
@@ -124,7 +127,7 @@ impl Check<'_> {
         let place = Place::bytes(table, &row.id);
         let Some(vault) = self.subject.vault else { return };
         let Ok(id) = Uuid::from_slice(&row.id) else {
-            return self.findings.report(place, "its id is malformed");
+            return self.findings.report(place, "its ID is malformed");
         };
         let key = match vault.existing_key(id).await {
             Ok(key) => key,
@@ -137,22 +140,22 @@ impl Check<'_> {
         };
         match open_payload(&key, id, &digest, body) {
             Ok(bytes) if Hash::of(&bytes) == digest => {}
-            Ok(_) => self.findings.report(place, "its profile has another SHA-256"),
+            Ok(_) => self.findings.report(place, "its profile has a different SHA-256 hash"),
             Err(error) => self.findings.report(place, error),
         }
     }
 
     async fn links(&mut self) -> Result<(), StoreError> {
         for key in self.subject.ledger.keys_of_nothing(ROWS_PER_PAGE).await? {
-            let problem = "it is for a program, or of a person, that is not on record";
+            let problem = "it refers to a program or person that is not on record";
             self.findings.report(Place::row("signing_keys", key_text(&key)), problem);
         }
         for identity in self.subject.ledger.identities_of_nobody(ROWS_PER_PAGE).await? {
-            let problem = "it is of a person who is not on record";
+            let problem = "it refers to a person who is not on record";
             self.findings.report(Place::bytes("identities", &identity), problem);
         }
         for session in self.subject.ledger.sessions_of_nobody(ROWS_PER_PAGE).await? {
-            let problem = "it is of a key that is not enrolled, or has ended";
+            let problem = "it refers to a key that is not enrolled or no longer active";
             self.findings.report(Place::bytes("sessions", &session), problem);
         }
         Ok(())
@@ -172,13 +175,13 @@ impl Check<'_> {
                 let digest = Hash::of(&row.bytes);
                 if digest.as_bytes() != row.sha256.as_slice() {
                     let place = Place::bytes("policy_files", &row.sha256);
-                    self.findings.report(place, "its bytes have another SHA-256");
+                    self.findings.report(place, "its content has a different SHA-256 hash");
                 }
                 missing.remove(&digest);
             }
         }
         for digest in missing {
-            let problem = "is missing, but a policy version names it";
+            let problem = "is missing, but a policy version refers to it";
             self.findings.report(Place::row("policy_files", digest), problem);
         }
         Ok(())

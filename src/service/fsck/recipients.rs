@@ -64,7 +64,7 @@ impl Check<'_> {
         let rows = self.subject.ledger.downloads(id).await?;
         let rows = rows.iter().map(|(key, index)| Some((holder(key)?, *index)));
         if rows.collect::<Option<BTreeSet<_>>>() != Some(told.downloads) {
-            let problem = "they are not those who took it along by its statements";
+            let problem = "they do not match the downloads in the log";
             self.findings.report(Place::row("release_downloads", id), problem);
         }
         let rows = self.subject.ledger.purges(id).await?;
@@ -72,7 +72,7 @@ impl Check<'_> {
             Some(((holder(key)?, Uuid::from_slice(submission).ok()?), *index))
         });
         if rows.collect::<Option<BTreeMap<_, _>>>() != Some(told.purges) {
-            let problem = "it is not what recipients confirmed to be gone";
+            let problem = "it does not match the recipients' deletion confirmations";
             self.findings.report(Place::row("release_purges", id), problem);
         }
         Ok(())

@@ -37,7 +37,7 @@ impl KnownRelease {
             ]);
         }
         let different = same.into_iter().filter(|(_, same)| !same);
-        different.map(|(column, _)| format!("{column} is not what its statement says")).collect()
+        different.map(|(column, _)| format!("{column} does not match its statement")).collect()
     }
 }
 
@@ -66,7 +66,7 @@ impl Check<'_> {
             for row in page {
                 let id = Uuid::from_slice(&row.id).unwrap_or_default();
                 let Some(known) = missing.remove(&id) else {
-                    let problem = "no statement made this release";
+                    let problem = "no statement created this release";
                     self.findings.report(Place::bytes("releases", &row.id), problem);
                     continue;
                 };
@@ -82,7 +82,7 @@ impl Check<'_> {
             }
         }
         for (id, known) in missing {
-            let problem = format!("is missing, but entry {} made it", known.index);
+            let problem = format!("is missing, but entry {} created it", known.index);
             self.findings.report(Place::row("releases", id), problem);
         }
         Ok(())
@@ -115,7 +115,8 @@ impl Check<'_> {
 
     async fn clearances(&mut self) -> Result<(), StoreError> {
         for submission in self.subject.ledger.clearances_apart(ROWS_PER_PAGE).await? {
-            let problem = "it is cleared, but not by a decision that is an entry about it";
+            let problem =
+                "it is marked as cleared, but the log has no such clearance decision for it";
             self.findings.report(Place::bytes("clearances", &submission), problem);
         }
         Ok(())

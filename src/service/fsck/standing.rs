@@ -110,9 +110,8 @@ impl Standing {
             ("published_purposes", row.published_purposes == i64::from(purposes.bits())),
         ];
         let different = same.iter().filter(|(_, same)| !same);
-        problems.extend(
-            different.map(|(column, _)| format!("{column} is not what its statements come to")),
-        );
+        problems
+            .extend(different.map(|(column, _)| format!("{column} does not match its statements")));
         problems
     }
 }

@@ -46,7 +46,7 @@ impl Check<'_> {
         };
         let checkpoint = signed.checkpoint();
         if i64::try_from(checkpoint.size().0) != Ok(row.size) {
-            return Ok(Some("its checkpoint is of another size"));
+            return Ok(Some("its checkpoint has a different size"));
         }
         let batch = self.subject.ledger.batches(row.size - 1, 1).await?.pop();
         let root = batch.filter(|batch| batch.size == row.size).map(|batch| batch.root);
@@ -65,10 +65,10 @@ fn token_problem(row: &RawTimestamp) -> Option<String> {
         Ok(stamp) => {
             let is_told =
                 stamp.existed_by() == row.existed_by && stamp.signer.subject() == row.authority;
-            (!is_told).then(|| "its time or authority is not what its token says".to_owned())
+            (!is_told).then(|| "its time or authority does not match its token".to_owned())
         }
         // Only who has pinned the signer's certificate can tell.
         Err(Fault::SignerUnknown) => None,
-        Err(fault) => Some(format!("its token does not hold: {fault}")),
+        Err(fault) => Some(format!("its token does not verify: {fault}")),
     }
 }

@@ -55,7 +55,7 @@ impl Check<'_> {
                 let table = if row.run.is_some() { "uses" } else { "arrivals" };
                 let problems = match self.said_at(&mut keys, row.index).await? {
                     Some(said) if known == Some(table) => problems(&row, &said, facts, runs),
-                    _ => vec!["the entry there says no such thing that can be read".into()],
+                    _ => vec!["its log entry is not a matching, readable statement".into()],
                 };
                 for problem in problems {
                     self.findings.report(Place::row(table, row.index), problem);
@@ -63,7 +63,7 @@ impl Check<'_> {
             }
         }
         for (index, table) in missing {
-            let problem = "is missing, but the entry there says it";
+            let problem = "is missing, but the log entry at that position records it";
             self.findings.report(Place::row(table, index), problem);
         }
         Ok(())

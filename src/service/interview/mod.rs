@@ -147,7 +147,9 @@ pub enum AnswersError {
         key: String,
     },
     /// An answer to a clause that the text does not have.
-    #[error("[clauses.{kind}] answers `{clause}`, which is no clause of the text; remove the line")]
+    #[error(
+        "[clauses.{kind}] answers `{clause}`, which is not one of the clauses; remove the line"
+    )]
     UnknownClause {
         /// Kind of the statement.
         kind: StatementKind,
@@ -155,16 +157,16 @@ pub enum AnswersError {
         clause: String,
     },
     /// No text in the language wanted, or one that a payload cannot name.
-    #[error("{0}; `locale` says which language")]
+    #[error("{0}; set the language with `locale`")]
     Text(#[from] EnvelopeError),
     /// A clause whose identifier a payload cannot carry.
-    #[error("the clause catalogue has an identifier that statements cannot carry: {0}")]
+    #[error("the clause catalog contains an identifier that is not valid in a statement: {0}")]
     Catalogue(#[from] ValueError),
     /// The submission has no deliverable to speak about.
-    #[error("there is no deliverable among the manifests of the submission")]
+    #[error("the submission has no deliverable manifest")]
     NoDeliverable,
     /// The answers contradict each other or break a rule of their statement.
-    #[error("the answers make no valid `{kind}`: {error}; `body` is the section [{kind}]")]
+    #[error("the answers do not form a valid `{kind}`: {error}; `body` is the section [{kind}]")]
     Payload {
         /// Kind of the statement.
         kind: StatementKind,

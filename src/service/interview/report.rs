@@ -63,26 +63,27 @@ const PLACES: [(HiddenChannel, &[Channel]); 12] = [
 #[derive(Debug, thiserror::Error)]
 pub enum ReportError {
     /// Not a report of a search, or one of a later form.
-    #[error("this is not the report of a search: {0}")]
+    #[error("this is not a scan report: {0}")]
     Form(#[from] serde_json::Error),
     /// It says what somebody's own words found, which the service could not find again.
-    #[error("the report was made with a list of words of your own; search once more without it")]
+    #[error("the scan report was created with a custom deny list; scan again without it")]
     DenyList,
     /// A file was not searched, or is not what it was.
-    #[error("{name} is not in the report as it is now; search again")]
+    #[error("{name} is not in the scan report, or has changed since; scan again")]
     Unsearched {
         /// Name of the file.
         name: String,
     },
     /// Findings are in the way.
-    #[error("{found} findings have to be removed, or left in place with a reason")]
+    #[error("{found} findings must be redacted, or kept with a reason")]
     Open {
         /// How many.
         found: usize,
     },
     /// More are left in place than a statement holds.
     #[error(
-        "{found} findings are left in place, and a statement holds {limit}; remove more of them"
+        "{found} findings are kept, but an attestation can list at most {limit}; redact more of \
+         them"
     )]
     TooMany {
         /// How many.
@@ -91,7 +92,7 @@ pub enum ReportError {
         limit: usize,
     },
     /// Somebody says that there is nothing where something was found.
-    #[error("you say {result} of {channel}, and the search found something there")]
+    #[error("you answered {result} for {channel}, but the scan has findings there")]
     Contradiction {
         /// The hidden place.
         channel: HiddenChannel,

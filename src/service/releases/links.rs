@@ -58,8 +58,9 @@ impl Service {
         seconds: u32,
     ) -> Result<ReleaseLink, ServiceError> {
         if !(LINK_SECONDS_MIN..=LINK_SECONDS_MAX).contains(&seconds) {
-            let reason =
-                format!("a link is good for {LINK_SECONDS_MIN} to {LINK_SECONDS_MAX} seconds");
+            let reason = format!(
+                "a link must be valid for {LINK_SECONDS_MIN} to {LINK_SECONDS_MAX} seconds"
+            );
             return Err(ServiceError::Malformed { what: "time", reason });
         }
         let release = self.release(caller, program, version).await?;

@@ -38,7 +38,7 @@ impl Service {
             match self.notices(about, recipient, &[(&release, &[submission])]).await {
                 Ok(notices) => messages.extend(notices),
                 Err(error) => {
-                    tracing::error!(%submission, %recipient, %error, "a recipient is not told")
+                    tracing::error!(%submission, %recipient, %error, "a recipient could not be notified")
                 }
             }
         }

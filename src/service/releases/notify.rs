@@ -62,7 +62,9 @@ impl Service {
         for ((_, recipient, change), (release, submissions)) in &notices {
             match self.consumer_notices(*change, *recipient, (release, submissions)).await {
                 Ok(written) => messages.extend(written),
-                Err(error) => tracing::error!(%recipient, %error, "a consumer is not notified"),
+                Err(error) => {
+                    tracing::error!(%recipient, %error, "a consumer could not be notified")
+                }
             }
         }
         Ok(store.note_notified(range, &messages).await?)

@@ -56,19 +56,19 @@ impl<T> Default for Range<T> {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SelectionError {
     /// A condition is about something else.
-    #[error("{found:?} is no condition; there are occupation:, file:, hours: and attested:")]
+    #[error("{found:?} is not a filter; use occupation:, file:, hours: or attested:")]
     Condition {
         /// The condition.
         found: String,
     },
     /// A condition is there twice.
-    #[error("{found:?} is there twice; put a comma between its values")]
+    #[error("{found:?} appears twice; separate its values with commas instead")]
     Repeated {
         /// What comes before the colon.
         found: String,
     },
     /// A value is none of those that the condition takes.
-    #[error("{found:?} is no value; {expected}")]
+    #[error("{found:?} is not a valid value; {expected}")]
     Value {
         /// The value.
         found: String,
@@ -129,8 +129,8 @@ impl FromStr for Selection {
     type Err = SelectionError;
 
     fn from_str(text: &str) -> Result<Self, SelectionError> {
-        const HOURS: &str = "hours are like 8..40, 8.. or ..40";
-        const DAYS: &str = "days are like 2026-01-01..2026-06-30, 2026-01-01.. or ..2026-06-30";
+        const HOURS: &str = "write hours as 8..40, 8.. or ..40";
+        const DAYS: &str = "write dates as 2026-01-01..2026-06-30, 2026-01-01.. or ..2026-06-30";
         let (mut selection, mut seen) = (Self::default(), BTreeSet::new());
         for condition in text.split_whitespace() {
             let other = || SelectionError::Condition { found: condition.to_owned() };
@@ -154,8 +154,8 @@ fn each<T: Ord>(
     values: &str,
     read: impl Fn(&str) -> Option<T>,
 ) -> Result<BTreeSet<T>, SelectionError> {
-    let expected = "give codes of occupations, what they begin with, or kinds of files: pdf, document, \
-        spreadsheet, presentation, archive, text, picture, sound, other";
+    let expected = "use occupation codes, their prefixes, or file types: pdf, document, spreadsheet, \
+         presentation, archive, text, picture, sound, other";
     let read = |value: &str| {
         read(value).ok_or_else(|| SelectionError::Value { found: value.to_owned(), expected })
     };

@@ -36,7 +36,7 @@ impl Excerpt {
         if letters < LETTERS.0 {
             let least = LETTERS.0;
             return Err(malformed(format!(
-                "it has {letters} letters and digits, at least {least} tell something"
+                "enter at least {least} letters or digits (it has {letters})"
             )));
         }
         let text = &text[..end.map_or(text.len(), |(at, _)| at)];

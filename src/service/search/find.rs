@@ -173,13 +173,13 @@ impl Service {
         let is_narrowed = looked_for.is_narrowed();
         if terms.is_empty() && (looked_for.words.is_some() || excerpt.is_none() && !is_narrowed) {
             return Err(malformed(
-                "say words of at least two letters, a file, an excerpt, a day or where it stands",
+                "enter keywords of at least two letters, a file, an excerpt, a date or a status",
             ));
         }
         if let (Some(from), Some(until)) = looked_for.begun
             && from > until
         {
-            return Err(malformed("the first day is after the last one"));
+            return Err(malformed("the start date is after the end date"));
         }
         let mut search = Search {
             kept_by: self.keeper_in(looked_for).await?,
@@ -210,7 +210,7 @@ impl Service {
             }
             (None, false) => {
                 return Err(malformed(
-                    "without words or a file, one program is searched: say which",
+                    "a search without keywords or a file covers one program; specify the program",
                 ));
             }
         }
@@ -248,7 +248,7 @@ impl Service {
             }
             // A case of one program is about nothing of another.
             Some(_) => {
-                let reason = format!("this search is for the program {within:?}");
+                let reason = format!("this search is limited to the program {within:?}");
                 Err(ServiceError::Malformed { what: "search", reason })
             }
         }
@@ -350,7 +350,7 @@ impl Service {
                 Ok(false) => return Ok(()),
                 Err(error @ (ServiceError::Store(_) | ServiceError::Busy)) => return Err(error),
                 Err(error) => {
-                    tracing::error!(submission = %record.id, %error, "its files are not read");
+                    tracing::error!(submission = %record.id, %error, "the submission's files could not be read");
                     search.answer.unread += 1;
                     return Ok(());
                 }
@@ -386,7 +386,7 @@ impl Service {
         };
         let time = |seconds: Option<i64>| {
             let time = seconds.map(Timestamp::from_unix_seconds);
-            time.map(|time| time.ok_or_else(|| unusable("a day is out of reach".into())))
+            time.map(|time| time.ok_or_else(|| unusable("a date is out of range".into())))
                 .transpose()
         };
         let (from, until) = looked_for.begun;

@@ -57,7 +57,7 @@ pub async fn keep_finding(service: Weak<Service>) {
                 }
                 Ok(_) => break,
                 Err(error) => {
-                    tracing::warn!(%error, "what can be searched for is brought up to date later");
+                    tracing::warn!(%error, "the search index could not be updated; will retry");
                     break;
                 }
             }
@@ -105,7 +105,7 @@ impl Service {
                 Err(error @ ServiceError::Store(_)) => return Err(error),
                 // What is damaged is found by `fsck`; nothing after it waits for that.
                 Err(error) => {
-                    tracing::error!(%submission, %index, %error, "is not searched");
+                    tracing::error!(%submission, %index, %error, "could not be indexed for search");
                 }
             }
             if collected.terms.len() >= TERMS_AT_ONCE {
@@ -148,7 +148,7 @@ impl Service {
         if last == progress.last_leaf && progress.made_with == made_with(key) {
             return Ok(progress.next);
         }
-        tracing::warn!("what can be searched for belongs to another log or key and is made anew");
+        tracing::warn!("the search index belongs to another log or key; rebuilding it");
         self.ledger.search().begin_again().await?;
         Ok(LeafIndex(0))
     }
