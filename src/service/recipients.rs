@@ -46,7 +46,7 @@ const NAME_CHARS_MAX: usize = 200;
 /// Most that officers note about one recipient of a case.
 const NOTED_MAX: usize = 50;
 /// Why recipients are left to the officers once their time is over.
-pub(super) const LATE: &str = "the recipient did not confirm deletion by the deadline";
+pub(super) const LATE: &str = "they did not confirm in time";
 
 /// Somebody with a copy, for the officers of the case.
 #[derive(Clone, Debug)]
