@@ -95,9 +95,9 @@ pub enum StartError {
     },
     /// The keys belong to a log whose database is gone.
     #[error(
-        "the keys in {keys} belong to a log that has begun, but the database is empty: it was lost, or --data names \
-         another directory. A new log with the same keys would sign a second history; restore the database, or begin \
-         a new log in an empty --data"
+        "the keys in {keys} belong to an existing log, but the database is empty: it was lost, \
+         or --data points to the wrong directory. A new log with the same keys would fork the \
+         history; restore the database, or start a new log in an empty --data directory"
     )]
     KeysInUse {
         /// Their directory.
@@ -105,7 +105,8 @@ pub enum StartError {
     },
     /// The data directory belongs to another log.
     #[error(
-        "the data directory holds the log {found:?}, not {required:?}; leave --origin out, or use another --data"
+        "the data directory holds the log {found:?}, not {required:?}; omit --origin, or use \
+         another --data"
     )]
     OtherOrigin {
         /// Origin in the data directory.
@@ -123,28 +124,28 @@ pub enum StartError {
     #[error(transparent)]
     OidcSettings(#[from] SettingsError),
     /// Signing in through the identity provider cannot be offered.
-    #[error("sign-in through the identity provider cannot be offered: {0}")]
+    #[error("cannot set up sign-in through the identity provider: {0}")]
     Oidc(#[from] OidcSetupError),
     /// The file about the mail server cannot be used.
     #[error(transparent)]
     MailSettings(#[from] MailSettingsError),
     /// Mail cannot be sent.
-    #[error("mail cannot be sent: {0}")]
+    #[error("cannot set up e-mail: {0}")]
     Mail(#[from] MailSetupError),
     /// What is said about the time-stamping authority cannot be used.
     #[error(transparent)]
     TimestampSettings(#[from] TimestampSettingsError),
     /// No time-stamping authority can be asked.
-    #[error("no time-stamping authority can be asked: {0}")]
+    #[error("cannot set up the timestamp authority: {0}")]
     Timestamp(reqwest::Error),
     /// The file about witnesses cannot be used.
     #[error(transparent)]
     WitnessSettings(#[from] WitnessSettingsError),
     /// No witness can be asked.
-    #[error("no witness can be asked: {0}")]
+    #[error("cannot set up witnesses: {0}")]
     Witnesses(reqwest::Error),
     /// Nobody can be called.
-    #[error("no webhook can be called: {0}")]
+    #[error("cannot set up webhooks: {0}")]
     Webhooks(reqwest::Error),
     /// Documents cannot be made PDF files.
     #[error(transparent)]
@@ -153,7 +154,7 @@ pub enum StartError {
     #[error("metrics cannot be recorded: {0}")]
     Metrics(#[from] metrics_exporter_prometheus::BuildError),
     /// A directory cannot be made.
-    #[error("{path} cannot be made a directory: {source}")]
+    #[error("cannot create the directory {path}: {source}")]
     Directory {
         /// Which one.
         path: PathBuf,

@@ -36,7 +36,7 @@ const ORIGIN_ENTRIES: i64 = 16;
 #[derive(Debug, thiserror::Error)]
 pub enum FsckError {
     /// There is no ledger in it.
-    #[error("there is no ledger at {path}; name the data directory of a service: --data DIR")]
+    #[error("there is no ledger at {path}; specify the service's data directory with --data DIR")]
     NoLedger {
         /// Where it was looked for.
         path: PathBuf,
@@ -155,14 +155,16 @@ fn open_guard(storage: &Storage, report: &mut Report) -> Result<Option<FileGuard
     // Opening a guard would make its directory.
     if !storage.guard.join("head").is_file() {
         if report.size > 0 {
-            let problem =
-                format!("missing: nothing at {} remembers the head", storage.guard.display());
+            let problem = format!(
+                "missing: there is no record of the log head at {}",
+                storage.guard.display()
+            );
             report.findings.report(place, problem);
         }
         return Ok(None);
     }
     let Some(origin) = &report.origin else {
-        report.findings.report(place, "cannot be compared: no entry tells the log's name");
+        report.findings.report(place, "cannot be compared: no entry gives the log's name");
         return Ok(None);
     };
     match FileGuard::open(&storage.guard, origin) {
@@ -193,7 +195,9 @@ async fn remembered(
     // A crash during genesis leaves one batch that nobody was told of.
     let batches = ledger.batches(0, 2).await.map_or(0, |batches| batches.len());
     if !(guard.is_armed() && batches <= 1) {
-        report.findings.report(place, "missing: it remembers no head, but the log has entries");
+        report
+            .findings
+            .report(place, "missing: it has no record of a log head, but the log has entries");
     }
     None
 }
@@ -232,9 +236,10 @@ impl Keyring {
         if !path.is_file() {
             // A log that only just began has none yet.
             if anything_sealed(ledger).await.unwrap_or(true) {
-                report
-                    .findings
-                    .report(Place::whole("keyring.db"), "is missing; nothing sealed can be opened");
+                report.findings.report(
+                    Place::whole("keyring.db"),
+                    "is missing; encrypted content cannot be decrypted",
+                );
             }
             return Ok(none);
         }
@@ -266,7 +271,9 @@ impl Keyring {
         if !has_key_file(&storage.key_encryption_keys()) {
             // Opening a vault would make the first key-encryption key.
             if audit.submission_keys(None, 1).await.map_or(true, |keys| !keys.is_empty()) {
-                report.findings.report(place(), "is missing; nothing sealed can be opened");
+                report
+                    .findings
+                    .report(place(), "is missing; encrypted content cannot be decrypted");
             }
             return None;
         }

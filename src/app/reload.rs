@@ -30,7 +30,7 @@ pub enum Reloaded {
 #[derive(Debug, thiserror::Error)]
 pub enum ReloadError {
     /// There is no folder to read.
-    #[error("the policies are those built in; start the service with --policies to change them")]
+    #[error("the service uses the built-in policies; start it with --policies to change them")]
     BuiltIn,
     /// The folder cannot be read, or its policies are refused: the message says where.
     #[error(transparent)]
@@ -39,7 +39,7 @@ pub enum ReloadError {
     #[error(transparent)]
     Service(#[from] ServiceError),
     /// The service stops.
-    #[error("the service stops")]
+    #[error("the service is shutting down")]
     Stopping,
 }
 

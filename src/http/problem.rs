@@ -32,29 +32,29 @@ const STOPPED_DETAIL: &str = "the service stopped, but the statement may still h
 /// Routes whose callers read CBOR.
 const SCRAPI_ROUTES: [&str; 2] = ["/entries", "/.well-known/scitt-keys"];
 
-/// A refusal (RFC 9457 §3.1).
+/// An error response (RFC 9457 §3.1).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Problem {
     /// Stable identifier of the kind of problem, `urn:attestry:problem:…`.
     #[serde(rename = "type")]
     #[schema(example = "urn:attestry:problem:unknown-key")]
     kind: String,
-    /// The same in a few words.
+    /// Short summary of the kind of problem.
     title: &'static str,
     /// HTTP status.
     #[schema(value_type = u16)]
     #[serde(serialize_with = "as_number")]
     status: StatusCode,
-    /// What is wrong here, and what to do about it.
+    /// What went wrong, and what to do next.
     detail: String,
-    /// Which rules decided, for refusals by policy.
+    /// The deciding rules, if the policy denied the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     policy: Option<Box<DecidedBy>>,
     /// Seconds after which to try again.
     #[serde(skip)]
     #[schema(ignore)]
     retry_after_s: u16,
-    /// What a person can change, where a form was sent.
+    /// The form fields to correct, if a form was submitted.
     #[serde(skip)]
     #[schema(ignore)]
     mend: Option<Box<Mend>>,
@@ -69,10 +69,10 @@ pub struct Mend {
     pub message: Option<&'static str>,
 }
 
-/// The rules that refused something, and the bundle that they are in.
+/// The rules that denied a request, and their policy bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 pub struct DecidedBy {
-    /// Their names, `default-deny` where none allowed it.
+    /// Rule IDs; `default-deny` if no rule allowed the request.
     rules: Vec<String>,
     /// Digest of the bundle, hex.
     bundle_sha256: String,

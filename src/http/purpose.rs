@@ -13,14 +13,14 @@ use crate::{
     store::sessions::{SessionMethod, SessionRecord},
 };
 
-/// Purpose of an access, which is logged. The owner needs none.
+/// The purpose of an access, which is logged. The owner does not need one.
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct PurposeQuery {
-    /// `review`, `legal`, `audit`, `support` or `case`. Required of everybody but the owner; the
+    /// `review`, `legal`, `audit`, `support` or `case`. Required for everyone except the owner. The
     /// access is logged before anything is shown.
     purpose: Option<String>,
-    /// More about it, one line.
+    /// An optional one-line note.
     note: Option<String>,
 }
 

@@ -41,8 +41,8 @@ pub enum KeyFileError {
     },
     /// There is no such file.
     #[error(
-        "{path}: there is no such key file; give the path of your key, or make one with: attestry key new --out {path}, \
-         and enrol it with: attestry enroll LINK --key {path}"
+        "{path}: no such key file; pass the path of your key, or create one with: attestry key \
+         new --out {path}, and enroll it with: attestry enroll LINK --key {path}"
     )]
     Missing {
         /// Which file.
@@ -57,13 +57,13 @@ pub enum KeyFileError {
         path: PathBuf,
     },
     /// A file with this name is there already.
-    #[error("{path} exists; choose another name, a key is never overwritten")]
+    #[error("{path} already exists, and keys are never overwritten; choose another name")]
     Exists {
         /// Which file.
         path: PathBuf,
     },
     /// Others can read it.
-    #[error("{path} can be read by others (mode {mode:o}); run: chmod 600 {path}")]
+    #[error("{path} is readable by other users (mode {mode:o}); run: chmod 600 {path}")]
     TooOpen {
         /// Which file.
         path: PathBuf,
@@ -72,7 +72,8 @@ pub enum KeyFileError {
     },
     /// It is not an Ed25519 private key in PKCS #8 PEM.
     #[error(
-        "{path} is not an Ed25519 private key in PKCS #8 PEM; make one with: attestry key new --out FILE"
+        "{path} is not an Ed25519 private key in PKCS #8 PEM; create one with: attestry key new \
+         --out FILE"
     )]
     NotAKey {
         /// Which file.
@@ -80,8 +81,8 @@ pub enum KeyFileError {
     },
     /// It has a passphrase, and nobody is there to say it.
     #[error(
-        "{path} has a passphrase, and a service cannot be asked for one; write the key without it: \
-         openssl pkey -in {path} -out FILE"
+        "{path} has a passphrase, but the service cannot prompt for one; write a copy without \
+         it: openssl pkey -in {path} -out FILE"
     )]
     Protected {
         /// Which file.
@@ -96,7 +97,7 @@ pub enum KeyFileError {
         source: ProtectionError,
     },
     /// A file that should have a passphrase has none.
-    #[error("{path} has no passphrase in its first line")]
+    #[error("{path} has no passphrase on its first line")]
     NoPassphrase {
         /// Which file.
         path: PathBuf,
@@ -105,7 +106,7 @@ pub enum KeyFileError {
     #[error("the key cannot be encoded as PKCS #8")]
     Encoding,
     /// The public half is not acceptable.
-    #[error("the public half of the key is unusable: {0}")]
+    #[error("the public key is invalid: {0}")]
     Unusable(PublicKeyError),
 }
 

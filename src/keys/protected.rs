@@ -27,11 +27,12 @@ const SALT_BYTES: usize = 16;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProtectionError {
     /// It has another passphrase, or was damaged.
-    #[error("this is not its passphrase")]
+    #[error("wrong passphrase")]
     WrongPassphrase,
     /// It asks for too much time.
     #[error(
-        "opening it takes {found} rounds, and {most} are the most that are done for a file; it was not made by attestry"
+        "decrypting it takes {found} rounds, above the limit of {most}; it was not created by \
+         attestry"
     )]
     TooManyRounds {
         /// What the file asks for.
@@ -41,7 +42,8 @@ pub enum ProtectionError {
     },
     /// It asks for too much memory.
     #[error(
-        "opening it goes through {found} bytes of memory, and {most} are the most for a file; it was not made by attestry"
+        "decrypting it takes {found} bytes of memory, above the limit of {most}; it was not \
+         created by attestry"
     )]
     TooMuchMemory {
         /// What the file asks for.
@@ -51,7 +53,8 @@ pub enum ProtectionError {
     },
     /// It is protected by other means.
     #[error(
-        "it is protected in a way that is not known here; write it anew with: openssl pkcs8 -topk8 -iter 600000 -in FILE -out NEWFILE"
+        "its encryption scheme is not supported; convert it with: openssl pkcs8 -topk8 -iter \
+         600000 -in FILE -out NEWFILE"
     )]
     Unknown,
 }

@@ -129,11 +129,13 @@ pub async fn extent(
     let says =
         |value: Option<i64>| value.map_or_else(|| "nothing".into(), |value| value.to_string());
     if head != signed(size) {
-        let problem = format!("the size is {}, batches and entries reach to {size}", says(head));
+        let problem =
+            format!("the size is {}, but batches and entries extend to {size}", says(head));
         findings.report(Place::whole("head"), problem);
     }
     if batches != signed(size) {
-        let problem = format!("the last one ends at {}, the log has {size} entries", says(batches));
+        let problem =
+            format!("the last one ends at {}, but the log has {size} entries", says(batches));
         findings.report(Place::whole("batches"), problem);
     }
     if let Some((first, _)) = bounds.filter(|(first, _)| *first < 0) {

@@ -42,20 +42,21 @@ pub enum GuardError {
     },
     /// Another process holds it.
     #[error(
-        "{path} is in use by another process; stop that one first, or give this one its own --data and --guard"
+        "{path} is in use by another process; stop that process first, or use a separate --data \
+         and --guard"
     )]
     Locked {
         /// The lock file.
         path: PathBuf,
     },
     /// Neither slot holds a whole record.
-    #[error("the guard at {path} is damaged: neither of its two records is whole")]
+    #[error("the guard at {path} is damaged: neither of its two records is intact")]
     Damaged {
         /// The guard file.
         path: PathBuf,
     },
     /// The guard belongs to another log.
-    #[error("the guard at {path} belongs to a log with another origin")]
+    #[error("the guard at {path} belongs to a log with a different origin")]
     OtherLog {
         /// The guard file.
         path: PathBuf,
@@ -64,7 +65,7 @@ pub enum GuardError {
     #[error(transparent)]
     Journal(#[from] JournalError),
     /// An earlier write failed, so what is on disk is unknown.
-    #[error("an earlier write to the guard failed; restart to find out what it holds")]
+    #[error("an earlier write to the guard failed; restart the service to recover")]
     Failed,
 }
 
@@ -250,7 +251,9 @@ impl Guard for FileGuard {
 fn once_there_is_room(mut write: impl FnMut() -> io::Result<()>) -> io::Result<()> {
     let (started, mut written) = (Instant::now(), write());
     if written.as_ref().is_err_and(is_lack_of_room) {
-        tracing::error!("the guard's disk is full: nothing is acknowledged until it has room");
+        tracing::error!(
+            "the guard's disk is full: no entries are acknowledged until space is freed"
+        );
     }
     while written.as_ref().is_err_and(is_lack_of_room) && started.elapsed() < ROOM_WAIT_MAX {
         std::thread::sleep(ROOM_PAUSE);

@@ -64,8 +64,8 @@ pub enum JournalError {
     },
     /// A record in the middle of it is not whole.
     #[error(
-        "the erasure journal at {path} is damaged at byte {at}: what was erased may come back from a backup; restore \
-         the journal from the guard's own copy"
+        "the erasure journal at {path} is damaged at byte {at}, so a backup could bring erased \
+         content back; restore the journal from the guard's own copy"
     )]
     Damaged {
         /// Which file.
@@ -74,16 +74,16 @@ pub enum JournalError {
         at: u64,
     },
     /// It belongs to another log.
-    #[error("the erasure journal at {path} belongs to a log with another origin")]
+    #[error("the erasure journal at {path} belongs to a log with a different origin")]
     OtherLog {
         /// Which file.
         path: PathBuf,
     },
     /// The log ordered something that the journal does not have, although it had it.
     #[error(
-        "the erasure journal at {path} does not have the order at entry {ordered}, which the database says it had: it \
-         is not the journal of this log, or an old copy of it. Restore it; without it a backup could bring back what \
-         was erased, so nothing is served"
+        "the erasure journal at {path} lacks the erasure order at entry {ordered}, which the \
+         database says it recorded: it is an old copy, or belongs to another log. Restore it; \
+         the service will not start without it, because a backup could bring erased content back"
     )]
     OrderMissing {
         /// Which file.
@@ -92,7 +92,7 @@ pub enum JournalError {
         ordered: LeafIndex,
     },
     /// An earlier write failed, so what is on disk is unknown.
-    #[error("an earlier write to the erasure journal failed; restart to find out what it holds")]
+    #[error("an earlier write to the erasure journal failed; restart the service to recover")]
     Failed,
 }
 

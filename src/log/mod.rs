@@ -100,7 +100,7 @@ pub struct Logged {
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum Stopped {
     /// A commit had an unknown outcome that could not be settled.
-    #[error("a commit had an unknown outcome that could not be settled: {0}")]
+    #[error("the outcome of a commit could not be determined: {0}")]
     UnknownOutcome(String),
     /// The guard could not be written.
     #[error("the guard could not be written: {0}")]
@@ -120,7 +120,7 @@ pub enum Stopped {
 #[derive(Debug, thiserror::Error)]
 pub enum LogError {
     /// A fact it was judged on changed meanwhile; judge again.
-    #[error("a fact the statement was judged on has changed meanwhile")]
+    #[error("a precondition of the statement changed before it was logged")]
     Stale(Precondition),
     /// Nothing was written; the same call may succeed later.
     #[error("nothing was written, try again: {0}")]
@@ -132,7 +132,7 @@ pub enum LogError {
     #[error(transparent)]
     Store(#[from] StoreError),
     /// Stored tiles do not give the proof.
-    #[error("the stored tiles do not give the proof: {0}")]
+    #[error("the proof cannot be built from the stored tiles: {0}")]
     Tiles(#[from] TileError),
     /// No such proof exists.
     #[error(transparent)]
@@ -227,8 +227,8 @@ impl Shared {
 
     fn stop(&self, reason: Stopped) -> Stopped {
         match reason {
-            Stopped::ShuttingDown => tracing::debug!("the log stops"),
-            _ => tracing::error!(%reason, "the log stops"),
+            Stopped::ShuttingDown => tracing::debug!("the log is stopping"),
+            _ => tracing::error!(%reason, "the log is stopping"),
         }
         let mut stopped = self.stopped.write().unwrap_or_else(std::sync::PoisonError::into_inner);
         stopped.get_or_insert(reason).clone()

@@ -51,9 +51,9 @@ pub enum OpenError {
     Store(#[from] StoreError),
     /// The database is older than the guard.
     #[error(
-        "rollback: the guard remembers a log of {remembered} entries, the database holds {found}. \
-         It was restored from an old copy; serving it would sign a second root for a size already signed. \
-         Restore a newer copy of the database"
+        "rollback: the guard has recorded {remembered} entries, but the database holds {found}. \
+         The database was restored from an old copy, and serving it would sign a second root for \
+         a size that is already signed. Restore a newer copy of the database"
     )]
     Rollback {
         /// Entries the guard remembers.
@@ -63,8 +63,8 @@ pub enum OpenError {
     },
     /// The database has another history than the guard.
     #[error(
-        "fork: at {size} entries the guard remembers another root than the database gives. \
-         These are two histories; find out which one was published"
+        "fork: at {size} entries the guard has recorded a different root than the database \
+         gives. These are two histories; find out which one was published"
     )]
     Fork {
         /// Size at which they differ.
@@ -72,7 +72,7 @@ pub enum OpenError {
     },
     /// The guard is gone.
     #[error(
-        "missing guard: the database holds {found} entries, but nothing remembers its head. \
+        "missing guard: the database holds {found} entries, but there is no record of its head. \
          Point --guard at the directory that was used before, or restore it"
     )]
     MissingGuard {
@@ -81,18 +81,18 @@ pub enum OpenError {
     },
     /// A key is not the one that genesis names.
     #[error(
-        "the {which} key is not the one that entry 0 of this log names; put the log's own key back. Signing with \
-         another would make receipts and checkpoints that nobody can verify"
+        "the {which} key is not the one that entry 0 of this log names; restore the log's own \
+         key. Receipts and checkpoints signed with another key could not be verified"
     )]
     OtherKey {
         /// Which of the log's keys.
         which: &'static str,
     },
     /// Entry 0 does not introduce a log.
-    #[error("entry 0 of the database is not the genesis of a log; run: attestry fsck")]
+    #[error("entry 0 of the database is not a genesis entry; run: attestry fsck")]
     NoGenesis,
     /// Tiles, entries and head do not fit each other.
-    #[error("the stored tree of {size} entries does not give its own root; run: attestry fsck")]
+    #[error("the stored tree of {size} entries does not match its root; run: attestry fsck")]
     Inconsistent {
         /// Size of the stored tree.
         size: TreeSize,
@@ -110,7 +110,9 @@ pub enum OpenError {
     #[error(transparent)]
     Sign(#[from] SignError),
     /// The name cannot be that of a log.
-    #[error("{origin:?} cannot name a log: {reason}; use a name such as log.example.com/attestry")]
+    #[error(
+        "{origin:?} is not a valid log name: {reason}; use a name such as log.example.com/attestry"
+    )]
     Origin {
         /// The name.
         origin: String,
@@ -118,7 +120,7 @@ pub enum OpenError {
         reason: VerifierKeyError,
     },
     /// The sequencer cannot have a thread of its own.
-    #[error("no thread for the sequencer: {0}")]
+    #[error("cannot start the sequencer thread: {0}")]
     Thread(#[source] std::io::Error),
     /// The log stopped while opening.
     #[error(transparent)]

@@ -50,7 +50,7 @@ pub(super) async fn run(
     while heads.changed().await.is_ok() {
         // Receipts do not need checkpoints, so a signer that fails holds up nothing else and is asked again.
         while let Err(error) = publish(&shared, &published) {
-            tracing::error!(%error, "no checkpoint could be signed; tried again");
+            tracing::error!(%error, "a checkpoint could not be signed; will retry");
             tokio::time::sleep(CHECKPOINT_INTERVAL).await;
             if heads.has_changed().is_err() {
                 return;

@@ -70,7 +70,7 @@ pub enum MailSettingsError {
     #[error(transparent)]
     File(#[from] SettingsFault),
     /// The sender is no address.
-    #[error("{path}: from: {found:?} is no address such as \"Takedown <takedown@example.com>\"")]
+    #[error("{path}: from: {found:?} is not an address like \"Takedown <takedown@example.com>\"")]
     From {
         /// Which file.
         path: PathBuf,
@@ -79,7 +79,8 @@ pub enum MailSettingsError {
     },
     /// Names, links and passwords would cross the network in the clear.
     #[error(
-        "{path}: security = \"plain\" is only for a server on this machine, and {server} is none"
+        "{path}: security = \"plain\" is allowed only for a server on this machine, not for \
+         {server}"
     )]
     PlainBeyondLoopback {
         /// Which file.
@@ -88,7 +89,7 @@ pub enum MailSettingsError {
         server: String,
     },
     /// There is a name without a password, or the other way round.
-    #[error("{path}: username and password_file come together")]
+    #[error("{path}: username and password_file must be set together")]
     HalfLogin {
         /// Which file.
         path: PathBuf,

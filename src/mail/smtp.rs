@@ -32,10 +32,10 @@ const LINE_CHARS_MAX: usize = 240;
 #[derive(Debug, thiserror::Error)]
 pub enum MailSetupError {
     /// The certificates to trust cannot be used.
-    #[error("the certificates to trust cannot be used: {0}")]
+    #[error("the trusted certificates cannot be used: {0}")]
     Trust(#[source] Error),
     /// There is none among them.
-    #[error("the file of certificates to trust has none in PEM")]
+    #[error("the file of trusted certificates contains no PEM certificate")]
     NoCertificate,
 }
 
@@ -131,7 +131,7 @@ impl Courier {
                 Delivery::Never(problem(&error))
             }
             Ok(Err(error)) => Delivery::Later(problem(&error)),
-            Err(_) => Delivery::Later("no answer in time".into()),
+            Err(_) => Delivery::Later("the mail server timed out".into()),
         }
     }
 
@@ -165,13 +165,13 @@ impl Courier {
         match tokio::time::timeout(SEND_MAX, opening).await {
             Ok(Ok(connection)) => Ok(connection),
             Ok(Err(error)) => Err(problem(&error)),
-            Err(_) => Err("no answer in time".into()),
+            Err(_) => Err("the mail server timed out".into()),
         }
     }
 
     fn message(&self, outgoing: &Outgoing) -> Result<Message, String> {
         let address = outgoing.to.parse();
-        let address = address.map_err(|_| "the address cannot be written to".to_owned())?;
+        let address = address.map_err(|_| "the recipient's address is invalid".to_owned())?;
         let domain = self.settings.from.email.domain();
         let seconds = u64::try_from(outgoing.at).unwrap_or_default();
         MessageBuilder::new()
@@ -184,7 +184,7 @@ impl Courier {
             .header(MIME_VERSION_1_0)
             .header(ContentType::TEXT_PLAIN)
             .body(lines(&outgoing.body))
-            .map_err(|_| "the message cannot be written".to_owned())
+            .map_err(|_| "the message cannot be composed".to_owned())
     }
 }
 
@@ -231,11 +231,11 @@ fn lines(text: &str) -> String {
 fn problem(error: &Error) -> String {
     match error.status() {
         Some(code) => format!("the server answered {code}"),
-        None if error.is_timeout() => "no answer in time".into(),
-        None if error.is_tls() => "no protected connection".into(),
-        None if error.is_client() => "the server does not offer what is needed".into(),
-        None if error.is_response() => "the server's answer makes no sense".into(),
-        None => "no connection to the server".into(),
+        None if error.is_timeout() => "the mail server timed out".into(),
+        None if error.is_tls() => "the TLS connection failed".into(),
+        None if error.is_client() => "the server does not support a required feature".into(),
+        None if error.is_response() => "the server's response is invalid".into(),
+        None => "cannot connect to the server".into(),
     }
 }
 

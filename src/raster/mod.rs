@@ -78,13 +78,13 @@ impl Pages {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DrawError {
     /// No process can be started.
-    #[error("no process can be started that draws pages")]
+    #[error("the rendering process cannot be started")]
     Unavailable,
     /// It took too long.
-    #[error("drawing the page takes too long")]
+    #[error("rendering the page timed out")]
     TooSlow,
     /// There is no such page, or the file is not such that it can be drawn.
-    #[error("this page cannot be drawn")]
+    #[error("this page cannot be rendered")]
     Failed,
 }
 

@@ -49,7 +49,8 @@ const SETTINGS: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 pub enum OfficeError {
     /// There is no such program.
     #[error(
-        "--office-program: there is no file at {program}; name the whole path, such as /usr/bin/soffice"
+        "--office-program: there is no file at {program}; give the full path, such as \
+         /usr/bin/soffice"
     )]
     NoProgram {
         /// Where it should be.
@@ -57,8 +58,8 @@ pub enum OfficeError {
     },
     /// Files would be on a disk.
     #[error(
-        "--office-program needs /dev/shm in memory (tmpfs), so that no content reaches a disk; mount it, or leave \
-         the option out"
+        "--office-program requires /dev/shm on tmpfs, so that content is never written to disk; \
+         mount it, or omit the option"
     )]
     NoMemory,
     /// The folder for documents cannot be made, or what was left in it not be removed.

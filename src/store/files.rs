@@ -112,7 +112,7 @@ pub enum FilesError {
     #[error("file records: {0}")]
     Engine(#[from] sqlx::Error),
     /// A stored value is impossible.
-    #[error("the file records hold an impossible {what}")]
+    #[error("the file records contain an invalid {what}")]
     Corrupt {
         /// Which kind of value.
         what: &'static str,

@@ -98,7 +98,7 @@ pub enum KeyringError {
     #[error("keyring schema: {0}")]
     Migration(#[from] sqlx::migrate::MigrateError),
     /// A stored value is impossible.
-    #[error("the keyring holds an impossible {what}")]
+    #[error("the keyring contains an invalid {what}")]
     Corrupt {
         /// Which kind of value.
         what: &'static str,

@@ -137,7 +137,7 @@ pub enum StoreError {
     #[error("the write-ahead log could not be emptied: another process or a long read is using it")]
     NotSettled,
     /// A stored value is impossible.
-    #[error("the database holds an impossible {what} at {place}")]
+    #[error("the database contains an invalid {what} at {place}")]
     Corrupt {
         /// Which kind of row.
         what: &'static str,

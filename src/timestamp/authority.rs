@@ -18,19 +18,19 @@ const QUERY: &str = "application/timestamp-query";
 #[derive(Debug, thiserror::Error)]
 pub enum AuthorityError {
     /// Nothing came back, or not in time.
-    #[error("no answer: {reason}")]
+    #[error("no response: {reason}")]
     Silent {
         /// What the client reports, with its causes.
         reason: String,
     },
     /// The server answers, but not with a time stamp.
-    #[error("the server answers with status {found}")]
+    #[error("the server returned status {found}")]
     Status {
         /// Its status.
         found: StatusCode,
     },
     /// The answer is longer than any that is read.
-    #[error("the answer has more than {limit} bytes")]
+    #[error("the response is larger than {limit} bytes")]
     TooLarge {
         /// Most bytes accepted.
         limit: usize,
@@ -39,7 +39,7 @@ pub enum AuthorityError {
     #[error("no token: {0}")]
     Refused(#[from] Refusal),
     /// The token does not hold under the pinned certificates.
-    #[error("the token is not accepted: {0}")]
+    #[error("the token was rejected: {0}")]
     NotAccepted(#[from] Fault),
 }
 

@@ -33,7 +33,7 @@ pub enum TimestampSettingsError {
     #[error(transparent)]
     File(#[from] SettingsFault),
     /// It has none that can be used.
-    #[error("{path} has no certificates of a time-stamping authority: {source}")]
+    #[error("{path} contains no timestamp authority certificates: {source}")]
     Certificates {
         /// Which file.
         path: std::path::PathBuf,
@@ -41,7 +41,7 @@ pub enum TimestampSettingsError {
         source: attestry_timestamp::Fault,
     },
     /// The address is none that can be asked.
-    #[error("{found:?} is no http or https address of a time-stamping authority")]
+    #[error("{found:?} is not a valid http or https URL for a timestamp authority")]
     Address {
         /// What it is.
         found: String,

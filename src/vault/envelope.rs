@@ -15,7 +15,7 @@ const VERSION: u8 = 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EnvelopeError {
     /// It is shorter than its own overhead.
-    #[error("a sealed value has at least {required} bytes, this one has {found}")]
+    #[error("an encrypted value needs at least {required} bytes, but this one has {found}")]
     Truncated {
         /// Bytes given.
         found: usize,
@@ -23,7 +23,7 @@ pub enum EnvelopeError {
         required: usize,
     },
     /// It was sealed in a form this version does not know.
-    #[error("the sealed value has format {found}, known is {required}")]
+    #[error("the encrypted value has format {found}; only {required} is supported")]
     Version {
         /// Version given.
         found: u8,
@@ -31,10 +31,10 @@ pub enum EnvelopeError {
         required: u8,
     },
     /// It was changed, or belongs to another key or another place.
-    #[error("the sealed value does not open under this key in this place")]
+    #[error("the value cannot be decrypted with this key in this context")]
     Refused,
     /// It opens, but is not a key.
-    #[error("a key has {required} bytes, this one has {found}")]
+    #[error("a key must have {required} bytes, but this one has {found}")]
     KeyLength {
         /// Bytes found.
         found: usize,

@@ -74,13 +74,13 @@ pub enum KekError {
         epoch: Epoch,
     },
     /// Every epoch number was used.
-    #[error("epoch {epoch} is the last that can be numbered")]
+    #[error("epoch {epoch} is the highest possible epoch")]
     EpochsExhausted {
         /// The newest epoch.
         epoch: Epoch,
     },
     /// Others may read or replace the file: its key may be known to them.
-    #[error("{path}: mode {found:o} lets others in; allowed is {required:o}")]
+    #[error("{path}: mode {found:o} gives other users access; it must be {required:o}")]
     Permissions {
         /// Which file or directory.
         path: PathBuf,
@@ -96,7 +96,7 @@ pub enum KekError {
         path: PathBuf,
     },
     /// The wrapped key does not open.
-    #[error("a key wrapped in epoch {epoch} does not open: {source}")]
+    #[error("a key wrapped in epoch {epoch} cannot be unwrapped: {source}")]
     Refused {
         /// Which epoch.
         epoch: Epoch,

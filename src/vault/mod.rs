@@ -84,13 +84,13 @@ pub enum VaultError {
     #[error(transparent)]
     Keys(#[from] KeysError),
     /// The object's key was destroyed, or there never was one.
-    #[error("the key of object {object} is gone")]
+    #[error("the key of object {object} no longer exists")]
     ObjectKeyGone {
         /// Which object.
         object: ObjectId,
     },
     /// The object's key does not open under the keys of the submission.
-    #[error("the key of object {object} does not open: {source}")]
+    #[error("the key of object {object} cannot be decrypted: {source}")]
     ObjectKey {
         /// Which object.
         object: ObjectId,
@@ -104,7 +104,7 @@ pub enum VaultError {
     #[error(transparent)]
     Files(#[from] FilesError),
     /// The parts on record do not make up the file.
-    #[error("the parts on record of object {object} do not make up the file")]
+    #[error("the recorded parts of object {object} do not add up to the file")]
     PartsDisagree {
         /// Which object.
         object: ObjectId,
@@ -124,7 +124,7 @@ pub enum VaultError {
         sha256: Hash,
     },
     /// The range is not in the file.
-    #[error("bytes {start} to {end} are not in a file of {size} bytes")]
+    #[error("bytes {start} to {end} are outside a file of {size} bytes")]
     RangeOutside {
         /// First byte asked for.
         start: u64,
@@ -134,7 +134,7 @@ pub enum VaultError {
         size: u64,
     },
     /// The service is stopping, or a task of the vault failed.
-    #[error("the vault stopped in the middle of this")]
+    #[error("the vault stopped during the operation")]
     Stopped,
 }
 

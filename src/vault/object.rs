@@ -56,7 +56,10 @@ pub enum ObjectError {
         part: u32,
     },
     /// The bytes are those of another part, object or submission.
-    #[error("part {part} of object {object} was replaced by another part, object or submission's")]
+    #[error(
+        "part {part} of object {object} was replaced by data from another part, object or \
+         submission"
+    )]
     Misplaced {
         /// Which object.
         object: ObjectId,
@@ -64,7 +67,7 @@ pub enum ObjectError {
         part: u32,
     },
     /// The part was sealed under another key than the keyring has for the object.
-    #[error("part {part} of object {object} is sealed under another key")]
+    #[error("part {part} of object {object} is encrypted with a different key")]
     OtherKey {
         /// Which object.
         object: ObjectId,

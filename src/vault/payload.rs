@@ -27,7 +27,7 @@ type Signature = [u8; SIGNATURE_BYTES];
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PayloadError {
     /// It is longer than a row may be.
-    #[error("a payload has at most {required} bytes, this one has {found}")]
+    #[error("the payload has {found} bytes; the limit is {required}")]
     TooLong {
         /// Bytes given.
         found: usize,
@@ -35,7 +35,7 @@ pub enum PayloadError {
         required: usize,
     },
     /// It was changed, or belongs to another subject, statement or key.
-    #[error("the payload cannot be opened: {0}")]
+    #[error("the payload cannot be decrypted: {0}")]
     Sealed(#[from] EnvelopeError),
 }
 

@@ -75,7 +75,7 @@ pub enum KeysError {
     #[error(transparent)]
     Kek(Arc<KekError>),
     /// Keys cannot be made on a thread of their own.
-    #[error("no thread for the keyring: {0}")]
+    #[error("cannot start the keyring thread: {0}")]
     Thread(Arc<std::io::Error>),
     /// The service is stopping.
     #[error("the vault is closed")]

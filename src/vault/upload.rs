@@ -62,7 +62,7 @@ pub enum UploadState {
 #[derive(Debug, thiserror::Error)]
 pub enum UploadError {
     /// The file is larger than any may be.
-    #[error("a file has at most {required} bytes, this one has {found}")]
+    #[error("the file has {found} bytes; the limit is {required}")]
     FileTooLarge {
         /// Bytes announced.
         found: u64,
@@ -70,7 +70,7 @@ pub enum UploadError {
         required: u64,
     },
     /// The file is arriving with another size: one of them is wrong.
-    #[error("this file was announced with {required} bytes before, and now with {found}")]
+    #[error("this file was first declared with {required} bytes, and now with {found}")]
     SizeDiffers {
         /// Bytes announced now.
         found: u64,
@@ -78,7 +78,7 @@ pub enum UploadError {
         required: u64,
     },
     /// No upload of this file was begun, or it is over.
-    #[error("no upload of this file is open")]
+    #[error("no upload of this file is in progress")]
     NotOpen,
     /// The bytes do not continue what is stored.
     #[error("the upload continues at byte {required}, not at {found}")]
@@ -89,7 +89,7 @@ pub enum UploadError {
         required: u64,
     },
     /// More bytes came than were announced.
-    #[error("the file was announced with {required} bytes, but at least {found} came")]
+    #[error("the file was declared with {required} bytes, but at least {found} arrived")]
     PastEnd {
         /// Bytes that came.
         found: u64,
@@ -97,13 +97,13 @@ pub enum UploadError {
         required: u64,
     },
     /// The file came in too many parts.
-    #[error("a file may come in {required} parts; abandon this upload and send larger ones")]
+    #[error("a file can have at most {required} parts; cancel this upload and send larger parts")]
     TooManyParts {
         /// Most allowed.
         required: u32,
     },
     /// The sender stopped; what came before is kept.
-    #[error("the sender stopped: {source}; the upload continues at byte {offset}")]
+    #[error("the upload was interrupted: {source}; resume it at byte {offset}")]
     Interrupted {
         /// Position to send from.
         offset: u64,
@@ -119,7 +119,7 @@ pub enum UploadError {
         required: u64,
     },
     /// The content is not the file that was announced. The upload was discarded.
-    #[error("the file has SHA-256 {found}, announced was {required}; send it again")]
+    #[error("the file has SHA-256 {found}, but {required} was declared; upload it again")]
     DigestDiffers {
         /// SHA-256 of what came.
         found: Hash,

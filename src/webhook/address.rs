@@ -26,14 +26,14 @@ pub enum Reach {
 pub enum AddressError {
     /// It is none, or too long.
     #[error(
-        "it is no address of at most {URL_BYTES_MAX} bytes, such as https://lab.example.com/hook"
+        "it must be a URL of at most {URL_BYTES_MAX} bytes, such as https://lab.example.com/hook"
     )]
     NotAnAddress,
     /// What is sent could be read and changed on the way.
     #[error("it must begin with https://")]
     NotProtected,
     /// It has a name or password in it.
-    #[error("it must not have a name or password in it: notices are signed instead")]
+    #[error("it must not contain a user name or password; deliveries are signed instead")]
     Credentials,
     /// Only this machine or its network can reach it.
     #[error("{found} is not a public address")]

@@ -106,7 +106,7 @@ impl Caller {
         // What the operator allows may have changed since it was registered.
         let url = match self.reach.parse(&notice.url) {
             Ok(url) => url,
-            Err(error) => return Answer::Never(format!("the address is not called: {error}")),
+            Err(error) => return Answer::Never(format!("the URL is not allowed: {error}")),
         };
         let (id, timestamp) = (notice.id.to_string(), notice.at.to_string());
         let signature = notice.secret.sign(&id, &timestamp, notice.body.as_bytes());
@@ -131,7 +131,7 @@ impl Caller {
 /// What happened, without the address, which may have a secret in it.
 fn problem(error: reqwest::Error) -> String {
     if error.is_timeout() {
-        return "no answer in time".into();
+        return "the mail server timed out".into();
     }
     let error = error.without_url();
     let mut cause: &dyn std::error::Error = &error;
@@ -139,10 +139,10 @@ fn problem(error: reqwest::Error) -> String {
         cause = inner;
         // What TLS says of a certificate has names in it.
         if let Some(error) = cause.downcast_ref::<std::io::Error>() {
-            return format!("no answer: {}", error.kind());
+            return format!("no response: {}", error.kind());
         }
     }
-    format!("no answer: {cause}")
+    format!("no response: {cause}")
 }
 
 #[cfg(test)]

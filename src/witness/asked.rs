@@ -39,13 +39,13 @@ pub enum Answer {
 #[derive(Debug, thiserror::Error)]
 pub enum WitnessError {
     /// Nothing came back, or not in time.
-    #[error("no answer: {reason}")]
+    #[error("no response: {reason}")]
     Silent {
         /// What the client reports, with its causes.
         reason: String,
     },
     /// The witness refuses.
-    #[error("it answers with status {found}: {means}")]
+    #[error("it returned status {found}: {means}")]
     Status {
         /// Its status.
         found: StatusCode,
@@ -53,7 +53,7 @@ pub enum WitnessError {
         means: &'static str,
     },
     /// The answer is longer than any that is read.
-    #[error("the answer has more than {limit} bytes")]
+    #[error("the response is larger than {limit} bytes")]
     TooLarge {
         /// Most bytes accepted.
         limit: usize,
@@ -63,8 +63,8 @@ pub enum WitnessError {
     Reply(#[from] ReplyError),
     /// It saw more than there is.
     #[error(
-        "it says that it saw {found} entries of this log, which has {size}: entries were lost here, or somebody else \
-         signs with the log's key"
+        "it reports {found} entries for this log, which has {size}: either entries were lost \
+         here, or someone else is signing with the log's key"
     )]
     Ahead {
         /// What it says.
@@ -73,21 +73,19 @@ pub enum WitnessError {
         size: TreeSize,
     },
     /// Somebody else showed it a newer checkpoint of this log.
-    #[error("it saw {found} entries meanwhile, and signs no checkpoint of fewer")]
+    #[error("it has since seen {found} entries, and will not sign a smaller checkpoint")]
     Overtaken {
         /// What it says.
         found: TreeSize,
     },
     /// It saw as many entries, and another root.
-    #[error(
-        "it says that it saw {size} entries of this log under another root than they have here"
-    )]
+    #[error("it reports a different root for this log at {size} entries")]
     OtherRoot {
         /// Entries that both know.
         size: TreeSize,
     },
     /// It named a size, was given the proof from there, and named another one.
-    #[error("it says that it saw {found} entries, and does not take the proof from there")]
+    #[error("it reports {found} entries, and rejects the consistency proof from that size")]
     Undecided {
         /// What it said last.
         found: TreeSize,
@@ -219,12 +217,12 @@ fn size(bytes: &[u8]) -> Option<TreeSize> {
 
 fn meaning(status: StatusCode) -> &'static str {
     match status.as_u16() {
-        403 => "it does not take the log's signature; does it have the log's key?",
+        403 => "it rejects the log's signature; does it have the log's key?",
         404 => "it does not know this log; has its operator added the log's key?",
-        409 => "it saw another history of this log, or does not say what it saw",
-        422 => "it says that the log does not continue what it saw",
-        500.. => "it cannot answer now",
-        _ => "that is no answer of a witness",
+        409 => "it has seen a different history of this log, or did not report its size",
+        422 => "it reports that the log is inconsistent with what it saw before",
+        500.. => "it is unavailable",
+        _ => "this is not a witness protocol response",
     }
 }
 

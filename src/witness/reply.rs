@@ -22,10 +22,10 @@ pub struct Cosigned {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReplyError {
     /// Not signature lines.
-    #[error("the answer is no signature lines: {0}")]
+    #[error("the response does not consist of signature lines: {0}")]
     Form(#[from] NoteError),
     /// Something else than lines under the checkpoint that was sent.
-    #[error("the answer changes the text of the checkpoint")]
+    #[error("the response changes the text of the checkpoint")]
     Text,
     /// Nobody signed who is known.
     #[error("no signature is by the key {required}")]
@@ -38,7 +38,8 @@ pub enum ReplyError {
     Signature(#[from] CosignatureError),
     /// It states another time than now.
     #[error(
-        "the cosignature is dated {found}, here it is {now} (Unix seconds); one of the clocks is wrong"
+        "the cosignature is dated {found}, but the local time is {now} (Unix seconds); one of \
+         the clocks is wrong"
     )]
     Time {
         /// What it states.

@@ -59,7 +59,7 @@ pub enum WitnessSettingsError {
         source: PolicyError,
     },
     /// It names nobody, or more than a checkpoint has room for.
-    #[error("{path} names {found} witnesses; 1 to {WITNESSES_MAX} can be asked")]
+    #[error("{path} lists {found} witnesses; 1 to {WITNESSES_MAX} are supported")]
     Count {
         /// Which file.
         path: PathBuf,
@@ -68,7 +68,7 @@ pub enum WitnessSettingsError {
     },
     /// A witness is nowhere.
     #[error(
-        "{path}: the witness {witness} needs an http or https address after its key, without ? and #"
+        "{path}: the witness {witness} needs an http or https URL after its key, without ? or #"
     )]
     Address {
         /// Which file.

@@ -23,18 +23,18 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(show, set))
 }
 
-/// What has to be accepted from now on.
+/// The new data use agreement.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AgreementRequest {
     /// The exact text, at most 64 KiB; `null` for none.
     pub text: Option<String>,
-    /// Thumbprint of the one consumer that it is for, in the place of the program's text.
+    /// Thumbprint of a consumer, to set an individual agreement that overrides the program's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recipient: Option<String>,
 }
 
-/// Whose agreement, if not the caller's.
+/// Selects another consumer's agreement.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct Whose {
@@ -42,23 +42,24 @@ struct Whose {
     recipient: Option<String>,
 }
 
-/// The same, as it was set.
+/// The agreement that was set.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AgreementSet {
     /// The program.
     pub program: String,
-    /// Version of the agreement: 1 for the first, one more for each other text of the program, for whomever.
+    /// Version of the agreement. It starts at 1 and increases with each new text in the program,
+    /// including individual agreements.
     pub version: u32,
     /// SHA-256 of the text, hex; `null` if there is none.
     pub sha256: Option<String>,
 }
 
-/// The agreement in force for the caller, or for the consumer that was asked about.
+/// The current agreement for the caller, or for the requested consumer.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AgreementInfo {
     /// The program.
     pub program: String,
-    /// Number of the program: what a statement that accepts the agreement is about.
+    /// ID of the program, which is the subject of an acceptance statement.
     pub number: Uuid,
     /// Version of the agreement.
     pub version: u32,
@@ -66,11 +67,11 @@ pub struct AgreementInfo {
     pub sha256: String,
     /// The exact text.
     pub text: String,
-    /// Their thumbprint, if it is for them alone.
+    /// The consumer's thumbprint, if the agreement is individual.
     pub recipient: Option<String>,
-    /// Position of the statement by which they accepted it.
+    /// Position of the acceptance statement.
     pub accepted_index: Option<u64>,
-    /// Whether they have to accept it before a download.
+    /// Whether the consumer must accept it before downloading.
     pub due: bool,
 }
 

@@ -44,20 +44,20 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(keep_list))
 }
 
-/// Where a case stands.
+/// The status of a case.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CaseInfo {
-    /// Its id.
+    /// Its ID.
     pub id: Uuid,
     /// The program that handles it.
     pub program: String,
     /// Its ground.
     pub ground: String,
-    /// How it came: `notice`, `withdrawal`, `officer`, `retention`.
+    /// How it was opened: `notice`, `withdrawal`, `officer`, `retention`.
     pub channel: String,
-    /// Where it is.
+    /// Its current state.
     pub state: String,
-    /// Leaf hash of the statement that brought it there: a step names it.
+    /// Leaf hash of the statement that set this state. The next step must refer to it.
     pub after: String,
     /// Position of that statement.
     pub step_index: u64,
@@ -65,10 +65,10 @@ pub struct CaseInfo {
     pub opened_index: u64,
 }
 
-/// Where a list of cases or holds goes on.
+/// Pagination for a list of cases or legal holds.
 #[derive(Deserialize, IntoParams)]
 pub(super) struct Before {
-    /// Continue with those that came before this position.
+    /// Return only those created before this position.
     before: Option<u64>,
 }
 
@@ -82,77 +82,78 @@ impl Before {
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenCaseRequest {
-    /// On which ground, by its name in `takedown.toml`.
+    /// The ground, by its name in `takedown.toml`.
     pub ground: String,
-    /// What was received, as it came; it is sealed.
+    /// The notice as received. It is stored encrypted.
     pub received: String,
-    /// How it came: `letter`, `e-mail`, `telephone`, `in-person` or `other`.
+    /// How it arrived: `letter`, `e-mail`, `telephone`, `in-person` or `other`.
     pub means: Option<String>,
-    /// The day on which it came, such as `2026-03-01`: the times of the case run from it.
+    /// Date of receipt, such as `2026-03-01`. The deadlines of the case run from it.
     pub arrived_on: Option<String>,
 }
 
 /// A case that was opened.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CaseOpenedInfo {
-    /// Its id.
+    /// Its ID.
     pub case: Uuid,
 }
 
-/// A list that a step names.
+/// A list of affected content, for a step to refer to.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ListInfo {
-    /// Its lines.
+    /// Number of lines.
     pub count: u64,
     /// Its SHA-256, hex.
     pub sha256: String,
 }
 
-/// A time within which something has to happen.
+/// A deadline.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ClockInfo {
     /// Its name.
     pub name: String,
-    /// What has to happen.
+    /// The required action.
     pub title: String,
-    /// Where it comes from.
+    /// The law or policy that sets it.
     pub source: String,
-    /// What started it.
+    /// The event that started it.
     pub started: String,
-    /// Before which it must not happen.
+    /// The earliest time at which the action is allowed.
     pub due_earliest: Option<String>,
-    /// Before which it has to happen.
+    /// When the action is due.
     pub due: String,
-    /// Before which it would have to happen if an officer made it longer now: by a `case-extension`.
+    /// When it would be due if an officer extended it now with a `case-extension`.
     pub due_if_extended: Option<String>,
-    /// When it happened.
+    /// When it was met.
     pub met: Option<String>,
-    /// Whether it has not happened and should have.
+    /// Whether it is overdue.
     pub overdue: bool,
 }
 
-/// A time that was made longer.
+/// A deadline extension.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ExtensionInfo {
-    /// When it was.
+    /// When it was extended.
     pub at: String,
-    /// What has to happen.
+    /// The required action.
     pub title: String,
-    /// Before which.
+    /// The new deadline.
     pub due: String,
-    /// Why, in the officer's words.
+    /// The officer's reason.
     pub reason: String,
 }
 
-/// A case as it is shown to its officers.
+/// A case as legal officers see it.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub(crate) struct CaseShown {
     #[serde(flatten)]
     pub details: CaseDetails,
-    /// Submissions outside the case with the same files, for the first 200 that it concerns.
+    /// Submissions outside the case that contain the same files, for its first 200 submissions.
     #[serde(default)]
     pub duplicate_submissions: Vec<super::flags::DuplicateInfo>,
-    /// Concerned submissions whose contractor has no known e-mail address: an officer has to inform them.
+    /// Affected submissions whose contractor has no known e-mail address. An officer must notify
+    /// them.
     #[serde(default)]
     pub without_address: Vec<Uuid>,
     /// In a case about personal data, the known contractors whose work it concerns.
@@ -165,84 +166,86 @@ pub(crate) struct CaseShown {
 pub(crate) struct ContractorInfo {
     /// Thumbprint of their key.
     pub key: String,
-    /// `erased-with-case`: the request is theirs. `still-needed`: it is theirs, but they have other work or a key in
-    /// another program. `kept`: it is not known to be theirs.
+    /// `erased-with-case`: they made the request. `still-needed`: they made it, but have other work
+    /// or a key in another program. `kept`: they are not known to have made it.
     pub identity: String,
 }
 
-/// A case, with all that its officers need for the next step.
+/// A case, with everything an officer needs for the next step.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CaseDetails {
-    /// Where it stands.
+    /// Its status.
     pub case: CaseInfo,
-    /// The list of what it concerns, as statements name it.
+    /// The list of affected content, as statements refer to it.
     pub list: Option<ListInfo>,
-    /// The same: submissions, or submission and SHA-256 of a file.
+    /// The entries of that list: a submission, or a submission and the SHA-256 hash of a file.
     pub concerned: Vec<String>,
-    /// The notice, as it came.
+    /// The notice as received.
     pub notice: Option<String>,
-    /// What whoever sent it said since, as it came.
+    /// The claimant's later responses, as received.
     pub answers: Vec<AnswerInfo>,
-    /// Objections by those who submitted the content.
+    /// Counter-notices from contractors.
     pub counter_notices: Vec<SubmittersNoticeInfo>,
-    /// Other cases that may be about the same.
+    /// Possibly related cases.
     pub alike: Vec<AlikeInfo>,
-    /// The newest 200 runs that used something which it concerns, newest first; `GET /api/v1/uses?case=` has all.
+    /// The latest 200 runs that used affected content, newest first. `GET /api/v1/uses?case=` lists
+    /// all.
     pub uses: Vec<UseInfo>,
-    /// The case that this one repeats, by a decision.
+    /// The case that this one was ruled a duplicate of.
     pub same_as: Option<Uuid>,
-    /// Cases that repeat this one, by decisions.
+    /// Cases that were ruled duplicates of this one.
     pub repeated_by: Vec<Uuid>,
-    /// The states it came to.
+    /// Its state history.
     pub history: Vec<CaseStateInfo>,
-    /// Times that run or ran.
+    /// Current and past deadlines.
     pub clocks: Vec<ClockInfo>,
-    /// Those that were made longer.
+    /// Deadline extensions.
     pub extensions: Vec<ExtensionInfo>,
-    /// States that it can go to.
+    /// The possible next states.
     pub next: Vec<String>,
-    /// Officers who agreed to a decision, by key, and the leaf hash of the decision.
+    /// Approvals: each officer's key and the leaf hash of the decision.
     pub approvals: Vec<(String, String)>,
-    /// Orders to erase.
+    /// Erasure orders.
     pub ordered: u64,
-    /// How many of them are carried out.
+    /// How many of them are complete.
     pub erased: u64,
-    /// Who took releases along with something that the case takes down, and how far they are: at most
-    /// 1,000, those first who are not settled.
+    /// Recipients who downloaded affected content, with their status. At most 1,000, unresolved
+    /// first.
     pub recipients: Vec<RecipientInfo>,
-    /// How many there are in which state.
+    /// Number of recipients in each state.
     pub recipients_in: BTreeMap<String, u64>,
 }
 
-/// Something that came by the case link.
+/// A claimant's response, sent through the case link.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AnswerInfo {
-    /// What it comes to: `answer`, `objection-withdrawn`, `action-filed`.
+    /// Its type: `answer`, `objection-withdrawn`, `action-filed`.
     pub says: String,
     /// When.
     pub at: String,
-    /// As the service keeps it, JSON.
+    /// The response as stored, in JSON.
     pub received: String,
 }
 
-/// An objection by whoever submitted the content.
+/// A contractor's counter-notice.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SubmittersNoticeInfo {
     /// Their submission.
     pub submission: Uuid,
     /// Position of their statement.
     pub index: u64,
-    /// What they say.
+    /// Its contents.
     #[serde(flatten)]
     pub notice: CounterNoticeInfo,
 }
 
-/// Another case that may be about the same.
+/// A possibly related case.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AlikeInfo {
     /// The case.
     pub case: Uuid,
-    /// What both name: `notice` (all of it), `file`, `submission`, `text` or `address`.
+    /// What the cases have in common: `notice` (the whole notice), `file`, `submission`, `text` or
+    /// `address`.
     pub by: Vec<String>,
 }
 

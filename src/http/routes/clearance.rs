@@ -24,25 +24,26 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(clear))
 }
 
-/// What to decide about.
+/// The purposes to decide on.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ClearRequest {
-    /// `training`, `evaluation`, `redistribution`; all that the contractor consents to if absent.
+    /// `training`, `evaluation`, `redistribution`. Defaults to all that the contractor consented
+    /// to.
     #[serde(default)]
     pub purposes: Option<Vec<String>>,
 }
 
-/// One decision, logged with the rules and facts that it rests on.
+/// A clearance decision, logged with the rules and facts behind it.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ClearAnswer {
     /// The purpose.
     pub purpose: String,
-    /// Whether the submission may be used for it.
+    /// Whether the submission is cleared for it.
     pub granted: bool,
     /// Names of the rules that decided.
     pub deciding: Vec<String>,
-    /// What stands against it; empty if granted.
+    /// What blocks clearance; empty if cleared.
     pub missing: Vec<String>,
     /// Where it was logged.
     pub registered: Registered,

@@ -24,27 +24,27 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(checkpoint))
 }
 
-/// A checkpoint that witnesses saw.
+/// A checkpoint that witnesses cosigned.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct CosignedCheckpoint {
-    /// Entries under it.
+    /// Tree size.
     pub size: u64,
     /// Who cosigned it.
     pub cosignatures: Vec<CosignatureInfo>,
 }
 
-/// That a witness saw a checkpoint, and none that contradicts it.
+/// A witness's confirmation that it saw a checkpoint and none that contradicts it.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct CosignatureInfo {
     /// The witness's key, as a C2SP vkey, which begins with its name.
     pub witness: String,
-    /// When it signed, in its own word, RFC 3339.
+    /// When the witness says it signed, RFC 3339.
     pub cosigned_at: String,
 }
 
 #[derive(Deserialize, IntoParams)]
 struct Before {
-    /// Continue with checkpoints of fewer entries than this.
+    /// Return only checkpoints smaller than this size.
     before: Option<u64>,
 }
 

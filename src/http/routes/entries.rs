@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(payload))
 }
 
-/// What the log shows of an entry.
+/// The public header of an entry.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct EntryInfo {
     /// Position.

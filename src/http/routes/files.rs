@@ -84,7 +84,7 @@ pub(crate) fn packs() -> Router<AppState> {
     Router::new().route("/api/v1/submissions/{id}/files", routing::post(upload_many))
 }
 
-/// Files about which is asked.
+/// The files to check.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FilesQuestion {

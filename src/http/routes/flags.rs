@@ -33,18 +33,18 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(flags)).routes(routes!(banned)).routes(routes!(lift))
 }
 
-/// What blocks the clearance of a submission.
+/// The flags that block the clearance of a submission.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 pub(crate) struct FlagsInfo {
-    /// The flags that are raised now, the gravest first.
+    /// The current flags, most serious first.
     pub flags: Vec<FlagInfo>,
     /// Flags of answers that the contractor has since replaced.
     pub corrected: Vec<String>,
-    /// If the work was accepted and not cleared: what the refusing rules say.
+    /// If the work was accepted but not cleared: the reasons of the rules that denied clearance.
     pub refused_by: Vec<String>,
 }
 
-/// An adverse answer, or content that another submission has too.
+/// An adverse answer, or content that duplicates another submission.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub(crate) struct FlagInfo {
     /// Its name, such as `agreement-restricts`.
@@ -59,7 +59,7 @@ pub(crate) struct FlagInfo {
     pub answers: Vec<String>,
     /// Up to 20 of the files that it is about.
     pub paths: Vec<String>,
-    /// Other submissions that have or had these files, as far as the caller may read them.
+    /// Other submissions that contain or contained these files, if the caller may read them.
     pub others: Vec<Uuid>,
 }
 
@@ -79,8 +79,8 @@ impl From<Obstacles> for FlagsInfo {
     }
 }
 
-/// A submission outside a case that has content which the case is about. Erasure blocks its clearance until a legal
-/// officer waives the flag.
+/// A submission outside a case that contains the same content. Erasure blocks its clearance until a
+/// legal officer waives the flag.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub(crate) struct DuplicateInfo {
     /// The submission.
@@ -131,12 +131,13 @@ async fn flags(
 pub(crate) struct BannedQuestion {
     /// SHA-256 of each file, hex.
     pub sha256: Vec<String>,
-    /// The same for common files, such as licenses: only a case that names one bans it.
+    /// SHA-256 hashes of common files, such as licenses. These are banned only if a case lists them
+    /// explicitly.
     #[serde(default)]
     pub common: Vec<String>,
 }
 
-/// Files that would be refused.
+/// Files that would be rejected.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub(crate) struct BannedAnswer {
     /// SHA-256 of each, hex.

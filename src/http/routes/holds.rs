@@ -26,54 +26,54 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(holds)).routes(routes!(hold))
 }
 
-/// A hold.
+/// A legal hold.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct HoldInfo {
-    /// Its id.
+    /// Its ID.
     pub id: Uuid,
     /// Key of the officer who placed it.
     pub officer: String,
     /// Position of the statement that placed it.
     pub placed_index: u64,
-    /// Leaf hash of that statement: whoever acknowledges the hold names it.
+    /// Leaf hash of that statement. An acknowledgment must refer to it.
     pub placed_leaf: String,
     /// Position of the statement that released it.
     pub released_index: Option<u64>,
-    /// What it covers, in words.
+    /// A description of its scope.
     pub scope: Option<String>,
-    /// The submissions it names.
+    /// The submissions it lists.
     pub submissions: Vec<Uuid>,
-    /// The matter that it serves.
+    /// The legal matter.
     pub matter: Option<String>,
-    /// Those whom it names; for somebody who is one of them, only that one.
+    /// Its custodians. A custodian sees only their own entry.
     pub custodians: Vec<CustodianInfo>,
 }
 
-/// Somebody whom a hold names, and how far they were reached.
+/// A custodian of a legal hold, and their notification status.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CustodianInfo {
     /// Their key.
     pub key: String,
     /// `no-address`, `no-letter`, `waiting`, `not-delivered`, `told`, `unanswered`, `acknowledged`.
     pub state: String,
-    /// When a mail server took the first letter to them.
+    /// When a mail server accepted the first notification.
     pub told_at: Option<String>,
-    /// How many reminders a mail server took.
+    /// How many reminders a mail server accepted.
     pub reminded: u32,
-    /// When they are reminded next.
+    /// When the next reminder is due.
     pub next_reminder: Option<String>,
-    /// When the reminders ended without an answer.
+    /// When the reminders ended without a response.
     pub unanswered_at: Option<String>,
     /// Position of the statement by which they acknowledged.
     pub acknowledged_index: Option<u64>,
-    /// When they did.
+    /// When they acknowledged.
     pub acknowledged_at: Option<String>,
 }
 
-/// Which holds are listed.
+/// Filter for the list of legal holds.
 #[derive(Deserialize, IntoParams)]
 struct Which {
-    /// Only those that name the caller's key.
+    /// Only those that name the caller as a custodian.
     #[serde(default)]
     mine: bool,
 }

@@ -34,14 +34,14 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(revoke)).routes(routes!(rotate)).routes(routes!(replace))
 }
 
-/// Why a key ends.
+/// Why a key is revoked.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RevokeRequest {
     /// `compromised`, `lost`, `left-program`, `misuse`, `enrolled-in-error`.
     pub reason: String,
-    /// From when on it was not the owner's alone any more, RFC 3339; now if absent. For readers: the
-    /// key ends at its position in the log.
+    /// When the owner lost sole control of the key, RFC 3339; defaults to now. Informational only:
+    /// the revocation takes effect at its position in the log.
     #[serde(default)]
     pub effective_at: Option<DateTime<Utc>>,
 }
@@ -76,7 +76,7 @@ async fn revoke(
     Ok((StatusCode::CREATED, Json(Registered::new(&logged))))
 }
 
-/// The key that is to take over.
+/// The new key.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RotateRequest {
@@ -132,7 +132,7 @@ async fn rotate(
     Ok((StatusCode::CREATED, Json(answer)))
 }
 
-/// The key that is to take the place of a lost one.
+/// The key that replaces a lost one.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReplaceRequest {

@@ -50,13 +50,13 @@ pub struct InviteRequest {
     pub roles: Vec<String>,
     /// Program the key is for.
     pub program: String,
-    /// Whom it is for, kept sealed. Without it the service does not know who holds the key, and
-    /// allows nothing that asks for two different persons, such as a review.
+    /// The invitee, stored encrypted. Without it the service does not know who holds the key, and
+    /// denies actions that need two different people, such as a review.
     #[serde(default)]
     pub person: Option<PersonRequest>,
 }
 
-/// Name and address of a person. One address is one person, whatever the name.
+/// A person's name and e-mail address. The address identifies the person.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PersonRequest {
@@ -66,14 +66,14 @@ pub struct PersonRequest {
     pub email: String,
 }
 
-/// A one-time code. It is shown once and not kept.
+/// A one-time code. It is shown once and not stored.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct InviteAnswer {
-    /// Names the invitation without giving the code away: a SHA-256 of it, hex.
+    /// Identifies the invitation without revealing the code: a SHA-256 hash of it, hex.
     pub id: String,
     /// The code to give to `attestry enroll --code`.
     pub code: String,
-    /// The same as a link.
+    /// The code as a link.
     pub link: String,
     /// Unix seconds.
     pub expires_at: i64,
@@ -125,16 +125,16 @@ pub async fn invited(
     Ok(InviteAnswer { id, code: invited.code, link, expires_at })
 }
 
-/// An invitation that can still be used.
+/// An open invitation.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct InvitationInfo {
     /// A SHA-256 of its code, hex.
     pub id: String,
-    /// What it gives.
+    /// The roles it grants.
     pub roles: Vec<String>,
-    /// In which program.
+    /// The program.
     pub program: String,
-    /// Thumbprint of the key that made it.
+    /// Thumbprint of the key that created it.
     pub inviter: Option<String>,
     /// Unix seconds.
     pub expires_at: i64,
@@ -155,7 +155,7 @@ impl From<&Invitation> for InvitationInfo {
 
 #[derive(Deserialize, IntoParams)]
 struct After {
-    /// Continue after the invitation with this id.
+    /// Continue after the invitation with this ID.
     after: Option<String>,
 }
 
@@ -206,7 +206,7 @@ pub fn enrolment_link(base_url: &str, code: &str) -> String {
     format!("{base_url}/enroll#{code}")
 }
 
-/// A key and the code that admits it.
+/// A key and its invitation code.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EnrollRequest {
@@ -223,9 +223,9 @@ pub struct KeyInfo {
     pub thumbprint: String,
     /// Ed25519 public key, base64url.
     pub public_key: String,
-    /// What it may do.
+    /// Its roles.
     pub roles: Vec<String>,
-    /// In which program.
+    /// The program.
     pub program: String,
     /// Entry that enrolled it.
     pub enrolled_index: u64,

@@ -30,11 +30,11 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(link)).routes(routes!(download))
 }
 
-/// For how long a link is good.
+/// How long a link is valid.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LinkRequest {
-    /// Seconds, 60 to 86400; an hour if nobody says.
+    /// Seconds, 60 to 86400. Defaults to an hour.
     #[serde(default)]
     pub seconds: Option<u32>,
 }
@@ -42,9 +42,9 @@ pub struct LinkRequest {
 /// A link.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct LinkInfo {
-    /// Whoever has it takes the release along in your name: it is a secret.
+    /// Keep it secret: anyone who has it can download the release in your name.
     pub link: String,
-    /// When it ends.
+    /// When it expires.
     pub expires_at: String,
 }
 

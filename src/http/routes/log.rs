@@ -25,7 +25,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(clause_text))
 }
 
-/// A log and its keys. Keys fetched from a log are not trusted by that: compare the fingerprint.
+/// A log and its keys. Do not trust keys just because the log served them: compare the fingerprint.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct About {
     /// Origin of its checkpoints, audience of its statements.
@@ -38,15 +38,15 @@ pub struct About {
     pub service_key: String,
     /// Entries acknowledged.
     pub size: u64,
-    /// Root over them, hex.
+    /// Root hash of those entries, hex.
     pub root: String,
-    /// Whether anybody may read entry bundles.
+    /// Whether entry bundles are public.
     pub entries_public: bool,
-    /// Clause sets in force.
+    /// Current clause sets.
     pub clause_sets: Vec<ClauseSetInfo>,
 }
 
-/// A clause set in force.
+/// A current clause set.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ClauseSetInfo {
     /// Identifier.
@@ -101,7 +101,7 @@ struct Sizes {
     to: u64,
 }
 
-/// A proof that one tree is a continuation of another.
+/// A proof that one tree extends another.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct Consistency {
     /// Smaller tree size.

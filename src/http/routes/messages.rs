@@ -19,26 +19,26 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(of_case))
 }
 
-/// A message: when and with what success, not to whom.
+/// The delivery status of a message, without its recipient.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct MessageInfo {
-    /// Its id, from which its Message-ID is made.
+    /// Its ID, from which its Message-ID is derived.
     pub id: Uuid,
-    /// Why it was written: an occasion of `letters.toml`.
+    /// Why it was sent: an occasion in `letters.toml`.
     pub occasion: String,
     /// `mail` or `webhook`.
     pub channel: String,
-    /// `due`, `sent` (a mail server or the recipient took it) or `failed`.
+    /// `due`, `sent` (accepted by a mail server or the recipient) or `failed`.
     pub state: String,
-    /// When it was written.
+    /// When it was queued.
     pub queued_at: String,
-    /// How often it was tried.
+    /// Number of delivery attempts.
     pub attempts: u32,
-    /// When it is tried next, if it is due.
+    /// Time of the next attempt, if it is due.
     pub next_try: Option<String>,
-    /// What the last attempt met.
+    /// The error of the last attempt.
     pub problem: Option<String>,
-    /// When it was sent or given up.
+    /// When it was sent, or delivery was abandoned.
     pub settled_at: Option<String>,
 }
 

@@ -36,25 +36,25 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NoticeRequest {
-    /// On which ground, by its name in `takedown.toml`.
+    /// The ground, by its name in `takedown.toml`.
     pub ground: String,
     /// The fields of its form, by name.
     pub fields: BTreeMap<String, String>,
-    /// SHA-256, in hex, of files that are objected to, if you have copies.
+    /// SHA-256 hashes of the files that the notice is about, in hex, if you have copies.
     #[serde(default)]
     pub files: Vec<String>,
 }
 
-/// That a notice came.
+/// Confirmation that a notice was received.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct NoticeAnswer {
     /// The case.
     pub case: Uuid,
-    /// The case link: keep it, and keep it to yourself. Nobody can tell it to you again.
+    /// The case link. Save it and keep it private: it cannot be recovered.
     pub link: String,
 }
 
-/// A state that a case came to.
+/// A state in the history of a case.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CaseStateInfo {
     /// The state.
@@ -63,7 +63,7 @@ pub struct CaseStateInfo {
     pub at: String,
 }
 
-/// A case as everybody may see it.
+/// The public view of a case.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct PublicCaseInfo {
     /// The case.
@@ -72,21 +72,21 @@ pub struct PublicCaseInfo {
     pub opened_index: u64,
     /// Class of its ground.
     pub class: String,
-    /// Where it is.
+    /// Its current state.
     pub state: String,
-    /// The states it came to.
+    /// Its state history.
     pub history: Vec<CaseStateInfo>,
     /// Submissions, or sets of files of one, that were erased.
     pub erased: u64,
-    /// Releases with something that is locked by the case or was erased; at most 50, and none where the law
-    /// wants silence.
+    /// Releases with content that the case quarantined or erased. At most 50, and none if the law
+    /// forbids disclosure.
     pub releases: Vec<AffectedRelease>,
-    /// How many recipients of releases were asked to remove copies, by how far they are: `due`, `sent`,
-    /// `acknowledged`, `purge-confirmed`, `failed`, `escalated`.
+    /// Number of recipients with a deletion request, by state: `due`, `sent`, `acknowledged`,
+    /// `purge-confirmed`, `failed`, `escalated`.
     pub recipients: BTreeMap<String, u64>,
 }
 
-/// A release, as everybody may name it.
+/// The public identifiers of a release.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AffectedRelease {
     /// Its program.

@@ -55,7 +55,7 @@ fn provider(app: &AppState) -> Result<&Oidc, Problem> {
 
 #[derive(Deserialize, IntoParams)]
 struct Where {
-    /// Program to sign in to; needed by those whose groups give roles in several.
+    /// Program to sign in to. Required if your groups grant roles in several.
     program: Option<String>,
 }
 
@@ -102,37 +102,37 @@ async fn known(app: &AppState, parts: &Parts) -> Option<Uuid> {
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct Answer {
-    /// Names the sign-in.
+    /// Identifies the sign-in.
     state: String,
-    /// To be exchanged.
+    /// The authorization code.
     code: Option<String>,
     /// The provider (RFC 9207).
     iss: Option<String>,
-    /// Why the provider refuses.
+    /// The provider's error code.
     error: Option<String>,
 }
 
-/// What a sign-in comes to: a session, or an invitation to enrol a key.
+/// The result of a sign-in: a session, or an invitation to enroll a key.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SignInAnswer {
-    /// The session, if there is a key that the roles given cover.
+    /// The session, if the user has a key whose roles are all granted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub signed_in: Option<SessionAnswer>,
-    /// A one-time code for exactly the roles given. It is shown once and not kept.
+    /// A one-time code for exactly the granted roles. It is shown once and not stored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub invitation: Option<SignInInvitation>,
 }
 
-/// An invitation that a sign-in made.
+/// An invitation created by a sign-in.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SignInInvitation {
     /// The code to give to `attestry enroll --code`.
     pub code: String,
-    /// The same as a link.
+    /// The code as a link.
     pub link: String,
-    /// What it gives.
+    /// The roles it grants.
     pub roles: Vec<String>,
-    /// In which program.
+    /// The program.
     pub program: String,
     /// Unix seconds.
     pub expires_at: i64,

@@ -42,17 +42,17 @@ async fn verifier_page(_: ReadsLog) -> impl IntoResponse {
     (headers, verifier::page())
 }
 
-/// How the service is.
+/// The health of the service.
 #[derive(Serialize, ToSchema)]
 struct Health {
-    /// `ok`, or `stopped` when nothing more is accepted.
+    /// `ok`, or `stopped` when no more entries are accepted.
     status: &'static str,
     /// Entries in the log.
     entries: u64,
-    /// What is not ok; the operator's log says why.
+    /// What is wrong. The service log has the details.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'static str>,
-    /// What somebody has to look into, though entries are accepted.
+    /// A problem that needs the operator's attention, although entries are still accepted.
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<&'static str>,
 }

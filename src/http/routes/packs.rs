@@ -24,13 +24,13 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct PackQuery {
-    /// Whether the files of the submission go along.
+    /// Whether to include the submission's files.
     #[serde(default)]
     natives: bool,
-    /// For whom payloads are left out: `legal` and `auditor` (nothing), `contractor`, `reviewer`,
-    /// `consumer`, `public`.
+    /// The audience to withhold payloads from: `legal` and `auditor` (nothing is withheld),
+    /// `contractor`, `reviewer`, `consumer`, `public`.
     redact_for: Option<String>,
-    /// As of which size of the log; the newest if it is left out.
+    /// The log size to export at. Defaults to the latest.
     at: Option<u64>,
 }
 

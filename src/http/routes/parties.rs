@@ -32,19 +32,20 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(follow)).routes(routes!(answer)).routes(routes!(about))
 }
 
-/// What somebody says by the case link.
+/// A claimant's response, sent through the case link.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AnswerRequest {
-    /// `answer` to what is asked, `objection-withdrawn`, or `action-filed`: you asked a court for an order.
+    /// `answer` (to a request for information), `objection-withdrawn` (you withdraw the notice) or
+    /// `action-filed` (you have filed a court action).
     pub says: String,
-    /// In your words.
+    /// Your message.
     #[serde(default)]
     pub text: String,
     /// Fields of the notice's form that were missing or have changed, by name.
     #[serde(default)]
     pub fields: BTreeMap<String, String>,
-    /// SHA-256, in hex, of more files that are objected to.
+    /// SHA-256 hashes of additional files that the notice is about, in hex.
     #[serde(default)]
     pub files: Vec<String>,
 }
@@ -54,22 +55,23 @@ pub struct AnswerRequest {
 pub struct AskedFieldInfo {
     /// Its name.
     pub name: String,
-    /// What it is called.
+    /// Its label.
     pub title: String,
-    /// What is asked, or the sentence that is agreed to.
+    /// The question, or the declaration to agree to.
     pub asks: String,
-    /// How it is filled in: `line`, `text`, `email`, `date`, `file`, `choice`, `agreement` (write `yes`).
+    /// Its input type: `line`, `text`, `email`, `date`, `file`, `choice`, `agreement` (enter
+    /// `yes`).
     pub kind: String,
-    /// What can be chosen, and what it means.
+    /// The options and their meanings.
     pub choices: BTreeMap<String, String>,
     /// Whether the form requires it.
     pub required: bool,
 }
 
-/// What an officer wrote for those who have a part in a case.
+/// An officer's statement of reasons for the parties to a case.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ReasonsInfo {
-    /// State that the case came to by it.
+    /// The state that the decision led to.
     pub state: String,
     /// When.
     pub at: String,
@@ -81,7 +83,7 @@ pub struct ReasonsInfo {
     pub statement: String,
 }
 
-/// What is asked of whoever sent a notice.
+/// A request for information from the claimant.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct QuestionInfo {
     /// The question.
@@ -94,90 +96,90 @@ pub struct QuestionInfo {
 /// A counter-notice.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CounterNoticeInfo {
-    /// When it came.
+    /// When it was received.
     pub at: String,
     /// Its form.
     pub form: String,
-    /// What is written in its fields, by name.
+    /// The values of its fields, by name.
     pub fields: BTreeMap<String, String>,
-    /// SHA-256 of what supports it.
+    /// SHA-256 hashes of the supporting evidence.
     pub evidence: Vec<String>,
 }
 
-/// Something that came by the case link.
+/// A claimant's response, sent through the case link.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SaidInfo {
-    /// What it comes to.
+    /// Its type.
     pub says: String,
     /// When.
     pub at: String,
 }
 
-/// A case as whoever sent the notice sees it.
+/// A case as the claimant sees it.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct FollowedCaseInfo {
-    /// What everybody sees.
+    /// The public view of the case.
     #[serde(flatten)]
     pub case: PublicCaseInfo,
-    /// What is asked of you, while it is.
+    /// The open request for information, if any.
     pub question: Option<QuestionInfo>,
     /// Decisions, with their reasons.
     pub reasons: Vec<ReasonsInfo>,
-    /// Times that run or ran.
+    /// Current and past deadlines.
     pub clocks: Vec<ClockInfo>,
-    /// Those that were made longer, and why.
+    /// Deadline extensions, with reasons.
     pub extensions: Vec<ExtensionInfo>,
-    /// What you said by this link.
+    /// Your responses.
     pub said: Vec<SaidInfo>,
-    /// What you can say now.
+    /// The types of response that are accepted now.
     pub may_say: Vec<String>,
-    /// Whether you can send a file.
+    /// Whether you can attach a file.
     pub may_attach: bool,
-    /// Counter-notices, where the law gives you a copy.
+    /// Counter-notices, if the law entitles you to a copy.
     pub counter_notices: Vec<CounterNoticeInfo>,
-    /// The case that this one repeats.
+    /// The case that this one duplicates.
     pub same_as: Option<Uuid>,
 }
 
-/// A form by which whoever submitted content can object.
+/// A counter-notice form.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CounterFormInfo {
     /// Its name.
     pub id: String,
-    /// What it is called.
+    /// Its label.
     pub title: String,
-    /// Law that asks for its fields.
+    /// The law that requires its fields.
     pub source: String,
     /// Its fields.
     pub fields: Vec<AskedFieldInfo>,
 }
 
-/// A case about a submission, for whoever submitted it.
+/// A case about a submission, as the contractor sees it.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct OwnCaseInfo {
     /// The case.
     pub id: Uuid,
     /// Class of its ground.
     pub class: String,
-    /// What the ground is called.
+    /// The title of the ground.
     pub ground: String,
-    /// Law or agreement that it rests on.
+    /// The law or agreement behind the ground.
     pub source: String,
-    /// Where it is.
+    /// Its current state.
     pub state: String,
-    /// The states it came to.
+    /// Its state history.
     pub history: Vec<CaseStateInfo>,
     /// Whether it still concerns the submission.
     pub concerned: bool,
-    /// Whether it locks it.
+    /// Whether it quarantines the submission.
     pub locked: bool,
-    /// What officers wrote for both sides.
+    /// The officers' statements of reasons for both parties.
     pub reasons: Vec<ReasonsInfo>,
-    /// Times for and after an objection of yours.
+    /// Deadlines for and after your counter-notice.
     pub clocks: Vec<ClockInfo>,
-    /// When you objected.
+    /// When you filed a counter-notice.
     pub objected: Vec<String>,
-    /// What you can object by now: sign it as a `counter-notice` statement.
+    /// The counter-notice form that you can file now, by signing a `counter-notice` statement.
     pub form: Option<CounterFormInfo>,
 }
 

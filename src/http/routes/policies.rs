@@ -41,7 +41,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(explain))
 }
 
-/// A policy bundle that was in force.
+/// A current or past policy bundle.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct PolicyVersionInfo {
     /// Digest of the bundle, hex.
@@ -50,7 +50,7 @@ pub struct PolicyVersionInfo {
     pub version: u64,
     /// Position of the `policy` statement.
     pub index: u64,
-    /// When it came into force.
+    /// When it took effect.
     pub effective_at: String,
     /// The engine that evaluates it, where the statement names one.
     pub engine: Option<String>,
@@ -125,7 +125,7 @@ async fn file(
     Ok(([(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, forever)], bytes).into_response())
 }
 
-/// A clause text in force, and whether what was signed under it still counts.
+/// A clause text, and whether signatures under it are still valid.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ClauseInfo {
     /// Clause set.
@@ -138,22 +138,22 @@ pub struct ClauseInfo {
     pub sha256: String,
     /// First day on which it may be used.
     pub effective: String,
-    /// Whether it is the text to show now.
+    /// Whether it is the current version.
     pub newest: bool,
     /// Identifiers of its clauses.
     pub clauses: Vec<String>,
-    /// Who of those who signed it signs again. Empty: all signatures stay current.
+    /// Which signers must sign again. Empty if all signatures remain valid.
     pub sign_again: Vec<ResignInfo>,
 }
 
-/// A decision that some signatures are to be given again.
+/// A decision that some signers must sign again.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ResignInfo {
     /// Version to sign, or a later one.
     pub version: String,
-    /// Clauses that changed in a way that matters.
+    /// Clauses that changed materially.
     pub clauses: Vec<String>,
-    /// Only those who gave one of these answers; a clause that is new concerns everybody.
+    /// Only signers who gave one of these answers. A new clause applies to everyone.
     pub answered: Vec<String>,
     /// `cleared`, `all` or `new-purposes`.
     pub applies_to: String,
@@ -213,9 +213,9 @@ async fn clauses(State(app): App, _: ReadsLog) -> Json<Vec<ClauseInfo>> {
 pub struct ExplainRequest {
     /// `visitor`, or the thumbprint of a key.
     pub who: String,
-    /// What is asked for, such as `readContent`.
+    /// The action, such as `readContent`.
     pub action: String,
-    /// `log`, `program:NAME`, `new-submission`, the thumbprint of a key or the id of a submission.
+    /// `log`, `program:NAME`, `new-submission`, the thumbprint of a key or the ID of a submission.
     pub what: String,
     /// Thumbprint of the other officer's key, where two are needed.
     #[serde(default, skip_serializing_if = "Option::is_none")]

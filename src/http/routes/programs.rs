@@ -44,26 +44,27 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(work))
 }
 
-/// A program to be opened.
+/// A program to create.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenRequest {
-    /// Its name, which the log shows: choose one that gives nothing away.
+    /// Its name. It appears in the log, so choose one that reveals nothing confidential.
     pub name: String,
-    /// Which rules decide about clearance: `standard`, or `reviewed` where people read every file
-    /// and no scan is asked for.
+    /// The clearance policy: `standard`, or `reviewed` if reviewers read every file and no scan is
+    /// required.
     #[serde(default = "standard")]
     pub clearance_policy: String,
-    /// Most risk that may be left in files: `none-known`, `low`, `medium`, `high`.
+    /// Maximum residual risk: `none-known`, `low`, `medium`, `high`.
     #[serde(default = "low")]
     pub allowed_risk: String,
-    /// Days for which it keeps content before officers are asked whether it can go; none if left out.
+    /// Retention period in days, after which legal officers are asked to decide on disposal. None
+    /// by default.
     #[serde(default)]
     pub retention_days: Option<u32>,
-    /// Title, kept sealed.
+    /// Title, stored encrypted.
     #[serde(default)]
     pub title: Option<String>,
-    /// For whom the work is collected, kept sealed.
+    /// The client for whom the work is collected, stored encrypted.
     #[serde(default)]
     pub client: Option<String>,
 }
@@ -81,17 +82,17 @@ fn low() -> String {
 pub struct ProgramInfo {
     /// Its name.
     pub name: String,
-    /// Which rules decide about clearance.
+    /// The clearance policy.
     pub clearance_policy: String,
-    /// Most risk that may be left in files.
+    /// Maximum residual risk.
     pub allowed_risk: String,
-    /// Days for which it keeps content; `null` if no time is set.
+    /// Retention period in days; `null` if none is set.
     pub retention_days: Option<u32>,
     /// Unix seconds.
     pub opened_at: i64,
     /// Title.
     pub title: Option<String>,
-    /// For whom the work is collected.
+    /// The client for whom the work is collected.
     pub client: Option<String>,
 }
 
@@ -172,16 +173,16 @@ async fn list(
     Ok(Json(programs.collect()))
 }
 
-/// A key and who holds it.
+/// A key and its holder.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct MemberInfo {
     /// The key.
     pub key: KeyInfo,
-    /// Random number that all keys of the person share.
+    /// A random ID that all keys of the person share.
     pub person: Option<String>,
-    /// Name; absent if nobody said, or erased.
+    /// Name; absent if unknown or erased.
     pub name: Option<String>,
-    /// E-mail address; absent if nobody said, or erased.
+    /// E-mail address; absent if unknown or erased.
     pub email: Option<String>,
 }
 

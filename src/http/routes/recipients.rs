@@ -27,40 +27,40 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(escalate))
 }
 
-/// A release that somebody took along, and how far they are with removing something from it.
+/// A downloaded release, and the status of the deletion request for it.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct AskedInfo {
     /// Its program.
     pub program: String,
     /// Its version.
     pub version: String,
-    /// Its id.
+    /// Its ID.
     pub release: Uuid,
     /// `due`, `sent`, `acknowledged`, `purge-confirmed`, `failed` or `escalated`.
     pub state: String,
-    /// Since when.
+    /// When it entered this state.
     pub since: String,
-    /// Position of the statement by which they confirmed.
+    /// Position of the deletion confirmation.
     pub confirmed_index: Option<u64>,
 }
 
-/// Somebody with a copy of what a case takes down.
+/// A recipient with a copy of content that a case takes down.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct RecipientInfo {
     /// Their key.
     pub key: String,
-    /// The release that they took along.
+    /// The release that they downloaded.
     #[serde(flatten)]
     pub asked: AskedInfo,
-    /// Why no notice reached them, or why an officer has to see to them.
+    /// Why the notification failed, or why an officer must follow up.
     pub problem: Option<String>,
-    /// What they say to be left, and why.
+    /// The copies that they report as remaining, and why.
     pub remains: Vec<String>,
-    /// Who had somebody else deal with them last, and why.
+    /// The latest escalation.
     pub escalation: Option<EscalationInfo>,
 }
 
-/// That somebody else deals with a recipient.
+/// The escalation of a recipient who has not confirmed deletion.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct EscalationInfo {
     /// Key of the officer.
@@ -69,23 +69,23 @@ pub struct EscalationInfo {
     pub reason: String,
 }
 
-/// What the caller has to remove.
+/// A deletion request to the caller.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct RemovalInfo {
-    /// The case that asks for it.
+    /// The case that requests the deletion.
     pub case: Uuid,
     /// The release.
     #[serde(flatten)]
     pub asked: AskedInfo,
-    /// Submissions to remove from it, the first 1,000; the log names them all.
+    /// The first 1,000 submissions to delete. The log has the full list.
     pub submissions: Vec<Uuid>,
 }
 
-/// Why somebody else deals with a recipient.
+/// The reason for an escalation.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EscalateRequest {
-    /// What was done, for the other officers; it is sealed.
+    /// What was done, for the other officers. It is stored encrypted.
     pub reason: String,
 }
 

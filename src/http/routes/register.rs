@@ -19,16 +19,16 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(forms)).routes(routes!(years)).routes(routes!(years_csv))
 }
 
-/// A ground on which anybody may object, and its form.
+/// A ground for a public notice, and its form.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct NoticeFormInfo {
     /// Name of the ground, for the notice.
     pub ground: String,
-    /// The ground in words.
+    /// The title of the ground.
     pub title: String,
-    /// The law it rests on.
+    /// The law behind it.
     pub source: String,
-    /// Fields in the order in which they are asked.
+    /// The fields, in display order.
     pub fields: Vec<FormFieldInfo>,
 }
 
@@ -37,36 +37,36 @@ pub struct NoticeFormInfo {
 pub struct FormFieldInfo {
     /// Its name, for the notice.
     pub name: String,
-    /// What stands above it.
+    /// Its label.
     pub title: String,
-    /// What is asked, or the sentence that is agreed to.
+    /// The question, or the declaration to agree to.
     pub asks: String,
     /// What is accepted: `text`, `line`, `email`, `date`, `agreement` (the word `yes`), `choice`, `file`.
     pub kind: String,
-    /// `required`, `one-of` (one of those that say so is enough) or `optional`.
+    /// `required`, `one-of` (at least one of the fields marked this way) or `optional`.
     pub need: String,
-    /// Words to choose from, each with what it means.
+    /// The options and their meanings.
     pub choices: Vec<(String, String)>,
 }
 
-/// Cases of one class that came in one year.
+/// Cases of one class that were received in one year.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct YearInfo {
     /// The year, UTC.
     pub year: i32,
     /// Class of the grounds.
     pub class: String,
-    /// How many came.
+    /// Cases received.
     pub received: u64,
-    /// Decided for whoever objected, in full or in part.
+    /// Cases upheld or partly upheld.
     pub upheld: u64,
-    /// Decided against them.
+    /// Cases rejected.
     pub rejected: u64,
-    /// Not decided.
+    /// Cases not yet decided.
     pub undecided: u64,
-    /// Where whoever submitted the content objected in turn.
+    /// Cases with a counter-notice.
     pub countered: u64,
-    /// Where content was returned.
+    /// Cases in which content was restored.
     pub restored: u64,
     /// Submissions, or sets of files of one, that were erased.
     pub erased: u64,

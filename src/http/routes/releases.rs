@@ -36,22 +36,22 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(content))
 }
 
-/// A release to be made.
+/// A release to create.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReleaseRequest {
-    /// Its version, used once in a program: `a-z 0-9 . -`.
+    /// Its version, unique within the program: `a-z 0-9 . -`.
     pub version: String,
     /// What members are cleared for: `training`, `evaluation`, `redistribution`.
     pub purpose: String,
-    /// What it is called, for everybody who reads the log; the program's name if it is left out.
+    /// Its name, visible to everyone who reads the log. Defaults to the program's name.
     #[serde(default)]
     pub name: Option<String>,
-    /// Which of the cleared submissions, if not all: conditions that all have to hold, such as
-    /// `occupation:13-20 file:pdf hours:8..40 attested:2026-01-01..`.
+    /// Filters that a cleared submission must all match, such as `occupation:13-20 file:pdf
+    /// hours:8..40 attested:2026-01-01..`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub select: Option<String>,
-    /// Only these submissions, as far as they are cleared.
+    /// Only these submissions, if they are cleared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub submissions: Option<BTreeSet<Uuid>>,
 }
@@ -70,11 +70,11 @@ impl ReleaseRequest {
 /// A release.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ReleaseInfo {
-    /// Its id.
+    /// Its ID.
     pub id: Uuid,
     /// The program whose submissions it lists.
     pub program: String,
-    /// What it is called.
+    /// Its name.
     pub name: String,
     /// Its version.
     pub version: String,
@@ -84,15 +84,15 @@ pub struct ReleaseInfo {
     pub count: u64,
     /// Commitment over the members, hex.
     pub commitment: String,
-    /// Size of the log as of which members were judged.
+    /// The log size at which its members were evaluated.
     pub judged_at: u64,
-    /// When it was made.
+    /// When it was created.
     pub created_at: String,
     /// Position of its statement.
     pub index: u64,
     /// Leaf hash of its statement, hex.
     pub leaf: String,
-    /// Leaf hash of the release before it of this program and purpose, hex.
+    /// Leaf hash of the previous release for this program and purpose, hex.
     pub previous: Option<String>,
 }
 
@@ -251,16 +251,16 @@ async fn members(
 
 #[derive(Deserialize, IntoParams)]
 pub(super) struct After {
-    /// Begin after the member with this submission, to go on where a download broke off; empty for the
-    /// beginning.
+    /// Resume an interrupted download after the member with this submission ID; empty to start from
+    /// the beginning.
     #[serde(default, deserialize_with = "or_nothing")]
     pub after: Option<Uuid>,
-    /// The member after that one, if some of its files are there already.
+    /// The next member, if it was partly downloaded.
     within: Option<Uuid>,
-    /// How many of them are there whole: the first ones of its lists.
+    /// How many of its files are complete, counted from the start of its lists.
     #[serde(default)]
     files: u64,
-    /// How many bytes are there of the next one.
+    /// How many bytes of the next file were downloaded.
     #[serde(default)]
     bytes: u64,
 }
@@ -275,7 +275,7 @@ impl After {
 
 #[derive(Deserialize, IntoParams)]
 struct Listed {
-    /// Begin with the list of all members, for whoever has plain tools alone, such as a browser and `tar`.
+    /// Start with the full member list, for use with standard tools such as a browser and `tar`.
     #[serde(default)]
     listed: bool,
 }

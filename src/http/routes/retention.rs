@@ -26,46 +26,46 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(coming, set))
 }
 
-/// For how long a program keeps content.
+/// A program's retention period.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RetentionRequest {
-    /// Days from the contractor's last attestation, 1 to 36525; `null` for no time.
+    /// Days from the contractor's last attestation, 1 to 36525; `null` for no limit.
     pub days: Option<u32>,
 }
 
-/// The same, as it was set.
+/// The retention period that was set.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct RetentionSet {
     /// The program.
     pub program: String,
-    /// Days for which it keeps content; `null` if no time is set.
+    /// Retention period in days; `null` if none is set.
     pub days: Option<u32>,
 }
 
-/// What a program need not keep much longer.
+/// A program's submissions that are due for disposal soon.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct RetentionInfo {
     /// The program.
     pub program: String,
-    /// Days for which it keeps content; `null` if no time is set.
+    /// Retention period in days; `null` if none is set.
     pub days: Option<u32>,
-    /// What comes due until then is listed.
+    /// The list covers everything due by this time.
     pub until: String,
-    /// The oldest first.
+    /// Oldest first.
     pub due: Vec<DueInfo>,
 }
 
-/// A submission that need not be kept much longer.
+/// A submission that is due for disposal soon.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct DueInfo {
-    /// Which one.
+    /// The submission.
     pub submission: Uuid,
-    /// When its time is over.
+    /// When its retention period expires.
     pub due: String,
-    /// Whether a hold is on it: it waits until that ends.
+    /// Whether it is on legal hold. Disposal waits until the hold is released.
     pub held: bool,
-    /// An open case that concerns it: what becomes of it is decided there.
+    /// An open case about it, which decides what happens to it.
     pub case: Option<Uuid>,
 }
 
@@ -86,7 +86,7 @@ impl From<RetentionTold> for RetentionInfo {
     }
 }
 
-/// Where the list goes on.
+/// Pagination.
 #[derive(Deserialize, IntoParams)]
 struct After {
     /// Continue after this submission.

@@ -24,60 +24,60 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(search))
 }
 
-/// What is looked for; whatever is given has to fit.
+/// Search criteria. A submission must match all of them.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SearchRequest {
-    /// The case that it is looked for in: the search is recorded there.
+    /// The case in which to record the search.
     pub case: Option<Uuid>,
-    /// In which program.
+    /// The program.
     pub program: Option<String>,
-    /// Words that are all in what was stated, or in names of files.
+    /// Keywords that must all appear in attestation answers or file names.
     pub words: Option<String>,
-    /// SHA-256 of a file that is part of it, in hex.
+    /// SHA-256 hash of one of its files, in hex.
     pub file: Option<String>,
-    /// Thumbprint of a key: what this person handed in, or took along with releases. Goes without `words`, `file` and
-    /// `case`.
+    /// Thumbprint of a key: finds everything this person submitted or downloaded in a release.
+    /// Cannot be combined with `words`, `file` or `case`.
     pub kept_by: Option<String>,
-    /// Words that stand so in a file; 12 letters or more.
+    /// A passage that appears in a file; at least 12 letters or digits.
     pub excerpt: Option<String>,
-    /// Where it stands, such as `attested`.
+    /// Its status, such as `attested`.
     pub state: Option<String>,
-    /// The first day on which it may have been handed in, such as `2026-03-01`; days are those of UTC.
+    /// Earliest submission date (UTC), such as `2026-03-01`.
     pub from: Option<String>,
-    /// The last such day.
+    /// Latest submission date.
     pub until: Option<String>,
-    /// What `next` of an earlier answer says.
+    /// The `next` cursor of an earlier response.
     pub after: Option<String>,
 }
 
 /// A submission that was found.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct FoundInfo {
-    /// Its id.
+    /// Its ID.
     pub submission: Uuid,
     /// Its program.
     pub program: String,
-    /// Where it stands.
+    /// Its status.
     pub state: String,
     /// Position of its first statement.
     pub opened_index: u64,
 }
 
-/// One answer.
+/// One page of search results.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SearchAnswer {
-    /// What was found, at most 20.
+    /// The matches, at most 20.
     pub found: Vec<FoundInfo>,
     /// How many submissions had their files read for the excerpt.
     pub read: u64,
-    /// How many of those could not be read: they may have it all the same.
+    /// How many of those could not be read, and so may also match.
     pub unread: u64,
-    /// Where to go on: there may be more.
+    /// The cursor for the next page, if there may be more.
     pub next: Option<String>,
-    /// Entries of the log that came too late to be searched.
+    /// Log entries that are too recent to be in the search index.
     pub unsearched: u64,
-    /// In a case: the list of what was found, for the step that names it.
+    /// In a case: the list of matches, for a step to refer to.
     pub list: Option<ListInfo>,
 }
 

@@ -37,7 +37,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(end))
 }
 
-/// Whose key will answer.
+/// The key that will sign in.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChallengeRequest {
@@ -48,7 +48,7 @@ pub struct ChallengeRequest {
 /// A nonce for one sign-in.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ChallengeAnswer {
-    /// To be repeated in the claim `nonce` of the request token.
+    /// Put this in the `nonce` claim of the request token.
     pub nonce: String,
     /// Unix seconds.
     pub expires_at: i64,
@@ -73,7 +73,7 @@ async fn challenge(State(app): App, _: SignsIn, request: Request) -> Result<Resp
 /// A session, without its secret.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SessionInfo {
-    /// Names it.
+    /// Its ID.
     pub id: Uuid,
     /// The key it acts for.
     pub thumbprint: String,
@@ -83,7 +83,7 @@ pub struct SessionInfo {
     pub created_at: i64,
     /// Unix seconds, to within a minute.
     pub last_used_at: i64,
-    /// Unix seconds; earlier if it is not used for half an hour.
+    /// Unix seconds. The session also expires after half an hour of inactivity.
     pub expires_at: i64,
 }
 
@@ -100,12 +100,12 @@ impl From<&SessionRecord> for SessionInfo {
     }
 }
 
-/// One's own session. Its secret is in the cookie.
+/// The caller's session. Its secret is in the cookie.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SessionAnswer {
     /// The session.
     pub session: SessionInfo,
-    /// To be repeated in the header `X-CSRF-Token` of every request that changes something.
+    /// Send this in the `X-CSRF-Token` header of every state-changing request.
     pub csrf_token: String,
 }
 
@@ -137,7 +137,7 @@ async fn begin(State(app): App, _: SignsIn, request: Request) -> Result<Response
 
 #[derive(Deserialize, IntoParams)]
 struct Whose {
-    /// Thumbprint of another key, for those who may end its sessions.
+    /// Thumbprint of another key, for callers who may end its sessions.
     key: Option<String>,
 }
 

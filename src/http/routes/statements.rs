@@ -32,7 +32,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .layer(axum::extract::DefaultBodyLimit::max(BULK_BYTES_MAX))
 }
 
-/// A statement's place in the log.
+/// A statement's position in the log.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct Registered {
     /// Position.
@@ -52,13 +52,13 @@ impl Registered {
     }
 }
 
-/// What became of one statement of many.
+/// The result for one statement of a batch.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum BulkResult {
     /// It is logged.
     Registered(Registered),
-    /// It was refused; the others are not affected.
+    /// It was rejected; the others are not affected.
     #[schema(value_type = Problem)]
     Refused(serde_json::Value),
 }

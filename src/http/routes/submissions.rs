@@ -43,19 +43,19 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// A submission.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct SubmissionInfo {
-    /// Its id.
+    /// Its ID.
     pub id: Uuid,
-    /// Thumbprint of the key that opened it.
+    /// Thumbprint of the key that created it.
     pub owner: String,
     /// Position of the first statement about it.
     pub opened_index: u64,
     /// Program it is for.
     pub program: String,
-    /// Where it stands: `received`, `attested`, `reviewed`, `sent-back`, `cleared`, `withdrawn`.
+    /// Its status: `received`, `attested`, `reviewed`, `sent-back`, `cleared`, `withdrawn`.
     pub state: String,
     /// What it is cleared for.
     pub cleared_for: Vec<String>,
-    /// Kinds of statement that clearance asks for and that are not there yet.
+    /// The statement kinds that are still required for clearance.
     pub missing: Vec<String>,
     /// Whether all consent was withdrawn.
     pub withdrawn: bool,
@@ -72,7 +72,7 @@ pub struct ManifestInfo {
     pub role: String,
     /// Number of files.
     pub files: u64,
-    /// Their sizes together.
+    /// Their total size.
     pub bytes: u64,
     /// SHA-256 of the openings, stored as a file, hex.
     pub openings: String,
@@ -176,13 +176,13 @@ pub struct CustodyInfo {
     pub payload_sha256: String,
     /// Kind of statement; absent once the payload was erased.
     pub kind: Option<String>,
-    /// What it says, as labels and values; absent once the payload was erased.
+    /// Its contents, as labels and values; absent once the payload was erased.
     pub summary: Option<Vec<(String, String)>>,
-    /// The same in the fields of a chain of custody: who acted and received, what for, by which
-    /// authority and tool, digests before and after, holds, disposal.
+    /// The event as a chain-of-custody record: actor, recipient, purpose, authority, tool, digests
+    /// before and after, legal holds and disposal.
     #[schema(value_type = Object)]
     pub record: CustodyRecordEvent,
-    /// The time stamp that first covers it; absent until there is one.
+    /// The first timestamp that covers it, if any.
     pub time: Option<TimeStampInfo>,
 }
 
@@ -301,11 +301,11 @@ async fn stage_payload(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Names the openings of a manifest.
+/// Identifies the openings of a manifest.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ManifestRequest {
-    /// SHA-256 of the openings, uploaded as a file before, hex.
+    /// SHA-256 hash of the openings, previously uploaded as a file, hex.
     pub openings: String,
 }
 

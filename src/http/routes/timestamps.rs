@@ -26,14 +26,14 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(checkpoint)).routes(routes!(token))
 }
 
-/// By when entries existed, in the word of a time-stamping authority.
+/// A timestamp authority's confirmation that entries existed by a given time.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct TimeStampInfo {
-    /// Which entries: those before this position. The checkpoint of this size was stamped.
+    /// Size of the timestamped checkpoint. It covers the entries before this position.
     pub size: u64,
     /// The second by which they existed, RFC 3339.
     pub existed_by: String,
-    /// Subject of the certificate that says so.
+    /// Subject of the authority's certificate.
     pub authority: String,
 }
 
@@ -46,7 +46,7 @@ impl From<TimeBound> for TimeStampInfo {
 
 #[derive(Deserialize, IntoParams)]
 struct Before {
-    /// Continue with time stamps over fewer entries than this.
+    /// Return only timestamps of checkpoints smaller than this size.
     before: Option<u64>,
 }
 

@@ -29,10 +29,10 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(list, find)).routes(routes!(lineage))
 }
 
-/// A release, in short.
+/// The identifiers of a release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ReleaseName {
-    /// Its id.
+    /// Its ID.
     pub id: Uuid,
     /// Its program.
     pub program: String,
@@ -40,7 +40,7 @@ pub struct ReleaseName {
     pub version: String,
     /// What members are cleared for.
     pub purpose: String,
-    /// Leaf hash of its statement, hex: whoever speaks about it names that.
+    /// Leaf hash of its statement, hex. Statements about the release refer to it.
     pub leaf: String,
 }
 
@@ -53,7 +53,7 @@ pub struct UseInfo {
     pub key: String,
     /// Which release.
     pub release: ReleaseName,
-    /// What the consumer calls the run.
+    /// The consumer's name for the run.
     pub run: String,
     /// `evaluation` or `training`.
     pub kind: String,
@@ -63,11 +63,11 @@ pub struct UseInfo {
     pub used_at: String,
     /// SHA-256 of the file with its results, hex.
     pub results: Option<String>,
-    /// The members that it used; absent where it used all.
+    /// The members that it used; absent if it used all.
     pub only: Option<Vec<Uuid>>,
 }
 
-/// That a consumer received a release, and verified it.
+/// A consumer's confirmation that they received and verified a release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ArrivalInfo {
     /// Position of the statement.
@@ -81,11 +81,11 @@ pub struct ArrivalInfo {
 pub struct ReleaseLineage {
     /// Which release.
     pub release: ReleaseName,
-    /// Where it arrived.
+    /// The consumers' receipts for it.
     pub arrivals: Vec<ArrivalInfo>,
 }
 
-/// Where a submission went.
+/// The lineage of a submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct LineageInfo {
     /// The submission.
@@ -96,22 +96,23 @@ pub struct LineageInfo {
     pub uses: Vec<UseInfo>,
 }
 
-/// Which runs.
+/// Filter for the list of runs.
 #[derive(Deserialize, IntoParams)]
 struct Run {
-    /// What the consumer calls the run; left out for all runs.
+    /// The consumer's name for the run; omit it for all runs.
     run: Option<String>,
-    /// A case: runs that used something which it concerns (legal officers).
+    /// Only runs that used content affected by this case (legal officers).
     case: Option<String>,
 }
 
-/// Which run. Its name may be confidential, and addresses are written down on the way.
+/// The run to look up. Its name goes in the body because it may be confidential and URLs are often
+/// logged.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RunQuestion {
-    /// What the consumer calls it.
+    /// The consumer's name for the run.
     pub run: String,
-    /// Continue with what was stated before this position.
+    /// Return only records before this position.
     pub before: Option<u64>,
 }
 

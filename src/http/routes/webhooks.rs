@@ -19,22 +19,23 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(show, register, remove))
 }
 
-/// An address to call.
+/// A webhook to register.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WebhookRequest {
-    /// Public, and by https.
+    /// A public https URL.
     pub url: String,
 }
 
-/// Where the caller is called.
+/// The caller's webhook.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct WebhookInfo {
-    /// The address.
+    /// Its URL.
     pub url: String,
     /// When it was registered.
     pub registered_at: String,
-    /// What calls are signed with (Standard Webhooks, `whsec_…`); told once, with the registration.
+    /// The secret that signs deliveries (Standard Webhooks, `whsec_…`). It is shown once, at
+    /// registration.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub secret: Option<String>,
 }

@@ -45,29 +45,30 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(events))
 }
 
-/// A submission that may not be used any more as it was released.
+/// A released submission that is no longer cleared for the release's purpose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct WithdrawalInfo {
-    /// Position of the `status` statement that says so.
+    /// Position of the `status` statement.
     pub index: u64,
     /// The submission.
     pub submission: Uuid,
-    /// Where it stands: `uncleared`, `withdrawn`, `quarantined`, `erased`, or `cleared` for other purposes.
+    /// Its status: `uncleared`, `withdrawn`, `quarantined`, `erased`, or `cleared` for other
+    /// purposes.
     pub status: String,
-    /// What it may still be used for.
+    /// The purposes it is still cleared for.
     pub purposes: Vec<String>,
-    /// Since when.
+    /// When this took effect.
     pub effective_at: String,
-    /// Releases that it is taken back from, newest first, at most 200.
+    /// The affected releases, newest first, at most 200.
     pub releases: Vec<ReleaseName>,
 }
 
-/// What was taken back.
+/// Released submissions that are no longer cleared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct WithdrawalsInfo {
-    /// In the order of the log.
+    /// In log order.
     pub withdrawals: Vec<WithdrawalInfo>,
-    /// Position to ask from next; more is there while it grows.
+    /// The cursor for the next page. Keep requesting until it stops advancing.
     pub next: u64,
 }
 
@@ -93,12 +94,12 @@ struct DispositionInfo {
     disposition: &'static str,
 }
 
-/// What was suspended or recalled.
+/// Recalls and suspensions.
 #[derive(Serialize, ToSchema)]
 struct DispositionsInfo {
-    /// In the order of the log.
+    /// In log order.
     withdrawals: Vec<DispositionInfo>,
-    /// Position to ask from next; more is there while it grows.
+    /// The cursor for the next page. Keep requesting until it stops advancing.
     next: u64,
 }
 
@@ -110,15 +111,15 @@ impl From<&Disposed> for DispositionInfo {
 
 #[derive(Deserialize, IntoParams)]
 struct Begin {
-    /// Position to begin at [default: 0].
+    /// Position to start at [default: 0].
     from: Option<u64>,
 }
 
 #[derive(Deserialize, IntoParams)]
 struct Since {
-    /// Position to begin at, without `Last-Event-ID` [default: the end of the log].
+    /// Position to start at, if there is no `Last-Event-ID` [default: the end of the log].
     from: Option<u64>,
-    /// Seconds for which the answer goes on, at most 15 [default: 15].
+    /// How long to keep the response open, in seconds, at most 15 [default: 15].
     wait: Option<u64>,
 }
 

@@ -107,7 +107,7 @@ impl<'a> TreeCheck<'a> {
             let place = Place::row("entries", first);
             findings.report(
                 place,
-                "a leaf hash is lost here; roots and upper tiles from here on are not checked",
+                "a leaf hash is missing here; later roots and upper tiles are not checked",
             );
             report_leaves(first, leaves, tile.as_deref(), &readings[0], findings);
             return Ok(());
@@ -140,7 +140,7 @@ impl<'a> TreeCheck<'a> {
                 Some(edge) => findings.report(
                     place(),
                     format_args!(
-                        "the root is {}, the entries give {}",
+                        "the root is {}, but the entries give {}",
                         hex::encode(&head.root),
                         edge.root()
                     ),
@@ -191,7 +191,7 @@ impl<'a> TreeCheck<'a> {
         for batch in &batches {
             if batch.first != self.batch_end {
                 let problem = format!(
-                    "begins at {}, the batch before ends at {}",
+                    "starts at {}, but the previous batch ends at {}",
                     batch.first, self.batch_end
                 );
                 findings.report(Place::row("batches", batch.size), problem);
@@ -250,10 +250,10 @@ impl<'a> TreeCheck<'a> {
 
     fn flush_roots(&mut self, findings: &mut Findings) {
         let Some((first, last, count)) = self.differing.take() else { return };
-        let mut problem = "the recorded root is not the one that the entries give".to_owned();
+        let mut problem = "the recorded root does not match the entries".to_owned();
         if count > 1 {
             problem.push_str(&format!(
-                "; nor are those of the {} batches after it, to size {last}",
+                "; neither do the roots of the {} batches after it, up to size {last}",
                 count - 1
             ));
         }
@@ -299,17 +299,19 @@ impl<'a> TreeCheck<'a> {
         let Some(remembered) = self.remembered else { return };
         let place = Place::whole("guard");
         if remembered.size.0 > size {
-            let problem =
-                format!("rollback: it remembers {} entries, the log has {size}", remembered.size);
+            let problem = format!(
+                "rollback: it has recorded {} entries, but the log has {size}",
+                remembered.size
+            );
             findings.report(place, problem);
         } else if remembered.size.0 > 0 && self.remembered_root != Some(remembered.root) {
             let problem = match self.remembered_root {
                 Some(root) => format!(
-                    "fork: at {} entries it remembers the root {}, the entries give {root}",
+                    "fork: at {} entries it has recorded the root {}, but the entries give {root}",
                     remembered.size, remembered.root
                 ),
                 None => format!(
-                    "the root at {} entries, which it remembers, cannot be computed",
+                    "the root at its recorded size of {} entries cannot be computed",
                     remembered.size
                 ),
             };
@@ -369,11 +371,12 @@ fn report_leaves(
     for ((index, leaf), chosen) in (first..).zip(leaves).zip(chosen) {
         let Some(chosen) = chosen else { continue };
         if let Some(found) = leaf.entry.filter(|found| found != chosen) {
-            let problem = format!("its bytes have the leaf hash {found}, the tree holds {chosen}");
+            let problem =
+                format!("its bytes have the leaf hash {found}, but the tree holds {chosen}");
             findings.report(Place::row("entries", index), problem);
         }
         if let Some(found) = leaf.row.filter(|found| found != chosen) {
-            let problem = format!("leaf_hash is {found}, the tree holds {chosen}");
+            let problem = format!("leaf_hash is {found}, but the tree holds {chosen}");
             findings.report(Place::row("entries", index), problem);
         }
     }

@@ -42,7 +42,8 @@ pub enum AuditError {
     Engine(#[from] sqlx::Error),
     /// Its schema is not the one that this program checks.
     #[error(
-        "its schema has {found} steps, this program knows {required}; start the service of this version once"
+        "its schema has {found} migrations, but this version expects {required}; start this \
+         version of the service once to migrate it"
     )]
     Schema {
         /// Steps that the file has seen.
@@ -172,14 +173,13 @@ async fn integrity(
     for (name, required) in required {
         let line = match found.remove(name) {
             Some(found) if found == *required => continue,
-            Some(_) => format!("the definition of {name} is not the one this program makes"),
+            Some(_) => format!("the definition of {name} differs from the expected schema"),
             None => format!("the definition of {name} is missing"),
         };
         lines.push(line);
     }
-    lines.extend(
-        found.into_keys().map(|name| format!("{name} is defined, but not by this program")),
-    );
+    lines
+        .extend(found.into_keys().map(|name| format!("{name} is not part of the expected schema")));
     Ok(lines)
 }
 

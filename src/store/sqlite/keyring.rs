@@ -356,7 +356,7 @@ impl Keyring for SqliteKeyring {
         Box::pin(async move {
             let row = sqlx::query("PRAGMA user_version").fetch_one(&self.pool).await?;
             u64::try_from(row.try_get::<i64, _>(0)?)
-                .map_err(|_| KeyringError::Corrupt { what: "number of orders" })
+                .map_err(|_| KeyringError::Corrupt { what: "number of erasure orders" })
         })
     }
 

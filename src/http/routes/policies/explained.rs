@@ -12,30 +12,30 @@ use utoipa::ToSchema;
 
 use crate::service::explain::{Holder, Situation, Target, Work};
 
-/// A decision, the rules that had a say in it, and the facts that they saw.
+/// A decision, with the rules and facts behind it.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ExplainAnswer {
     /// Digest of the policy bundle, hex.
     pub policy_sha256: String,
     /// The engine that decided.
     pub engine: String,
-    /// What was asked for.
+    /// The action.
     pub action: String,
     /// Whether it is allowed.
     pub allowed: bool,
     /// Names of the rules that decided.
     pub deciding: Vec<String>,
-    /// Where nothing allowed it: rules that allow it in other situations.
+    /// If no rule allowed it: the rules that allow it in other situations.
     pub near: Vec<String>,
-    /// Why no rule could be asked.
+    /// Why the rules could not be evaluated.
     pub fault: Option<String>,
     /// Every rule about the action.
     pub rules: Vec<RuleInfo>,
-    /// The facts. Persons are numbered: only who is whom matters.
+    /// The facts. People appear as numbers, because only their identity with each other matters.
     pub request: RequestInfo,
 }
 
-/// A rule and what it says to one request.
+/// A rule and its outcome for one request.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct RuleInfo {
     /// Its name.
@@ -46,7 +46,7 @@ pub struct RuleInfo {
     pub outcome: String,
     /// Whether it is one of those that decided.
     pub decided: bool,
-    /// Its gist in a sentence.
+    /// A one-sentence description.
     pub says: Option<String>,
     /// File of the bundle.
     pub file: String,
@@ -54,17 +54,17 @@ pub struct RuleInfo {
     pub line: usize,
 }
 
-/// Everything that rules may ask about.
+/// The facts available to the rules.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RequestInfo {
-    /// Who asks; absent for somebody without credentials.
+    /// The principal; absent for an anonymous visitor.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub who: Option<HolderInfo>,
-    /// To do what.
+    /// The action.
     #[schema(value_type = String, example = "review")]
     pub action: Action,
-    /// To what.
+    /// The resource.
     pub what: TargetInfo,
     /// The other officer, where two are needed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -78,30 +78,30 @@ pub struct HolderInfo {
     /// Thumbprint.
     #[schema(value_type = String)]
     pub key: KeyId,
-    /// What the holder does.
+    /// The holder's roles.
     #[schema(value_type = Vec<String>)]
     pub roles: Vec<Role>,
-    /// In which program.
+    /// The program.
     pub program: String,
-    /// Whether the key has ended.
+    /// Whether the key is revoked.
     #[serde(default)]
     pub revoked: bool,
     /// Who holds it; absent if unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub person: Option<String>,
-    /// The lost key it was enrolled for.
+    /// The lost key that it replaces.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub replaces: Option<KeyId>,
 }
 
-/// What something is done to.
+/// The resource of an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum TargetInfo {
     /// The log.
     Log {
-        /// Whether entries are for everybody.
+        /// Whether entries are public.
         public_entries: bool,
     },
     /// A program.
@@ -119,7 +119,7 @@ pub enum TargetInfo {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WorkInfo {
-    /// Its id.
+    /// Its ID.
     pub id: String,
     /// Key that owns it now.
     #[schema(value_type = String)]
@@ -129,13 +129,13 @@ pub struct WorkInfo {
     pub owner_person: Option<String>,
     /// Its program.
     pub program: String,
-    /// Whether every consent was taken back.
+    /// Whether all consent was withdrawn.
     #[serde(default)]
     pub withdrawn: bool,
-    /// Whether a legal hold is on it.
+    /// Whether it is on legal hold.
     #[serde(default)]
     pub held: bool,
-    /// Where it stands.
+    /// Its status.
     #[schema(value_type = String, example = "attested")]
     pub state: State,
 }

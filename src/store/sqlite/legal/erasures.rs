@@ -34,7 +34,7 @@ pub(super) async fn pending(
 
 fn erasure_of(row: &SqliteRow) -> Result<ErasureRecord, StoreError> {
     let ordered = index_of(row.try_get(0)?)?;
-    let bad = || corrupt("order to erase", ordered.0);
+    let bad = || corrupt("erasure order", ordered.0);
     let count = |column: usize| -> Result<Option<u64>, StoreError> {
         Ok(row.try_get::<Option<i64>, _>(column)?.map(index_of).transpose()?.map(|it| it.0))
     };
@@ -88,7 +88,7 @@ pub(super) async fn journalled(
     rows.into_iter()
         .map(|(index, leaf)| {
             let index = index_of(index)?;
-            let leaf = Hash::from_slice(&leaf).ok_or_else(|| corrupt("order to erase", index.0))?;
+            let leaf = Hash::from_slice(&leaf).ok_or_else(|| corrupt("erasure order", index.0))?;
             Ok((index, leaf))
         })
         .collect()

@@ -66,7 +66,7 @@ async fn words(
     let word = |row: &SqliteRow| {
         let index = index_of(row.try_get(0)?)?;
         let submission = Uuid::from_slice(row.try_get(1)?);
-        let submission = submission.map_err(|_| corrupt("published word", index.0))?;
+        let submission = submission.map_err(|_| corrupt("published status", index.0))?;
         Ok(WordRecord { index, submission, is_released: row.try_get(2)? })
     };
     query.fetch_all(ledger.readers()).await?.iter().map(word).collect()
