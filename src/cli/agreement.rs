@@ -32,15 +32,17 @@ use crate::http::routes::agreements::{AgreementInfo, AgreementRequest, Agreement
 /// Which program, and what has to be accepted there.
 #[derive(clap::Args)]
 pub struct SetArguments {
-    /// Program.
+    /// Program name.
     name: String,
-    /// File with the exact text that consumers accept from now on. Without it, the text in force is shown.
+    /// File with the exact text that consumers must accept from now on. Omit it to show the current
+    /// text.
     #[arg(value_name = "FILE", conflicts_with = "none")]
     file: Option<PathBuf>,
-    /// For this consumer alone, in the place of the program's text: a key as `program members` lists it.
+    /// Set an individual agreement for this consumer, overriding the program's: a key ID from
+    /// `program members`.
     #[arg(long, value_name = "THUMBPRINT", allow_hyphen_values = true)]
     recipient: Option<String>,
-    /// Ask for nothing any more; of one recipient, for the program's text again.
+    /// Stop requiring an agreement. With --recipient, revert to the program's agreement.
     #[arg(long)]
     none: bool,
     #[command(flatten)]
@@ -50,7 +52,7 @@ pub struct SetArguments {
 /// Whose agreement.
 #[derive(clap::Args)]
 pub struct AcceptArguments {
-    /// Program.
+    /// Program name.
     program: String,
     #[command(flatten)]
     caller: Caller,
@@ -76,21 +78,21 @@ pub fn set(arguments: &SetArguments, output: &Output) -> Result<ExitCode, Failur
     }
     let set =
         block_on(async { caller.connect().await?.set_agreement(name, recipient, text).await })?;
-    let who = recipient.map_or("consumers accept".to_owned(), |key| format!("{key} accepts"));
+    let who =
+        recipient.map_or("consumers must accept".to_owned(), |key| format!("{key} must accept"));
     match &set.sha256 {
         None if recipient.is_some() => {
-            output.good(format_args!("{name}: {who} what all others do"))
+            output.good(format_args!("{name}: {who} the same agreement as all other consumers"))
         }
-        None => {
-            output.good(format_args!("{name}: {who} nothing, unless they have a text of their own"))
-        }
+        None => output
+            .good(format_args!("{name}: {who} no agreement, unless they have an individual one")),
         Some(sha256) => {
             output.good(format_args!(
-                "{name}: before the next download {who} version {}",
+                "{name}: before the next download, {who} version {}",
                 set.version
             ));
             output.line(format_args!(
-                "  SHA-256 {sha256}; they are told to run: attestry release accept {name}"
+                "  SHA-256 {sha256}; they will be asked to run: attestry release accept {name}"
             ));
         }
     }
@@ -105,7 +107,7 @@ pub fn accept(arguments: &AcceptArguments, output: &Output) -> Result<ExitCode, 
         let client = caller.connect().await?;
         let agreement = client.agreement(program, None).await?;
         if let Some(index) = agreement.accepted_index {
-            output.good(format_args!("accepted before: entry {index}"));
+            output.good(format_args!("already accepted: entry {index}"));
             return Ok(
                 serde_json::json!({ "kind": "agreement-accepted", "accepted_before": index }),
             );
@@ -132,16 +134,17 @@ pub fn accept(arguments: &AcceptArguments, output: &Output) -> Result<ExitCode, 
 fn shown(agreement: &AgreementInfo) -> Result<String, Failure> {
     let AgreementInfo { program, version, sha256, text, .. } = agreement;
     if Hash::of(text.as_bytes()).to_hex() != *sha256 {
-        return Err(Failure::service("the text of the agreement is not the one that is pinned"));
+        return Err(Failure::service("the text of the agreement does not match its SHA-256 hash"));
     }
     if !is_shown_as_written(text) {
         return Err(Failure::refused(
-            "the agreement holds characters that are invisible, reorder others or steer the terminal",
+            "the agreement contains invisible, bidirectional or control characters",
         ));
     }
-    let whose = if agreement.recipient.is_some() { " with this recipient alone" } else { "" };
+    let whose = if agreement.recipient.is_some() { " (individual to this consumer)" } else { "" };
     Ok(format!(
-        "agreement of the program {program}{whose}, version {version}, SHA-256 {sha256}\n\n{text}"
+        "data use agreement of the program {program}{whose}, version {version}, SHA-256 \
+         {sha256}\n\n{text}"
     ))
 }
 

@@ -69,7 +69,8 @@ pub(crate) fn read(path: &Path) -> Result<Answers, Failure> {
         let mut message = format!("{}: {error}", path.display());
         // The error quotes its line, in which these look like the plain characters.
         if message.contains(['\u{a0}', '\u{201c}', '\u{201d}', '\u{201e}']) {
-            message += "the line has a no-break space or typographic quotation marks; outside a text, use plain ones";
+            message += "the line contains a no-break space or curly quotation marks; outside a string, \
+                 use plain ones";
         }
         Failure::usage(message)
     })
@@ -96,7 +97,7 @@ pub(crate) fn read_text(path: &Path, bytes_max: usize) -> Result<String, Failure
         [0xfe, 0xff, ..] => utf16(u16::from_be_bytes)?,
         _ => std::str::from_utf8(&bytes).map(str::to_owned).map_err(|error| {
             let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
-            unusable(&format!("line {line} is not UTF-8; save the file with the encoding UTF-8"))
+            unusable(&format!("line {line} is not UTF-8; save the file as UTF-8"))
         })?,
     };
     Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n"))

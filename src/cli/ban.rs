@@ -32,10 +32,10 @@ pub enum Command {
 /// Which ban to lift.
 #[derive(clap::Args)]
 pub struct LiftArguments {
-    /// The file's SHA-256, as the refusal gives it, or a copy of the file.
+    /// The file's SHA-256 hash, as shown in the error message, or a copy of the file.
     #[arg(value_name = "SHA256_OR_FILE")]
     file: String,
-    /// Why, in at most 120 characters; it is logged.
+    /// Reason, in at most 120 characters. It is logged.
     #[arg(long, value_name = "TEXT")]
     reason: String,
     #[command(flatten)]
@@ -47,7 +47,7 @@ pub fn run(Command::Lift(arguments): &Command, output: &Output) -> Result<ExitCo
         Some(sha256) => sha256,
         None => digest_of(Path::new(&arguments.file)).map_err(|error| {
             Failure::usage(format!(
-                "{} is neither a SHA-256 nor a readable file: {error}",
+                "{} is neither a SHA-256 hash nor a readable file: {error}",
                 arguments.file
             ))
         })?,

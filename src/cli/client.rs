@@ -80,7 +80,7 @@ impl Client {
         let base = url.trim_end_matches('/').to_owned();
         if !base.starts_with("http://") && !base.starts_with("https://") {
             return Err(Failure::usage(format!(
-                "{url:?} is not an address; give one like https://log.example.com"
+                "{url:?} is not a valid URL; use one like https://log.example.com"
             )));
         }
         // The default provider may be installed by somebody else already, which serves as well.
@@ -89,7 +89,7 @@ impl Client {
             .connect_timeout(CONNECT_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .build()
-            .map_err(|error| Failure::service(format!("no HTTP client: {error}")))?;
+            .map_err(|error| Failure::service(format!("cannot create an HTTP client: {error}")))?;
         Ok(Self {
             http,
             base,
@@ -154,7 +154,9 @@ impl Client {
     /// # Errors
     /// A [`Failure`] if the client has none.
     pub fn pin(&self) -> Result<&Pin, Failure> {
-        self.pin.as_ref().ok_or_else(|| Failure::usage("this needs a trust policy: --trust FILE"))
+        self.pin
+            .as_ref()
+            .ok_or_else(|| Failure::usage("this command requires a trust policy: --trust FILE"))
     }
 
     /// Address of the service.
@@ -172,7 +174,9 @@ impl Client {
     }
 
     fn identity(&self) -> Result<&Identity, Failure> {
-        self.identity.as_ref().ok_or_else(|| Failure::usage("this needs a key: --key FILE"))
+        self.identity
+            .as_ref()
+            .ok_or_else(|| Failure::usage("this command requires a key: --key FILE"))
     }
 
     /// A request with a token for it; `body` is the digest that the token vouches for.
@@ -366,7 +370,7 @@ impl Client {
         let answer: Consistency =
             self.get(&format!("/api/v1/consistency?from={from}&to={to}")).await?;
         let path: Option<Vec<Hash>> = answer.path.iter().map(|hex| Hash::from_hex(hex)).collect();
-        path.ok_or_else(|| Failure::service("the service answered with a malformed proof"))
+        path.ok_or_else(|| Failure::service("the service returned a malformed proof"))
     }
 
     /// Enrols this client's key.
@@ -525,13 +529,14 @@ fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {
 async fn json<T: DeserializeOwned>(response: Response) -> Result<T, Failure> {
     let body = bytes(response).await?;
     serde_json::from_slice(&body)
-        .map_err(|error| Failure::service(format!("the service answered unexpectedly: {error}")))
+        .map_err(|error| Failure::service(format!("unexpected response from the service: {error}")))
 }
 
 async fn bytes(response: Response) -> Result<Vec<u8>, Failure> {
     let body = response.bytes().await;
-    body.map(Into::into)
-        .map_err(|error| Failure::service(format!("the answer broke off: {}", root_cause(&error))))
+    body.map(Into::into).map_err(|error| {
+        Failure::service(format!("the response was cut short: {}", root_cause(&error)))
+    })
 }
 
 /// Writes a file for its owner alone, in directories for their owner alone, saying which one when

@@ -27,23 +27,24 @@ use crate::{
 /// About what.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Id of a submission, or of a case or hold that you handle.
+    /// ID of a submission, or of a case or legal hold that you handle.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
     /// Show every line of every payload.
     #[arg(long)]
     full: bool,
-    /// Write the chain as a page to read, with a drawing of it.
+    /// Write the chain of custody as an HTML page with a diagram.
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
-    /// Write the chain as a table for spreadsheets (RFC 4180).
+    /// Write the chain of custody as CSV (RFC 4180).
     #[arg(long, value_name = "FILE")]
     csv: Option<PathBuf>,
-    /// Write the drawing alone (SVG).
+    /// Write only the diagram (SVG).
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
-    /// Why you look at somebody else's: review, legal, audit, support or case. It is logged.
+    /// Purpose of accessing another member's submission: review, legal, audit, support or case. It
+    /// is logged.
     #[arg(long)]
     purpose: Option<String>,
 }
@@ -86,7 +87,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         ));
         if let Some(time) = &event.time {
             let TimeStampInfo { existed_by, authority, .. } = time;
-            output.line(format_args!("│   existed by {existed_by}, says {authority}"));
+            output.line(format_args!("│   existed by {existed_by}, according to {authority}"));
         }
         output.line(format_args!("│   leaf {}", event.leaf_hash));
         for (label, value) in event.summary.iter().flatten().filter(|_| arguments.full) {
@@ -106,7 +107,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
 fn introduce(submission: &SubmissionInfo, output: &Output) {
     output.heading(format_args!("submission {}", submission.id));
     output.line(format_args!(
-        "  opened by {} at entry {}",
+        "  created by {} at entry {}",
         submission.owner, submission.opened_index
     ));
     for manifest in &submission.manifests {

@@ -11,7 +11,7 @@ use crate::raster::{answer, confine};
 
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The page, counted from 1; without it the sizes are told.
+    /// Page number, starting at 1. Omit it to print the page sizes.
     #[arg(long)]
     page: Option<u32>,
 }
@@ -20,7 +20,8 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     confine().map_err(Failure::service)?;
     let mut pdf = Vec::new();
     stdin().lock().read_to_end(&mut pdf).map_err(Failure::usage)?;
-    let answer = answer(pdf, arguments.page).ok_or_else(|| Failure::refused("nothing to draw"))?;
+    let answer =
+        answer(pdf, arguments.page).ok_or_else(|| Failure::refused("nothing to render"))?;
     let mut stdout = stdout().lock();
     stdout.write_all(&answer).and_then(|()| stdout.flush()).map_err(Failure::service)?;
     Ok(ExitCode::SUCCESS)

@@ -15,18 +15,18 @@ use crate::http::routes::keys::{EnrollAnswer, PersonRequest};
 /// Which key to enrol, and with what.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The link of the invitation, ADDRESS/enroll#CODE.
+    /// Invitation link, ADDRESS/enroll#CODE.
     link: Option<String>,
-    /// Key to enrol.
+    /// Key to enroll.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// Address of the service, with --code instead of a link.
+    /// URL of the service, if you use --code instead of a link.
     #[arg(long, value_name = "URL", requires = "code", conflicts_with = "link")]
     server: Option<String>,
-    /// Code of the invitation.
+    /// Invitation code.
     #[arg(long, requires = "server")]
     code: Option<String>,
-    /// Trust policy of the log, if you have it. Default: whichever log answers is pinned.
+    /// Trust policy of the log, if you have one. Default: pin the log that responds.
     #[arg(long, value_name = "FILE")]
     trust: Option<PathBuf>,
     #[command(flatten)]
@@ -43,7 +43,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             (server.to_owned(), code.to_owned())
         }
         (None, Some(server), Some(code)) => (server, code),
-        _ => return Err(Failure::usage("give the link of an invitation, or --server and --code")),
+        _ => return Err(Failure::usage("pass an invitation link, or --server and --code")),
     };
     let key = &arguments.key;
     let (pin, answer, pinned) = block_on(async {
@@ -66,14 +66,12 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     output.line(format_args!("  log          {}", pin.origin()));
     output.line(format_args!("  fingerprint  {fingerprint}"));
     output.line(format_args!(
-        "  {} {}: from now on this key signs for this log alone.",
+        "  {} {}: from now on this key signs only for this log.",
         if pinned { "wrote" } else { "kept" },
         path.display()
     ));
     if pinned && arguments.trust.is_none() {
-        output.line(
-            "  Compare the fingerprint with the one that the operator tells you by another way.",
-        );
+        output.line("  Confirm the fingerprint with the operator through a separate channel.");
     }
     output.json(&Enrolled { answer, origin: pin.origin(), fingerprint, pin: path });
     Ok(ExitCode::SUCCESS)
@@ -95,16 +93,16 @@ struct Enrolled<'a> {
 pub struct InviteArguments {
     #[command(flatten)]
     caller: Caller,
-    /// Role to give; may be repeated.
+    /// Role to grant; may be repeated.
     #[arg(long = "role", value_name = "ROLE", required = true)]
     roles: Vec<String>,
-    /// Program that the new key is for.
+    /// Program to invite the member to.
     #[arg(long, default_value = "main")]
     program: String,
-    /// Name of the person, kept sealed. Reviews and clearance need to know who is whom.
+    /// The person's name, stored encrypted. Reviews and clearance require a known identity.
     #[arg(long, requires = "email")]
     name: Option<String>,
-    /// E-mail address of the person, kept sealed. One address is one person.
+    /// The person's e-mail address, stored encrypted. The address identifies the person.
     #[arg(long, requires = "name")]
     email: Option<String>,
 }
@@ -116,7 +114,7 @@ pub fn invite(arguments: InviteArguments, output: &Output) -> Result<ExitCode, F
         let person = person.map(|(name, email)| PersonRequest { name, email });
         client.invite(&arguments.roles, &arguments.program, person).await
     })?;
-    output.good("invitation made; it works once, within a week:");
+    output.good("invitation created; it works once and expires in a week:");
     output.line(format_args!("  {}", answer.link));
     output.json(&answer);
     Ok(ExitCode::SUCCESS)

@@ -21,24 +21,24 @@ use super::{
 /// Which submission, and what for.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The submission.
+    /// Submission ID.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
-    /// Where to write the pack; nothing is overwritten.
+    /// File to write the audit pack to; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Put the files of the submission into it.
+    /// Include the submission's files.
     #[arg(long)]
     natives: bool,
-    /// Leave out what this reader is not shown: legal, auditor, contractor, reviewer, consumer or
-    /// public. What is left out stays proven by its digest.
+    /// Withhold what this audience may not see: legal, auditor, contractor, reviewer, consumer or
+    /// public. Withheld content stays verifiable by its hash.
     #[arg(long, value_name = "READER")]
     redact_for: Option<String>,
-    /// As of which size of the log, as an earlier pack names it [default: the newest].
+    /// Export as of this log size, as given in an earlier audit pack [default: the latest].
     #[arg(long, value_name = "SIZE")]
     at: Option<u64>,
-    /// Why you take it along: legal, audit or case. It is logged.
+    /// Purpose of the export: legal, audit or case. It is logged.
     #[arg(long, default_value = "legal")]
     purpose: String,
 }
@@ -46,7 +46,10 @@ pub struct Arguments {
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let out = &arguments.out;
     if out.exists() {
-        return Err(Failure::usage(format!("{} exists; nothing is overwritten", out.display())));
+        return Err(Failure::usage(format!(
+            "{} already exists and will not be overwritten",
+            out.display()
+        )));
     }
     let folder = out.parent().filter(|parent| !parent.as_os_str().is_empty());
     let folder = folder.unwrap_or_else(|| Path::new("."));
@@ -71,7 +74,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     pack.as_file().sync_all().map_err(unusable)?;
     pack.persist_noclobber(out).map_err(|error| unusable(error.error))?;
     output.good(format_args!("{}: {bytes} bytes, verified offline", out.display()));
-    output.line("  check it again anywhere: attestry verify FILE --trust FILE");
+    output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
     output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true }));
     Ok(ExitCode::SUCCESS)
 }
@@ -86,9 +89,9 @@ fn require_asked(
     let verified = attestry_verify::Arguments::of(vec![pack.to_owned()], pin.path().to_owned());
     let report = judge(&verified)?;
     let refused = |what: &str| {
-        Failure::refused(format!("what the service answered is {what}\n{}", report.to_text(false)))
+        Failure::refused(format!("the service's response is {what}\n{}", report.to_text(false)))
     };
-    let [found] = report.packs.as_slice() else { return Err(refused("no pack")) };
+    let [found] = report.packs.as_slice() else { return Err(refused("not an audit pack")) };
     if !report.verified {
         return Err(refused("not verified"));
     }
@@ -98,7 +101,7 @@ fn require_asked(
         || found.reader != Some(reader.to_owned())
         || at.is_some_and(|size| size != found.size);
     match other {
-        true => Err(refused("another pack than the one asked for")),
+        true => Err(refused("not the requested audit pack")),
         false => Ok(()),
     }
 }
@@ -128,7 +131,9 @@ impl Client {
         let (mut file, mut length) = (file, 0);
         loop {
             let piece = answer.chunk().await;
-            let broke_off = |error| Failure::service(format!("the pack broke off: {error}"));
+            let broke_off = |error| {
+                Failure::service(format!("the download of the audit pack was interrupted: {error}"))
+            };
             let Some(piece) = piece.map_err(broke_off)? else { return Ok(length) };
             file.write_all(&piece).map_err(Failure::usage)?;
             length += piece.len() as u64;

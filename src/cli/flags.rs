@@ -34,7 +34,7 @@ use crate::{
 /// Which flags to waive.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The submission.
+    /// Submission ID.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
@@ -85,7 +85,8 @@ pub fn waive(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
 
 fn waived(text: &str) -> Result<ReviewedFinding, Failure> {
     let unusable = |what: &str| Failure::usage(format!("--flag {text}: {what}"));
-    let (flag, reason) = text.split_once('=').ok_or_else(|| unusable("write FLAG=REASON"))?;
+    let (flag, reason) =
+        text.split_once('=').ok_or_else(|| unusable("use the format FLAG=REASON"))?;
     let flag = Flag::parse(flag.trim()).filter(|flag| flag.needs_waiver());
     let flag =
         flag.ok_or_else(|| unusable("no such flag can be waived; omit --flag to list them"))?;
@@ -178,7 +179,8 @@ pub(super) fn tell_duplicates(duplicates: &[DuplicateInfo], output: &Output) {
     }
     if !duplicates.is_empty() {
         output.line(
-            "  Erasure keeps duplicates out of releases. Erase them in a case too, or release them with `attestry waive`.",
+            "  Erasure keeps duplicates out of releases. Erase them in a case too, or unblock \
+             them with `attestry waive`.",
         );
     }
 }

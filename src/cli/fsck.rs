@@ -26,10 +26,10 @@ pub struct Arguments {
     /// Data directory of the service.
     #[arg(long, value_name = "DIR", default_value = "attestry-data")]
     data: PathBuf,
-    /// Directory that remembers the last head. Default: DATA.guard.
+    /// Directory that records the latest log head. Default: DATA.guard.
     #[arg(long, value_name = "DIR")]
     guard: Option<PathBuf>,
-    /// Open and hash every stored file too.
+    /// Also decrypt and hash every stored file.
     #[arg(long)]
     files: bool,
 }
@@ -55,7 +55,7 @@ fn note(storage: &Storage, report: &Report, output: &Output) {
     let (at, findings) = (SystemClock.now().timestamp(), report.findings.total());
     let check = LastCheck { at, entries: report.size, findings };
     if let Err(error) = Disk::of(&storage.data).note_check(check) {
-        output.line(format_args!("this check is not noted beside the data: {error}"));
+        output.line(format_args!("the result could not be saved in the data directory: {error}"));
     }
 }
 
@@ -82,12 +82,15 @@ fn print(report: &Report, files_opened: bool, output: &Output) {
     output.line(format_args!("{name}: {} entries", report.size));
     let checked = &report.checked;
     output.line(format_args!("  entries      {}", checked.entries));
-    output.line(format_args!("  signatures   {} verify", checked.signatures));
-    output.line(format_args!("  payloads     {} open and fit", checked.payloads));
+    output.line(format_args!("  signatures   {} verified", checked.signatures));
+    output.line(format_args!("  payloads     {} decrypted and checked", checked.payloads));
     output.line(format_args!("  keys         {}", checked.keys));
     output.line(format_args!("  submissions  {}", checked.submissions));
-    let how =
-        if files_opened { "opened and hashed" } else { "in place; --files opens and hashes each" };
+    let how = if files_opened {
+        "decrypted and hashed"
+    } else {
+        "present; use --files to decrypt and hash them"
+    };
     output.line(format_args!("  files        {} {how}", checked.files));
     for note in report.findings.notes() {
         output.line(format_args!("{} {note}", output.paint("note", 33)));
@@ -104,7 +107,7 @@ fn print(report: &Report, files_opened: bool, output: &Output) {
         output.line(format_args!("and {} more", total - kept));
     }
     match total {
-        0 => output.good("everything fits"),
+        0 => output.good("no problems found"),
         1 => output.line("1 finding; restore from a backup, and keep this directory as evidence"),
         _ => output.line(format_args!(
             "{total} findings; restore from a backup, and keep this directory as evidence"

@@ -13,7 +13,7 @@ use super::{output::Failure, pin::Pin};
 pub fn require_verified(paths: Vec<PathBuf>, pin: &Pin) -> Result<(), Failure> {
     let arguments = Arguments::of(paths, pin.path().to_owned());
     let report = attestry_verify::run(&arguments).map_err(|error| {
-        Failure::refused(format!("what the service answered cannot be verified: {error}"))
+        Failure::refused(format!("the service's response cannot be verified: {error}"))
     })?;
     if report.verified { Ok(()) } else { Err(refusal(&report, pin)) }
 }
@@ -27,8 +27,8 @@ fn refusal(report: &Report, pin: &Pin) -> Failure {
         .collect();
     let found = if failed.is_empty() { report.to_text(false) } else { failed.join("\n  ") };
     Failure::refused(format!(
-        "what the service answered is not verified under {}, so it is not shown to be in the log:\n  {found}\n\
-         Ask the operator about it",
+        "the service's response does not verify under {}, so there is no proof that it is in the \
+         log:\n  {found}\nContact the operator",
         pin.path().display()
     ))
 }

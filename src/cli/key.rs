@@ -25,26 +25,26 @@ use crate::{
 /// What to do with a key.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// Make a key and write it to a new file that only you can read.
+    /// Create a key and write it to a new file that only you can read.
     New {
         /// File to write; it must not exist.
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
-        /// Protect the file by a passphrase, which you choose when asked. Nobody can recover it.
+        /// Protect the file with a passphrase, which you are prompted for. It cannot be recovered.
         #[arg(long)]
         protect: bool,
-        /// Protect it by the passphrase in the first line of this file.
+        /// Protect the file with the passphrase on the first line of this file.
         #[arg(long, value_name = "FILE")]
         new_passphrase_file: Option<PathBuf>,
     },
-    /// Show the public half of a key.
+    /// Show the key ID and public key.
     Show {
         /// Key file.
         key: PathBuf,
         #[command(flatten)]
         unlocking: Unlocking,
     },
-    /// Write a copy of a key under a passphrase, or under another one than before.
+    /// Write a copy of a key with a new passphrase.
     Protect {
         /// Key file.
         key: PathBuf,
@@ -53,19 +53,20 @@ pub enum Command {
         out: PathBuf,
         #[command(flatten)]
         unlocking: Unlocking,
-        /// File with the passphrase for the copy in its first line. Default: you are asked.
+        /// File with the copy's passphrase on its first line. Default: prompt.
         #[arg(long, value_name = "FILE")]
         new_passphrase_file: Option<PathBuf>,
     },
-    /// Replace your key by another one, which takes over.
+    /// Rotate your key. The new key takes over its roles and submissions.
     Rotate(key_changes::RotateArguments),
-    /// Approve that a lost key is replaced (administrators, legal officers); it takes two.
+    /// Approve the replacement of a lost key (administrators, legal officers). Two approvals are
+    /// required.
     Approve(key_changes::ApproveArguments),
-    /// Take the place of your lost key, once two officers approved.
+    /// Replace your lost key after two officers have approved.
     Replace(key_changes::ReplaceArguments),
-    /// Revoke a key: your own, or any as an administrator. What it signed before stays valid.
+    /// Revoke your own key, or any key as an administrator. Its earlier signatures stay valid.
     Revoke {
-        /// Thumbprint of the key to revoke.
+        /// ID (thumbprint) of the key to revoke.
         // One in 64 begins with a hyphen.
         #[arg(allow_hyphen_values = true)]
         thumbprint: String,
@@ -74,8 +75,8 @@ pub enum Command {
         /// compromised, lost, left-program, misuse or enrolled-in-error.
         #[arg(long)]
         reason: String,
-        /// From when on it was not the owner's alone any more, such as 2026-01-31T09:30:00Z. Default:
-        /// now. For readers: the key ends at its position in the log.
+        /// When the owner lost sole control of the key, such as 2026-01-31T09:30:00Z. Default: now.
+        /// Informational only: the revocation takes effect at its position in the log.
         #[arg(long, value_name = "TIME")]
         effective_at: Option<chrono::DateTime<chrono::Utc>>,
     },
@@ -111,7 +112,7 @@ fn make(
     let signer = file::generate(&OsEntropy).map_err(Failure::usage)?;
     file::write(out, &signer, passphrase.as_ref(), &OsEntropy).map_err(Failure::usage)?;
     output.good(format_args!(
-        "wrote {}; keep a copy in a safe place, nobody can restore it{}",
+        "wrote {}; keep a backup in a safe place, because there is no way to recover the key{}",
         out.display(),
         if is_protected { " or its passphrase" } else { "" }
     ));
@@ -130,15 +131,18 @@ fn protect(
     if let Ok(pin) = fs::read(path_beside(key)) {
         write(&path_beside(out), &pin)?;
     }
-    output.good(format_args!("wrote {}; nobody can restore its passphrase", out.display()));
-    output.line(format_args!("  {} is as it was: delete it once this one works", key.display()));
+    output.good(format_args!("wrote {}; its passphrase cannot be recovered", out.display()));
+    output.line(format_args!(
+        "  {} is unchanged; delete it once you have checked the new file",
+        key.display()
+    ));
     Ok(show(out, signer, output))
 }
 
 fn show(path: &Path, signer: &LocalSigner, output: &Output) -> ExitCode {
     let public = signer.public_key();
     let encoded = URL_SAFE_NO_PAD.encode(public.as_bytes());
-    output.line(format_args!("thumbprint  {}", public.thumbprint()));
+    output.line(format_args!("key ID      {}", public.thumbprint()));
     output.line(format_args!("public key  {encoded}"));
     output.json(&serde_json::json!({
         "file": path,
@@ -156,11 +160,11 @@ fn revoke(
     output: &Output,
 ) -> Result<ExitCode, Failure> {
     let thumbprint = Thumbprint::from_base64url(thumbprint).ok_or_else(|| {
-        Failure::usage("a thumbprint has 43 characters; attestry key show prints it")
+        Failure::usage("a key ID has 43 characters; print it with: attestry key show")
     })?;
     let registered =
         block_on(async { caller.connect().await?.revoke(thumbprint, reason, effective_at).await })?;
-    output.good(format_args!("revoked {thumbprint} from entry {} on", registered.index));
+    output.good(format_args!("revoked {thumbprint} as of entry {}", registered.index));
     output.json(&registered);
     Ok(ExitCode::SUCCESS)
 }

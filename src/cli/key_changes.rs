@@ -42,13 +42,13 @@ use crate::{
 pub struct RotateArguments {
     #[command(flatten)]
     caller: Caller,
-    /// The new key, made before with: attestry key new.
+    /// The new key file. Create it first with: attestry key new.
     #[arg(long, value_name = "FILE")]
     to: PathBuf,
     /// scheduled, suspected-compromise or device-change.
     #[arg(long, default_value = "scheduled")]
     reason: String,
-    /// File with the passphrase of the new key in its first line. Default: you are asked, if it has one.
+    /// File with the new key's passphrase on its first line. Default: prompt if the key has one.
     #[arg(long, value_name = "FILE")]
     new_passphrase_file: Option<PathBuf>,
 }
@@ -62,7 +62,7 @@ pub fn rotate(arguments: &RotateArguments, output: &Output) -> Result<ExitCode, 
         Ok(answer)
     })?;
     output.good(format_args!(
-        "{} took over at entry {}; the old key signs nothing new",
+        "rotated to {} at entry {}; the old key can no longer sign",
         answer.key.thumbprint, answer.registered.index
     ));
     output.line(format_args!("  sign with {} from now on", arguments.to.display()));
@@ -73,21 +73,21 @@ pub fn rotate(arguments: &RotateArguments, output: &Output) -> Result<ExitCode, 
 /// What an officer approves.
 #[derive(clap::Args)]
 pub struct ApproveArguments {
-    /// Thumbprint of the lost key.
+    /// ID of the lost key.
     #[arg(allow_hyphen_values = true)]
     lost: String,
-    /// Thumbprint of the key that is to take its place, as its holder told you.
+    /// ID of the replacement key, as given to you by its holder.
     #[arg(long = "with", value_name = "THUMBPRINT", allow_hyphen_values = true)]
     replacement: String,
     #[command(flatten)]
     caller: Caller,
-    /// How the holder showed who they are: in-person, video, notary or organisation.
+    /// How you verified the holder's identity: in-person, video, notary or organisation.
     #[arg(long, value_name = "METHOD")]
     identity: String,
-    /// What was seen, without numbers of documents; may be repeated.
+    /// Evidence that you saw, without document numbers; may be repeated.
     #[arg(long = "seen", value_name = "DOCUMENT")]
     seen: Vec<String>,
-    /// In which role you speak: legal or admin. Default: the one that your key has.
+    /// Role to sign as: legal or admin. Default: your key's role.
     #[arg(long)]
     role: Option<String>,
     #[command(flatten)]
@@ -106,8 +106,9 @@ pub fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode
             let wanted = wanted.to_string();
             keys.iter().find(move |key| key.thumbprint == wanted)
         };
-        let record = find(lost)
-            .ok_or_else(|| Failure::refused(format!("no key {lost} is enrolled there")))?;
+        let record = find(lost).ok_or_else(|| {
+            Failure::refused(format!("the key {lost} is not enrolled in this log"))
+        })?;
         let own = find(client.signer()?.public_key().thumbprint());
         let roles = own.map(|key| key.roles.clone()).unwrap_or_default();
         let capacity = capacity(arguments.role.as_deref(), &roles)?;
@@ -124,7 +125,7 @@ pub fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode
         let (about, out) = (Subject::Key(lost), signing.out.as_deref());
         let said = say(&client, about, &payload, &catalogue, (out, signing.yes), output).await?;
         output.good(format_args!("approved: entry {}", said.registered.index));
-        output.line("  once two officers have, the holder runs: attestry key replace");
+        output.line("  once two officers have approved, the holder runs: attestry key replace");
         Ok(said.tell(&payload, out, output))
     })?;
     output.json(&object);
@@ -132,8 +133,9 @@ pub fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode
 }
 
 fn identity_proof(arguments: &ApproveArguments) -> Result<IdentityProof, Failure> {
-    let method = IdentityMethod::parse(&arguments.identity)
-        .ok_or_else(|| Failure::usage("--identity is: in-person, video, notary or organisation"))?;
+    let method = IdentityMethod::parse(&arguments.identity).ok_or_else(|| {
+        Failure::usage("--identity must be one of: in-person, video, notary, organisation")
+    })?;
     let seen = arguments.seen.iter().map(|text| {
         Line::new(text.as_str()).map_err(|error| Failure::usage(format!("--seen: {error}")))
     });
@@ -150,7 +152,7 @@ fn capacity(asked: Option<&str>, roles: &[String]) -> Result<MemberRole, Failure
     };
     role.filter(|role| matches!(role, MemberRole::Legal | MemberRole::Admin)).ok_or_else(|| {
         Failure::usage(
-            "approvals are given by legal officers and administrators: --role legal or admin",
+            "only legal officers and administrators can approve: use --role legal or admin",
         )
     })
 }
@@ -158,16 +160,16 @@ fn capacity(asked: Option<&str>, roles: &[String]) -> Result<MemberRole, Failure
 /// The key that takes the place of a lost one.
 #[derive(clap::Args)]
 pub struct ReplaceArguments {
-    /// Thumbprint of the lost key.
+    /// ID of the lost key.
     #[arg(allow_hyphen_values = true)]
     lost: String,
-    /// The new key.
+    /// The new key file.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// Address of the service.
+    /// URL of the service.
     #[arg(long, value_name = "URL")]
     server: String,
-    /// Trust policy of the log, if you have it. Default: whichever log answers is pinned.
+    /// Trust policy of the log, if you have one. Default: pin the log that responds.
     #[arg(long, value_name = "FILE")]
     trust: Option<PathBuf>,
     #[command(flatten)]
@@ -188,10 +190,10 @@ pub fn replace(arguments: &ReplaceArguments, output: &Output) -> Result<ExitCode
         pin.write_beside(&arguments.key, server)?;
     }
     output.good(format_args!(
-        "{} took the place of the lost key at entry {}",
+        "{} replaced the lost key at entry {}",
         answer.key.thumbprint, answer.registered.index
     ));
-    output.line("  it may withdraw what the lost key submitted, and submit new work");
+    output.line("  it can withdraw the lost key's submissions and submit new work");
     output.line(format_args!("  log pinned in {}", path_beside(&arguments.key).display()));
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
@@ -199,7 +201,7 @@ pub fn replace(arguments: &ReplaceArguments, output: &Output) -> Result<ExitCode
 
 pub(super) fn thumbprint(text: &str) -> Result<Thumbprint, Failure> {
     Thumbprint::from_base64url(text).ok_or_else(|| {
-        Failure::usage("a thumbprint has 43 characters; attestry key show prints it")
+        Failure::usage("a key ID has 43 characters; print it with: attestry key show")
     })
 }
 

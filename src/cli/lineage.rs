@@ -23,13 +23,13 @@ const SHOWN_MAX: usize = 20;
 /// From which end.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// A submission: which releases have it, and which runs used it.
+    /// Submission ID: show the releases that contain it and the runs that used it.
     #[arg(required_unless_present = "run")]
     submission: Option<Uuid>,
-    /// A run, as whoever did it calls it: which releases it used, and which submissions of them.
+    /// Run name, as the consumer recorded it: show the releases and submissions that it used.
     #[arg(long, value_name = "ID", conflicts_with = "submission")]
     run: Option<String>,
-    /// Write a drawing of it (SVG).
+    /// Write the lineage as a diagram (SVG).
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
     #[command(flatten)]
@@ -59,7 +59,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             Drawn::submission(&found)
         }
         // The parser asks for one of them.
-        (None, None) => return Err(Failure::usage("name a submission, or a run with --run")),
+        (None, None) => return Err(Failure::usage("specify a submission, or a run with --run")),
     };
     if let Some(file) = &arguments.svg {
         write(file, lineage_file(&drawn, TITLES).as_bytes())?;
@@ -106,7 +106,9 @@ impl Client {
             touched.push(Touched { used, submissions });
         }
         match touched.is_empty() {
-            true => Err(Failure::refused(format!("no run {run:?} was stated that you may see"))),
+            true => Err(Failure::refused(format!(
+                "the run {run:?} is not recorded, or you do not have access to it"
+            ))),
             false => Ok(touched),
         }
     }
@@ -116,7 +118,7 @@ impl Client {
 pub(super) fn tell(lineage: &LineageInfo, output: &Output) {
     output.heading(format_args!("submission {}", lineage.submission));
     if lineage.releases.is_empty() {
-        output.line("  it is in no release");
+        output.line("  it is not in any release");
     }
     for ReleaseLineage { release, arrivals } in &lineage.releases {
         output.line(format_args!("  → {}", named(release)));
@@ -134,7 +136,7 @@ fn tell_run(run: &str, found: &[Touched], output: &Output) {
     output.heading(format_args!("run {}", plain(run)));
     for Touched { used, submissions } in found {
         output.line(format_args!("  {}", used_in_words(used)));
-        let which = if used.only.is_some() { "of its submissions" } else { "submissions, all" };
+        let which = if used.only.is_some() { "of its submissions" } else { "submissions (all)" };
         output.line(format_args!("  ← {}: {} {which}", named(&used.release), submissions.len()));
         for submission in submissions.iter().take(SHOWN_MAX) {
             output.line(format_args!("      ← {submission}"));

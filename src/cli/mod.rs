@@ -50,8 +50,8 @@ use clap::{Parser, Subcommand};
 
 use self::output::{Failure, Output};
 
-const EXIT_CODES: &str = "Exit codes: 0 done, 1 refused or not verified, 2 unusable input or usage, \
-    3 the service cannot be reached or failed";
+const EXIT_CODES: &str = "Exit codes: 0 success, 1 refused or not verified, 2 invalid input or usage, 3 service \
+     unreachable or failed";
 
 /// A compliance and provenance ledger for contributed work.
 #[derive(Parser)]
@@ -68,78 +68,79 @@ struct Arguments {
 enum Command {
     /// Run the service.
     Serve(serve::Arguments),
-    /// Make or show a key.
+    /// Create, inspect, rotate and revoke keys.
     #[command(subcommand)]
     Key(key::Command),
-    /// Fetch a log's key, compare its fingerprint and write a trust policy.
+    /// Fetch a log's key, confirm its fingerprint and write a trust policy.
     Trust(trust::Arguments),
-    /// Enrol a key with an invitation.
+    /// Enroll a key with an invitation.
     Enroll(enroll::Arguments),
     /// Invite a member (administrators).
     Invite(enroll::InviteArguments),
-    /// Search files for what must not leave, visible and hidden, offline.
+    /// Scan files offline for sensitive information, visible or hidden, and redact it.
     Scrub(scrub::Arguments),
     /// Attest to a piece of work and submit it.
     Submit(submit::Arguments),
-    /// Countersign a submission, or send it back with reasons (reviewers).
+    /// Accept a submission, or send it back with reasons (reviewers).
     Review(review::Arguments),
-    /// Ask what a submission may be used for (reviewers).
+    /// Request clearance decisions for a submission (reviewers).
     Clear(review::ClearArguments),
     /// List the flags that block a submission's clearance, or waive them (legal officers).
     Waive(flags::Arguments),
     /// Manage bans on files that were erased in a takedown (legal officers).
     #[command(subcommand)]
     Ban(ban::Command),
-    /// Take consent back.
+    /// Withdraw consent for a submission.
     Withdraw(withdraw::Arguments),
-    /// Object to content, and follow what becomes of it; nobody needs a key.
+    /// File a takedown notice or erasure request, and follow the case. No key is needed.
     #[command(subcommand)]
     Notice(takedown::notice::Command),
-    /// Handle takedown cases (legal officers).
+    /// Handle takedown cases (legal officers), or file a counter-notice (contractors).
     #[command(subcommand)]
     Case(takedown::case::Command),
-    /// See what to remove from releases that you took along, and say that you read it.
+    /// List and acknowledge deletion requests for releases that you downloaded (consumers).
     #[command(subcommand)]
     Removals(takedown::recipients::Command),
-    /// Be called when something has to be removed from releases that you took along (consumers).
+    /// Manage your webhook for deletion requests (consumers).
     #[command(subcommand)]
     Webhook(webhook::Command),
-    /// Keep content from being destroyed (legal officers).
+    /// Place, acknowledge and release legal holds.
     #[command(subcommand)]
     Hold(takedown::hold::Command),
-    /// Find submissions by what is sealed (legal officers).
+    /// Search submissions by keyword, file, excerpt, status or date (legal officers).
     Search(takedown::search::Arguments),
-    /// Show every statement about a submission.
+    /// Show the chain of custody of a submission.
     Custody(custody::Arguments),
-    /// Take everything about a submission along, for somebody who has to check it (legal officers).
+    /// Export an audit pack for a submission (legal officers).
     Export(export::Arguments),
-    /// Release what is cleared, and take releases along.
+    /// Create, download and compare releases of cleared work.
     #[command(subcommand)]
     Release(release::Command),
-    /// State which run used a release (consumers).
+    /// Record that a run used a release (consumers).
     Use(uses::Arguments),
-    /// Show where a submission went, or what a run used.
+    /// Show the releases and runs that include a submission, or what a run used.
     Lineage(lineage::Arguments),
-    /// Verify statements, proofs, packs and directories offline.
+    /// Verify statements, proofs, audit packs and releases offline.
     Verify(attestry_verify::Arguments),
-    /// Follow a log, and learn which submissions may not be used any more.
+    /// Follow a log to learn which submissions are suspended, recalled or no longer cleared.
     Sync(sync::Arguments),
-    /// Delete what was recalled from a release on disk, keep what is suspended, and sign that it is gone (consumers).
+    /// Delete recalled submissions from a downloaded release, preserve suspended ones, and confirm
+    /// the deletion (consumers).
     Purge(purge::Arguments),
-    /// Show the main job from end to end, on built-in samples.
+    /// Run an end-to-end demo on built-in samples.
     Demo(demo::Arguments),
-    /// Open programs, and list their members and work.
+    /// Create and manage programs, and list their members and submissions.
     #[command(subcommand)]
     Program(program::Command),
-    /// Check a data directory that no service is using.
+    /// Check the integrity of a data directory while the service is stopped.
     Fsck(fsck::Arguments),
-    /// Check policies, ask why something is allowed or not, or decide again what was decided.
+    /// Validate policies, explain access decisions and replay clearance decisions.
     #[command(subcommand)]
     Policy(policy::Command),
-    /// Measure this machine.
+    /// Run benchmarks on this machine.
     #[command(subcommand)]
     Bench(bench::Command),
-    /// Draw a page of a PDF file for the service.
+    /// Render a PDF page for the service.
     #[command(hide = true)]
     DrawPage(draw::Arguments),
 }
@@ -207,5 +208,7 @@ fn unusable(error: &clap::Error) -> ExitCode {
 /// Runs a future on a runtime of its own, with a thread for each core.
 fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime.map_err(|error| Failure::service(format!("no runtime: {error}")))?.block_on(future)
+    runtime
+        .map_err(|error| Failure::service(format!("cannot start the async runtime: {error}")))?
+        .block_on(future)
 }

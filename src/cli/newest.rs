@@ -18,11 +18,11 @@ pub async fn newest_about(client: &Client, submission: Uuid) -> Result<Newest, F
     for event in &client.custody(submission).await? {
         let Some(kind) = event.kind.as_deref().and_then(StatementKind::parse) else { continue };
         let leaf = Hash::from_hex(&event.leaf_hash)
-            .ok_or_else(|| Failure::service("the service answered with a malformed leaf hash"))?;
+            .ok_or_else(|| Failure::service("the service returned a malformed leaf hash"))?;
         newest.add(kind, side_of(event, kind), leaf);
     }
     match newest.leaves().is_empty() {
-        true => Err(Failure::refused("nothing was attested about this submission")),
+        true => Err(Failure::refused("this submission has no attestation")),
         false => Ok(newest),
     }
 }

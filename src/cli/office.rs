@@ -17,14 +17,14 @@ pub struct Signing {
     /// Language of the clause texts.
     #[arg(long, default_value = "en")]
     locale: String,
-    /// A clause that is not answered yes, with what differs: CLAUSE=TEXT; may be repeated.
+    /// Take exception to a clause instead of answering yes: CLAUSE=TEXT; may be repeated.
     #[arg(long = "except", value_name = "CLAUSE=TEXT")]
     exceptions: Vec<String>,
-    /// Directory to keep the statement in, with its payload, clause texts and proofs.
+    /// Directory to save the statement in, with its payload, clause texts and proofs.
     #[arg(long, value_name = "DIR")]
     pub out: Option<std::path::PathBuf>,
-    /// Sign without asking. The statement and its clause texts are printed all the same; with
-    /// --json and --out they are in files that the object names.
+    /// Sign without prompting. The statement and its clause texts are still printed; with --json
+    /// and --out, the output gives their file paths instead.
     #[arg(long)]
     pub yes: bool,
 }
@@ -58,7 +58,7 @@ impl Signing {
     fn exceptions(&self) -> Result<Vec<(String, Passage)>, Failure> {
         let read = |exception: &String| {
             let (clause, words) = exception.split_once('=').ok_or_else(|| {
-                Failure::usage(format!("--except {exception}: write CLAUSE=TEXT"))
+                Failure::usage(format!("--except {exception}: use the format CLAUSE=TEXT"))
             })?;
             let words = Passage::new(words)
                 .map_err(|error| Failure::usage(format!("--except {clause}: {error}")))?;
@@ -69,5 +69,5 @@ impl Signing {
 }
 
 fn unusable(error: EnvelopeError) -> Failure {
-    Failure::service(format!("the service's texts cannot be signed: {error}"))
+    Failure::service(format!("the service's clause texts cannot be signed: {error}"))
 }

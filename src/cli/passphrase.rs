@@ -23,7 +23,7 @@ const NEW_OPTION: &str = "--new-passphrase-file";
 /// How a key is opened that has a passphrase.
 #[derive(Clone, Debug, Default, clap::Args)]
 pub struct Unlocking {
-    /// File with the passphrase of your key in its first line. Default: you are asked, if it has one.
+    /// File with your key's passphrase on its first line. Default: prompt if the key has one.
     #[arg(long, value_name = "FILE")]
     passphrase_file: Option<PathBuf>,
 }
@@ -58,7 +58,7 @@ fn open(key: &Path, passphrase: Option<&Path>, option: &str) -> Result<LocalSign
 }
 
 fn unlock(key: &Path, option: &str) -> Result<LocalSigner, Failure> {
-    let mut question = format!("Passphrase of {}: ", key.display());
+    let mut question = format!("Passphrase for {}: ", key.display());
     let mut tries = 1;
     loop {
         let passphrase = ask(&question, option)?;
@@ -67,7 +67,7 @@ fn unlock(key: &Path, option: &str) -> Result<LocalSigner, Failure> {
                 if tries < TRIES =>
             {
                 tries += 1;
-                question = format!("That was another one. Passphrase of {}: ", key.display());
+                question = format!("Wrong passphrase. Passphrase for {}: ", key.display());
             }
             result => return result.map_err(Failure::usage),
         }
@@ -81,16 +81,16 @@ fn unlock(key: &Path, option: &str) -> Result<LocalSigner, Failure> {
 pub fn choose(file: Option<&Path>) -> Result<Passphrase, Failure> {
     let chosen = match file {
         Some(path) => Passphrase::read(path).map_err(Failure::usage)?,
-        None => ask("Choose a passphrase; nobody can tell it to you again: ", NEW_OPTION)?,
+        None => ask("Choose a passphrase (it cannot be recovered): ", NEW_OPTION)?,
     };
     if !chosen.is_long_enough() {
         return Err(Failure::usage(format!(
-            "a passphrase has at least {PASSPHRASE_CHARACTERS_MIN} characters; a few words in a row are easy to \
-             remember. Nothing was written"
+            "the passphrase must have at least {PASSPHRASE_CHARACTERS_MIN} characters; several \
+             words are easy to remember. Nothing was written"
         )));
     }
-    if file.is_none() && ask("Type it again: ", NEW_OPTION)? != chosen {
-        return Err(Failure::usage("these are two different passphrases; nothing was written"));
+    if file.is_none() && ask("Repeat the passphrase: ", NEW_OPTION)? != chosen {
+        return Err(Failure::usage("the passphrases do not match; nothing was written"));
     }
     Ok(chosen)
 }
@@ -100,7 +100,8 @@ fn ask(question: &str, option: &str) -> Result<Passphrase, Failure> {
     let terminal = Term::stderr();
     if !terminal.is_term() {
         return Err(Failure::usage(format!(
-            "nobody is there to type the passphrase: give a file that has it with {option}"
+            "cannot prompt for the passphrase without a terminal; put it in a file and pass \
+             {option}"
         )));
     }
     let typed = terminal.write_str(question).and_then(|()| terminal.read_secure_line());

@@ -26,14 +26,14 @@ use crate::http::routes::log::About;
 /// The service, the caller's key and the log that both are about.
 #[derive(clap::Args)]
 pub struct Caller {
-    /// Address of the service.
+    /// URL of the service.
     #[arg(long, value_name = "URL")]
     server: String,
-    /// Your key.
+    /// Your key file.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// Trust policy of the log. Default: the pin that `attestry enroll` wrote, the key's name with
-    /// .log added.
+    /// Trust policy of the log. Default: the pin that `attestry enroll` wrote (the key's path plus
+    /// .log).
     #[arg(long, value_name = "FILE")]
     trust: Option<PathBuf>,
     #[command(flatten)]
@@ -90,7 +90,7 @@ impl Pin {
         }
         let bytes = std::fs::read(path).map_err(|error| unusable(&error))?;
         let policy = TrustPolicy::parse_saved(&bytes)
-            .map_err(|error| unusable(&format_args!("no trust policy: {error}")))?;
+            .map_err(|error| unusable(&format_args!("not a valid trust policy: {error}")))?;
         Self::new(path, policy)
     }
 
@@ -108,7 +108,8 @@ impl Pin {
         origins.dedup();
         let [origin] = origins[..] else {
             return Err(Failure::usage(format!(
-                "{}: a signature is for one log alone, and this policy names {}; give a policy with that one log",
+                "{}: a signature is valid for one log only, but this policy lists {}; use a \
+                 policy with just that log",
                 path.display(),
                 if origins.is_empty() { "none".to_owned() } else { origins.join(", ") }
             )));
@@ -126,8 +127,9 @@ impl Pin {
         }
         given.or(pinned).ok_or_else(|| {
             Failure::usage(format!(
-                "which log is this for? Give its trust policy with --trust FILE. Without one, run\n  \
-                 attestry trust {} --out {}\nonce and compare the fingerprint; attestry enroll writes that file by itself",
+                "no log is pinned for this key. Pass its trust policy with --trust FILE, or \
+                 run\n  attestry trust {} --out {}\nonce and confirm the fingerprint; attestry \
+                 enroll writes that file automatically",
                 caller.server,
                 beside.display()
             ))
@@ -207,8 +209,8 @@ impl Pin {
             return Ok(());
         }
         Err(Failure::refused(format!(
-            "{} trusts {}, but {} says that this key is for {}. A key is for one log: use the key that you enrolled \
-             in the one you mean",
+            "{} trusts {}, but {} says that this key is for {}. A key belongs to one log: use \
+             the key that you enrolled in this one",
             self.path.display(),
             self.names(),
             other.path.display(),
@@ -226,7 +228,7 @@ impl Pin {
         let checkpoint = client.checkpoint_for(&self.policy, TreeSize(0)).await?;
         let trusted = self.policy.evaluate(&checkpoint).map_err(|error| {
             Failure::refused(format!(
-                "the checkpoint of {} does not meet {}: {error}. Nothing was signed or sent",
+                "the checkpoint of {} does not satisfy {}: {error}. Nothing was signed or sent",
                 client.base(),
                 self.path.display()
             ))
@@ -255,8 +257,8 @@ impl Pin {
 
     fn other_log(&self, url: &str, found: &str) -> Failure {
         Failure::refused(format!(
-            "{url} says it is {found}, but {} trusts {}. Nothing was signed or sent: check the address, and that the \
-             key and the policy are those for this log",
+            "{url} identifies itself as {found}, but {} trusts {}. Nothing was signed or sent: \
+             check the URL, and that the key and the trust policy belong to this log",
             self.path.display(),
             self.names()
         ))

@@ -21,42 +21,43 @@ use crate::http::routes::{
 /// What to do with programs.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// Open a program (administrators of operations).
+    /// Create a program (administrators of the operations program).
     Open(OpenArguments),
-    /// List the programs that this key may see.
+    /// List the programs that you have access to.
     List(Caller),
-    /// List who the members of a program are (administrators, legal officers).
+    /// List the members of a program (administrators, legal officers).
     Members(MembersArguments),
     /// Permanently erase a member's name and e-mail address (administrators, legal officers).
     Forget(ForgetArguments),
-    /// Show what a program need not keep much longer (legal officers, auditors), or set for how long
-    /// it keeps content (administrators).
+    /// List submissions that are due for disposal (legal officers, auditors), or set the retention
+    /// period (administrators).
     Retention(RetentionArguments),
-    /// Set what consumers accept before they take a release along (administrators), or show it.
+    /// Show a program's data use agreement, or set it (administrators).
     Agreement(agreement::SetArguments),
-    /// List what a program received, such as a reviewer's work list.
+    /// List a program's submissions, for example those awaiting review.
     Work(WorkArguments),
 }
 
 /// Terms of a new program.
 #[derive(clap::Args)]
 pub struct OpenArguments {
-    /// Its name, which the log shows: choose one that gives nothing away.
+    /// Program name. It appears in the log, so choose one that reveals nothing confidential.
     name: String,
-    /// Which rules decide about clearance: standard, or reviewed where people read every file and
-    /// no scan is asked for.
+    /// Clearance policy: standard, or reviewed if reviewers read every file and no scan is
+    /// required.
     #[arg(long, default_value = "standard")]
     clearance: String,
-    /// Most risk that may be left in files: none-known, low, medium or high.
+    /// Maximum residual risk: none-known, low, medium or high.
     #[arg(long, default_value = "low")]
     allowed_risk: String,
-    /// Days for which it keeps content before officers are asked whether it can go. Default: no time.
+    /// Retention period in days, after which legal officers are asked to decide on disposal.
+    /// Default: none.
     #[arg(long, value_name = "DAYS")]
     retention_days: Option<u32>,
-    /// Title, kept sealed.
+    /// Title, stored encrypted.
     #[arg(long)]
     title: Option<String>,
-    /// For whom the work is collected, kept sealed.
+    /// The client for whom the work is collected, stored encrypted.
     #[arg(long)]
     client: Option<String>,
     #[command(flatten)]
@@ -66,7 +67,7 @@ pub struct OpenArguments {
 /// Whose members.
 #[derive(clap::Args)]
 pub struct MembersArguments {
-    /// Program.
+    /// Program name.
     name: String,
     /// Continue with keys enrolled at this position or later.
     #[arg(long, default_value_t = 0)]
@@ -78,10 +79,10 @@ pub struct MembersArguments {
 /// Whom to erase.
 #[derive(clap::Args)]
 pub struct ForgetArguments {
-    /// Thumbprint of one of the member's keys, as `program members` lists it.
+    /// ID of one of the member's keys, from `program members`.
     #[arg(allow_hyphen_values = true)]
     thumbprint: String,
-    /// Confirm that it cannot be undone.
+    /// Confirm the erasure, which cannot be undone.
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
@@ -91,12 +92,13 @@ pub struct ForgetArguments {
 /// Whose content, and for how long it is kept.
 #[derive(clap::Args)]
 pub struct RetentionArguments {
-    /// Program.
+    /// Program name.
     name: String,
-    /// Keep content for so many days from the contractor's last attestation; then officers are asked.
+    /// Set the retention period, in days from the contractor's last attestation. Legal officers are
+    /// then asked to decide on disposal.
     #[arg(long, value_name = "DAYS", conflicts_with = "no_time")]
     days: Option<u32>,
-    /// Keep content without asking anybody.
+    /// Remove the retention period, and keep content indefinitely.
     #[arg(long)]
     no_time: bool,
     #[command(flatten)]
@@ -106,7 +108,7 @@ pub struct RetentionArguments {
 /// Which work.
 #[derive(clap::Args)]
 pub struct WorkArguments {
-    /// Program.
+    /// Program name.
     name: String,
     /// all, waiting, sent-back or cleared.
     #[arg(long, default_value = "waiting")]
@@ -139,7 +141,7 @@ fn open(arguments: OpenArguments, output: &Output) -> Result<ExitCode, Failure> 
         client,
     };
     let program = block_on(async { caller.connect().await?.open_program(&request).await })?;
-    output.good(format_args!("opened the program {}", program.name));
+    output.good(format_args!("created the program {}", program.name));
     output.json(&program);
     Ok(ExitCode::SUCCESS)
 }
@@ -148,7 +150,7 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
     let programs = block_on(async { caller.connect().await?.programs().await })?;
     for program in &programs {
         output.line(format_args!(
-            "{:<24} clearance {:<10} risk at most {:<10} {}",
+            "{:<24} clearance {:<10} maximum risk {:<10} {}",
             program.name,
             program.clearance_policy,
             program.allowed_risk,
@@ -164,12 +166,12 @@ fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Fa
         arguments.caller.connect().await?.members(&arguments.name, arguments.from).await
     })?;
     for MemberInfo { key, name, email, .. } in &members {
-        let ended = key.revoked_index.map(|at| format!("  ended at entry {at}"));
+        let ended = key.revoked_index.map(|at| format!("  revoked at entry {at}"));
         output.line(format_args!(
             "{}  {:<24} {} {}{}",
             key.thumbprint,
             key.roles.join(", "),
-            name.as_deref().unwrap_or("(name not known)"),
+            name.as_deref().unwrap_or("(name unknown)"),
             email.as_deref().unwrap_or_default(),
             ended.unwrap_or_default()
         ));
@@ -180,7 +182,7 @@ fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Fa
 
 fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Failure> {
     let key = Thumbprint::from_base64url(&arguments.thumbprint).ok_or_else(|| {
-        Failure::usage("a thumbprint has 43 characters; attestry program members lists them")
+        Failure::usage("a key ID has 43 characters; list them with: attestry program members")
     })?;
     if !arguments.yes {
         return Err(Failure::usage(
@@ -190,7 +192,9 @@ fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Fail
     }
     let path = format!("/api/v1/keys/{key}/person");
     block_on(async { arguments.caller.connect().await?.send_signed(Method::DELETE, &path).await })?;
-    output.good(format_args!("erased the name and e-mail address of {key}; keys and work stay"));
+    output.good(format_args!(
+        "erased the name and e-mail address of {key}; their keys and submissions remain"
+    ));
     output.json(&serde_json::json!({ "erased": key.to_string() }));
     Ok(ExitCode::SUCCESS)
 }
@@ -208,13 +212,13 @@ fn retention(arguments: &RetentionArguments, output: &Output) -> Result<ExitCode
     for due in &told.due {
         let waits = match (due.held, due.case) {
             (_, Some(case)) => format!("  in case {case}"),
-            (true, None) => "  on hold: it waits until that ends".to_owned(),
+            (true, None) => "  on legal hold: disposal waits until it is released".to_owned(),
             (false, None) => String::new(),
         };
         output.line(format_args!("{}  due {}{waits}", due.submission, due.due));
     }
     if told.due.is_empty() && told.days.is_some() {
-        output.line(format_args!("nothing comes due until {}", told.until));
+        output.line(format_args!("nothing is due for disposal before {}", told.until));
     }
     output.json(&told);
     Ok(ExitCode::SUCCESS)
@@ -222,8 +226,10 @@ fn retention(arguments: &RetentionArguments, output: &Output) -> Result<ExitCode
 
 fn kept_for(days: Option<u32>) -> String {
     match days {
-        Some(days) => format!("content is kept for {days} days, then officers are asked"),
-        None => "no time is set: nobody is asked".to_owned(),
+        Some(days) => {
+            format!("the retention period is {days} days; legal officers then decide on disposal")
+        }
+        None => "no retention period is set".to_owned(),
     }
 }
 
@@ -232,11 +238,11 @@ fn work(arguments: &WorkArguments, output: &Output) -> Result<ExitCode, Failure>
         arguments.caller.connect().await?.work_list(&arguments.name, &arguments.show).await
     })?;
     if work.is_empty() {
-        output.line("nothing to show");
+        output.line("no submissions");
     }
     for submission in &work {
         output.line(format_args!(
-            "{}  {:<10} opened at entry {}",
+            "{}  {:<10} created at entry {}",
             submission.id,
             super::flags::status(&submission.state),
             submission.opened_index

@@ -48,7 +48,7 @@ pub async fn say(
 ) -> Result<Said, Failure> {
     // Without a directory the proofs are verified all the same, and then forgotten.
     let passing = tempfile::tempdir()
-        .map_err(|error| Failure::usage(format!("no directory for temporary files: {error}")))?;
+        .map_err(|error| Failure::usage(format!("cannot create a temporary directory: {error}")))?;
     let kept = out.unwrap_or(passing.path());
     client.require_clock()?;
     let reading = Reading::new(std::slice::from_ref(payload), catalogue)?;
@@ -72,7 +72,7 @@ impl Said {
         });
         if let Some(out) = out {
             output.line(format_args!(
-                "  kept with receipt and proof, verified, in {}",
+                "  verified and saved with its receipt and proof in {}",
                 out.display()
             ));
             object["file"] = serde_json::json!(self.file);

@@ -36,11 +36,11 @@ use crate::{
 /// What to review, and what it came to.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The submission.
+    /// Submission ID.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
-    /// Countersign the redaction check: the submission is accepted.
+    /// Accept the submission, countersigning its redaction check.
     #[arg(long, conflicts_with = "reasons", required_unless_present = "reasons")]
     accept: bool,
     /// Send it back: ABOUT:CODE:TEXT, where ABOUT is files, manifest, own-work, nda-check,
@@ -48,7 +48,7 @@ pub struct Arguments {
     /// not-redacted, wrong-files or other; may be repeated.
     #[arg(long = "send-back", value_name = "ABOUT:CODE:TEXT")]
     reasons: Vec<String>,
-    /// A finding that may stay, with the reason: FINDING=REASON; may be repeated.
+    /// Allow a finding to remain, with a reason: FINDING=REASON; may be repeated.
     #[arg(long = "finding", value_name = "FINDING=REASON")]
     findings: Vec<String>,
     #[command(flatten)]
@@ -120,8 +120,9 @@ fn reason(text: &str) -> Result<SendBackReason, Failure> {
     let (about, code, words) = (next(), next(), next());
     let unusable = |what: &str| Failure::usage(format!("--send-back {text}: {what}"));
     Ok(SendBackReason {
-        about: ReviewTopic::parse(about).ok_or_else(|| unusable("ABOUT:CODE:TEXT, see --help"))?,
-        code: SendBackCode::parse(code).ok_or_else(|| unusable("no such code, see --help"))?,
+        about: ReviewTopic::parse(about)
+            .ok_or_else(|| unusable("use the format ABOUT:CODE:TEXT; see --help"))?,
+        code: SendBackCode::parse(code).ok_or_else(|| unusable("unknown code; see --help"))?,
         text: Passage::new(words).map_err(|error| unusable(&error.to_string()))?,
     })
 }
@@ -138,12 +139,12 @@ fn finding(text: &str) -> Result<ReviewedFinding, Failure> {
 /// Which submission to decide about.
 #[derive(clap::Args)]
 pub struct ClearArguments {
-    /// The submission.
+    /// Submission ID.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
     /// training, evaluation or redistribution; may be repeated. Default: all that the contractor
-    /// consents to.
+    /// consented to.
     #[arg(long = "purpose", value_name = "PURPOSE")]
     purposes: Vec<String>,
 }
@@ -159,7 +160,8 @@ pub fn clear(arguments: &ClearArguments, output: &Output) -> Result<ExitCode, Fa
         Ok((decided, raised.unwrap_or_default()))
     })?;
     if decided.is_empty() {
-        output.line("the contractor consents to no purpose, so there was nothing to decide");
+        output
+            .line("the contractor has not consented to any purpose, so there is nothing to decide");
     }
     for decision in &decided {
         tell(decision, output);

@@ -28,28 +28,29 @@ use crate::{
 /// Settings of the service.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Directory for ledger, keyring, keys and files.
+    /// Directory for the ledger, keyring, keys and files.
     #[arg(long, value_name = "DIR", default_value = "attestry-data")]
     data: PathBuf,
-    /// Address to listen on; port 0 takes any free one.
+    /// Address to listen on. Port 0 picks a free port.
     #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:8080")]
     listen: SocketAddr,
     /// Name of a new log, such as log.example.com/attestry.
     #[arg(long, value_name = "NAME")]
     origin: Option<String>,
-    /// Directory that remembers the last head; put it on another disk. Default: DATA.guard.
+    /// Directory that records the latest log head; put it on a separate disk. Default: DATA.guard.
     #[arg(long, value_name = "DIR")]
     guard: Option<PathBuf>,
     /// Who may read entry bundles.
     #[arg(long, value_enum, default_value = "members")]
     entries: EntriesAccess,
-    /// Policies and clause texts to use instead of those built in.
+    /// Folder of policies and clause texts to use instead of the built-in ones.
     #[arg(long, value_name = "DIR")]
     policies: Option<PathBuf>,
-    /// Do not search what is received. Nothing new is cleared then under terms that ask for a scan.
+    /// Do not scan submissions. Programs that require a scan then cannot clear new submissions.
     #[arg(long)]
     no_scan: bool,
-    /// LibreOffice's soffice, or a script that shuts it in: reviewers then see pages of Office files as pictures.
+    /// Path to LibreOffice's soffice, or a script that sandboxes it. Enables page previews of
+    /// Office files for reviewers.
     #[arg(long, value_name = "FILE")]
     office_program: Option<PathBuf>,
     /// TLS certificate chain, PEM.
@@ -58,38 +59,38 @@ pub struct Arguments {
     /// TLS private key, PEM.
     #[arg(long, value_name = "FILE", requires = "tls_cert")]
     tls_key: Option<PathBuf>,
-    /// A proxy in front ends TLS, so plain HTTP beyond loopback is safe.
+    /// Allow plain HTTP beyond loopback, because a reverse proxy terminates TLS.
     #[arg(long)]
     trusted_proxy: bool,
-    /// Address that callers use, when it is not the one listened on.
+    /// URL that clients use, if it differs from the listen address.
     #[arg(long, value_name = "URL")]
     public_url: Option<String>,
-    /// Identity provider to sign in through, as a TOML file.
+    /// TOML file that configures sign-in through an identity provider.
     #[arg(long, value_name = "FILE")]
     oidc: Option<PathBuf>,
-    /// Count the provider's e-mail addresses as verified unless it says otherwise. Only for a provider whose users
-    /// cannot choose their own address.
+    /// Treat the provider's e-mail addresses as verified unless it says otherwise. Use only if its
+    /// users cannot choose their own address.
     #[arg(long, requires = "oidc")]
     oidc_trust_email: bool,
-    /// Mail server that letters are sent through, as a TOML file. Without one nobody is written to.
+    /// TOML file that configures the mail server. Without it, no e-mail is sent.
     #[arg(long, value_name = "FILE")]
     mail: Option<PathBuf>,
-    /// Let recipients register webhooks on this machine, by plain http too: for tests and development only.
+    /// Allow webhooks on this machine, including plain http. For testing and development only.
     #[arg(long)]
     webhooks_to_loopback: bool,
-    /// Address of a time-stamping authority (RFC 3161) that stamps checkpoints as the log grows.
+    /// URL of an RFC 3161 timestamp authority that timestamps checkpoints as the log grows.
     #[arg(long, value_name = "URL", requires = "timestamp_trust")]
     timestamp_url: Option<String>,
-    /// Certificates (PEM) under which the authority is believed: its own, or those of who issued it.
+    /// Trusted certificates (PEM) for the timestamp authority: its own or its issuer's.
     #[arg(long, value_name = "FILE", requires = "timestamp_url")]
     timestamp_trust: Option<PathBuf>,
-    /// Least time from one time stamp to the next, in seconds.
+    /// Minimum interval between timestamps, in seconds.
     #[arg(long, value_name = "SECONDS", default_value = "3600")]
     timestamp_every: NonZeroU32,
-    /// Witnesses that cosign checkpoints as the log grows: a trust policy that has their addresses.
+    /// Trust policy with the URLs of witnesses that cosign checkpoints as the log grows.
     #[arg(long, value_name = "FILE")]
     witnesses: Option<PathBuf>,
-    /// Least time from one checkpoint that witnesses are shown to the next, in seconds.
+    /// Minimum interval between checkpoints sent to witnesses, in seconds.
     #[arg(long, value_name = "SECONDS", default_value = "60")]
     witnesses_every: NonZeroU32,
 }
@@ -148,13 +149,16 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     let log = listening.service().log();
     let head = log.head();
     let invitation = listening.first_invitation().await.map_err(start_failure)?;
-    output.line(format_args!("attestry serves {} at {}", log.origin(), listening.base_url()));
+    output.line(format_args!("attestry is serving {} at {}", log.origin(), listening.base_url()));
     output.line(format_args!("  entries      {}", head.size));
     output.line(format_args!("  log key      {}", log.verifier_key()));
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
     if let Some((_, link)) = &invitation {
-        output.line("\nNobody is enrolled yet. This link makes the first administrator, once, within a week:");
+        output.line(
+            "\nNo one is enrolled yet. Use this link to enroll the first administrator; it works \
+             once and expires in a week:",
+        );
         output.line(format_args!("  {link}"));
         output.line(format_args!(
             "  attestry key new --out admin.pem && attestry enroll '{link}' --key admin.pem"
@@ -224,12 +228,14 @@ fn reloads(reloader: Reloader) -> Result<impl Future<Output = ()> + Send, Failur
         while asked.recv().await.is_some() {
             match reloader.reload().await {
                 Ok(Reloaded::InForce(digest)) => {
-                    tracing::info!(%digest, "policies read again: a new version is in force");
+                    tracing::info!(%digest, "policies reloaded: a new version is in effect");
                 }
                 Ok(Reloaded::Unchanged(digest)) => {
-                    tracing::info!(%digest, "policies read again: nothing changed");
+                    tracing::info!(%digest, "policies reloaded: nothing changed");
                 }
-                Err(error) => tracing::error!(%error, "policies not changed: those in force stay"),
+                Err(error) => {
+                    tracing::error!(%error, "policies not reloaded: the current ones stay in effect")
+                }
             }
         }
         std::future::pending().await
@@ -259,7 +265,7 @@ fn allow_more_files() {
     if limit.current.is_some_and(|current| current < wanted)
         && let Err(error) = setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), ..limit })
     {
-        tracing::debug!(%error, "the limit on open files stays as it is");
+        tracing::debug!(%error, "the limit on open files could not be raised");
     }
 }
 

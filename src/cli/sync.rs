@@ -32,11 +32,11 @@ const REQUESTS_AT_ONCE: usize = 8;
 /// Which log, and what is known of it.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// What is known of the log; made the first time, and brought up to date.
+    /// State file. It is created on the first run and updated on later ones.
     #[arg(long, value_name = "FILE")]
     state: PathBuf,
-    /// Count what may not be used for this: training, evaluation or redistribution. Without it, what may
-    /// not be used for anything is counted.
+    /// Count submissions that are not cleared for this purpose: training, evaluation or
+    /// redistribution. Default: those not cleared for any purpose.
     #[arg(long, value_parser = purpose)]
     purpose: Option<Purpose>,
     #[command(flatten)]
@@ -61,7 +61,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             .collect()
     };
     let (suspended, recalled) = (disposed(Disposition::Suspended), disposed(Disposition::Recalled));
-    output.good(format_args!("entries {from} to {} read, nothing left out", now.size()));
+    output.good(format_args!("read entries {from} to {}, with none missing", now.size()));
     for (id, word) in &changed {
         let purposes: Vec<&str> = word.purposes().map(Purpose::as_str).collect();
         let purposes = match purposes.is_empty() {
@@ -79,14 +79,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     }
     let unusable = now.words().values().filter(|word| !word.allows(arguments.purpose)).count();
     let what = arguments.purpose.map(|purpose| format!(" for {purpose}")).unwrap_or_default();
-    output.line(format_args!("  {unusable} submissions may not be used{what} now"));
+    output.line(format_args!("  {unusable} submissions are currently not cleared{what}"));
     output.line(format_args!("  {} suspended, {} recalled", suspended.len(), recalled.len()));
     let witnessed_at = witnessed_at(&trusted);
     match &witnessed_at {
-        Some(at) => output.line(format_args!("  a witness last saw the log like this at {at}")),
-        None => {
-            output.line("  no witness saw the log like this: how old its state is, is not proven")
-        }
+        Some(at) => output.line(format_args!("  a witness last cosigned this checkpoint at {at}")),
+        None => output
+            .line("  no witness cosigned this checkpoint, so there is no proof that it is recent"),
     }
     let (from, size) = (from.0, now.size().0);
     output.json(&Synced {
@@ -135,7 +134,7 @@ struct Synced<'a> {
 fn purpose(word: &str) -> Result<Purpose, String> {
     let known = Purpose::ALL.iter().map(|purpose| purpose.as_str());
     Purpose::parse(word)
-        .ok_or_else(|| format!("it is one of {}", known.collect::<Vec<_>>().join(", ")))
+        .ok_or_else(|| format!("it belongs to {}", known.collect::<Vec<_>>().join(", ")))
 }
 
 /// When the last witness cosigned the checkpoint: a service may serve the same one again and again.

@@ -21,12 +21,12 @@ pub(super) use crate::log::fingerprint;
 /// Which log to trust.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Address of the log.
+    /// URL of the log.
     url: String,
-    /// Trust policy to write.
+    /// File to write the trust policy to.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Fingerprint that you were told by somebody you trust; without it you are asked.
+    /// The log's fingerprint, from a source that you trust. Default: prompt for confirmation.
     #[arg(long, value_name = "FINGERPRINT")]
     fingerprint: Option<String>,
 }
@@ -40,8 +40,8 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         Some(told) if normalized(told) == normalized(&fingerprint) => {}
         Some(told) => {
             return Err(Failure::refused(format!(
-                "the log at {} has the fingerprint {fingerprint}, you gave {told}: this is not the log you mean. \
-                 Nothing was written",
+                "the log at {} has the fingerprint {fingerprint}, but you gave {told}: this is a \
+                 different log. Nothing was written",
                 arguments.url
             )));
         }
@@ -55,7 +55,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         arguments.out.display(),
         key.name()
     ));
-    output.line("  no witnesses are asked for; add `witness` and `quorum` lines to demand them");
+    output.line("  no witnesses are required; add `witness` and `quorum` lines to require them");
     output.json(&serde_json::json!({
         "file": arguments.out, "origin": key.name(), "log_key": key.to_string(), "fingerprint": fingerprint,
     }));
@@ -70,15 +70,15 @@ fn confirm(key: &VerifierKey, fingerprint: &str) -> Result<(), Failure> {
     let stdin = std::io::stdin();
     if !stdin.is_terminal() {
         return Err(Failure::usage(format!(
-            "the log's fingerprint is {fingerprint}; compare it with the one its operator told you, then give it with \
-             --fingerprint. Nothing was written"
+            "the log's fingerprint is {fingerprint}; confirm it with the operator, then pass it \
+             with --fingerprint. Nothing was written"
         )));
     }
     let mut stderr = std::io::stderr().lock();
     let _shown = write!(
         stderr,
-        "The log says it is  {}\nwith the key        {key}\nfingerprint         {fingerprint}\n\n\
-         Compare it with the fingerprint that its operator told you by another way.\nIs it the same? [y/N] ",
+        "Log          {}\nKey          {key}\nFingerprint  {fingerprint}\n\nConfirm the \
+         fingerprint with the operator through a separate channel.\nDoes it match? [y/N] ",
         key.name()
     );
     let _flushed = stderr.flush();

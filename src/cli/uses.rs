@@ -35,12 +35,12 @@ use crate::{
 /// Which run.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Program.
+    /// Program name.
     program: String,
-    /// Version of the release.
+    /// Release version.
     #[arg(id = "release-version", value_name = "VERSION")]
     version: String,
-    /// What you call the run, such as its number in your tracker.
+    /// Your name for the run, such as its ID in your tracker.
     #[arg(long, value_name = "ID")]
     run: String,
     /// evaluation or training.
@@ -49,10 +49,10 @@ pub struct Arguments {
     /// The model that was evaluated or trained.
     #[arg(long, value_name = "NAME")]
     model: String,
-    /// The file with its results: its SHA-256 is stated, nothing of it is sent.
+    /// Results file. Only its SHA-256 hash is recorded; the file is not uploaded.
     #[arg(long, value_name = "FILE")]
     results: Option<PathBuf>,
-    /// Only these submissions were used: a file with one id a line. Default: all of the release.
+    /// File that lists the submissions used, one ID per line. Default: the whole release.
     #[arg(long, value_name = "FILE")]
     only: Option<PathBuf>,
     /// When the release was used, such as 2026-01-31T09:30:00Z [default: now].
@@ -65,7 +65,7 @@ pub struct Arguments {
 }
 
 fn kind(text: &str) -> Result<RunKind, String> {
-    RunKind::parse(text).ok_or_else(|| "a run is: evaluation, training".to_owned())
+    RunKind::parse(text).ok_or_else(|| "the kind must be evaluation or training".to_owned())
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
@@ -89,7 +89,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let release = client.release(&arguments.program, &arguments.version).await?;
         let body = run.with(&release)?;
         if let Some(before) = client.stated(&body).await? {
-            output.good(format_args!("stated before: entry {}", before.index));
+            output.good(format_args!("already recorded: entry {}", before.index));
             return Ok(serde_json::json!({ "kind": "use", "stated_before": before }));
         }
         state(&client, (release.id, body), &arguments.signing, output).await

@@ -92,12 +92,12 @@ fn decide_again(pack: &mut PackReport) {
     if pack.replay == ReplayOutcome::Unreadable && shown_all {
         pack.verdict = Verdict::Failed;
         pack.code = Some("pack-replay");
-        pack.fault = Some("decisions cannot be made again, although nothing was left out".into());
+        pack.fault = Some("the decisions cannot be replayed, although nothing was withheld".into());
     }
     if pack.replay == ReplayOutcome::Differs {
         pack.verdict = Verdict::Failed;
         pack.code = Some("pack-replay");
         pack.fault =
-            Some("the rules in the pack do not make the decisions that were logged".into());
+            Some("the rules in the audit pack do not reproduce the logged decisions".into());
     }
 }

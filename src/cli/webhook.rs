@@ -16,18 +16,18 @@ const PATH: &str = "/api/v1/webhooks";
 /// What to do with the webhook of this key.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// Be called at an address, and at no other from now on.
+    /// Register a webhook URL, replacing any existing one.
     Add(AddArguments),
-    /// Show where this key is called.
+    /// Show your webhook.
     List(Arguments),
-    /// Be called no more.
+    /// Remove your webhook.
     Remove(Arguments),
 }
 
 /// Where to call.
 #[derive(clap::Args)]
 pub struct AddArguments {
-    /// A public address, by https.
+    /// A public https URL.
     #[arg(value_name = "URL")]
     url: String,
     #[command(flatten)]
@@ -48,9 +48,10 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
             let webhook: WebhookInfo = block_on(async {
                 arguments.caller.connect().await?.send_json(Method::POST, PATH, &request).await
             })?;
-            output.good(format_args!("{} is called from now on", webhook.url));
+            output.good(format_args!("webhook registered: {}", webhook.url));
             output.line(
-                "  calls are signed (Standard Webhooks) with this secret; it is not shown again:",
+                "  deliveries are signed (Standard Webhooks) with this secret, which will not be \
+                 shown again:",
             );
             output.line(format_args!("  {}", webhook.secret.as_deref().unwrap_or_default()));
             output.json(&webhook);
@@ -59,7 +60,7 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
             let webhooks: Vec<WebhookInfo> =
                 block_on(async { arguments.caller.connect().await?.get_signed(PATH).await })?;
             if webhooks.is_empty() {
-                output.line("this key is called nowhere");
+                output.line("no webhook is registered");
             }
             for WebhookInfo { url, registered_at, .. } in &webhooks {
                 output.line(format_args!("{url}  since {registered_at}"));
@@ -70,7 +71,7 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
             block_on(async {
                 arguments.caller.connect().await?.send_signed(Method::DELETE, PATH).await
             })?;
-            output.good("this key is called no more");
+            output.good("webhook removed");
             output.json(&serde_json::json!({ "webhooks": [] }));
         }
     }

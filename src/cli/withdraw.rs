@@ -32,30 +32,30 @@ use crate::{
 /// What to withdraw.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The submission.
+    /// Submission ID.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
-    /// Withdraw this purpose only: training, evaluation or redistribution; may be repeated.
-    /// Default: everything.
+    /// Withdraw consent for this purpose only: training, evaluation or redistribution; may be
+    /// repeated. Default: all purposes.
     #[arg(long = "purpose", value_name = "PURPOSE")]
     purposes: Vec<String>,
     /// changed-mind, third-party-claim, confidential-content, personal-data, wrong-statement or
     /// other.
     #[arg(long, default_value = "changed-mind")]
     reason: String,
-    /// Ask that the files be erased.
+    /// Also request erasure of the files.
     #[arg(long)]
     erase: bool,
-    /// In your words.
+    /// Optional comment.
     #[arg(long)]
     note: Option<String>,
-    /// Directory to keep the statement in, with its payload, clause text and proofs. That of the
-    /// submission will do.
+    /// Directory to save the statement in, with its payload, clause text and proofs. You can use
+    /// the submission's directory.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Sign without asking. The statement and its clause text are printed all the same; with --json
-    /// and --out they are in files that the object names.
+    /// Sign without prompting. The statement and its clause text are still printed; with --json and
+    /// --out, the output gives their file paths instead.
     #[arg(long)]
     yes: bool,
 }
@@ -63,12 +63,13 @@ pub struct Arguments {
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let purposes: Option<Vec<Purpose>> =
         arguments.purposes.iter().map(|word| Purpose::parse(word)).collect();
-    let purposes = purposes
-        .ok_or_else(|| Failure::usage("purposes are: training, evaluation, redistribution"))?;
+    let purposes = purposes.ok_or_else(|| {
+        Failure::usage("the purpose must be one of: training, evaluation, redistribution")
+    })?;
     let scope = if purposes.is_empty() { Scope::Everything } else { Scope::Purposes(purposes) };
     let reason = WithdrawalReason::parse(&arguments.reason).ok_or_else(|| {
         let words: Vec<&str> = WithdrawalReason::ALL.iter().map(|reason| reason.as_str()).collect();
-        Failure::usage(format!("reasons are: {}", words.join(", ")))
+        Failure::usage(format!("the reason must be one of: {}", words.join(", ")))
     })?;
     let note = arguments.note.as_deref().map(Passage::new).transpose();
     let note = note.map_err(|error| Failure::usage(format!("--note: {error}")))?;
@@ -100,7 +101,7 @@ pub(super) async fn draft(
         client.get_signed(&format!("/api/v1/submissions/{subject}/envelope")).await?;
     let locale = earlier.clauses.locale.as_str();
     let text = catalogue.current("withdrawal", locale).ok_or_else(|| {
-        Failure::service(format!("the service has no text for withdrawals in {locale:?}"))
+        Failure::service(format!("the service has no withdrawal clause text in {locale:?}"))
     })?;
     let name =
         |text: &str| Name::new(text).map_err(|error| Failure::service(format!("{text}: {error}")));

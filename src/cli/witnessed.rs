@@ -60,12 +60,13 @@ impl Client {
                 Ok(_) | Err(TrustError::QuorumNotMet { .. }) => {}
                 Err(error) => return Err(Failure::refused(format!("the checkpoint: {error}"))),
             }
-            waiting.set_message("waiting for the witnesses that your trust policy demands");
+            waiting.set_message("waiting for the witnesses that your trust policy requires");
             tokio::time::sleep(LOOK_EVERY).await;
         }
         Err(Failure::service(format!(
-            "the witnesses that your trust policy demands have not signed the first {size} entries of the log within \
-             {} s. If you signed something, the service took it: do not sign it again, and ask the operator",
+            "the witnesses that your trust policy requires have not cosigned the first {size} \
+             entries of the log within {} s. If you signed a statement, the service has accepted \
+             it: do not sign it again, and contact the operator",
             PATIENCE.as_secs()
         )))
     }

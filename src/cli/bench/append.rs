@@ -38,17 +38,17 @@ const KEY_SET_PATH: &str = "/.well-known/scitt-keys";
 /// How much to send.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Statements sent, twice: verifying the signature of each receipt, and once for each tree
-    /// root.
+    /// Number of statements. They are sent twice: verifying each receipt's signature, then
+    /// verifying once per tree root.
     #[arg(long, default_value_t = 50_000, value_parser = clap::value_parser!(u32).range(1..))]
     entries: u32,
-    /// Keep-alive connections, each with one request under way.
+    /// Number of keep-alive connections, each with one request in flight.
     #[arg(long, default_value_t = 64, value_parser = clap::value_parser!(u16).range(1..))]
     connections: u16,
-    /// Statements in each request; without it one, the way SCRAPI registers.
+    /// Statements per request. Default: one, as in SCRAPI.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=BULK_STATEMENTS_MAX as i64))]
     bulk: Option<u16>,
-    /// New data directory, kept afterwards; without it a temporary one.
+    /// New data directory to use and keep. Default: a temporary one.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
 }
@@ -226,7 +226,7 @@ impl Drive<'_> {
 /// It is none.
 pub fn address_of(url: &str) -> Result<SocketAddr, Failure> {
     let address = url.strip_prefix("http://").and_then(|address| address.parse().ok());
-    address.ok_or_else(|| Failure::service(format!("{url} is no address on this machine")))
+    address.ok_or_else(|| Failure::service(format!("{url} is not an address on this machine")))
 }
 
 /// Bytes of both databases, with whatever is still in their write-ahead logs.
@@ -245,7 +245,7 @@ fn stored_bytes(data: &Path) -> Result<u64, Failure> {
 
 fn print(report: &Report, output: &Output) {
     output.heading(format_args!(
-        "{} statements × 2, {} connections, {} in a request, payload {} bytes",
+        "{} statements × 2, {} connections, {} per request, payload {} bytes",
         report.entries, report.connections, report.statements_per_request, report.payload_bytes
     ));
     output.line(format_args!("  {}, client and service together", report.machine));
@@ -256,9 +256,9 @@ fn print(report: &Report, output: &Output) {
     output.row("latency p99, ms", report.latency_ms_p99, 1);
     output.row("latency max, ms", report.latency_ms_max, 1);
     if let Some(microseconds) = report.service_processor_us_per_entry {
-        output.row("processor time of the service, µs per entry", microseconds, 0);
+        output.row("service CPU time, µs per entry", microseconds, 0);
     }
-    output.heading("equal signatures over equal roots verified once");
+    output.heading("each distinct signed root verified once");
     output.row("entries per second", report.entries_per_second_shared_roots, 0);
     let ratio = report.ratio_to_strict_times_cores_shared_roots;
     output.row("share of strict verification × cores", ratio, 2);
@@ -267,10 +267,10 @@ fn print(report: &Report, output: &Output) {
     output.heading("both");
     output.row("bytes stored per entry", report.bytes_per_entry, 0);
     if let Some(bytes) = report.memory_peak_bytes {
-        output.row("most memory of the service, MiB", bytes as f64 / f64::from(1 << 20), 1);
+        output.row("service peak memory, MiB", bytes as f64 / f64::from(1 << 20), 1);
     }
     let strict = report.strict_verify_per_second_per_core;
-    output.row("strict verifications per second and core", strict, 0);
+    output.row("strict verifications per second per core", strict, 0);
     output.row("fdatasync of a page, ms", report.fdatasync_ms, 3);
 }
 

@@ -46,13 +46,13 @@ const BEGUN: &str = "2026-01-01T00:00:00Z";
 /// How large the release is.
 #[derive(Clone, Copy, Debug, clap::Args, serde::Serialize)]
 pub struct Shape {
-    /// Submissions.
+    /// Number of submissions.
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..))]
     pub members: u32,
-    /// Files of each: one is the request, the others are the deliverable.
+    /// Files per submission: one is the task request, the rest are the deliverable.
     #[arg(long = "files", default_value_t = 2, value_parser = clap::value_parser!(u32).range(2..))]
     pub files_each: u32,
-    /// Bytes of each file.
+    /// Size of each file in bytes.
     #[arg(long = "bytes", default_value_t = 4096)]
     pub file_bytes: usize,
 }

@@ -132,7 +132,7 @@ impl Load {
         if results.len() != sent.len() {
             let (found, required) = (results.len(), sent.len());
             return Err(Failure::refused(format!(
-                "{found} results came for {required} statements"
+                "received {found} results for {required} statements"
             )));
         }
         for (result, prepared) in results.into_iter().zip(sent) {
@@ -142,7 +142,7 @@ impl Load {
                     self.receipts.check(&receipt, &prepared.leaf)?;
                 }
                 BulkResult::Refused(problem) => {
-                    return Err(Failure::refused(format!("a statement was refused: {problem}")));
+                    return Err(Failure::refused(format!("a statement was rejected: {problem}")));
                 }
             }
         }
@@ -177,7 +177,8 @@ async fn exchange(
     sender: &mut SendRequest<Full<Bytes>>,
     request: Request<Full<Bytes>>,
 ) -> Result<Bytes, Failure> {
-    let broken = |error: hyper::Error| Failure::service(format!("the connection broke: {error}"));
+    let broken =
+        |error: hyper::Error| Failure::service(format!("the connection was lost: {error}"));
     sender.ready().await.map_err(broken)?;
     let response = sender.send_request(request).await.map_err(broken)?;
     let status = response.status();

@@ -27,15 +27,15 @@ use super::output::{Failure, Output};
 /// What to measure.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// Register statements over HTTP with a service started for this, and verify every receipt.
+    /// Register statements over HTTP with a temporary service, and verify every receipt.
     Append(append::Arguments),
     /// Export an audit pack of a large submission, and verify it.
     Pack(pack::Arguments),
-    /// Find submissions in a large log, as legal officers and reviewers do.
+    /// Search a large log, as legal officers and reviewers do.
     Search(search::Arguments),
-    /// Ask for the custody of submissions in a large log, and erase many of them in one case.
+    /// Query the chain of custody in a large log, and erase many submissions in one case.
     Takedown(takedown::Arguments),
-    /// Verify a release on disk, against `sha256sum` over the same files.
+    /// Verify a release on disk, compared with `sha256sum` on the same files.
     Release(release::Arguments),
     /// Verify transparent statements offline, on every core.
     Verify(verify::Arguments),

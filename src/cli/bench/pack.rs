@@ -39,13 +39,13 @@ const STATEMENTS_EACH: usize = 7;
 /// How large the submission is.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Files of the deliverable.
+    /// Number of files in the deliverable.
     #[arg(long, default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..))]
     files: u32,
-    /// Statements of its contractor, at least.
+    /// Minimum number of statements by the contractor.
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
     statements: u32,
-    /// Times that each thing is measured; the median counts.
+    /// Number of rounds. The median is reported.
     #[arg(long, default_value_t = 9, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: u32,
 }
@@ -79,7 +79,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.row("export without files, s", report.export_seconds, 3);
     output.row("export with files, s", report.export_with_files_seconds, 3);
     output.row("verify, s", report.verify_seconds, 3);
-    output.row("verify and decide again, s", report.verify_and_replay_seconds, 3);
+    output.row("verify and replay, s", report.verify_and_replay_seconds, 3);
     output.row("verify with files, s", report.verify_with_files_seconds, 3);
     output.row("pack without files, bytes", report.pack_bytes, 0);
     output.row("pack with files, bytes", report.pack_with_files_bytes, 0);

@@ -27,7 +27,7 @@ const RATE_TIME: Duration = Duration::from_millis(500);
 pub struct Arguments {
     #[command(flatten)]
     shape: Shape,
-    /// Times that each thing is measured, in turns; the median counts.
+    /// Number of interleaved rounds. The median is reported.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: u32,
 }
@@ -89,10 +89,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.row("verify the release, s", verify_seconds, 3);
     output.row("with --no-attestations, s", without_attestations_seconds, 3);
     output.row("sha256sum --check, s", sha256sum_seconds, 3);
-    output.row("times as fast", report.ratio_to_sha256sum, 2);
+    output.row("speedup", report.ratio_to_sha256sum, 2);
     output.row("megabytes per second", report.megabytes_per_second, 0);
-    output.row("of what all cores hash", report.ratio_to_machine, 2);
-    output.row("most memory, MiB", peak >> 20, 0);
+    output.row("share of all-core hashing speed", report.ratio_to_machine, 2);
+    output.row("peak memory, MiB", peak >> 20, 0);
     output.json(&report);
     Ok(ExitCode::SUCCESS)
 }

@@ -38,14 +38,14 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// How much there is.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Entries in the log, each about a submission of its own.
+    /// Number of log entries, each about a different submission.
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(1..))]
     entries: u32,
-    /// Searches of each kind, one after the other.
+    /// Number of sequential searches of each kind.
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..))]
     queries: u32,
-    /// Longest wait until everything can be found by its words. What is left then is read while it is
-    /// measured.
+    /// Maximum time to wait for the search index. Any remaining indexing runs during the
+    /// measurement.
     #[arg(long, value_name = "SECONDS", default_value_t = 120)]
     wait: u64,
 }
@@ -86,7 +86,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.line(format_args!("  filled in {:.0} s", report.fill_seconds));
     if report.entries_unsearched > 0 {
         let left = report.entries_unsearched;
-        output.line(format_args!("  {left} of them were still being read for their words"));
+        output.line(format_args!("  {left} of them were still being indexed"));
     }
     output.line(format_args!("  {:<44}{:>10}{:>10}{:>10}", "ms", "p50", "p99", "max"));
     for Searched { by, latency_ms_p50, latency_ms_p99, latency_ms_max, .. } in &report.searches {
@@ -133,7 +133,7 @@ async fn measure(
         });
         searches.push(page.await?);
     }
-    let waiting = time("work that waits for a review", queries, async |_| {
+    let waiting = time("submissions awaiting review", queries, async |_| {
         Ok(reviewer.work_list("main", "waiting").await?.len())
     });
     searches.push(waiting.await?);
@@ -154,11 +154,11 @@ fn requests(first_day: String) -> [(&'static str, SearchRequest); 6] {
     let file = Some(Hash::of(pack::REQUEST).to_hex());
     let (from, until) = (Some(first_day), Some(today()));
     [
-        ("words that few have: an employer", words(pack::EMPLOYER)),
-        ("words that nearly all have: an occupation", words("financial analyst")),
+        ("rare keywords: an employer", words(pack::EMPLOYER)),
+        ("common keywords: an occupation", words("financial analyst")),
         ("days", SearchRequest { from, until, ..SearchRequest::default() }),
-        ("a state that few have: attested", state("attested")),
-        ("a state that nearly all have: received", state("received")),
+        ("a rare status: attested", state("attested")),
+        ("a common status: received", state("received")),
         ("a file", SearchRequest { file, ..SearchRequest::default() }),
     ]
 }

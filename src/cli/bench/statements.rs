@@ -71,7 +71,7 @@ pub fn prepare(
     clause_sets: &[ClauseSetInfo],
 ) -> Result<Batch, Failure> {
     let template = Template::new(clause_sets, origin)?;
-    let sample = contractors.first().ok_or_else(|| Failure::usage("nobody signs"))?;
+    let sample = contractors.first().ok_or_else(|| Failure::usage("there is no signing key"))?;
     let (_, payload_bytes, signed_bytes) = template.sign(sample, 0)?;
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let share = count.div_ceil(threads).max(1);
@@ -198,7 +198,8 @@ fn envelope(clauses: &ClauseSetInfo, now: DateTime<Utc>) -> Result<Envelope, Fai
     };
     Ok(Envelope {
         subject: SubmissionId(random_uuid(&OsEntropy)),
-        stated_at: Timestamp::new(now).ok_or_else(|| Failure::usage("the clock is off"))?,
+        stated_at: Timestamp::new(now)
+            .ok_or_else(|| Failure::usage("the system clock is out of range"))?,
         clauses: ClauseReference {
             set: value(&clauses.set)?,
             version: value(&clauses.version)?,

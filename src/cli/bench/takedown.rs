@@ -49,13 +49,13 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// How much there is.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Entries in the log, each about a submission of its own.
+    /// Number of log entries, each about a different submission.
     #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..))]
     entries: u32,
-    /// Submissions erased in one case, each with a file.
+    /// Number of submissions to erase in one case, each with one file.
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..))]
     submissions: u32,
-    /// Times that somebody's custody is asked for, one request after the other.
+    /// Number of sequential chain-of-custody requests.
     #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u32).range(1..))]
     queries: u32,
 }
@@ -89,9 +89,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.row("custody p99, ms", report.custody_ms_p99, 2);
     output.row("custody max, ms", report.custody_ms_max, 2);
     output.row("submissions erased in one case", report.erased, 0);
-    output.row("that took, s", report.erase_seconds, 1);
+    output.row("erasure time, s", report.erase_seconds, 1);
     if let Some(bytes) = report.memory_peak_bytes {
-        output.row("most memory of the service, MiB", bytes as f64 / f64::from(1 << 20), 1);
+        output.row("service peak memory, MiB", bytes as f64 / f64::from(1 << 20), 1);
     }
     output.json(&report);
     Ok(ExitCode::SUCCESS)

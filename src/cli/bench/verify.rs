@@ -26,10 +26,10 @@ const STRICT_TIME: Duration = Duration::from_millis(200);
 /// How much to verify.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Transparent statements, made for this.
+    /// Number of transparent statements to generate.
     #[arg(long, default_value_t = 50_000, value_parser = clap::value_parser!(u32).range(1..))]
     entries: u32,
-    /// Threads; without it one for each core.
+    /// Number of threads. Default: one per core.
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
     jobs: Option<u16>,
 }
@@ -144,7 +144,7 @@ fn print(report: &Report, output: &Output) {
     output.line(format_args!("  {}", report.machine));
     output.row("statements verified per second", report.statements_per_second, 0);
     let strict = report.strict_verify_per_second_per_core;
-    output.row("strict verifications per second and core", strict, 0);
+    output.row("strict verifications per second per core", strict, 0);
     output.row("share of strict verification × cores", report.ratio_to_strict_times_cores, 2);
     let strict = report.strict_verify_per_second_all_jobs;
     output.row("strict verifications per second, all threads", strict, 0);

@@ -39,7 +39,7 @@ impl Client {
             .await?;
         let missing: Option<Vec<Hash>> =
             answer.missing.iter().map(|hex| Hash::from_hex(hex)).collect();
-        missing.ok_or_else(|| Failure::service("the service answered with a malformed digest"))
+        missing.ok_or_else(|| Failure::service("the service returned a malformed digest"))
     }
 
     /// Sends many small files in one request.

@@ -18,8 +18,8 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
         (Some(detail), _) => detail,
         (None, Some(detail)) => detail.to_owned(),
         (None, None) if status == StatusCode::PAYLOAD_TOO_LARGE => format!(
-            "a proxy in front of the service answered {status}; ask the operator to raise its limit on the size of \
-             requests (nginx: client_max_body_size)"
+            "a proxy in front of the service answered {status}; ask the operator to raise its \
+             request size limit (nginx: client_max_body_size)"
         ),
         (None, None) => format!("the service answered {status}"),
     };
@@ -37,8 +37,8 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
 fn reworded(kind: &str, clock_ahead_s: i64) -> Option<String> {
     Some(match kind {
         "purpose-missing" => {
-            "say why you open it with --purpose review, legal, audit, support or case; the service logs who read what \
-             and why"
+            "state the purpose of your access with --purpose review, legal, audit, support or \
+             case; every access is logged with its purpose"
                 .to_owned()
         }
         "payload-missing" | "manifest-not-stored" => {

@@ -82,7 +82,7 @@ fn impatient(answer: Response, silence: Duration) -> Response {
 }
 
 fn stalled(silence: Duration) -> TransferError {
-    let message = format!("no data moved for {} seconds", silence.as_secs());
+    let message = format!("no data was transferred for {} seconds", silence.as_secs());
     io::Error::new(io::ErrorKind::TimedOut, message).into()
 }
 

@@ -22,23 +22,23 @@ use crate::cli::output::{Failure, Output};
 
 /// Who enters where.
 const DOORS: [(&str, &str, &str); 7] = [
-    ("a contractor looks at handed-in work", CONTRACTORS[0], "/submissions"),
-    ("a reviewer looks at what waits", REVIEWER, "/review"),
-    ("a legal officer decides about objections", OFFICERS[0], "/cases"),
-    ("counsel looks for submissions", COUNSEL, "/search"),
-    ("a consumer takes a release along", CONSUMER, "/releases"),
-    ("an administrator looks after the program", KEEPER, "/program"),
-    ("an auditor reads the rules", AUDITOR, "/rules"),
+    ("a contractor views their submissions", CONTRACTORS[0], "/submissions"),
+    ("a reviewer opens the review queue", REVIEWER, "/review"),
+    ("a legal officer handles takedown cases", OFFICERS[0], "/cases"),
+    ("counsel searches submissions", COUNSEL, "/search"),
+    ("a consumer downloads a release", CONSUMER, "/releases"),
+    ("an administrator manages the program", KEEPER, "/program"),
+    ("an auditor reads the policies", AUDITOR, "/rules"),
 ];
 
 /// Pages for which nobody signs in.
 const OPEN: [(&str, &str); 3] = [
-    ("anybody checks a proof", "/verify"),
-    ("anybody objects", "/notices/new"),
-    ("anybody looks into the log", "/log"),
+    ("anyone can verify a proof", "/verify"),
+    ("anyone can file a takedown notice", "/notices/new"),
+    ("anyone can browse the log", "/log"),
 ];
 /// The same for whoever has the link of their case.
-const OBJECTED: &str = "whoever objected sees what became of it";
+const OBJECTED: &str = "the claimant follows their case";
 
 /// Prints all of them, and answers with what each is for and its address. What the demonstration came to says
 /// where a case is followed.

@@ -37,14 +37,14 @@ use crate::{
 /// Where the demonstration runs.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Empty directory for everything it makes. Default: a new one for temporary files.
+    /// Empty directory for the demo's files. Default: a new temporary directory.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Address to listen on; port 0 takes any free one.
+    /// Address to listen on. Port 0 picks a free port.
     #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:0")]
     listen: SocketAddr,
-    /// Leave the service running at the end, until Ctrl-C. In the directory of an earlier demonstration, that
-    /// one is shown again.
+    /// Keep the service running at the end, until Ctrl-C. With the directory of an earlier demo,
+    /// serve that demo again.
     #[arg(long)]
     keep: bool,
 }
@@ -58,7 +58,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         None => {
             let made = tempfile::Builder::new().prefix("attestry-demo-").tempdir();
             made.map_err(|error| {
-                Failure::usage(format!("no directory for temporary files: {error}"))
+                Failure::usage(format!("cannot create a temporary directory: {error}"))
             })?
             .keep()
         }
@@ -79,10 +79,10 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         }
         let stop = stop_signal()?;
         let running = stage.start().await?;
-        output.heading("Look around: each link signs you in as somebody else");
+        output.heading("Explore: each link signs you in with a different role");
         let doors = doors::show(&running.url, &stage.made(), &facts, output)?;
         output.line(format_args!(
-            "\nThe service runs at {} until Ctrl-C; its API is at /docs.",
+            "\nThe service is running at {} (press Ctrl-C to stop). The API reference is at /docs.",
             running.url
         ));
         output.json(&serde_json::json!({ "demo": facts, "url": running.url, "doors": doors }));
@@ -97,8 +97,8 @@ async fn play(stage: &Stage, output: &Output) -> Result<serde_json::Value, Failu
     let facts = steps::play(stage, output).await?;
     let facts = serde_json::to_value(facts).map_err(Failure::service)?;
     write(&stage.facts(), format!("{facts:#}\n").as_bytes())?;
-    output.heading("Every step held.");
-    output.line(format_args!("  everything it made is in {}", stage.made().display()));
+    output.heading("All steps passed.");
+    output.line(format_args!("  the demo's files are in {}", stage.made().display()));
     output.line(format_args!(
         "  try it yourself: attestry verify {0} --trust {0}/trust.policy",
         stage.made().display()
@@ -115,7 +115,7 @@ fn refuse_used(data: &Path) -> Result<(), Failure> {
         if used {
             let path = path.display();
             return Err(Failure::usage(format!(
-                "{path} is not empty; give the demonstration a new directory: --data DIR"
+                "{path} is not empty; run the demo in a new directory: --data DIR"
             )));
         }
     }

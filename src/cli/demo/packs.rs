@@ -34,7 +34,7 @@ pub async fn hand_over(
     output: &Output,
 ) -> Result<Handed, Failure> {
     let piece = pieces.last();
-    let piece = piece.ok_or_else(|| Failure::usage("there are no samples in this program"))?;
+    let piece = piece.ok_or_else(|| Failure::usage("this build has no samples"))?;
     let client = client(running, made, COUNSEL).await?.for_purpose("legal");
     let file = made.join("pack.zip");
     // For its owner alone, like all that people hold.
@@ -44,7 +44,8 @@ pub async fn hand_over(
     let bytes = client.pack(&pack_path(piece.id, true, None, None), &pack).await?;
     let statements = check(&file, made)?;
     output.good(format_args!(
-        "{COUNSEL} takes an audit pack of {} along: {statements} statements and the files, {bytes} bytes",
+        "{COUNSEL} exports an audit pack for {}: {statements} statements and the files, {bytes} \
+         bytes",
         piece.sample
     ));
     Ok(Handed { file, statements })
@@ -54,7 +55,8 @@ pub async fn hand_over(
 pub fn still_proves(handed: &Handed, made: &Path, output: &Output) -> Result<(), Failure> {
     let statements = check(&handed.file, made)?;
     output.good(format_args!(
-        "the pack from before still verifies: {statements} statements, and every file by its digest"
+        "the earlier audit pack still verifies: {statements} statements, and every file by its \
+         hash"
     ));
     Ok(())
 }
@@ -65,6 +67,6 @@ fn check(file: &Path, made: &Path) -> Result<usize, Failure> {
     let report = judge(&arguments)?;
     match report.verified && report.packs.len() == 1 {
         true => Ok(report.statements.len()),
-        false => Err(Failure::refused(format!("the pack: {}", report.to_text(false)))),
+        false => Err(Failure::refused(format!("the audit pack: {}", report.to_text(false)))),
     }
 }

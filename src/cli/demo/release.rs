@@ -42,8 +42,8 @@ pub const CONSUMER: &str = "lab";
 const PROGRAM: &str = "demo";
 const RUN: &str = "baseline-1";
 /// What recipients accept.
-const TERMS: &str = "Work of this program is used to measure models, by those who need it for that, and \
-    removed when somebody who may object does.\n";
+const TERMS: &str = "This dataset may be used only to evaluate models, by staff who need it for that purpose. \
+     Content must be deleted when it is recalled.\n";
 
 /// Makes a release, takes it along, verifies it, uses it, and says so.
 pub async fn release(
@@ -53,7 +53,7 @@ pub async fn release(
     output: &Output,
 ) -> Result<LineageInfo, Failure> {
     let piece = pieces.first();
-    let piece = piece.ok_or_else(|| Failure::usage("there are no samples in this program"))?;
+    let piece = piece.ok_or_else(|| Failure::usage("this build has no samples"))?;
     let new = ReleaseRequest {
         version: "1.0".into(),
         purpose: "evaluation".into(),
@@ -64,7 +64,7 @@ pub async fn release(
     let made_by = client(running, made, KEEPER).await?;
     let release = made_by.create_release(PROGRAM, &new).await?;
     output.good(format_args!(
-        "{KEEPER} releases what is cleared for {}: {} submissions, entry {}",
+        "{KEEPER} creates a release for {}: {} cleared submissions, entry {}",
         release.purpose, release.count, release.index
     ));
 
@@ -83,7 +83,8 @@ pub async fn release(
     let (files, members) = (arrived.files, arrived.members);
     let index = say(&consumer, &own, arrived).await?;
     output.good(format_args!(
-        "{CONSUMER} takes it along, verifies {members} submissions with {files} files, and signs that: entry {index}"
+        "{CONSUMER} downloads it, verifies {members} submissions with {files} files, and signs a \
+         receipt: entry {index}"
     ));
 
     let results = evaluate(&folder)?;
@@ -95,16 +96,19 @@ pub async fn release(
         model: "the people who did the work",
         results: Some(Hash::of(&results)),
         members: UsedMembers::All,
-        used_at: used_at.ok_or_else(|| Failure::usage("the clock is outside the years"))?,
+        used_at: used_at.ok_or_else(|| Failure::usage("the system clock is out of range"))?,
     };
     let index = say(&consumer, &own, run.with(&release)?).await?;
-    output
-        .good(format_args!("{CONSUMER} evaluates with it, and signs which run did: entry {index}"));
+    output.good(format_args!(
+        "{CONSUMER} runs an evaluation on it, and signs a usage record: entry {index}"
+    ));
     let found = consumer.lineage(piece.id).await?;
     lineage::tell(&found, output);
     match found.uses.iter().any(|used| used.run == RUN) {
         true => Ok(found),
-        false => Err(Failure::refused("the run was stated, and the submission does not know it")),
+        false => Err(Failure::refused(
+            "the run was recorded, but is missing from the submission's lineage",
+        )),
     }
 }
 
@@ -118,11 +122,13 @@ async fn agree(
     keeper.set_agreement(PROGRAM, None, Some(TERMS.to_owned())).await?;
     let agreement = consumer.agreement(PROGRAM, None).await?;
     if !agreement.due {
-        return Err(Failure::refused("the release could be taken along without the agreement"));
+        return Err(Failure::refused(
+            "the release could be downloaded without accepting the agreement",
+        ));
     }
     let index = say(consumer, own, accepted(&agreement)?).await?;
     output.good(format_args!(
-        "{CONSUMER} reads the agreement that {KEEPER} set, and accepts it first: entry {index}"
+        "{CONSUMER} first accepts the data use agreement that {KEEPER} set: entry {index}"
     ));
     Ok(())
 }

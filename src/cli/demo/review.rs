@@ -43,13 +43,13 @@ pub async fn review(
     output: &Output,
 ) -> Result<Reviewed, Failure> {
     let [accepted, sent_back, .., objected] = pieces else {
-        return Err(Failure::usage("there are too few samples in this program"));
+        return Err(Failure::usage("this build has too few samples"));
     };
     let refusal = own_work(running, made, accepted, output).await?;
     let reviewer = client(running, made, REVIEWER).await?.for_purpose("review");
 
     output.line(format_args!(
-        "  before any review, {REVIEWER} asks what {} may be used for:",
+        "  before any review, {REVIEWER} requests clearance for {}:",
         accepted.sample
     ));
     for decision in reviewer.clear(accepted.id, &[]).await? {
@@ -58,15 +58,15 @@ pub async fn review(
     say(&reviewer, made, accepted, Vec::new()).await?;
     let state = reviewer.submission(accepted.id).await?;
     if state.cleared_for.is_empty() {
-        return Err(Failure::refused("the review was accepted, and yet nothing was cleared"));
+        return Err(Failure::refused("the submission was accepted, but not cleared"));
     }
     output.good(format_args!(
-        "{REVIEWER} countersigns {}: it is {} for {}",
+        "{REVIEWER} accepts {}: it is {} for {}",
         accepted.sample,
         state.state,
         state.cleared_for.join(", ")
     ));
-    let text = "The second page still names the client; take the name out.";
+    let text = "The second page still names the client. Please redact the name.";
     let reason = SendBackReason {
         about: ReviewTopic::RedactionCheck,
         code: SendBackCode::NotRedacted,
@@ -74,10 +74,13 @@ pub async fn review(
     };
     say(&reviewer, made, sent_back, vec![reason]).await?;
     let state_of_other = reviewer.submission(sent_back.id).await?.state;
-    output.good(format_args!("{REVIEWER} sends {} back: it is {state_of_other}", sent_back.sample));
+    output.good(format_args!(
+        "{REVIEWER} sends {} back: its status is {state_of_other}",
+        sent_back.sample
+    ));
     // Somebody will object to it once it has gone out.
     say(&reviewer, made, objected, Vec::new()).await?;
-    output.good(format_args!("{REVIEWER} countersigns {} as well", objected.sample));
+    output.good(format_args!("{REVIEWER} also accepts {}", objected.sample));
     for piece in [accepted, sent_back, objected] {
         keep_all(running, made, piece).await?;
     }
@@ -97,7 +100,10 @@ async fn own_work(
     match say(&owner, nowhere.path(), piece, Vec::new()).await {
         Ok(()) => Err(Failure::refused("a contractor could review their own work")),
         Err(refused) => {
-            output.good(format_args!("{} reviews their own work and is refused:", piece.owner));
+            output.good(format_args!(
+                "{} tries to review their own work and is denied:",
+                piece.owner
+            ));
             output.line(format_args!("  {refused}"));
             Ok(refused.to_string())
         }

@@ -19,7 +19,7 @@ const ASK_EVERY: Duration = Duration::from_millis(200);
 /// How often at most.
 const ASKED_MAX: u32 = 600;
 /// Why pictures are left unread where nothing on the machine reads them.
-pub const UNREAD: &str = "Looked at by eye: drawings and photographs without text to take out.";
+pub const UNREAD: &str = "Checked visually: drawings and photographs with no text to redact.";
 /// Lines of a draft that nobody redacted. Key and number are made up, and valid in form only.
 const DRAFT: &str = "Deploy with AWS_ACCESS_KEY_ID=AKIAQ3EGRLMZ7TPDW2XN until Friday.\n\
     Refund to DE89 3704 0044 0532 0130 00, then write to j.larsen@haldenbrook-logistics.com.\n";
@@ -46,11 +46,10 @@ pub async fn unredacted(
         quiet: true,
     };
     match submit::prepare(&client, &submission, &Output::new(true), |_| Ok(())).await {
-        Ok(_) => Err(Failure::refused("a draft with a key in it was signed")),
+        Ok(_) => Err(Failure::refused("a draft containing an access key was signed")),
         Err(refused) => {
-            output.good(format_args!(
-                "{owner} submits a draft that nobody redacted, and is refused:"
-            ));
+            output
+                .good(format_args!("{owner} tries to submit an unredacted draft and is stopped:"));
             output.line(format_args!("  {refused}"));
             Ok(refused.to_string())
         }
@@ -75,7 +74,7 @@ pub async fn searched_again(
                 break scan;
             }
             if asked == ASKED_MAX {
-                return Err(Failure::service("the service does not search what it received"));
+                return Err(Failure::service("the service did not scan the submission"));
             }
             asked += 1;
             tokio::time::sleep(ASK_EVERY).await;
@@ -88,11 +87,12 @@ pub async fn searched_again(
         let (report, found, risk) =
             (said("Contractor's report"), said("Found"), said("Residual risk"));
         output.good(format_args!(
-            "entry {}: the service searched {}: {found}; the contractor's report is the {report}, risk {risk}",
+            "entry {}: the service scanned {}: {found}; contractor's report: {report}; residual \
+             risk: {risk}",
             scan.index, piece.sample
         ));
         if report != "same" {
-            return Err(Failure::refused("the service found other things than the contractor"));
+            return Err(Failure::refused("the service's scan differs from the contractor's"));
         }
     }
     Ok(())

@@ -80,38 +80,37 @@ pub(super) struct Piece {
 
 pub async fn play(stage: &Stage, output: &Output) -> Result<Facts, Failure> {
     let made = stage.made();
-    output.heading("1. A service starts, with keys of its own and an empty log");
+    output.heading("1. The service starts with new keys and an empty log");
     let running = stage.start().await?;
     let trust = write_trust(&running, &made, output).await?;
 
-    output
-        .heading("2. Members enrol: an administrator by a one-time link, the others by invitation");
+    output.heading(
+        "2. Members enroll: the administrator with a one-time link, the others by invitation",
+    );
     enroll(&running, &made, output).await?;
 
-    output.heading("3. Contractors submit real work: they search, attest, sign and send");
+    output.heading("3. Contractors submit real work: they scan, attest, sign and upload");
     let pieces = submit(&running, &made, output).await?;
     collect(&running, &made, &pieces).await?;
     search::searched_again(&running, &made, &pieces, output).await?;
 
-    output.heading("4. Rules decide: who may review, and what may be used for which purpose");
+    output.heading("4. The policy decides who may review, and what is cleared for which purpose");
     let review = review::review(&running, &made, &pieces, output).await?;
 
-    output.heading("5. What is cleared goes to a consumer, and it stays known where it went");
+    output.heading("5. Cleared work is released to a consumer, and its lineage is recorded");
     let lineage = release::release(&running, &made, &pieces, output).await?;
 
-    output.heading(
-        "6. The service is switched off. From here on, only files and the trust policy count",
-    );
+    output.heading("6. The service stops. Verification needs only the files and the trust policy");
     let before = Client::new(&running.url)?.checkpoint().await?;
     write(&made.join("checkpoint"), &before)?;
     running.stop().await?;
     let verified = verify(&made, output)?;
 
-    output.heading("7. Somebody changes one byte");
+    output.heading("7. Tampering is detected");
     let refusal = tamper(&made, &pieces, output)?;
 
     output.heading(
-        "8. The service starts again, and more is logged: a contractor takes one consent back",
+        "8. The service restarts and the log grows: a contractor withdraws consent for one purpose",
     );
     let running = stage.start().await?;
     withdraw(&running, &made, &pieces, output).await?;
@@ -120,7 +119,7 @@ pub async fn play(stage: &Stage, output: &Output) -> Result<Facts, Failure> {
 
     let (pack, taken_down) = object(stage, &made, &pieces, output).await?;
 
-    output.heading("11. Whoever took a copy along removes it and signs that, and the case ends");
+    output.heading("11. The recipient deletes their copy and confirms it, and the case closes");
     let running = stage.start().await?;
     let purged = takedown::purge_copy(&running, &made, &taken_down, output).await?;
     let entries = Client::new(&running.url)?.about().await?.size;
@@ -147,18 +146,22 @@ async fn object(
     pieces: &[Piece],
     output: &Output,
 ) -> Result<(Handed, TakenDown), Failure> {
-    output.heading("9. Somebody objects, two officers decide, and content is destroyed");
+    output.heading(
+        "9. An erasure request arrives, two legal officers approve it, and the content is erased",
+    );
     let backup = takedown::back_up(stage)?;
     let running = stage.start().await?;
     let pack = packs::hand_over(&running, made, pieces, output).await?;
     let taken_down = takedown::take_down(&running, made, pieces, output).await?;
     running.stop().await?;
-    output.line("  what was proved before stays proved, about what was erased too:");
+    output.line("  earlier proofs remain valid, even for erased content:");
     verify(made, output)?;
     packs::still_proves(&pack, made, output)?;
 
-    output
-        .heading("10. In a copy of the whole, a backup of keys and files from before is put back");
+    output.heading(
+        "10. In a copy of the service, keys and files are restored from a backup made before \
+             the erasure",
+    );
     let (_copy, copied) = takedown::restored(backup.path(), stage)?;
     let running = copied.start().await?;
     takedown::still_gone(&running, made, (pieces, &taken_down), output).await?;
@@ -175,8 +178,8 @@ async fn write_trust(
     let key = VerifierKey::parse(&about.note_vkey).map_err(Failure::service)?;
     let policy = TrustPolicy::of_log(&key, None).map_err(Failure::service)?;
     write(&made.join("trust.policy"), &policy.to_bytes())?;
-    output.good(format_args!("{} listens at {}", about.origin, running.url));
-    output.line(format_args!("  entries 0 and 1 name its keys and its policies; log key {key}"));
+    output.good(format_args!("{} is listening at {}", about.origin, running.url));
+    output.line(format_args!("  entries 0 and 1 record its keys and policies; log key {key}"));
     Ok(policy)
 }
 
@@ -216,7 +219,7 @@ async fn enroll(running: &Running, made: &Path, output: &Output) -> Result<(), F
     let admin = client(running, made, "admin").await?;
     let answer = admin.enroll(code).await?;
     output.good(format_args!(
-        "admin  is entry {}, key {}",
+        "admin  enrolled at entry {}, key {}",
         answer.registered.index, answer.key.thumbprint
     ));
     let terms = OpenRequest {
@@ -224,7 +227,7 @@ async fn enroll(running: &Running, made: &Path, output: &Output) -> Result<(), F
         clearance_policy: "standard".into(),
         allowed_risk: "low".into(),
         retention_days: None,
-        title: Some("Samples of built-in work".into()),
+        title: Some("Built-in work samples".into()),
         client: None,
     };
     admin.open_program(&terms).await?;
@@ -242,7 +245,7 @@ async fn enroll(running: &Running, made: &Path, output: &Output) -> Result<(), F
         let client = client(running, made, member).await?;
         let answer = client.enroll(&invited.code).await?;
         output.good(format_args!(
-            "{member}  is entry {}, key {}",
+            "{member}  enrolled at entry {}, key {}",
             answer.registered.index, answer.key.thumbprint
         ));
     }
@@ -360,7 +363,7 @@ fn tamper(made: &Path, pieces: &[Piece], output: &Output) -> Result<String, Fail
     // The hours claimed: another digit, and still well-formed.
     let mut bytes = read(&payload)?;
     let minutes = position_after(&bytes, b"\"minutes\":")
-        .ok_or_else(|| Failure::usage("no minutes are stated"))?;
+        .ok_or_else(|| Failure::usage("the effort statement has no minutes"))?;
     bytes[minutes + 1] ^= 0x01;
     let name = effort.file.with_extension("json");
     let changed = forged.path().join(name.file_name().unwrap_or_default());
@@ -401,7 +404,7 @@ fn refused(
         Ok(report) => reason(&report),
         Err(unusable) => unusable.to_string(),
     };
-    output.good(format_args!("one bit of {what} changed; refused: {reason}"));
+    output.good(format_args!("one bit of {what} changed; rejected: {reason}"));
     Ok(reason)
 }
 
@@ -420,8 +423,7 @@ async fn withdraw(
     pieces: &[Piece],
     output: &Output,
 ) -> Result<(), Failure> {
-    let piece =
-        pieces.first().ok_or_else(|| Failure::usage("there are no samples in this program"))?;
+    let piece = pieces.first().ok_or_else(|| Failure::usage("this build has no samples"))?;
     let client = client(running, made, piece.owner).await?;
     let catalogue = submit::catalogue(&client).await?;
     let scope = Scope::Purposes(vec![Purpose::Training]);
@@ -435,11 +437,11 @@ async fn withdraw(
     ));
     let state = client.submission(piece.id).await?;
     output.line(format_args!(
-        "  at once it is cleared for {} only, and a public statement says so",
+        "  it is immediately cleared for {} only, and a public status entry records this",
         state.cleared_for.join(", ")
     ));
     match state.cleared_for.iter().any(|purpose| purpose == Purpose::Training.as_str()) {
-        true => Err(Failure::refused("consent was withdrawn, and yet it is still cleared")),
+        true => Err(Failure::refused("consent was withdrawn, but the submission is still cleared")),
         false => Ok(()),
     }
 }
@@ -463,13 +465,14 @@ async fn prove_consistency(
     }
     let (from, to) = (old.checkpoint().size(), new.checkpoint().size());
     if to <= from {
-        return Err(Failure::service("no checkpoint covers what was logged last"));
+        return Err(Failure::service("no checkpoint covers the latest entries"));
     }
     let path: Vec<Hash> = client.consistency(from.0, to.0).await?;
     verify_consistency(from, &old.checkpoint().root(), to, &new.checkpoint().root(), &path)
         .map_err(|error| Failure::refused(format!("the log rewrote its history: {error}")))?;
     output.good(format_args!(
-        "the log of {to} entries continues the log of {from}: {} hashes prove that nothing was rewritten",
+        "the log of {to} entries extends the log of {from}: {} hashes prove that nothing was \
+         rewritten",
         path.len()
     ));
     Ok((from.0, to.0))

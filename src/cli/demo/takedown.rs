@@ -129,7 +129,7 @@ pub async fn take_down(
     output: &Output,
 ) -> Result<TakenDown, Failure> {
     let piece = pieces.last();
-    let piece = piece.ok_or_else(|| Failure::usage("there are no samples in this program"))?;
+    let piece = piece.ok_or_else(|| Failure::usage("this build has no samples"))?;
     let [first, second] = OFFICERS;
     let NoticeAnswer { case, link } = object(running, piece, output).await?;
     let office = Office { running, made, case };
@@ -140,27 +140,27 @@ pub async fn take_down(
     office.step(first, CaseState::Quarantined, "content-locked", None, None).await?;
     let refused = target.refused(running, made).await?;
     output.good(format_args!(
-        "{first} finds {} and locks it: {} is refused at once",
+        "{first} finds {} and quarantines it: {} immediately loses access",
         piece.sample, piece.owner
     ));
     output.line(format_args!("  {refused}"));
 
     office.step(first, CaseState::Reviewing, "review-begun", None, None).await?;
-    let because = "The plan names a person who never agreed to that.";
+    let because = "The plan names a person who did not consent.";
     office.step(first, CaseState::Upheld, "erasure-due", Some(because), None).await?;
-    output.good(format_args!("{first} decides, and says why: {because}"));
+    output.good(format_args!("{first} upholds the request and gives the reason: {because}"));
     let alone = office.step(first, CaseState::Remediating, "erasure-approved", None, None).await;
     let Err(alone) = alone else {
-        return Err(Failure::refused("one officer alone could have content destroyed"));
+        return Err(Failure::refused("one officer alone could erase content"));
     };
-    output.good(format_args!("{first} alone cannot have it destroyed:"));
+    output.good(format_args!("{first} cannot erase it alone:"));
     output.line(format_args!("  {alone}"));
     office.agree(second).await?;
     office.step(first, CaseState::Remediating, "erasure-approved", None, None).await?;
     office.reaches(CaseState::Propagating).await?;
-    output.good(format_args!("{second} agrees; the keys and the files are destroyed"));
+    output.good(format_args!("{second} approves; the keys and the files are erased"));
     let refusal = target.refused(running, made).await?;
-    output.line(format_args!("  {} asks for the file: {refusal}", piece.owner));
+    output.line(format_args!("  {} requests the file: {refusal}", piece.owner));
     // The service has another address each time it starts.
     let secret = link.rsplit('/').next().unwrap_or_default();
     let followed_at = format!("/notices/{secret}");
@@ -177,14 +177,15 @@ pub async fn purge_copy(
     let office = Office { running, made, case: taken.case };
     let state = office.client(OFFICERS[0]).await?.case(taken.case).await?.case.state;
     if state != CaseState::Propagating.as_str() {
-        return Err(Failure::refused(format!("a copy is left, and yet the case is {state}")));
+        return Err(Failure::refused(format!("a copy remains, but the case is {state}")));
     }
     let consumer = client(running, made, CONSUMER).await?;
     let asked = consumer.removals().await?;
     let asked = asked.iter().find(|asked| asked.case == taken.case);
-    let asked = asked.ok_or_else(|| Failure::refused("nobody asked whoever has a copy"))?;
+    let asked =
+        asked.ok_or_else(|| Failure::refused("no deletion request was sent to the recipient"))?;
     output.good(format_args!(
-        "the case waits: {CONSUMER} is asked to remove {} submission from release {}",
+        "the case stays open: {CONSUMER} is asked to delete {} submission from release {}",
         asked.submissions.len(),
         asked.asked.version
     ));
@@ -193,13 +194,14 @@ pub async fn purge_copy(
     let confirmation = Confirmation::unasked(own.clone());
     let purged = purge(&consumer, (&release, None), &confirmation, &quiet).await?;
     let confirmed = purged["confirmed"][0]["registered"]["index"].as_u64();
-    let confirmed = confirmed.ok_or_else(|| Failure::refused("nothing was there to be removed"))?;
+    let confirmed = confirmed.ok_or_else(|| Failure::refused("there was nothing to delete"))?;
     output.good(format_args!(
-        "{CONSUMER} reads in the log what was taken back, removes it, and signs that: entry {confirmed}"
+        "{CONSUMER} reads the recall from the log, deletes the submission, and signs a \
+         confirmation: entry {confirmed}"
     ));
-    output.line("  what remains of the release verifies");
+    output.line("  the rest of the release still verifies");
     office.reaches(CaseState::Closed).await?;
-    output.good("everybody who had a copy confirmed, and the case is closed");
+    output.good("every recipient has confirmed deletion, and the case is closed");
     Ok(Purged { submissions: asked.submissions.clone(), confirmed })
 }
 
@@ -218,13 +220,17 @@ pub async fn still_gone(
             (None, true) => {}
             (Some(file), false) => drop(owner.file(piece.id, file).await?),
             (Some(_), true) => {
-                return Err(Failure::refused("a backup brought back what was erased"));
+                return Err(Failure::refused("a backup brought erased content back"));
             }
-            (None, false) => return Err(Failure::refused("something else is gone as well")),
+            (None, false) => {
+                return Err(Failure::refused("content outside the case is missing too"));
+            }
         }
     }
-    output
-        .good("what was erased was erased again before anything was served; everything else opens");
+    output.good(
+        "the erased content was erased again before the service started serving; everything \
+             else is intact",
+    );
     Ok(())
 }
 
@@ -236,7 +242,7 @@ async fn object(
     let fields = [
         ("claimant", "Ingrid Exempel"),
         ("contact-email", "ingrid@example.org"),
-        ("relation", "I am named in it, with the address where I live."),
+        ("relation", "It contains my name and home address."),
         ("material", piece.sample.as_str()),
         ("erasure-ground", "d"),
     ];
@@ -245,10 +251,10 @@ async fn object(
     let notice = NoticeRequest { ground: "gdpr-erasure".into(), fields, files: Vec::new() };
     let sent = Client::new(&running.url)?.send_notice(&notice).await?;
     output.good(format_args!(
-        "somebody without an account asks to have their data erased: case {}",
+        "a claimant without an account requests erasure of their data: case {}",
         sent.case
     ));
-    output.line("  they got a link that follows the case, and nobody else can guess");
+    output.line("  they receive a private link for following the case");
     Ok(sent)
 }
 
@@ -323,7 +329,7 @@ impl Office<'_> {
             }
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
-        Err(Failure::service(format!("the case was not {state} in time")))
+        Err(Failure::service(format!("the case did not reach the state {state} in time")))
     }
 }
 
@@ -332,7 +338,7 @@ impl Target<'_> {
     async fn refused(&self, running: &Running, made: &Path) -> Result<String, Failure> {
         let owner = client(running, made, self.piece.owner).await?;
         match owner.file(self.piece.id, self.file).await {
-            Ok(_) => Err(Failure::refused("the file is still there for its owner")),
+            Ok(_) => Err(Failure::refused("the owner can still download the file")),
             Err(refused) => Ok(refused.to_string()),
         }
     }

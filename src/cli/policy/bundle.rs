@@ -32,7 +32,7 @@ impl Bundle {
         let name = folder.display().to_string();
         if !folder.is_dir() {
             return Err(Failure::usage(format!(
-                "{name} is no folder; give a folder like policies/"
+                "{name} is not a folder; pass a folder like policies/"
             )));
         }
         require_small(folder, &name)?;
@@ -60,8 +60,8 @@ fn require_small(folder: &Path, name: &str) -> Result<(), Failure> {
         bytes += entry.metadata().map_or(0, |found| found.len());
         if files > MAX_POLICY_FILES || bytes > BUNDLE_BYTES_MAX {
             return Err(Failure::usage(format!(
-                "{name} has more than {MAX_POLICY_FILES} files or {} MiB; give a folder that holds \
-                 policies only",
+                "{name} has more than {MAX_POLICY_FILES} files or {} MiB; pass a folder that \
+                 contains only policies",
                 BUNDLE_BYTES_MAX >> 20
             )));
         }

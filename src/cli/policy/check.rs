@@ -34,9 +34,10 @@ const SCAN_FOLDER: &str = "scrub/";
 /// Which folder.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// A folder like policies/. Default: the policies built in.
+    /// A folder like policies/. Default: the built-in policies.
     folder: Option<PathBuf>,
-    /// An earlier folder: every clause text of it must still be there, unchanged.
+    /// An earlier version of the folder. All of its clause texts must still be present and
+    /// unchanged.
     #[arg(long, value_name = "DIR")]
     since: Option<PathBuf>,
 }
@@ -113,7 +114,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     }
     let faults: Vec<String> = report.faults.iter().map(|fault| fault.to_text(output)).collect();
     Err(Failure::refused(format!(
-        "the policies ({}) would be refused, and those in force stay\n\n{}",
+        "the policies ({}) are invalid; a service would reject them and keep its current \
+         ones\n\n{}",
         report.policies,
         faults.join("\n\n")
     )))
@@ -272,10 +274,11 @@ fn decisions_about(catalogue: &ClauseCatalogue, set: &str, from: &str) -> Vec<De
 
 fn warnings(engine: &PolicyEngine, clauses: Option<&ClauseCatalogue>) -> Vec<String> {
     let unasked = engine.unasked().map(|rule| {
-        format!("{}: {} never applies: nothing asks for its actions", rule.place, rule.id)
+        format!("{}: {} never applies: its actions are never requested", rule.place, rule.id)
     });
-    let unpermitted =
-        engine.unpermitted().map(|action| format!("no rule permits {action}, so nobody may do it"));
+    let unpermitted = engine
+        .unpermitted()
+        .map(|action| format!("no rule permits {action}, so it is always denied"));
     let gaps = clauses.map(|clauses| crate::service::policies::gaps(engine, clauses));
     unasked.chain(unpermitted).chain(gaps.unwrap_or_default()).collect()
 }
@@ -287,10 +290,10 @@ fn print(report: &Report, output: &Output) {
         let what = match (file.kind, file.rules) {
             ("rules", 1) => "1 rule".to_owned(),
             ("rules", rules) => format!("{rules} rules"),
-            ("takedown", _) => "how takedown goes".to_owned(),
-            ("letters", _) => "what people are written".to_owned(),
-            ("scan", _) => "what a scan looks for".to_owned(),
-            ("other", _) => "not read, counts for the digest".to_owned(),
+            ("takedown", _) => "takedown procedure".to_owned(),
+            ("letters", _) => "e-mail templates".to_owned(),
+            ("scan", _) => "scanner rules".to_owned(),
+            ("other", _) => "unused, but included in the digest".to_owned(),
             (kind, _) => kind.to_owned(),
         };
         output.line(format_args!("  {:width$}  {}  {what}", file.path, file.sha256));
@@ -306,7 +309,7 @@ fn print(report: &Report, output: &Output) {
         output.line(format_args!("\n{} {warning}", output.paint("warning:", 33)));
     }
     output.line("");
-    output.good("a service would take these policies");
+    output.good("the policies are valid");
 }
 
 /// Clause sets with several versions, and what becomes of what was signed.
@@ -319,17 +322,18 @@ fn print_changes(report: &Report, output: &Output) {
         for version in &set.versions {
             let (name, number) = (&set.set, &version.version);
             if version.newest {
-                output.line(format_args!("  {name} {number}: the newest"));
+                output.line(format_args!("  {name} {number}: current version"));
             } else if version.sign_again.is_empty() {
-                output.line(format_args!("  {name} {number}: what was signed stays current"));
+                output.line(format_args!("  {name} {number}: existing signatures remain valid"));
             }
             for decision in &version.sign_again {
                 let whose = match decision.answered.len() {
                     answers if answers == ClauseAnswer::ALL.len() => String::new(),
-                    _ => format!(" by those who answered {}", decision.answered.join(" or ")),
+                    _ => format!(" by signers who answered {}", decision.answered.join(" or ")),
                 };
                 output.line(format_args!(
-                    "  {name} {number}: to be signed again as {} ({}){whose} for {}; decided {}: {}",
+                    "  {name} {number}: must be signed again as {} ({}){whose} for {}; decided \
+                     {}: {}",
                     decision.version,
                     decision.clauses.join(", "),
                     decision.applies_to,

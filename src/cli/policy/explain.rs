@@ -32,50 +32,48 @@ const SAYS_WIDTH: usize = 64;
 /// Most bytes of a file of facts.
 const FACTS_BYTES_MAX: u64 = 1 << 20;
 
-const FORMS: &str = "WHO is visitor, roles and a program such as contractor@main or \
-    legal,admin@main, or nobody@main for a key without a role. WHAT is log, program:main, own-key, \
-    member@main, own-submission, or submission@main for somebody else's. Without a program, main \
-    is meant for WHO, and the program of WHO for WHAT.\n\n\
-    With --server, the service knows the facts: WHO is visitor or the thumbprint of a key, WHAT is \
-    log, program:main, new-submission, the thumbprint of a key or the id of a submission. Only \
-    administrators, legal officers and auditors of the program may ask.\n\n\
-    Facts for --with: state=cleared, held, withdrawn, revoked, replaces-owner, known-person, \
-    public-entries, target-revoked (yes or no), same-person (yes, no, unknown), \
-    target-roles=contractor, second-officer=legal@main, second-officer-is (other, caller, target, \
-    unknown).\n\n\
-    Exit codes: 0 allowed, 1 denied, 2 unusable input or usage, 3 the service cannot be reached or \
-    failed";
+const FORMS: &str = "WHO is visitor, roles and a program (such as contractor@main or legal,admin@main), or \
+     nobody@main for a key without a role. WHAT is log, program:main, own-key, member@main, \
+     own-submission, or submission@main for another member's submission. The program defaults to \
+     main for WHO, and to WHO's program for WHAT.\n\nWith --server, the service supplies the \
+     facts: WHO is visitor or a key ID, and WHAT is log, program:main, new-submission, a key ID \
+     or a submission ID. This requires an administrator, legal officer or auditor of the \
+     program.\n\nFacts for --with: state=cleared, held, withdrawn, revoked, replaces-owner, \
+     known-person, public-entries, target-revoked (yes or no), same-person (yes, no, unknown), \
+     target-roles=contractor, second-officer=legal@main, second-officer-is (other, caller, \
+     target, unknown).\n\nExit codes: 0 allowed, 1 denied, 2 invalid input or usage, 3 service \
+     unreachable or failed";
 
 /// What is asked.
 #[derive(clap::Args)]
 #[command(after_long_help = FORMS, after_help = "See --help for the forms of WHO and WHAT, and facts for --with")]
 pub struct Arguments {
-    /// Who asks: visitor, contractor@main, legal,admin@main.
+    /// The caller: visitor, contractor@main, legal,admin@main.
     #[arg(required_unless_present = "facts", requires = "action", allow_hyphen_values = true)]
     who: Option<String>,
-    /// To do what: readContent, review, withdraw and so on.
+    /// The action: readContent, review, withdraw and so on.
     #[arg(requires = "what")]
     action: Option<String>,
-    /// To what: log, program:main, own-submission, submission@main, member@main.
+    /// The resource: log, program:main, own-submission, submission@main, member@main.
     #[arg(allow_hyphen_values = true)]
     what: Option<String>,
-    /// A fact about it, such as held=yes or state=cleared; may be given several times.
+    /// A fact about the request, such as held=yes or state=cleared; may be repeated.
     #[arg(long, value_name = "FACT=VALUE")]
     with: Vec<String>,
-    /// JSON: an object of facts as for --with, or, without WHO, ACTION and WHAT, the "request" of
-    /// an earlier answer.
+    /// JSON file with an object of facts as for --with or, without WHO, ACTION and WHAT, the
+    /// "request" from earlier output.
     #[arg(long, value_name = "FILE", conflicts_with = "server")]
     facts: Option<PathBuf>,
-    /// A folder like policies/. Default: the policies built in.
+    /// A folder like policies/. Default: the built-in policies.
     #[arg(long, value_name = "DIR", conflicts_with = "server")]
     policies: Option<PathBuf>,
-    /// Ask the service at this address, which knows the facts and the policies in force.
+    /// Query the service at this URL, using its facts and current policies.
     #[arg(long, value_name = "URL", requires = "key")]
     server: Option<String>,
-    /// Your key, of an administrator, legal officer or auditor.
+    /// Your key file (administrator, legal officer or auditor).
     #[arg(long, value_name = "FILE", requires = "server")]
     key: Option<PathBuf>,
-    /// Trust policy of the log. Default: the pin beside the key.
+    /// Trust policy of the log. Default: the pin next to the key.
     #[arg(long, value_name = "FILE", requires = "server")]
     trust: Option<PathBuf>,
     #[command(flatten)]
@@ -109,7 +107,8 @@ fn ask(caller: &Caller, arguments: &Arguments) -> Result<ExplainAnswer, Failure>
     };
     if second_officer.is_none() && !with.is_empty() {
         return Err(Failure::usage(
-            "a service knows the facts; with --server only --with second-officer=THUMBPRINT is left to say",
+            "with --server, the service supplies the facts; only --with \
+             second-officer=THUMBPRINT is accepted",
         ));
     }
     let request = ExplainRequest {
@@ -155,7 +154,7 @@ fn read(path: &Path) -> Result<Vec<u8>, Failure> {
     let unusable = |error: std::io::Error| Failure::usage(format!("{}: {error}", path.display()));
     let size = std::fs::metadata(path).map_err(unusable)?.len();
     if size > FACTS_BYTES_MAX {
-        return Err(Failure::usage(format!("{}: too large for facts", path.display())));
+        return Err(Failure::usage(format!("{}: too large for a facts file", path.display())));
     }
     std::fs::read(path).map_err(unusable)
 }
@@ -170,7 +169,8 @@ fn flat_facts(path: &Path) -> Result<BTreeMap<String, String>, Failure> {
     }
     let facts: BTreeMap<String, Value> = serde_json::from_slice(&read(path)?).map_err(|error| {
         Failure::usage(format!(
-            "{}: {error}; with WHO, ACTION and WHAT it holds facts such as {{\"held\": true, \"state\": \"cleared\"}}",
+            "{}: {error}; with WHO, ACTION and WHAT it must contain facts such as {{\"held\": \
+             true, \"state\": \"cleared\"}}",
             path.display()
         ))
     })?;
@@ -186,7 +186,8 @@ fn flat_facts(path: &Path) -> Result<BTreeMap<String, String>, Failure> {
 fn whole_request(path: &Path) -> Result<RequestInfo, Failure> {
     let unusable = |error: serde_json::Error| {
         Failure::usage(format!(
-            "{}: {error}; without WHO, ACTION and WHAT it holds the \"request\" of an earlier answer",
+            "{}: {error}; without WHO, ACTION and WHAT it must contain the \"request\" from \
+             earlier output",
             path.display()
         ))
     };
@@ -209,7 +210,7 @@ fn print(answer: &ExplainAnswer, output: &Output) {
     output.line(format_args!("{}: {}, {deciding}", output.paint(word, style), sentence(answer)));
     output.line("");
     let width = answer.rules.iter().map(|rule| rule.id.len()).max().unwrap_or(0).max(4);
-    output.line(format_args!("  {:width$}  effect  {:14}  what it says", "rule", "here"));
+    output.line(format_args!("  {:width$}  effect  {:14}  description", "rule", "here"));
     for rule in &answer.rules {
         print_rule(rule, width, output);
     }
@@ -253,10 +254,10 @@ fn sentence(answer: &ExplainAnswer) -> String {
     let target = match what {
         TargetInfo::Log { .. } => "the log".to_owned(),
         TargetInfo::Program { name } => format!("the program {name}"),
-        TargetInfo::Member(target) if Some(target.key) == who_key => "the own key".to_owned(),
+        TargetInfo::Member(target) if Some(target.key) == who_key => "their own key".to_owned(),
         TargetInfo::Member(target) => format!("the key of {}", holder(target)),
         TargetInfo::Submission(work) => {
-            let whose = if Some(work.owner) == who_key { "own" } else { "somebody else's" };
+            let whose = if Some(work.owner) == who_key { "own" } else { "another member's" };
             format!("{whose} submission in {} ({})", work.program, work.state)
         }
     };
@@ -266,7 +267,7 @@ fn sentence(answer: &ExplainAnswer) -> String {
 fn holder(holder: &HolderInfo) -> String {
     let roles: Vec<&str> = holder.roles.iter().map(|role| role.as_str()).collect();
     let roles = if roles.is_empty() { "nobody".to_owned() } else { roles.join(" and ") };
-    let ended = if holder.revoked { " with a key that has ended" } else { "" };
+    let ended = if holder.revoked { " with a revoked key" } else { "" };
     format!("{roles} of {}{ended}", holder.program)
 }
 

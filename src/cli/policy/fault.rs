@@ -46,23 +46,23 @@ impl Fault {
 
     /// A fault of the rules that files are searched by.
     pub fn of_scan(error: &RuleError) -> Self {
-        let advice = "every example of a rule has to match, no counter-example may, and every notice \
-                      of the program needs its words";
+        let advice = "every example of a rule must match, no counter-example may match, and every \
+             built-in notice needs its text";
         let file = (!error.file.is_empty()).then(|| format!("scrub/{}", error.file));
         Self { file, ..Self::new(&error.to_string(), None, advice, &[]) }
     }
 
     /// A fault of the takedown rules.
     pub fn of_takedown(error: &RulesError, files: &[(&str, &[u8])]) -> Self {
-        let advice = "correct the line; the comments in takedown.toml say what each word means and \
-                      what the program refuses";
+        let advice =
+            "correct the line; the comments in takedown.toml explain each setting and its limits";
         let file = Some(RULES_PATH.to_owned());
         Self { file, ..Self::new(&error.to_string(), error.place(), advice, files) }
     }
 
     /// A fault of the letters.
     pub fn of_letters(error: &LettersError) -> Self {
-        let advice = "correct it; the comments in letters.toml say what can stand between braces";
+        let advice = "correct it; the comments in letters.toml list the placeholders";
         let file = Some(LETTERS_PATH.to_owned());
         Self { file, ..Self::new(&error.to_string(), None, advice, &[]) }
     }
@@ -76,15 +76,15 @@ impl Fault {
 
     /// A bundle that does not keep what an earlier one had.
     pub fn of_history(error: &HistoryError) -> Self {
-        let advice = "a changed text is a new file and a new entry in the catalogue, after the old \
-                      one; clauses/resign.toml says who signs again";
+        let advice = "add a changed text as a new file, with a new catalog entry after the old one; \
+             clauses/resign.toml sets who must sign again";
         Self::new(&error.to_string(), None, advice, &[])
     }
 
     /// A bundle that the log could not name.
     pub fn of_names(error: &impl std::fmt::Display) -> Self {
         let advice = "use plain relative names, without colons, backslashes or control characters";
-        Self::new(&format!("the log cannot name these files: {error}"), None, advice, &[])
+        Self::new(&format!("the log cannot record these file names: {error}"), None, advice, &[])
     }
 
     fn new(message: &str, place: Option<&Place>, advice: &str, files: &[(&str, &[u8])]) -> Self {
@@ -147,48 +147,52 @@ fn window(line: &str, column: usize) -> (String, usize) {
 const fn rules_advice(error: &LoadError) -> &'static str {
     match error {
         LoadError::Bundle(_) | LoadError::SchemaMissing | LoadError::NoRules => {
-            "give a folder that holds attestry.cedarschema and rules in *.cedar files; begin with a \
-             copy of the one built in"
+            "pass a folder with attestry.cedarschema and rules in *.cedar files; start from a \
+             copy of the built-in one"
         }
         LoadError::TooLarge { .. } | LoadError::TooManyRules { .. } => {
-            "split the file or take rules out"
+            "split the file or remove rules"
         }
         LoadError::NotUtf8 { .. } => "save the file as UTF-8",
         LoadError::TooDeep { .. } | LoadError::TooManyOperators { .. } => {
-            "write two simpler rules in place of this one"
+            "split this rule into two simpler ones"
         }
         LoadError::Schema { .. } => {
-            "correct the schema; what it must declare is in the one built in"
+            "correct the schema; the built-in one shows what it must declare"
         }
         LoadError::Syntax { .. } => "correct the rule; its form is permit (…) when { … };",
         LoadError::Invalid { .. } => {
-            "use the facts, words and actions that attestry.cedarschema declares"
+            "use only the attributes, values and actions that attestry.cedarschema declares"
         }
         LoadError::Template { .. } => "name the principal or resource in the rule itself",
         LoadError::IdMissing { .. } | LoadError::IdMalformed { .. } => {
             "put a line such as @id(\"staff-reads\") above the rule"
         }
-        LoadError::IdRepeated { .. } => "give one of the two another @id",
+        LoadError::IdRepeated { .. } => "give one of the two a different @id",
         LoadError::ReasonMissing { .. } => {
             "put a line such as @missing(\"scan\") above the rule, or @missing(\"other\")"
         }
         LoadError::SchemaMismatch { .. } => {
-            "declare it in attestry.cedarschema as the one built in does"
+            "declare it in attestry.cedarschema as the built-in schema does"
         }
     }
 }
 
 const fn clauses_advice(error: &CatalogueError) -> &'static str {
     match error {
-        CatalogueError::Missing => "add clauses/catalogue.toml; its form is in the one built in",
+        CatalogueError::Missing => {
+            "add clauses/catalogue.toml; see the built-in one for the format"
+        }
         CatalogueError::TooLarge { .. } | CatalogueError::Count { .. } => {
-            "name each text once, and nothing else"
+            "list each text once, and nothing else"
         }
         CatalogueError::NotUtf8 { .. } => "save the file as UTF-8",
-        CatalogueError::Toml { .. } => "correct the line; the comment at the top says the form",
-        CatalogueError::Repeated { .. } => "give the later text a version of its own",
+        CatalogueError::Toml { .. } => {
+            "correct the line; the comment at the top describes the format"
+        }
+        CatalogueError::Repeated { .. } => "give the later text its own version",
         CatalogueError::FileMissing { .. } => "add the file or correct its path",
-        CatalogueError::Text { .. } => "make text and catalogue say the same",
+        CatalogueError::Text { .. } => "make the text and the catalog agree",
         CatalogueError::Resign(error) => resign_advice(error),
     }
 }
@@ -196,24 +200,24 @@ const fn clauses_advice(error: &CatalogueError) -> &'static str {
 const fn resign_advice(error: &ResignError) -> &'static str {
     match error {
         ResignError::TooLarge { .. } | ResignError::Count { .. } => {
-            "join decisions that name the same texts"
+            "merge decisions that refer to the same texts"
         }
         ResignError::NotUtf8 { .. } => "save the file as UTF-8",
-        ResignError::Toml { .. } => "correct the line; the comment at the top says the form",
+        ResignError::Toml { .. } => "correct the line; the comment at the top describes the format",
         ResignError::UnknownSet { .. } | ResignError::UnknownVersion { .. } => {
-            "name a set and versions as clauses/catalogue.toml does"
+            "use a set and versions from clauses/catalogue.toml"
         }
         ResignError::NotLater { .. } => {
             "`from` is the version that was signed, `version` a later one to sign"
         }
         ResignError::UnknownClause { .. } => {
-            "name clauses of the version to be signed, in all its languages"
+            "list clauses that exist in every language of the version to be signed"
         }
-        ResignError::Clauses { .. } => "name each clause that changed, once",
-        ResignError::Answers { .. } => "name some of yes, no and exception, each once",
-        ResignError::Reason { .. } => "say why, for those who are asked to sign again",
-        ResignError::Date { .. } => "write the day such as \"2026-03-01\"",
-        ResignError::Repeated { .. } => "take the later one out",
+        ResignError::Clauses { .. } => "list each changed clause once",
+        ResignError::Answers { .. } => "list one or more of yes, no and exception, each once",
+        ResignError::Reason { .. } => "give a reason for the signers who must sign again",
+        ResignError::Date { .. } => "write the date like \"2026-03-01\"",
+        ResignError::Repeated { .. } => "remove the later one",
     }
 }
 

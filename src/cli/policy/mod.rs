@@ -17,14 +17,14 @@ use super::output::{Failure, Output};
 /// What to do with policies.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// Check every rule, clause text and decision of a folder: exit code 0 if a service would take
-    /// it, 1 if not.
+    /// Validate the rules, clause texts and re-signing decisions in a folder. Exits with 0 if they
+    /// are valid, 1 if not.
     Check(check::Arguments),
-    /// Say whether somebody may do something, and which rules decide: exit code 0 if allowed, 1 if
+    /// Explain whether an action is allowed, and which rules decide. Exits with 0 if allowed, 1 if
     /// denied.
     Explain(explain::Arguments),
-    /// Decide again what was decided about a submission, from the log's rules and facts: exit code 0
-    /// if every decision is the same.
+    /// Replay a submission's clearance decisions from the logged rules and facts. Exits with 0 if
+    /// every decision agrees.
     Replay(replay::Arguments),
 }
 

@@ -30,21 +30,21 @@ use crate::{
     http::routes::submissions::CustodyInfo,
 };
 
-const CODES: &str = "Each decision agrees, differs, or is not replayed: its payload was erased, a \
-    fact is redacted or its rules are not archived, and nothing is guessed.\n\n\
-    Exit codes: 0 every decision agrees, 1 one differs, is not replayed, or there is none, \
-    2 unusable input or usage, 3 the service cannot be reached or failed";
+const CODES: &str = "Each decision agrees, differs or is not replayed. A decision is not replayed if its payload \
+     was erased, a fact is redacted or its rules are not archived.\n\nExit codes: 0 every \
+     decision agrees, 1 a decision differs or is not replayed, or there is none, 2 invalid input \
+     or usage, 3 service unreachable or failed";
 
 /// Whose decisions.
 #[derive(clap::Args)]
 #[command(after_help = CODES)]
 pub struct Arguments {
-    /// The submission.
+    /// Submission ID.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
-    /// Why you look at somebody else's: review, legal, audit, support or case. Each payload that is
-    /// opened is logged.
+    /// Purpose of accessing another member's submission: review, legal, audit, support or case.
+    /// Each payload access is logged.
     #[arg(long, default_value = "audit")]
     purpose: String,
 }
@@ -236,17 +236,17 @@ fn print(report: &Report, output: &Output) {
         }
         if !erased_facts.is_empty() {
             let entries = format_args!("entries {erased_facts:?}");
-            output.line(format_args!("│   not checked, erased since: {entries}"));
+            output.line(format_args!("│   not checked, since erased: {entries}"));
         }
         if let Some(reason) = reason {
             output.line(format_args!("│   {reason}"));
         }
     }
     output.line(match report.outcome {
-        "agrees" => "\nthe same rules make the same decisions of the same facts",
-        "differs" => "\nsomething is not as it was logged: ask the operator about it",
-        "not-replayed" => "\nnot every decision can be made again; nothing was guessed",
-        _ => "nothing was decided about it yet, so there is nothing to replay",
+        "agrees" => "\nreplaying the logged rules and facts gives the same decisions",
+        "differs" => "\nthe replay differs from the log: contact the operator",
+        "not-replayed" => "\nsome decisions could not be replayed",
+        _ => "this submission has no clearance decisions to replay",
     });
-    output.line("that there are no other decisions is not proven, it takes an index proof");
+    output.line("the absence of other decisions is not proven; that requires an index proof");
 }

@@ -65,7 +65,7 @@ impl Facts {
         match self.take(key).as_deref() {
             None | Some("no" | "false") => Ok(false),
             Some("yes" | "true") => Ok(true),
-            Some(other) => Err(Failure::usage(format!("{key} is yes or no, not {other:?}"))),
+            Some(other) => Err(Failure::usage(format!("{key} must be yes or no, not {other:?}"))),
         }
     }
 
@@ -73,7 +73,7 @@ impl Facts {
         match self.0.keys().next() {
             None => Ok(()),
             Some(key) => Err(Failure::usage(format!(
-                "the fact {key:?} is unknown, or says nothing about {what}; facts are: {FACTS}"
+                "the fact {key:?} is unknown, or does not apply to {what}; the facts are: {FACTS}"
             ))),
         }
     }
@@ -107,7 +107,7 @@ pub fn situation(
     let (kind, found) = (action.resource(), kind_of(&what));
     if kind != found {
         return Err(Failure::usage(format!(
-            "{action} is done to {}; write {}",
+            "{action} applies to {}; use {}",
             noun(kind),
             example(kind)
         )));
@@ -142,8 +142,8 @@ fn holder(word: &str, key: KeyId, program: &str, person: &str) -> Result<Holder,
     };
     let roles = roles.filter(|_| !program.is_empty()).ok_or_else(|| {
         Failure::usage(format!(
-            "{word:?} is nobody known; write visitor, or roles and a program such as \
-             legal,admin@main, or nobody@main for a key without a role; roles are: {}",
+            "{word:?} is not a valid caller; use visitor, or roles and a program such as \
+             legal,admin@main, or nobody@main for a key without a role; the roles are: {}",
             known()
         ))
     })?;
@@ -188,8 +188,9 @@ fn target(word: &str, who: Option<&Holder>, facts: &mut Facts) -> Result<Target,
 
 fn unknown_target(word: &str) -> Failure {
     Failure::usage(format!(
-        "{word:?} is nothing known; write log, program:main, own-key, member@main, own-submission, \
-         submission@main, and with --server an id, a thumbprint, program:NAME or log"
+        "{word:?} is not a valid resource; use log, program:main, own-key, member@main, \
+         own-submission or submission@main; with --server, use a submission ID, a key ID, \
+         program:NAME or log"
     ))
 }
 
@@ -199,9 +200,11 @@ fn same_person(who: Option<&Holder>, facts: &mut Facts) -> Result<Option<String>
         (None | Some("no"), _) => Ok(Some("somebody".to_owned())),
         (Some("yes"), Some(caller)) => Ok(caller.person.clone()),
         (Some("unknown"), _) => Ok(None),
-        (Some("yes"), None) => Err(Failure::usage("a visitor is nobody's second key")),
+        (Some("yes"), None) => {
+            Err(Failure::usage("a visitor cannot be the same person as a key's holder"))
+        }
         (Some(other), _) => {
-            Err(Failure::usage(format!("same-person is yes, no or unknown, not {other:?}")))
+            Err(Failure::usage(format!("same-person must be yes, no or unknown, not {other:?}")))
         }
     }
 }
@@ -210,9 +213,7 @@ fn member(place: &str, who: Option<&Holder>, facts: &mut Facts) -> Result<Holder
     let roles = facts.take("target-roles").unwrap_or_else(|| "nobody".to_owned());
     let mut holder = holder(&roles, SOMEBODY, place, "somebody")?;
     if holder.program != place {
-        return Err(Failure::usage(
-            "target-roles are roles only; the program stands after member@",
-        ));
+        return Err(Failure::usage("target-roles takes only roles; put the program after member@"));
     }
     holder.person = same_person(who, facts)?;
     holder.revoked = facts.take_yes("target-revoked")?;
@@ -258,7 +259,8 @@ fn second_officer(
         (Some("unknown"), _) => officer.person = None,
         (Some(_), _) => {
             return Err(Failure::usage(
-                "second-officer-is says whose second key it is: other, caller, target (of a member) or unknown",
+                "second-officer-is says who holds the second key: other, caller, target (of a \
+                 member) or unknown",
             ));
         }
     }

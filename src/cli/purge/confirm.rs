@@ -24,13 +24,16 @@ use crate::{
 /// What is left elsewhere. With these three it is signed that the rest is gone; without them nothing is.
 #[derive(clap::Args)]
 pub struct Confirmation {
-    /// Other copies of the files: none, gone, or what remains and why, such as 'a laptop: it is abroad'.
+    /// Other copies of the files: none, gone, or what remains and why, such as 'a laptop: it is
+    /// abroad'. Pass this with --backups and --derived to sign a deletion confirmation.
     #[arg(long, value_name = "LEFT", value_parser = left, requires = "backups")]
     copies: Option<Leftover>,
-    /// Backups with them: none, gone, or such as 'a tape until 2027-01-31: it is overwritten then'.
+    /// Backups that contain the files: none, gone, or what remains and why, such as 'a tape until
+    /// 2027-01-31: it is overwritten then'.
     #[arg(long, value_name = "LEFT", value_parser = left, requires = "derived")]
     backups: Option<Leftover>,
-    /// What was made from them, such as indexes, features and models: none, gone, or what remains and why.
+    /// Data derived from the files, such as indexes, features and models: none, gone, or what
+    /// remains and why.
     #[arg(long, value_name = "LEFT", value_parser = left, requires = "copies")]
     derived: Option<Leftover>,
     #[command(flatten)]
@@ -44,7 +47,7 @@ fn left(text: &str) -> Result<Leftover, String> {
         "gone" => return Ok(Leftover::Gone),
         _ => {}
     }
-    let (what, why) = text.split_once(": ").ok_or("it is none, gone, or 'WHAT: WHY'")?;
+    let (what, why) = text.split_once(": ").ok_or("use none, gone, or 'WHAT: WHY'")?;
     let (what, until) = match what.rsplit_once(" until ") {
         Some((what, date)) => (what, Some(date.parse().map_err(|error| format!("{error}"))?)),
         None => (what, None),
@@ -81,7 +84,8 @@ impl Confirmation {
             (&self.copies, &self.backups, &self.derived)
         else {
             output.line(
-                "  nothing is signed yet: say what is left elsewhere, by the same command with",
+                "  the deletion is not confirmed yet: to sign a confirmation, run the same \
+                 command with",
             );
             output.line("  --copies, --backups and --derived, each none, gone, or 'WHAT: WHY'");
             return Ok(said);
@@ -94,7 +98,7 @@ impl Confirmation {
         let remains =
             [copies, backups, derived].iter().any(|it| matches!(it, Leftover::Remains(_)));
         if waiting.is_empty() && !is_unsigned && !remains {
-            output.line("  nothing new is to be confirmed");
+            output.line("  there is nothing new to confirm");
             return Ok(said);
         }
         let case = match waiting[..] {

@@ -51,17 +51,21 @@ impl Folder {
         let unusable = |reason: &dyn std::fmt::Display| unusable(&path, reason);
         let kind = fs::symlink_metadata(&path).map_err(|error| unusable(&error))?.file_type();
         if !kind.is_dir() {
-            return Err(unusable(&"not a directory; name the one that has the release in it"));
+            return Err(unusable(&"not a directory; pass the directory that contains the release"));
         }
         for part in PARTS {
             let is_folder = [STATEMENTS, SUBMISSIONS].contains(&part);
             match fs::symlink_metadata(path.join(part)) {
                 Ok(found) if is_folder && found.is_dir() => {}
                 Ok(found) if !is_folder && found.is_file() => {}
-                Ok(_) => return Err(unusable(&format_args!("{part} is a link, or no such part"))),
+                Ok(_) => {
+                    return Err(unusable(&format_args!(
+                        "{part} is a link, or is not a valid part of a release"
+                    )));
+                }
                 Err(_) => {
                     return Err(unusable(&format_args!(
-                        "no release: {part} is missing; nothing was changed"
+                        "not a release: {part} is missing; nothing was changed"
                     )));
                 }
             }
@@ -108,7 +112,7 @@ impl Folder {
         let is_theirs = key.is_some_and(|key| self.stated.verify(key).is_ok());
         if !is_theirs || header.audience != origin {
             return Err(Failure::refused(format!(
-                "the release in {} is not one of the log {origin}; nothing was changed",
+                "the release in {} is not from the log {origin}; nothing was changed",
                 self.path.display()
             )));
         }
@@ -247,7 +251,10 @@ fn the_release(path: &Path) -> Result<(SignedStatement, Release), Failure> {
         }
         let said = said.body().clone();
         if found.replace((statement, said)).is_some() {
-            return Err(unusable(&folder, &"several releases; a directory has one"));
+            return Err(unusable(
+                &folder,
+                &"it contains several releases; a directory must contain one",
+            ));
         }
     }
     found.ok_or_else(|| unusable(&folder, &"no release statement, so nothing was changed"))

@@ -58,11 +58,10 @@ const LOOK_PAUSE: Duration = Duration::from_millis(500);
 /// Which release.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The directory with the release, as `attestry release export` made it.
+    /// Directory that `attestry release export` wrote the release to.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
-    /// What is known of the log, as `attestry sync` keeps it; brought up to date. Without it all of the log is
-    /// read.
+    /// State file from `attestry sync`, which is updated. Without it, the whole log is read.
     #[arg(long, value_name = "FILE")]
     state: Option<PathBuf>,
     #[command(flatten)]
@@ -111,7 +110,7 @@ pub(super) async fn purge(
         removed.len()
     ));
     spoken.show(output);
-    output.line("  what else remains verifies");
+    output.line("  the rest of the release verifies");
     let taken_back = ids(taken_back);
     staging.require_none_beside(&taken_back)?;
     let gone = (&taken_back[..], !removed.is_empty() || staging.is_unsigned());
@@ -121,8 +120,9 @@ pub(super) async fn purge(
     }
     if let Some(submission) = still_asked {
         return Err(Failure::refused(format!(
-            "a case asks you to remove {submission}, which is cleared anew: export the release again, which tells \
-             whether that is for your files, and run the same command again"
+            "a case asks you to delete {submission}, which has been cleared again: export the \
+             release again to check whether your files are the cleared ones, then rerun this \
+             command"
         )));
     }
     Ok(serde_json::json!({
@@ -153,11 +153,12 @@ fn require_verified(
     }
     output.line(report.to_text(output.has_color()).trim_end());
     let aside = match staging.exists() {
-        true => format!(": what was taken out is in {}", staging.path().display()),
+        true => format!(": the removed files are in {}", staging.path().display()),
         false => String::new(),
     };
     Err(Failure::refused(format!(
-        "what remains in {} does not verify, so nothing was deleted{aside}; mend it, and run the same command again",
+        "the rest of {} does not verify, so nothing was deleted{aside}; repair it, then rerun \
+         this command",
         folder.path().display()
     )))
 }
@@ -195,15 +196,16 @@ async fn require_same_past(
 ) -> Result<(), Failure> {
     let refused = |reason: &dyn std::fmt::Display| {
         Failure::refused(format!(
-            "the log does not go on from the one that {} came from, so nothing was changed: {reason}",
+            "the log is inconsistent with the one that {} came from, so nothing was changed: \
+             {reason}",
             folder.path().display()
         ))
     };
     let then = client.pin()?.policy().evaluate(&folder.checkpoint()?);
     let then = then.map_err(|error| match error {
         TrustError::QuorumNotMet { .. } => Failure::refused(format!(
-            "{} came before witnesses had signed, so nothing was changed: {error}; export the release again, and run \
-             the same command again",
+            "{} was downloaded before the witnesses cosigned, so nothing was changed: {error}; \
+             export the release again, then rerun this command",
             folder.path().display()
         )),
         error => refused(&error),
@@ -211,7 +213,7 @@ async fn require_same_past(
     let (then, now) = (then.checkpoint(), now.checkpoint());
     if now.size() < then.size() {
         let (found, required) = (now.size(), then.size());
-        return Err(refused(&format_args!("it has {found} entries and had {required}")));
+        return Err(refused(&format_args!("it has {found} entries, but had {required}")));
     }
     let path = match now.size() == then.size() {
         true => Vec::new(),
@@ -243,7 +245,8 @@ async fn keep_words(
 impl Client {
     /// The published word by which a member was taken back, with its payload and what proves it.
     async fn word(&self, it: TakenBack) -> Result<Vec<u8>, Failure> {
-        let other = || Failure::refused(format!("entry {} is not the word that it was", it.by));
+        let other =
+            || Failure::refused(format!("entry {} is no longer the same status entry", it.by));
         let bytes = self.transparent_statement(it.by).await?;
         let (statement, mut attachments) = SignedStatement::parse(&bytes).map_err(|_| other())?;
         if statement.header().subject != Subject::Submission(it.submission) {

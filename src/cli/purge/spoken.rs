@@ -90,7 +90,8 @@ impl Spoken {
             let listed: BTreeSet<&Uuid> = hold.submissions.iter().collect();
             if listed.is_empty() || listed.iter().any(|id| staging.has(**id)) {
                 return Err(Failure::refused(format!(
-                    "the hold {} names you: keep what you have, and ask its officer; nothing was changed",
+                    "you are a custodian of the legal hold {}: preserve your copies and contact \
+                     its legal officer; nothing was changed",
                     hold.id
                 )));
             }
@@ -115,12 +116,13 @@ impl Spoken {
         }
         for submission in ids(&self.cleared_anew) {
             output.line(format_args!(
-                "  {submission}  cleared anew, perhaps with other files, and stays: export the release again to know"
+                "  {submission}  cleared again, possibly with different files, not deleted: \
+                 export the release again to check"
             ));
         }
         for submission in ids(&self.held) {
             output.line(format_args!(
-                "  {submission}  a hold names you: it stays, and may not be used"
+                "  {submission}  on legal hold with you as custodian, not deleted: do not use it"
             ));
         }
     }

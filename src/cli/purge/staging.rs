@@ -49,7 +49,8 @@ impl Staging {
         match staging.is_ours() {
             Ok(true) => Ok(staging),
             Ok(false) => Err(staging.unusable(
-                &"in the way: what is taken out would wait there, and this is something else",
+                &"this path is needed for staging removed files, but something else is there; \
+                     move it away",
             )),
             Err(error) => Err(staging.unusable(&error)),
         }
@@ -94,8 +95,8 @@ impl Staging {
         match others.find(|other| gone.iter().any(|id| waits_in(other, *id))) {
             None => Ok(()),
             Some(other) => Err(Failure::refused(format!(
-                "an unfinished purge left copies in {}, so nothing was signed; finish it or delete that folder, and run \
-                 the same command again",
+                "an unfinished purge left copies in {}, so nothing was signed; finish it or \
+                 delete that folder, then rerun this command",
                 other.display()
             ))),
         }

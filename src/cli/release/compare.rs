@@ -20,7 +20,7 @@ const SHOWN_MAX: usize = 20;
 /// Which versions.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Program.
+    /// Program name.
     program: String,
     /// The earlier version.
     from: String,
@@ -65,7 +65,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         Ok(differences)
     })?;
     let Differences { came, went, changed, same } = &differences;
-    output.line(format_args!("{program} {from} to {to}: {} are the same", members(*same)));
+    output.line(format_args!("{program} {from} to {to}: {} unchanged", members(*same)));
     for (what, ids) in [("came", came), ("went", went), ("changed", changed)] {
         output.line(format_args!("{what:<8} {}", ids.len()));
         ids.iter().take(SHOWN_MAX).for_each(|id| output.line(format_args!("  {id}")));

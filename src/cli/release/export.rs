@@ -37,12 +37,12 @@ use crate::{
 /// Which release, and where to.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Program.
+    /// Program name.
     program: String,
-    /// Version.
+    /// Release version.
     #[arg(id = "release-version", value_name = "VERSION")]
     version: String,
-    /// Where to put it: a new directory, or one in which this release began to arrive.
+    /// Destination: a new directory, or one with an interrupted download of this release.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
     #[command(flatten)]
@@ -79,7 +79,8 @@ impl Arrived {
         output.line(report.to_text(output.has_color()).trim_end());
         if !returned.is_empty() {
             output.line(format_args!(
-                "{} of the members that are not here may be used again: to have them, export into a new directory",
+                "{} of the members missing here are cleared again; to download them, export into \
+                 a new directory",
                 returned.len()
             ));
         }
@@ -113,7 +114,7 @@ pub(super) fn make_room(directory: &Path) -> Result<(), Failure> {
     let is_begun =
         [release::MEMBERS, MEMBERS_ARRIVING].iter().any(|name| directory.join(name).exists());
     if !is_begun && fs::read_dir(directory).is_ok_and(|mut entries| entries.next().is_some()) {
-        return Err(unusable(directory, &"not empty, and no release; nothing is overwritten"));
+        return Err(unusable(directory, &"not empty and not a release; nothing was overwritten"));
     }
     create_private_directory(directory).map_err(|error| unusable(directory, &error))
 }
@@ -134,7 +135,7 @@ async fn begin(client: &Client, release: &ReleaseInfo, directory: &Path) -> Resu
     file.flush().map_err(|error| unusable(&arriving, &error))?;
     if !is_new && !is_same(&listed, &arriving).map_err(|error| unusable(&listed, &error))? {
         let _removed = fs::remove_file(&arriving);
-        return Err(unusable(directory, &"holds another release; choose another directory"));
+        return Err(unusable(directory, &"contains a different release; choose another directory"));
     }
     fs::rename(&arriving, &listed).map_err(|error| unusable(&listed, &error))
 }

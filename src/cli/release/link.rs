@@ -23,12 +23,12 @@ use crate::http::routes::links::{DOWNLOADS, LinkInfo, LinkRequest};
 /// Which release, and for how long.
 #[derive(clap::Args)]
 pub struct LinkArguments {
-    /// Program.
+    /// Program name.
     program: String,
-    /// Version.
+    /// Release version.
     #[arg(id = "release-version", value_name = "VERSION")]
     version: String,
-    /// How long the link is good: 60s to 24h, such as 90s, 30m or 8h.
+    /// How long the link is valid: 60s to 24h, such as 90s, 30m or 8h.
     #[arg(long = "for", value_name = "TIME", default_value = "1h", value_parser = seconds)]
     seconds: u32,
     #[command(flatten)]
@@ -38,19 +38,19 @@ pub struct LinkArguments {
 /// By which link, and where to.
 #[derive(clap::Args)]
 pub struct FetchArguments {
-    /// What `attestry release link` printed.
+    /// The link from `attestry release link`.
     link: String,
-    /// Where to put it: a new directory, or one in which this release began to arrive.
+    /// Destination: a new directory, or one with an interrupted download of this release.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
-    /// Trust policy of the log, which the release is verified by.
+    /// Trust policy of the log, used to verify the release.
     #[arg(long, value_name = "FILE")]
     trust: PathBuf,
 }
 
 /// Reads a time such as 90s, 30m or 8h.
 fn seconds(text: &str) -> Result<u32, String> {
-    let expected = || "write a number and s, m or h, such as 30m".to_owned();
+    let expected = || "use a number followed by s, m or h, such as 30m".to_owned();
     let (unit, length) = match text.chars().last() {
         Some('s') => (1, text.len() - 1),
         Some('m') => (60, text.len() - 1),
@@ -72,7 +72,8 @@ pub fn link(arguments: &LinkArguments, output: &Output) -> Result<ExitCode, Fail
     })?;
     output.line(&made.link);
     output.line(format_args!(
-        "  good until {}, in your name: keep it secret. Where there is no key:",
+        "  expires {}. It downloads in your name, so keep it secret. On a machine without a key, \
+         run:",
         made.expires_at
     ));
     output.line("  attestry release fetch LINK DIR --trust log.policy");
@@ -88,7 +89,7 @@ pub fn fetch(arguments: &FetchArguments, output: &Output) -> Result<ExitCode, Fa
 
 async fn by_link(link: &str, directory: &Path, output: &Output) -> Result<Arrived, Failure> {
     let (base, secret) = link.trim().split_once(DOWNLOADS).ok_or_else(|| {
-        Failure::usage("this is no link to a release; `attestry release link` makes one")
+        Failure::usage("this is not a release link; create one with `attestry release link`")
     })?;
     let client = Client::new(base)?;
     make_room(directory)?;

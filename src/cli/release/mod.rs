@@ -29,43 +29,43 @@ use crate::http::routes::releases::{ReleaseInfo, ReleaseRequest};
 /// What to do with releases.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// Release what is cleared in a program for a purpose (administrators).
+    /// Create a release of the submissions that are cleared for a purpose (administrators).
     // Its version is that of the release.
     #[command(disable_version_flag = true)]
     Create(CreateArguments),
     /// List the releases of a program.
     List(ListArguments),
-    /// Read the agreement of a program, and accept it (consumers).
+    /// Read and accept a program's data use agreement (consumers).
     Accept(agreement::AcceptArguments),
-    /// Take a release along, and verify it (consumers).
+    /// Download and verify a release (consumers).
     Export(export::Arguments),
-    /// Make a link by which a release is taken along without a key, for a short time (consumers).
+    /// Create a short-lived link for downloading a release without a key (consumers).
     Link(link::LinkArguments),
-    /// Take a release along by a link, and verify it.
+    /// Download a release from a link, and verify it.
     Fetch(link::FetchArguments),
-    /// Verify a release where it was put, and state that it arrived (consumers).
+    /// Verify a downloaded release, and sign a receipt for it (consumers).
     Received(received::Arguments),
-    /// Prove that some files are in a release, without showing the others.
+    /// Prove that specific files are in a release, without revealing the others.
     Prove(prove::Arguments),
-    /// Show which members came, went or changed between two versions.
+    /// Show which members were added, removed or changed between two versions.
     Diff(compare::Arguments),
 }
 
 /// What to release.
 #[derive(clap::Args)]
 pub struct CreateArguments {
-    /// Program.
+    /// Program name.
     program: String,
-    /// What members are cleared for: training, evaluation or redistribution.
+    /// Purpose of the release: training, evaluation or redistribution.
     #[arg(long)]
     purpose: String,
-    /// Its version, used once in a program: a-z, 0-9, dots and hyphens.
+    /// Release version, unique within the program: a-z, 0-9, dots and hyphens.
     #[arg(id = "release-version", long = "version", value_name = "VERSION")]
     version: String,
-    /// What it is called, for everybody who reads the log [default: the program].
+    /// Release name, visible to everyone who reads the log [default: the program's name].
     #[arg(long)]
     name: Option<String>,
-    /// Which of them, if not all: conditions that all have to hold, such as "occupation:13-20,2411
+    /// Include only submissions that match all of these filters, such as "occupation:13-20,2411
     /// file:pdf hours:8..40 attested:2026-01-01.. ids:FILE".
     #[arg(long, value_name = "QUERY")]
     select: Option<String>,
@@ -76,7 +76,7 @@ pub struct CreateArguments {
 /// Whose releases.
 #[derive(clap::Args)]
 pub struct ListArguments {
-    /// Program.
+    /// Program name.
     program: String,
     #[command(flatten)]
     caller: Caller,
@@ -122,7 +122,8 @@ fn asked_for(query: &str) -> Result<AskedFor, Failure> {
         let unusable = |reason: &dyn std::fmt::Display| Failure::usage(format!("{file}: {reason}"));
         let ids = read_ids(file.as_ref()).map_err(|error| unusable(&error))?;
         let ids = ids.split_whitespace().map(|id| {
-            Uuid::try_parse(id).map_err(|_| unusable(&format_args!("{id:?} is no submission")))
+            Uuid::try_parse(id)
+                .map_err(|_| unusable(&format_args!("{id:?} is not a submission ID")))
         });
         submissions = Some(ids.collect::<Result<_, _>>()?);
     }
@@ -137,7 +138,7 @@ pub(super) fn read_ids(path: &std::path::Path) -> std::io::Result<String> {
     let mut text = String::new();
     std::fs::File::open(path)?.take(BYTES_MAX + 1).read_to_string(&mut text)?;
     match text.len() as u64 > BYTES_MAX {
-        true => Err(Error::other(format!("a list of ids has at most {BYTES_MAX} bytes"))),
+        true => Err(Error::other(format!("a list of IDs can have at most {BYTES_MAX} bytes"))),
         false => Ok(text),
     }
 }
@@ -146,7 +147,7 @@ fn list(arguments: &ListArguments, output: &Output) -> Result<ExitCode, Failure>
     let program = &arguments.program;
     let releases = block_on(async { arguments.caller.connect().await?.releases(program).await })?;
     if releases.is_empty() {
-        output.line("nothing released yet");
+        output.line("no releases yet");
     }
     for release in &releases {
         output.line(format_args!(
@@ -222,7 +223,7 @@ impl Client {
         let mut answer = self.get_signed_answer(&path).await?;
         let (mut list, mut rest) = (MemberList::default(), Vec::new());
         let other = |reason: &dyn std::fmt::Display| {
-            Failure::refused(format!("the service answered with other members: {reason}"))
+            Failure::refused(format!("the service returned the wrong members: {reason}"))
         };
         while let Some(piece) = answer.chunk().await.map_err(|error| broke_off(&error))? {
             rest.extend_from_slice(&piece);
@@ -235,12 +236,14 @@ impl Client {
         }
         let commitment = list.commitment().map_err(|error| other(&error))?;
         if !rest.is_empty() || commitment.to_hex() != release.commitment {
-            return Err(other(&"they do not have the commitment of the release"));
+            return Err(other(&"they do not match the release's commitment"));
         }
         Ok(())
     }
 }
 
 fn broke_off(error: &dyn std::fmt::Display) -> Failure {
-    Failure::service(format!("the release broke off: {error}; run the same command to go on"))
+    Failure::service(format!(
+        "the download was interrupted: {error}; run the same command to resume"
+    ))
 }

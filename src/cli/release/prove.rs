@@ -20,16 +20,16 @@ use crate::cli::{
 /// Which files.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Where `attestry release export` put the release.
+    /// Directory that `attestry release export` wrote the release to.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
-    /// Files in it, named from here or as in tasks.jsonl.
+    /// Files in the release, relative to the current directory or as listed in tasks.jsonl.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// New directory for the proof, outside the release.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Trust policy under which the proof is verified once it is written.
+    /// Trust policy for verifying the proof after it is written.
     #[arg(long, value_name = "FILE")]
     trust: PathBuf,
 }
@@ -60,7 +60,9 @@ fn within(root: &Path, file: &Path) -> PathBuf {
 
 fn write(proof: &ProofFiles, out: &Path, root: &Path) -> io::Result<()> {
     if out.canonicalize()?.starts_with(root) {
-        return Err(io::Error::other("the release would not verify with a proof in it"));
+        return Err(io::Error::other(
+            "a proof inside the release would make the release fail verification",
+        ));
     }
     fs::create_dir(out.join(STATEMENTS))?;
     proof.iter().try_for_each(|(name, bytes)| fs::write(out.join(name), bytes))

@@ -21,7 +21,7 @@ use super::{
 /// Which directory.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Where `attestry release export` put it.
+    /// Directory that `attestry release export` wrote the release to.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
     #[command(flatten)]
@@ -39,7 +39,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let report = judge_showing(&Verification::of(vec![directory.clone()], trust), output)?;
         output.line(report.to_text(output.has_color()).trim_end());
         if !report.verified {
-            output.line("nothing was signed: it does not verify");
+            output.line("nothing was signed: the release does not verify");
             output.json(&serde_json::json!({ "verified": false, "report": report }));
             return Ok(ExitCode::from(report.exit_code()));
         }
@@ -54,13 +54,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 pub(in crate::cli) fn received(report: &Report) -> Result<ReleaseReceived, Failure> {
     let [release] = &report.releases[..] else {
         let found = report.releases.len();
-        return Err(Failure::usage(format!("{found} releases are there; name the folder of one")));
+        return Err(Failure::usage(format!("found {found} releases; pass the folder of one")));
     };
     let (Some(id), Some(leaf)) = (&release.id, &release.leaf) else {
-        return Err(Failure::usage("no statement says which release it is"));
+        return Err(Failure::usage("no release statement was found"));
     };
     if release.members_read == 0 {
-        return Err(Failure::usage("none of its submissions is there any more"));
+        return Err(Failure::usage("none of its submissions remain"));
     }
     Ok(ReleaseReceived {
         release: read("the release", id)?,

@@ -151,10 +151,10 @@ impl Arriving {
             }
         }
         if !has_all_words {
-            return Err(unexpected("the end, before a checkpoint"));
+            return Err(unexpected("an archive that ends before its checkpoint"));
         }
         if let Some((path, _)) = self.due.front() {
-            return Err(unexpected(&format!("the end, before {}", path.display())));
+            return Err(unexpected(&format!("an archive that ends before {}", path.display())));
         }
         // Taken back before it was whole, and nothing came after it.
         if let Some(begun) = self.begun.take() {
@@ -175,7 +175,7 @@ impl Arriving {
         io::copy(&mut lines.take(LIST_BYTES_MAX), &mut File::create(&arriving)?)?;
         if listed.exists() && !is_same(&listed, &arriving)? {
             fs::remove_file(&arriving)?;
-            return Err(unexpected("another release than the one that is here"));
+            return Err(unexpected("a different release than the one in this directory"));
         }
         fs::rename(&arriving, &listed)
     }
@@ -188,7 +188,7 @@ impl Arriving {
         for entry in fs::read_dir(self.directory.join(STATEMENTS))? {
             let other = entry?.file_name();
             if other.to_string_lossy().ends_with(RELEASE) && other != name {
-                return Err(unexpected("another release than the one that is here"));
+                return Err(unexpected("a different release than the one in this directory"));
             }
         }
         Ok(())
@@ -257,7 +257,7 @@ impl Arriving {
 
     fn file(&mut self, content: &mut impl Read) -> io::Result<()> {
         let Some((path, record)) = self.due.pop_front() else {
-            return Err(unexpected("a file that no list names"));
+            return Err(unexpected("a file that is not in any list"));
         };
         if let Some(folder) = path.parent() {
             fs::create_dir_all(folder)?;
@@ -276,12 +276,14 @@ impl Arriving {
             if read == 0 {
                 break;
             }
-            left = left.checked_sub(read as u64).ok_or_else(|| unexpected("a longer file"))?;
+            left = left
+                .checked_sub(read as u64)
+                .ok_or_else(|| unexpected("a file that is longer than listed"))?;
             hasher.update(&chunk[..read]);
             file.write_all(&chunk[..read])?;
         }
         if left != 0 || hasher.finish() != record.sha256 {
-            return Err(unexpected(&format!("other content than that of {}", path.display())));
+            return Err(unexpected(&format!("the wrong content for {}", path.display())));
         }
         file.sync_all()
     }
@@ -315,7 +317,11 @@ fn is_statement(name: &str) -> bool {
 fn read(entry: &mut impl Read, limit: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     entry.take(limit as u64 + 1).read_to_end(&mut bytes)?;
-    if bytes.len() > limit { Err(unexpected("more than such a part has")) } else { Ok(bytes) }
+    if bytes.len() > limit {
+        Err(unexpected("a part that exceeds its size limit"))
+    } else {
+        Ok(bytes)
+    }
 }
 
 fn unexpected(what: &str) -> io::Error {

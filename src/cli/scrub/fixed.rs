@@ -38,13 +38,13 @@ pub fn write_copies(found: &[Found], out: &Path) -> Result<Copies, Failure> {
     // Where nothing is, nothing is overwritten, and no link leads elsewhere.
     let mut inside = std::fs::read_dir(out).map_err(|error| unusable(&error))?;
     if inside.next().is_some() {
-        return Err(unusable(&"it is not empty; give the copies a new folder: --out DIR"));
+        return Err(unusable(&"it is not empty; choose a new folder for the copies: --out DIR"));
     }
     let mut names = BTreeSet::new();
     if let Some(twice) = found.iter().find(|one| !names.insert(one.name.as_str())) {
         let name = &twice.name;
         return Err(Failure::usage(format!(
-            "two of the files would have the copy {name}; give the folder that holds both"
+            "two files would both be copied to {name}; pass the folder that contains both"
         )));
     }
     let mut copies = Copies::default();
@@ -146,11 +146,11 @@ pub fn show(copies: &Copies, before: &Report, output: &Output) {
         output.line(format_args!("  {file}: {channel} ×{count}"));
     }
     if counts.is_empty() {
-        output.line("  nothing that can be removed safely");
+        output.line("  nothing can be safely redacted automatically");
     }
     for one in &copies.unchanged {
         let reason = one.reason.as_str().unwrap_or_default();
         output.line(format_args!("  {} could not be fixed: {reason}", one.path));
     }
-    output.line(format_args!("  before: {} findings; what remains:", before.counts.findings));
+    output.line(format_args!("  before: {} findings; remaining:", before.counts.findings));
 }

@@ -23,38 +23,38 @@ use super::{
     selection::{LeftOut, Selection},
 };
 
-const EXIT_CODES: &str = "Exit codes: 0 nothing to deal with, 1 findings at or above the threshold, \
-    2 something could not be read (findings or not), or the command could not be used";
+const EXIT_CODES: &str = "Exit codes: 0 no findings at or above the threshold, 1 findings at or above the threshold, \
+     2 unreadable content (with or without findings) or invalid usage";
 
 /// What to search.
 #[derive(clap::Args)]
 #[command(after_help = EXIT_CODES)]
 pub struct Arguments {
-    /// Files and folders; a folder counts with its hidden files and history. As in submit, desktop litter
-    /// and files that git ignores are left out.
+    /// Files and folders to scan, including hidden files and git history. As in submit, desktop
+    /// metadata and git-ignored files are skipped.
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
     #[command(flatten)]
     selection: Selection,
-    /// Words that must not occur anywhere, however they are spelled: one a line, `#` before remarks.
+    /// File of terms that must not appear in any spelling: one per line, `#` for comments.
     #[arg(long, value_name = "FILE")]
     deny_list: Option<PathBuf>,
-    /// A folder of rules like policies/scrub. Default: the rules built in.
+    /// A folder of rules like policies/scrub. Default: the built-in rules.
     #[arg(long, value_name = "DIR")]
     rules: Option<PathBuf>,
-    /// Findings of this severity or a higher one count: low, medium, high or critical.
+    /// Lowest severity that fails the scan: low, medium, high or critical.
     #[arg(long, value_name = "SEVERITY", default_value = "high", value_parser = severity)]
     threshold: Severity,
-    /// Write the report here, as canonical JSON.
+    /// Write the report to this file, as canonical JSON.
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
-    /// Write a page to work through here; it opens in any browser and needs no network.
+    /// Write an interactive HTML report to this file. It works offline in any browser.
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
-    /// Make copies below --out without what can be removed safely, and search those again.
+    /// Write redacted copies to --out, removing what can be removed safely, and scan the copies.
     #[arg(long, requires = "out")]
     fix: bool,
-    /// Folder of the copies; it must not hold files of their names.
+    /// Folder for the copies; it must not contain files with the same names.
     #[arg(long, value_name = "DIR", requires = "fix")]
     out: Option<PathBuf>,
 }
@@ -74,7 +74,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         let written = path.canonicalize();
         if found.iter().any(|one| written.as_ref().is_ok_and(|written| *written == one.path)) {
             let path = path.display();
-            return Err(Failure::usage(format!("{path} is one of the files that are searched")));
+            return Err(Failure::usage(format!("{path} is one of the files being scanned")));
         }
     }
     let mut scanner = Scanner::new(rules(arguments.rules.as_deref())?);

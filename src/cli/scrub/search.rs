@@ -36,7 +36,7 @@ pub fn deny_list(path: &Path) -> Result<DenyList, Failure> {
     let size = path.metadata().map_err(|error| unusable(&error))?.len();
     if size > DENY_LIST_BYTES_MAX {
         let limit = DENY_LIST_BYTES_MAX;
-        return Err(unusable(&format!("{size} bytes, at most {limit} are allowed")));
+        return Err(unusable(&format!("{size} bytes; the limit is {limit}")));
     }
     let text = std::fs::read_to_string(path).map_err(|error| unusable(&error))?;
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);

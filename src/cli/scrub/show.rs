@@ -40,7 +40,9 @@ pub fn report(report: &Report, threshold: Severity, output: &Output) {
             blocking.not_read_count()
         ));
     }
-    output.line(format_args!("  {below} findings below it; {read} files and parts read"));
+    output.line(format_args!(
+        "  {below} findings below the threshold; {read} files and parts scanned"
+    ));
     output.line(format_args!("  rules {}", &report.rules_digest));
 }
 

@@ -134,7 +134,8 @@ fn tracked(git: &Path, config: &[u8]) -> Result<BTreeSet<String>, Failure> {
         let files = BTreeMap::from([("config".into(), config.to_vec()), ("index".into(), index)]);
         let names = attestry_scrub::tracked(&files).ok_or_else(|| {
             Failure::usage(format!(
-                "{} is damaged, so tracked files cannot be told from ignored ones; repair it, or use --include-ignored",
+                "{} is damaged, so tracked and ignored files cannot be told apart; repair it, or \
+                 use --include-ignored",
                 path.display()
             ))
         })?;

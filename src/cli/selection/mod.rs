@@ -23,10 +23,10 @@ const NAMES_SHOWN: usize = 20;
 /// What to leave out.
 #[derive(Clone, Debug, Default, clap::Args)]
 pub(crate) struct Selection {
-    /// Leave out this file or folder, or whatever matches this pattern (as in .gitignore); may be repeated.
+    /// Exclude this file, folder or .gitignore-style pattern; may be repeated.
     #[arg(long, value_name = "PATTERN")]
     exclude: Vec<String>,
-    /// Also take the files that a git repository ignores. Default: they are left out.
+    /// Include files that git ignores. By default they are excluded.
     #[arg(long)]
     include_ignored: bool,
 }
@@ -175,7 +175,7 @@ impl Reason {
             Self::Excluded => "matches --exclude",
             Self::Ignored => "ignored by git",
             Self::Litter(litter) => litter.description(),
-            Self::Output => "the folder of --out",
+            Self::Output => "the --out folder",
         }
     }
 }
@@ -183,7 +183,8 @@ impl Reason {
 impl LeftOut {
     fn lines(&self) -> impl Iterator<Item = String> {
         self.names.iter().map(|(reason, names)| {
-            let hint = if *reason == Reason::Ignored { "; --include-ignored takes it" } else { "" };
+            let hint =
+                if *reason == Reason::Ignored { "; --include-ignored includes it" } else { "" };
             let names: Vec<String> = names.iter().map(|name| printable(name)).collect();
             format!("left out ({}{hint}): {}", reason.description(), some_of(&names, ", "))
         })

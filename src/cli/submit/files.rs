@@ -51,8 +51,8 @@ pub(super) fn listable(role: Role, entries: Vec<Entry>) -> Result<Vec<LocalFile>
         let name = name_of(Path::new(""), &relative);
         if !kind.is_file() {
             return Err(Failure::usage(format!(
-                "{} is a {}; a manifest lists plain files only: replace it with the file itself, or leave it out with \
-                 --exclude '{}'",
+                "{} is a {}, but a manifest can list only regular files; replace it with the \
+                 file itself, or leave it out with --exclude '{}'",
                 path.display(),
                 if kind.is_symlink() { "symbolic link" } else { "special file" },
                 printable(&name)
@@ -89,17 +89,23 @@ fn manifest(
     let path = |at: usize| printable(&files[at].path.to_string_lossy());
     Manifest::new(role, records).map_err(|error| {
         let reason = match error {
-            ManifestError::Record { index, source } => format!("{}: {source}; rename it, {ADVICE}", path(index)),
-            ManifestError::DuplicatePath { first, second } if files[first].path == files[second].path => {
+            ManifestError::Record { index, source } => {
+                format!("{}: {source}; rename it, {ADVICE}", path(index))
+            }
+            ManifestError::DuplicatePath { first, second }
+                if files[first].path == files[second].path =>
+            {
                 format!("{} is given twice", path(first))
             }
             ManifestError::DuplicatePath { first, second } => format!(
-                "{} and {} would have the same name where upper and lower case are not told apart; rename one, {ADVICE}",
+                "{} and {} have the same name on a case-insensitive file system; rename one, \
+                 {ADVICE}",
                 path(first),
                 path(second)
             ),
             ManifestError::FileIsDirectory { file, inside } => format!(
-                "{} has the name of a folder of {}, apart from upper and lower case; rename one, {ADVICE}",
+                "{} has the same name as a folder of {} on a case-insensitive file system; \
+                 rename one, {ADVICE}",
                 path(file),
                 path(inside)
             ),
@@ -181,7 +187,7 @@ fn hash_one(file: &LocalFile, buffer: &mut [u8], progress: &ProgressBar) -> Resu
     }
     if total != file.size {
         return Err(Failure::usage(format!(
-            "{} changed while it was read; try again",
+            "{} changed while it was being read; try again",
             file.path.display()
         )));
     }

@@ -51,38 +51,37 @@ use crate::{entropy::OsEntropy, keys::Signer as _, service::interview::earlier::
 pub struct Arguments {
     #[command(flatten)]
     caller: Caller,
-    /// What was asked for: a file or directory; may be repeated.
+    /// The task request: a file or directory; may be repeated.
     #[arg(long, value_name = "PATH", required = true)]
     request: Vec<PathBuf>,
-    /// What answered it: files or directories, git repositories too; may be repeated.
+    /// The deliverable: a file, directory or git repository; may be repeated.
     #[arg(long, value_name = "PATH", required = true, num_args = 1..)]
     deliverable: Vec<PathBuf>,
     #[command(flatten)]
     selection: Selection,
-    /// Your answers about this work; docs/samples/answers.example.toml explains them.
+    /// File with your attestation answers; see docs/samples/answers.example.toml.
     #[arg(long, value_name = "FILE")]
     answers: PathBuf,
-    /// State everything anew about this submission of yours, as after it was sent back: each
-    /// statement names the one it takes the place of.
+    /// Amend this submission of yours, for example after it was sent back. Each new statement
+    /// supersedes the earlier one.
     #[arg(long, value_name = "SUBMISSION")]
     amend: Option<Uuid>,
-    /// Directory for statements, payloads, clause texts and openings. The same command continues
-    /// there if it was interrupted; changed files or answers need another directory.
+    /// Directory for statements, payloads, clause texts and openings. Rerun the same command to
+    /// resume after an interruption; use a new directory if files or answers changed.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Words that must not occur in any file, however they are spelled: one a line, `#` before
-    /// remarks. They stay on this machine.
+    /// File of terms that must not appear in any file, in any spelling: one per line, `#` for
+    /// comments. It is not uploaded.
     #[arg(long, value_name = "FILE")]
     deny_list: Option<PathBuf>,
-    /// Findings that are left in place, each with its reason: the file that the page of a search
-    /// writes.
+    /// File of findings to keep, each with a reason, as saved from the HTML scan report.
     #[arg(long, value_name = "FILE")]
     accept: Option<PathBuf>,
-    /// Leave everything in place that could not be read, for this reason.
+    /// Keep all content that could not be scanned, giving this reason.
     #[arg(long, value_name = "TEXT")]
     unread_because: Option<String>,
-    /// Sign without asking. Statements and clause texts are printed all the same; with --json they
-    /// are in files below --out that the object names.
+    /// Sign without prompting. Statements and clause texts are still printed; with --json, the
+    /// output gives their file paths under --out instead.
     #[arg(long)]
     yes: bool,
 }
@@ -156,12 +155,12 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let texts = kept_texts(prepared.statements.iter().map(|(_, payload)| payload), &arguments.out);
     output.good(format_args!("submission {id} is in the log"));
     output.line(format_args!(
-        "  {} statements with receipts and proofs, verified, in {}",
+        "  {} statements verified and saved with their receipts and proofs in {}",
         submitted.len(),
         arguments.out.display()
     ));
     output.line(format_args!(
-        "  check them again, offline: attestry verify {} --trust {}",
+        "  verify them offline with: attestry verify {} --trust {}",
         arguments.out.display(),
         policy.display()
     ));
@@ -204,7 +203,7 @@ async fn prepare_selected(
         resumed.require_unchanged((&manifests, &sides), &catalogue)?;
         resumed.require_current()?;
         resumed.require_accepted(&search::search(submission, &found, rules, output)?.accepted)?;
-        output.line(format_args!("continuing submission {}: nothing is signed again", signed.id));
+        output.line(format_args!("resuming submission {}: nothing is signed again", signed.id));
         signed.sources.extend(sides.into_iter().flat_map(|side| side.sources));
         return Ok(signed);
     }
@@ -281,11 +280,11 @@ async fn fetch(
 ) -> Result<Vec<u8>, Failure> {
     let bytes = client.transparent_statement(index).await?;
     let (received, _) = SignedStatement::parse(&bytes).map_err(|error| {
-        Failure::service(format!("the service answered with a malformed statement: {error}"))
+        Failure::service(format!("the service returned a malformed statement: {error}"))
     })?;
     if sent.is_some_and(|sent| sent.entry_bytes() != received.entry_bytes()) {
         return Err(Failure::service(format!(
-            "the service holds another statement at entry {index} than was sent"
+            "the statement at entry {index} is not the one that was sent"
         )));
     }
     Ok(bytes)

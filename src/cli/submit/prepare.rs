@@ -107,7 +107,7 @@ pub(super) fn draft(
     for file in sides.iter().flat_map(|side| side.manifest.files()) {
         if !searched.contains(&file.path, file.sha256) {
             return Err(Failure::usage(format!(
-                "{} changed after it was searched; try again",
+                "{} changed after it was scanned; try again",
                 file.path
             )));
         }
@@ -259,7 +259,7 @@ impl Prepared {
         }
         if record.origin != origin {
             return Err(unusable(format!(
-                "it was signed for the log {}, and this is {origin}",
+                "it was signed for the log {}, but this log is {origin}",
                 record.origin
             )));
         }

@@ -60,7 +60,8 @@ impl<'a> Reading<'a> {
                 let text = text.filter(|text| *text.sha256() == text_sha256.0.0);
                 let text = text.ok_or_else(|| {
                     Failure::service(format!(
-                        "the text {set} {version} {locale} that would be signed is not the service's; nothing was signed"
+                        "the clause text {set} {version} {locale} does not match the service's; \
+                         nothing was signed"
                     ))
                 })?;
                 parts.push(Part::Text(text));
@@ -131,8 +132,8 @@ impl<'a> Reading<'a> {
             match std::fs::read(&path) {
                 Ok(kept) if kept != text.content().as_bytes() => {
                     return Err(Failure::refused(format!(
-                        "{} holds another text than the service has under this name now, which it must not \
-                         change; ask the operator, or use another --out. Nothing was signed",
+                        "{} differs from the service's text of the same name, which must never \
+                         change; contact the operator, or use another --out. Nothing was signed",
                         path.display()
                     )));
                 }
@@ -177,13 +178,15 @@ pub fn confirm(yes: bool) -> Result<(), Failure> {
     let stdin = std::io::stdin();
     if !stdin.is_terminal() {
         return Err(Failure::usage(
-            "nobody is there to ask: read the texts and statements above, then run again with --yes",
+            "cannot prompt without a terminal: read the clause texts and statements above, then \
+             run again with --yes",
         ));
     }
     let mut stderr = std::io::stderr().lock();
     let _shown = write!(
         stderr,
-        "\nThese are the exact statements that your key will sign, and the texts they name. Sign them? [y/N] "
+        "\nThese are the exact statements that your key will sign, and the clause texts they \
+         refer to. Sign them? [y/N] "
     );
     let _flushed = stderr.flush();
     let mut answer = String::new();
@@ -205,7 +208,7 @@ pub async fn catalogue(client: &Client) -> Result<ClauseCatalogue, Failure> {
         let text = client.clause_text(&set.set, &set.version, &set.locale).await?;
         if Hash::of(&text).to_hex() != set.sha256 {
             return Err(Failure::service(format!(
-                "the service's text of {} is not the one it announces",
+                "the service's clause text {} does not match its published hash",
                 set.set
             )));
         }
@@ -217,8 +220,8 @@ pub async fn catalogue(client: &Client) -> Result<ClauseCatalogue, Failure> {
     match catalogue.texts().iter().find(|text| !is_shown_as_written(text.content())) {
         None => Ok(catalogue),
         Some(text) => Err(Failure::refused(format!(
-            "the service's text {} {} {} holds characters that are invisible, reorder others or steer the terminal; \
-             nothing was signed",
+            "the service's clause text {} {} {} contains invisible, bidirectional or control \
+             characters; nothing was signed",
             text.set(),
             text.version(),
             text.locale()

@@ -100,9 +100,9 @@ impl<'a> Resumed<'a> {
                 _ => continue,
             };
             return Err(Failure::refused(format!(
-                "{out} holds submission {id} as it was signed earlier, and {happened} since (entry {}). Nothing was \
-                 signed or sent. To state it again, use --amend {id} with another --out; for a separate submission, \
-                 use another --out alone",
+                "{out} contains submission {id} as signed earlier, and since then {happened} \
+                 (entry {}). Nothing was signed or sent. To amend it, use --amend {id} with \
+                 another --out; for a separate submission, just use another --out",
                 event.index
             )));
         }
@@ -120,13 +120,14 @@ impl<'a> Resumed<'a> {
                 "None of it is in the log. To sign the changes, run the same command with another --out".to_owned()
             }
             None => format!(
-                "What was signed stays in force, consent included. To replace it, run the same command with --amend {id} \
-                 and another --out; for a separate submission, use another --out alone"
+                "What you signed remains in effect, including your consent. To replace it, run \
+                 the same command with --amend {id} and another --out; for a separate \
+                 submission, just use another --out"
             ),
         };
         Err(Failure::usage(format!(
-            "{out} holds submission {id} as it was signed earlier, and this run differs from it:\n  {}\n\
-             Nothing was signed or sent. {advice}",
+            "{out} contains submission {id} as signed earlier, and this run differs from it:\n  \
+             {}\nNothing was signed or sent. {advice}",
             some_of(changes, "\n  ")
         )))
     }
@@ -136,7 +137,7 @@ impl<'a> Resumed<'a> {
         let was_amendment = envelopes.any(|envelope| envelope.supersedes.is_some());
         match self.submission.amends.map(|newest| newest.submission) {
             Some(id) if id != self.signed.id => {
-                Some(format!("--amend {id} names another submission"))
+                Some(format!("--amend {id} refers to a different submission"))
             }
             Some(id) if !was_amendment => Some(format!("--amend {id} was not given before")),
             None if was_amendment => Some(format!("--amend {} was given before", self.signed.id)),
@@ -205,7 +206,7 @@ fn files(signed: &Manifest, now: &Manifest) -> Vec<String> {
             Some(_) => "edited",
             None => "removed or left out",
         };
-        changes.push(format!("{role}: {path} is not there as it was signed ({how})"));
+        changes.push(format!("{role}: {path} differs from what was signed ({how})"));
     }
     changes.extend(now.into_keys().map(|path| format!("{role}: {path} was added")));
     changes

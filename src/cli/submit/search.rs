@@ -145,7 +145,9 @@ pub fn search(
     let scan = Scan::Tool {
         report_sha256: Digest(Hash::of(&json)),
         tool: Tool { name: line(report.tool)?, version: line(report.version)? },
-        rules_sha256: Digest(rules_sha256.ok_or_else(|| Failure::usage("rules without digest"))?),
+        rules_sha256: Digest(
+            rules_sha256.ok_or_else(|| Failure::usage("the scanner rules have no digest"))?,
+        ),
     };
     let files = report
         .inputs
@@ -201,7 +203,8 @@ fn accepted(submission: &Submission<'_>, report: &Report) -> Result<Vec<Accepted
         let Some(category) = category.filter(|_| derived.is_some() || !is_id(&id)).or(derived)
         else {
             return Err(Failure::usage(format!(
-                "{id} is accepted, and the search does not find it: its file was changed since, or the id is mistyped; search again, and remove it"
+                "{id} is accepted, but the scan has no such finding: its file has changed, or \
+                 the ID is mistyped; scan again and remove it from the list"
             )));
         };
         let finding = Line::new(&id).map_err(Failure::usage)?;
@@ -215,8 +218,8 @@ fn accepted(submission: &Submission<'_>, report: &Report) -> Result<Vec<Accepted
     }
     if accepted.len() > MAX_ACCEPTED_FINDINGS {
         return Err(Failure::usage(format!(
-            "{} findings are accepted, and a statement holds {MAX_ACCEPTED_FINDINGS}; fix more of them first: \
-             attestry scrub --fix",
+            "{} findings are accepted, but an attestation can list at most \
+             {MAX_ACCEPTED_FINDINGS}; redact more of them first: attestry scrub --fix",
             accepted.len()
         )));
     }
@@ -242,12 +245,13 @@ fn in_the_way(
     let written = scrub::write_page(report, &page);
     let open = blocking.findings.len() as u64 + blocking.not_read_count();
     let page = match written {
-        Ok(()) => format!("; work through them in {}", page.display()),
+        Ok(()) => format!("; review them in {}", page.display()),
         Err(_) => String::new(),
     };
     Failure::refused(format!(
-        "{open} findings have to be fixed or accepted with a reason before you sign{page}. Fix: attestry scrub --fix \
-         --out DIR. Accept: --accept FILE, or accepted_findings in the answers. Nothing was signed or sent"
+        "{open} findings must be redacted or accepted with a reason before you sign{page}. To \
+         redact: attestry scrub --fix --out DIR. To accept: --accept FILE, or accepted_findings \
+         in the answers. Nothing was signed or sent"
     ))
 }
 
@@ -270,8 +274,8 @@ fn contradictions(
     }
     let found: Vec<String> = found.into_values().collect();
     Err(Failure::usage(format!(
-        "[redaction-check.hidden_channels] says that nothing is where the search found something: {}; remove it, \
-         or say \"accepted\" if it can stay",
+        "[redaction-check.hidden_channels] contradicts the scan: {}; remove the content, or \
+         answer \"accepted\" if it can stay",
         found.join("; ")
     )))
 }
@@ -297,14 +301,15 @@ impl Client {
             if Hash::of(&bytes).to_hex() != file.sha256 {
                 let path = file.path;
                 return Err(Failure::service(format!(
-                    "the service's rules {path} are not those it announces; nothing was signed"
+                    "the service's scanner rules {path} do not match their published hash; \
+                     nothing was signed"
                 )));
             }
             rules.push((file.path, bytes));
         }
         let rules = if rules.is_empty() { built_in } else { rules };
         load_scan_rules(&rules).map_err(|error| {
-            Failure::service(format!("the service's rules of the scan cannot be used: {error}"))
+            Failure::service(format!("the service's scanner rules cannot be used: {error}"))
         })
     }
 }

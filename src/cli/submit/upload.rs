@@ -200,7 +200,7 @@ impl Pace {
         if !is_passing || self.failures == ATTEMPTS {
             return Err(failure);
         }
-        tracing::warn!(%failure, "trying again");
+        tracing::warn!(%failure, "retrying");
         tokio::time::sleep(FIRST_PAUSE * 2_u32.pow(self.failures - 1)).await;
         Ok(())
     }

@@ -17,11 +17,11 @@ use super::{
 /// Which file.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
-    /// SHA-256 of the file; `attestry case show` has it.
+    /// SHA-256 hash of the file, from `attestry case show`.
     sha256: String,
-    /// Where to save it. Nothing there is replaced. Nobody has looked at the file: open it with care.
+    /// File to write; it must not exist. The attachment has not been checked: open it with care.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
@@ -34,7 +34,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         arguments.caller.connect().await?.attached_file(arguments.case, sha256).await
     })?;
     if Hash::of(&content) != sha256 {
-        return Err(Failure::service("the service sent another file"));
+        return Err(Failure::service("the service sent a different file"));
     }
     let path = arguments.out.display();
     let unusable = |error: std::io::Error| Failure::usage(format!("{path}: {error}"));

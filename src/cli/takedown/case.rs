@@ -29,34 +29,34 @@ use crate::http::routes::cases::{CaseDetails, CaseInfo, ListInfo, OpenCaseReques
 /// What to do with cases.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// List the cases of this key's program.
+    /// List the cases in your program.
     List(Caller),
-    /// Show a case: notice, what it concerns, clocks, and which steps there are.
+    /// Show a case: its notice, affected content, deadlines and available steps.
     Show(ShowArguments),
-    /// Show what was written about a case, and whether it went out.
+    /// List the messages about a case and their delivery status.
     Messages(messages::Arguments),
-    /// Open a case for somebody who wrote by other means, or for an order that came on paper.
+    /// Open a case for a notice or order that arrived by e-mail, post or other means.
     Open(OpenArguments),
-    /// Take the next step.
+    /// Move a case to its next state.
     Step(StepArguments),
-    /// Agree, as a second officer, to the decision that the case is at.
+    /// Approve the erasure in an upheld case, as the second legal officer.
     Approve(ApproveArguments),
-    /// Save a file that whoever sent the notice attached.
+    /// Download a file that the claimant attached.
     File(attached::Arguments),
-    /// Take more time for a case, once, where the law allows it.
+    /// Extend a deadline once, where the law allows it.
     Extend(extend::Arguments),
-    /// Have somebody else deal with a recipient who does not confirm that their copies are gone.
+    /// Escalate a recipient who has not confirmed deletion.
     Escalate(recipients::EscalateArguments),
-    /// Show the cases about a submission of yours: where they stand, why, and how to object.
+    /// Show the cases about your submission: their status, reasons and counter-notice options.
     About(own::AboutArguments),
-    /// Object to what a case does to a submission of yours, in a signed counter-notice.
+    /// File a signed counter-notice in a case about your submission.
     Object(own::ObjectArguments),
 }
 
 /// Which case.
 #[derive(clap::Args)]
 pub struct ShowArguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
     #[command(flatten)]
     caller: Caller,
@@ -65,16 +65,16 @@ pub struct ShowArguments {
 /// What came.
 #[derive(clap::Args)]
 pub struct OpenArguments {
-    /// On which ground, by its name in takedown.toml.
+    /// The ground, by its name in takedown.toml.
     #[arg(long)]
     ground: String,
-    /// What was received, in a file of text.
+    /// Text file with the notice as received.
     #[arg(long, value_name = "FILE")]
     received: PathBuf,
-    /// How it came: letter, e-mail, telephone, in-person or other.
+    /// How it arrived: letter, e-mail, telephone, in-person or other.
     #[arg(long)]
     means: Option<String>,
-    /// The day on which it came, such as 2026-03-01: the times of the case run from it. Default: today.
+    /// Date of receipt, such as 2026-03-01. Deadlines run from this date. Default: today.
     #[arg(long, value_name = "DAY")]
     arrived: Option<String>,
     #[command(flatten)]
@@ -84,24 +84,24 @@ pub struct OpenArguments {
 /// A step.
 #[derive(clap::Args)]
 pub struct StepArguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
-    /// The state to go to; `attestry case show` lists them.
+    /// The new state; `attestry case show` lists the options.
     to: String,
-    /// Why, by a code of takedown.toml.
+    /// Reason code from takedown.toml.
     #[arg(long, value_name = "CODE")]
     reason: String,
-    /// What whoever is told may read: a statement of reasons, a question, an answer.
+    /// Text that the notified parties can read: a statement of reasons, a question or an answer.
     #[arg(long, value_name = "TEXT")]
     because: Option<String>,
-    /// What the case concerns from now on: SUBMISSION, or SUBMISSION:SHA256 for one file of it; may be
-    /// repeated. Default: as before.
+    /// Set the affected content: SUBMISSION, or SUBMISSION:SHA256 for one of its files; may be
+    /// repeated. Default: unchanged.
     #[arg(long = "concerns", value_name = "WHAT")]
     concerns: Vec<String>,
-    /// SHA-256 of evidence that is kept elsewhere; may be repeated.
+    /// SHA-256 hash of evidence that is stored elsewhere; may be repeated.
     #[arg(long = "evidence", value_name = "SHA256")]
     evidence: Vec<String>,
-    /// Another ground than the case has.
+    /// Change the ground of the case.
     #[arg(long)]
     ground: Option<String>,
     #[command(flatten)]
@@ -113,9 +113,9 @@ pub struct StepArguments {
 /// An agreement.
 #[derive(clap::Args)]
 pub struct ApproveArguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
-    /// In your words.
+    /// Optional comment.
     #[arg(long)]
     note: Option<String>,
     #[command(flatten)]
@@ -143,7 +143,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
 fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
     let cases = block_on(async { caller.connect().await?.cases().await })?;
     if cases.is_empty() {
-        output.line("there is no case");
+        output.line("no cases");
     }
     for CaseInfo { id, program, ground, channel, state, .. } in &cases {
         output.line(format_args!("{id}  {state:<13}  {ground}, by {channel}, in {program}"));
@@ -160,23 +160,25 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
     for contractor in &case.contractors {
         let fate = match contractor.identity.as_str() {
             "erased-with-case" => {
-                "this is their own request, so carrying it out also erases their name and e-mail address (if it is \
-                 not, uphold it with --reason third-party-request)"
+                "this is their own request, so the erasure includes their name and e-mail \
+                 address (if it is not, uphold it with --reason third-party-request)"
             }
             "still-needed" => {
-                "this is their own request, but they have other work or another program, so their name stays and the \
-                 case does not close by itself (attestry program forget, or close it with --reason contractor-kept)"
+                "this is their own request, but they have other work or another program, so \
+                 their name is kept and the case does not close automatically (run attestry \
+                 program forget, or close it with --reason contractor-kept)"
             }
             _ => {
-                "their name and e-mail address stay (if this is their own request, uphold it with --reason \
-                 contractor-request, or run attestry program forget)"
+                "their name and e-mail address are kept (if this is their own request, uphold it \
+                 with --reason contractor-request, or run attestry program forget)"
             }
         };
         output.line(format_args!("  contractor {}: {fate}", contractor.key));
     }
     for submission in &case.without_address {
         output.line(format_args!(
-            "  no e-mail address is known for the contractor of {submission}: inform them by other means"
+            "  no e-mail address is known for the contractor of {submission}: notify them by \
+             other means"
         ));
     }
     crate::cli::flags::tell_duplicates(&case.duplicate_submissions, output);
@@ -200,13 +202,13 @@ fn told(details: &CaseDetails) -> String {
         line(format_args!("  {told}"));
     }
     if concerned.is_empty() {
-        line(format_args!("  nobody has named yet what it concerns"));
+        line(format_args!("  no affected content has been identified yet"));
     }
     for what in concerned {
-        line(format_args!("  concerns {what}"));
+        line(format_args!("  affects {what}"));
     }
     for (officer, decision) in approvals {
-        line(format_args!("  agreed to by {officer}: {decision}"));
+        line(format_args!("  approved by {officer}: {decision}"));
     }
     if details.ordered > 0 {
         line(format_args!("  erased: {} of {} orders", details.erased, details.ordered));
@@ -223,7 +225,7 @@ fn told(details: &CaseDetails) -> String {
         line(format_args!(""));
     };
     if let Some(notice) = notice {
-        quote("what was received".into(), notice);
+        quote("notice as received".into(), notice);
     }
     for answer in &details.answers {
         quote(format!("{}, {}", answer.says, answer.at), &answer.received);
@@ -252,20 +254,20 @@ fn times_of(details: &CaseDetails) -> Vec<String> {
     let mut lines = Vec::new();
     for clock in &details.clocks {
         let how = match (&clock.met, clock.overdue) {
-            (Some(met), _) => format!("done {met}"),
+            (Some(met), _) => format!("met {met}"),
             (None, true) => format!("OVERDUE since {}", clock.due),
             (None, false) => format!("due {}", clock.due),
         };
-        lines.push(format!("clock {}: {}, {how} ({})", clock.name, clock.title, clock.source));
+        lines.push(format!("deadline {}: {}, {how} ({})", clock.name, clock.title, clock.source));
         if let (Some(earliest), None) = (&clock.due_earliest, &clock.met) {
             lines.push(format!("  not before {earliest}"));
         }
         if let Some(due) = &clock.due_if_extended {
-            lines.push(format!("  attestry case extend: by {due}"));
+            lines.push(format!("  can be extended to {due}: attestry case extend"));
         }
     }
     let longer = details.extensions.iter().map(|it| {
-        format!("made longer {}: {}, by {}: {}", it.at, it.title, it.due, plain(&it.reason))
+        format!("extended {}: {}, to {}: {}", it.at, it.title, it.due, plain(&it.reason))
     });
     lines.extend(longer);
     lines
@@ -284,9 +286,9 @@ fn others_like(details: &CaseDetails) -> Vec<String> {
     let alike = details
         .alike
         .iter()
-        .map(|alike| format!("possibly the same as {} ({})", alike.case, alike.by.join(", ")));
-    let same_as = details.same_as.iter().map(|other| format!("repeats {other}"));
-    let repeated_by = details.repeated_by.iter().map(|other| format!("repeated by {other}"));
+        .map(|alike| format!("possible duplicate of {} ({})", alike.case, alike.by.join(", ")));
+    let same_as = details.same_as.iter().map(|other| format!("duplicate of {other}"));
+    let repeated_by = details.repeated_by.iter().map(|other| format!("duplicated by {other}"));
     alike.chain(same_as).chain(repeated_by).collect()
 }
 
@@ -314,7 +316,7 @@ fn open(arguments: &OpenArguments, output: &Output) -> Result<ExitCode, Failure>
 fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure> {
     let to = CaseState::parse(&arguments.to).ok_or_else(|| {
         let words: Vec<&str> = CaseState::ALL.iter().map(|state| state.as_str()).collect();
-        Failure::usage(format!("states are: {}", words.join(", ")))
+        Failure::usage(format!("the state must be one of: {}", words.join(", ")))
     })?;
     let because = arguments.because.as_deref();
     let statement = because.map(|text| read::<Passage>("--because", text)).transpose()?;
@@ -397,19 +399,24 @@ fn concerned(list: &ListInfo) -> Result<Concerned, Failure> {
 }
 
 pub(super) fn digest(hex: &str) -> Result<Digest, Failure> {
-    let unusable = || Failure::service("the service's answer about the case cannot be read");
+    let unusable = || Failure::service("the service's response about the case cannot be read");
     Hash::from_hex(hex).map(Digest).ok_or_else(unusable)
 }
 
 fn state_of(case: &CaseInfo) -> Result<CaseState, Failure> {
-    let unknown = || Failure::service(format!("a newer service knows the state {:?}", case.state));
+    let unknown = || {
+        Failure::service(format!(
+            "the service returned the unknown state {:?}; upgrade this tool",
+            case.state
+        ))
+    };
     CaseState::parse(&case.state).ok_or_else(unknown)
 }
 
 /// Where the case is now, and what is next.
 async fn after(client: &Client, case: Uuid, output: &Output) -> Result<(), Failure> {
     let shown = client.case(case).await?;
-    output.line(format_args!("  the case is {}", shown.case.state));
+    output.line(format_args!("  case status: {}", shown.case.state));
     if !shown.next.is_empty() {
         output.line(format_args!("  next: {}", shown.next.join(", ")));
     }
@@ -425,8 +432,9 @@ pub(in crate::cli) fn agreement(
     note: Option<Passage>,
 ) -> Result<CaseApproval, Failure> {
     let list = shown.list.as_ref();
-    let list =
-        list.ok_or_else(|| Failure::refused("nobody has named yet what the case concerns"))?;
+    let list = list.ok_or_else(|| {
+        Failure::refused("no affected content has been identified for this case yet")
+    })?;
     Ok(CaseApproval {
         case: SubmissionId(shown.case.id),
         approves: digest(&shown.case.after)?,

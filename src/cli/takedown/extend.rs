@@ -24,12 +24,12 @@ use crate::http::routes::cases::{CaseDetails, ClockInfo};
 /// Which time of which case, and why.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
-    /// Why it is necessary: whoever sent the notice reads this.
+    /// Reason for the extension. The claimant can read it.
     #[arg(long, value_name = "TEXT")]
     because: String,
-    /// Which time, by its name in `attestry case show`. Default: the one that can be made longer.
+    /// Name of the deadline, from `attestry case show`. Default: the one that can be extended.
     #[arg(long, value_name = "NAME")]
     deadline: Option<String>,
     #[command(flatten)]
@@ -44,7 +44,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let client = arguments.caller.connect().await?;
         let shown = client.case(arguments.case).await?;
         let (clock, due) = extendable(&shown, arguments.deadline.as_deref())?;
-        output.line(format_args!("  {}: by {due} instead of {}", clock.title, clock.due));
+        output.line(format_args!("  {}: due {due} instead of {}", clock.title, clock.due));
         let body = CaseExtension {
             case: SubmissionId(arguments.case),
             after: digest(&shown.case.after)?,
@@ -65,7 +65,7 @@ fn extendable<'a>(
 ) -> Result<(&'a ClockInfo, Timestamp), Failure> {
     let mut clocks = shown.clocks.iter().filter(|clock| name.is_none_or(|name| clock.name == name));
     let found = clocks.find_map(|clock| Some((clock, clock.due_if_extended.as_deref()?)));
-    let (clock, due) =
-        found.ok_or_else(|| Failure::refused("no such time of this case can be made longer"))?;
-    Ok((clock, read("the service's new date", due)?))
+    let (clock, due) = found
+        .ok_or_else(|| Failure::refused("this case has no such deadline that can be extended"))?;
+    Ok((clock, read("the service's new deadline", due)?))
 }

@@ -33,22 +33,23 @@ use crate::{
 /// What to do with holds.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// List the holds of this key's program (legal officers), or those that name this key.
+    /// List the legal holds in your program (legal officers), or those that name you as a
+    /// custodian.
     List(ListArguments),
-    /// Show a hold.
+    /// Show a legal hold.
     Show(ShowArguments),
-    /// Place a hold: nobody destroys what it covers.
+    /// Place a legal hold, which prevents erasure of the content it covers (legal officers).
     Place(PlaceArguments),
-    /// Say that you keep what a hold covers: for whoever it names.
+    /// Acknowledge a legal hold that names you as a custodian.
     Acknowledge(AcknowledgeArguments),
-    /// End a hold.
+    /// Release a legal hold (legal officers).
     Release(ReleaseArguments),
 }
 
 /// Who asks.
 #[derive(clap::Args)]
 pub struct ListArguments {
-    /// Only those that name this key.
+    /// Only legal holds that name you as a custodian.
     #[arg(long)]
     mine: bool,
     #[command(flatten)]
@@ -58,7 +59,7 @@ pub struct ListArguments {
 /// Which hold.
 #[derive(clap::Args)]
 pub struct ShowArguments {
-    /// The hold.
+    /// Legal hold ID.
     hold: Uuid,
     #[command(flatten)]
     caller: Caller,
@@ -67,10 +68,10 @@ pub struct ShowArguments {
 /// A new hold.
 #[derive(clap::Args)]
 pub struct PlaceArguments {
-    /// A submission that it covers; may be repeated.
+    /// Cover this submission; may be repeated.
     #[arg(long = "submission", value_name = "ID", conflicts_with_all = ["contractor", "everything", "release"])]
     submissions: Vec<Uuid>,
-    /// Whatever this key owns, now and later.
+    /// Cover all current and future submissions of this key.
     #[arg(
         long,
         value_name = "THUMBPRINT",
@@ -78,21 +79,21 @@ pub struct PlaceArguments {
         conflicts_with = "everything"
     )]
     contractor: Option<String>,
-    /// Whatever is in the program, now and later.
+    /// Cover all current and future submissions in the program.
     #[arg(long, conflicts_with = "release")]
     everything: bool,
-    /// Whatever is in the release of this name.
+    /// Cover all submissions in the release with this name.
     #[arg(long, value_name = "NAME", conflicts_with = "contractor")]
     release: Option<String>,
-    /// Whatever a search for these words finds now. What comes later is not covered.
+    /// Cover the submissions that match these keywords now. Later ones are not covered.
     #[arg(
         long,
         value_name = "WORDS",
         conflicts_with_all = ["submissions", "contractor", "everything", "release"]
     )]
     found_by: Option<String>,
-    /// Whatever this key handed in or took along with releases until now. What comes later is not covered. Name the key
-    /// with --custodian as well, so that its holder is told.
+    /// Cover everything this key has submitted or downloaded in a release so far. Later content is
+    /// not covered. Also pass the key to --custodian to notify its holder.
     #[arg(
         long,
         value_name = "THUMBPRINT",
@@ -100,16 +101,16 @@ pub struct PlaceArguments {
         conflicts_with_all = ["submissions", "contractor", "everything", "release", "found_by"]
     )]
     kept_by: Option<String>,
-    /// The program whose content it is on.
+    /// The program whose content the hold covers.
     #[arg(long)]
     program: String,
-    /// The dispute or request that it serves.
+    /// The legal matter, such as a dispute or request.
     #[arg(long)]
     matter: String,
-    /// By which authority it is placed, and where this is written.
+    /// The authority for the hold, and where it is documented.
     #[arg(long)]
     authority: String,
-    /// Key of somebody who must keep what they have; may be repeated.
+    /// Key ID of a custodian who must preserve their copies; may be repeated.
     #[arg(long = "custodian", value_name = "THUMBPRINT", allow_hyphen_values = true)]
     custodians: Vec<String>,
     #[command(flatten)]
@@ -121,12 +122,12 @@ pub struct PlaceArguments {
 /// The answer of somebody whom a hold names.
 #[derive(clap::Args)]
 pub struct AcknowledgeArguments {
-    /// The hold.
+    /// Legal hold ID.
     hold: Uuid,
-    /// What the officer has to know: what you have, and who else may have some.
+    /// Note for the legal officer: what you hold, and who else may have copies.
     #[arg(long)]
     note: Option<String>,
-    /// In which role of the program you speak. Default: the first that your key has.
+    /// Role to sign as. Default: your key's first role.
     #[arg(long)]
     role: Option<String>,
     #[command(flatten)]
@@ -138,9 +139,9 @@ pub struct AcknowledgeArguments {
 /// The end of a hold.
 #[derive(clap::Args)]
 pub struct ReleaseArguments {
-    /// The hold.
+    /// Legal hold ID.
     hold: Uuid,
-    /// Why nothing need be kept any longer.
+    /// Reason for releasing this legal hold.
     #[arg(long)]
     reason: String,
     #[command(flatten)]
@@ -162,7 +163,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
 fn list(arguments: &ListArguments, output: &Output) -> Result<ExitCode, Failure> {
     let holds = block_on(async { arguments.caller.connect().await?.holds(arguments.mine).await })?;
     if holds.is_empty() {
-        output.line("there is no hold");
+        output.line("no legal holds");
     }
     for hold in &holds {
         tell(hold, output);
@@ -186,8 +187,8 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
 
 fn tell(hold: &HoldInfo, output: &Output) {
     let state = match hold.released_index {
-        None => format!("in place since entry {}", hold.placed_index),
-        Some(index) => format!("released by entry {index}"),
+        None => format!("active since entry {}", hold.placed_index),
+        Some(index) => format!("released at entry {index}"),
     };
     let scope = hold.scope.as_deref().unwrap_or("(payload erased)");
     let matter = hold.matter.as_deref().unwrap_or_default();
@@ -198,20 +199,20 @@ fn tell(hold: &HoldInfo, output: &Output) {
 fn reached(custodian: &CustodianInfo) -> String {
     let at = |time: &Option<String>| time.clone().unwrap_or_default();
     let told = match custodian.state.as_str() {
-        "no-address" => "not told: no address is known".to_owned(),
-        "no-letter" => "not told: letters.toml has no letter for it".to_owned(),
-        "waiting" => "not told yet: a letter waits for the mail server".to_owned(),
-        "not-delivered" => "not told: no mail server took a letter".to_owned(),
+        "no-address" => "not notified: no e-mail address is known".to_owned(),
+        "no-letter" => "not notified: letters.toml has no template for this".to_owned(),
+        "waiting" => "notification pending: the e-mail is queued".to_owned(),
+        "not-delivered" => "not notified: the e-mail could not be delivered".to_owned(),
         "acknowledged" => {
             let index = custodian.acknowledged_index.unwrap_or_default();
             let at = at(&custodian.acknowledged_at);
             format!("acknowledged {at}, entry {index}")
         }
-        _ => format!("told {}, reminded {} times", at(&custodian.told_at), custodian.reminded),
+        _ => format!("notified {}, reminded {} times", at(&custodian.told_at), custodian.reminded),
     };
     match &custodian.unanswered_at {
         Some(end) if custodian.acknowledged_index.is_none() => {
-            format!("{told}; unanswered, no more reminders since {end}")
+            format!("{told}; no response, reminders ended {end}")
         }
         _ => told,
     }
@@ -228,7 +229,8 @@ fn named(arguments: &PlaceArguments) -> Result<HoldScope, Failure> {
         (None, true) => HoldScope::Program,
         (None, false) if arguments.submissions.is_empty() => {
             return Err(Failure::usage(
-                "say what it covers: --submission, --contractor, --release, --found-by, --kept-by or --everything",
+                "specify what the legal hold covers: --submission, --contractor, --release, \
+                 --found-by, --kept-by or --everything",
             ));
         }
         (None, false) => HoldScope::Submissions(
@@ -261,16 +263,18 @@ async fn found(
     let (found, unsearched) = client.find(request, output).await?;
     if unsearched > 0 {
         return Err(Failure::refused(format!(
-            "{unsearched} entries came lately and are not searched yet, so the hold could miss something: try again \
-             in a moment"
+            "{unsearched} recent entries are not indexed yet, so the legal hold could miss a \
+             submission; try again in a moment"
         )));
     }
     let found: BTreeSet<Uuid> = found.iter().map(|it| it.submission).collect();
     match found.len() {
-        0 => Err(Failure::refused(format!("nothing was found by {words:?}, so there is no hold"))),
+        0 => Err(Failure::refused(format!(
+            "no submissions match {words:?}, so no legal hold was placed"
+        ))),
         count if count > MAX_HELD => Err(Failure::refused(format!(
-            "{count} submissions were found by {words:?}, and a hold names at most {MAX_HELD}: look for more words, \
-             or use --contractor, --release or --everything"
+            "{count} submissions match {words:?}, but a legal hold can list at most {MAX_HELD}; \
+             add keywords, or use --contractor, --release or --everything"
         ))),
         _ => {
             let submissions = found.into_iter().map(SubmissionId).collect();
@@ -299,7 +303,7 @@ fn place(arguments: &PlaceArguments, output: &Output) -> Result<ExitCode, Failur
         let body = Hold { hold, program, scope, matter, authority, custodians };
         state(&client, (id, body), &arguments.signing, output).await
     })?;
-    output.line(format_args!("  the hold is {id}"));
+    output.line(format_args!("  legal hold ID: {id}"));
     object["hold"] = serde_json::json!(id);
     output.json(&object);
     Ok(ExitCode::SUCCESS)
@@ -311,7 +315,7 @@ fn acknowledge(arguments: &AcknowledgeArguments, output: &Output) -> Result<Exit
         let client = arguments.caller.connect().await?;
         let hold = client.hold(arguments.hold).await?;
         tell(&hold, output);
-        let placed = read("the hold's statement", &hold.placed_leaf)?;
+        let placed = read("the legal hold's statement", &hold.placed_leaf)?;
         let body = HoldAcknowledged { hold: SubmissionId(hold.id), placed, note };
         let role = match &arguments.role {
             Some(role) => role.clone(),
@@ -330,7 +334,7 @@ async fn own_role(client: &Client) -> Result<String, Failure> {
     let key = client.signer()?.public_key().thumbprint();
     let info: KeyInfo = client.get(&format!("/api/v1/keys/{key}")).await?;
     let role = info.roles.into_iter().next();
-    role.ok_or_else(|| Failure::refused("this key has no role; say --role"))
+    role.ok_or_else(|| Failure::refused("this key has no role; specify one with --role"))
 }
 
 fn release(arguments: &ReleaseArguments, output: &Output) -> Result<ExitCode, Failure> {

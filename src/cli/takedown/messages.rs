@@ -15,7 +15,7 @@ use crate::http::routes::messages::MessageInfo;
 /// Which case.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
     #[command(flatten)]
     caller: Caller,
@@ -35,7 +35,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let messages =
         block_on(async { arguments.caller.connect().await?.case_messages(arguments.case).await })?;
     if messages.is_empty() {
-        output.line("nothing was written");
+        output.line("no messages");
     }
     for message in &messages {
         let MessageInfo { queued_at, occasion, state, attempts, .. } = message;

@@ -64,7 +64,8 @@ async fn role_among(client: &Client, roles: &[MemberRole]) -> Result<MemberRole,
     let key = client.signer()?.public_key().thumbprint();
     let info: KeyInfo = client.get(&format!("/api/v1/keys/{key}")).await?;
     let own = roles.iter().find(|role| info.roles.iter().any(|it| it == role.as_str()));
-    own.copied().ok_or_else(|| Failure::refused("this key has no role in which this can be said"))
+    own.copied()
+        .ok_or_else(|| Failure::refused("this key has no role that can sign this statement"))
 }
 
 /// The same for whoever speaks in another role.

@@ -26,29 +26,31 @@ use crate::http::routes::{
 /// What to do with notices.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// Send a notice; prints the case link, which follows the case.
+    /// File a takedown notice or erasure request, and print the private case link.
     Send(SendArguments),
-    /// Show where the case of a link stands, what is asked and what was decided.
+    /// Show the status of a case, any request for information and the decision.
     Follow(FollowArguments),
-    /// Answer a question, take the notice back, or say that you went to court.
+    /// Answer a request for information, withdraw the notice or report a court action.
     Answer(AnswerArguments),
-    /// Send a file to the officers of the case, of at most 10 MB.
+    /// Attach a file of at most 10 MB to a case.
     Attach(AttachArguments),
 }
 
 /// A notice.
 #[derive(clap::Args)]
 pub struct SendArguments {
-    /// On which ground: dmca-notice, dsa-notice, gdpr-erasure, …; a wrong one is answered with the list.
+    /// The ground: dmca-notice, dsa-notice, gdpr-erasure, …. An unknown ground prints the full
+    /// list.
     #[arg(long)]
     ground: String,
-    /// A field of the ground's form: NAME=TEXT; may be repeated. What is missing is answered with the list.
+    /// A field of the ground's form: NAME=TEXT; may be repeated. Missing fields are listed in the
+    /// error.
     #[arg(long = "field", value_name = "NAME=TEXT")]
     fields: Vec<String>,
-    /// A copy of a file that is objected to; only its SHA-256 is sent. May be repeated.
+    /// A copy of a file that the notice is about; may be repeated. Only its SHA-256 hash is sent.
     #[arg(long = "copy", value_name = "FILE")]
     copies: Vec<PathBuf>,
-    /// The service, such as https://log.example.com.
+    /// URL of the service, such as https://log.example.com.
     #[arg(long, value_name = "URL")]
     server: String,
 }
@@ -56,28 +58,29 @@ pub struct SendArguments {
 /// A case link.
 #[derive(clap::Args)]
 pub struct FollowArguments {
-    /// As it was printed.
+    /// The case link from `attestry notice send`.
     link: String,
 }
 
 /// What is said by a case link.
 #[derive(clap::Args)]
 pub struct AnswerArguments {
-    /// As it was printed.
+    /// The case link from `attestry notice send`.
     link: String,
-    /// In your words.
+    /// Your message.
     #[arg(long)]
     text: Option<String>,
     /// A field of the notice's form that was missing or has changed: NAME=TEXT; may be repeated.
     #[arg(long = "field", value_name = "NAME=TEXT")]
     fields: Vec<String>,
-    /// A copy of another file that is objected to; only its SHA-256 is sent. May be repeated.
+    /// A copy of another file that the notice is about; may be repeated. Only its SHA-256 hash is
+    /// sent.
     #[arg(long = "copy", value_name = "FILE")]
     copies: Vec<PathBuf>,
-    /// Take the notice back.
+    /// Withdraw the notice.
     #[arg(long, conflicts_with = "action_filed")]
     withdraw: bool,
-    /// Say that you asked a court for an order against the use.
+    /// Report that you have filed a court action to restrain the use.
     #[arg(long)]
     action_filed: bool,
 }
@@ -85,9 +88,9 @@ pub struct AnswerArguments {
 /// A file for a case.
 #[derive(clap::Args)]
 pub struct AttachArguments {
-    /// The case link, as it was printed.
+    /// The case link from `attestry notice send`.
     link: String,
-    /// The file itself.
+    /// The file to upload.
     file: PathBuf,
 }
 
@@ -106,7 +109,10 @@ fn send(arguments: &SendArguments, output: &Output) -> Result<ExitCode, Failure>
     let notice = NoticeRequest { ground: arguments.ground.clone(), fields, files };
     let sent = block_on(async { Client::new(&arguments.server)?.send_notice(&notice).await })?;
     output.good(format_args!("received: case {}", sent.case));
-    output.line("  whoever has this link follows the case; nobody can tell it to you again:");
+    output.line(
+        "  save this link and keep it private: it gives access to the case and cannot be \
+         recovered:",
+    );
     output.line(format_args!("  {}", sent.link));
     output.json(&sent);
     Ok(ExitCode::SUCCESS)
@@ -141,7 +147,7 @@ fn answer(arguments: &AnswerArguments, output: &Output) -> Result<ExitCode, Fail
         files: arguments.copies.iter().map(|path| sha256_of(path)).collect::<Result<_, _>>()?,
     };
     let case = block_on(async { Client::new(server)?.answer_notice(secret, &answer).await })?;
-    output.good(format_args!("received: the case is {}", case.case.state));
+    output.good(format_args!("received; case status: {}", case.case.state));
     output.json(&case);
     Ok(ExitCode::SUCCESS)
 }
@@ -154,7 +160,7 @@ fn attach(arguments: &AttachArguments, output: &Output) -> Result<ExitCode, Fail
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let case =
         block_on(async { Client::new(server)?.attach_to_notice(secret, (&name, content)).await })?;
-    output.good("received: the officers of the case can open it");
+    output.good("received: the legal officers can now open the file");
     output.json(&case);
     Ok(ExitCode::SUCCESS)
 }
@@ -163,7 +169,7 @@ fn attach(arguments: &AttachArguments, output: &Output) -> Result<ExitCode, Fail
 fn parts(link: &str) -> Result<(&str, &str), Failure> {
     // Those from the web pages open a page.
     let parts = link.split_once("/api/v1/notices/").or_else(|| link.split_once("/notices/"));
-    parts.ok_or_else(|| Failure::usage("a case link ends in /notices/ and a secret"))
+    parts.ok_or_else(|| Failure::usage("a case link must end in /notices/ followed by a secret"))
 }
 
 /// Fields as they are given: NAME=TEXT, each once.
@@ -172,9 +178,9 @@ pub(super) fn fields(given: &[String]) -> Result<BTreeMap<String, String>, Failu
     for field in given {
         let (name, text) = field
             .split_once('=')
-            .ok_or_else(|| Failure::usage(format!("--field {field}: write NAME=TEXT")))?;
+            .ok_or_else(|| Failure::usage(format!("--field {field}: use the format NAME=TEXT")))?;
         if fields.insert(name.to_owned(), text.to_owned()).is_some() {
-            return Err(Failure::usage(format!("--field {name} is there twice")));
+            return Err(Failure::usage(format!("--field {name} is given twice")));
         }
     }
     Ok(fields)
@@ -190,25 +196,28 @@ fn tell(followed: &FollowedCaseInfo, output: &Output) {
         output.line(format_args!("  erased: {}", case.erased));
     }
     if let Some(other) = followed.same_as {
-        output.line(format_args!("  the same as case {other}, which goes on"));
+        output.line(format_args!("  duplicate of case {other}, which continues"));
     }
     tell_reasons(&followed.reasons, output);
     tell_clocks(&followed.clocks, output);
     for longer in &followed.extensions {
         let (title, due) = (&longer.title, &longer.due);
-        output.line(format_args!("  takes longer: {title}, by {due}: {}", plain(&longer.reason)));
+        output.line(format_args!(
+            "  deadline extended: {title}, due {due}: {}",
+            plain(&longer.reason)
+        ));
     }
     for said in &followed.said {
-        output.line(format_args!("  you said {}, {}", said.says, said.at));
+        output.line(format_args!("  you sent: {}, {}", said.says, said.at));
     }
     for counter in &followed.counter_notices {
-        output.line(format_args!("  whoever submitted the content objects, {}:", counter.at));
+        output.line(format_args!("  the contractor filed a counter-notice, {}:", counter.at));
         for (name, text) in &counter.fields {
             output.line(format_args!("    {name}: {}", plain(text)));
         }
     }
     if let Some(question) = &followed.question {
-        output.line(format_args!("  asked of you: {}", plain(&question.step.statement)));
+        output.line(format_args!("  information requested: {}", plain(&question.step.statement)));
         tell_fields(&question.fields, output);
     }
     if !followed.may_say.is_empty() {

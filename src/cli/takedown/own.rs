@@ -24,7 +24,7 @@ use crate::http::routes::parties::OwnCaseInfo;
 /// Which submission.
 #[derive(clap::Args)]
 pub struct AboutArguments {
-    /// A submission of yours.
+    /// ID of your submission.
     submission: Uuid,
     #[command(flatten)]
     caller: Caller,
@@ -33,15 +33,15 @@ pub struct AboutArguments {
 /// An objection.
 #[derive(clap::Args)]
 pub struct ObjectArguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
-    /// Your submission that it concerns.
+    /// ID of your affected submission.
     #[arg(long, value_name = "ID")]
     submission: Uuid,
     /// A field of the form: NAME=TEXT; may be repeated. `attestry case about` lists them.
     #[arg(long = "field", value_name = "NAME=TEXT")]
     fields: Vec<String>,
-    /// SHA-256 of evidence that is kept elsewhere; may be repeated.
+    /// SHA-256 hash of evidence that is stored elsewhere; may be repeated.
     #[arg(long = "evidence", value_name = "SHA256")]
     evidence: Vec<String>,
     #[command(flatten)]
@@ -65,7 +65,7 @@ pub fn about(arguments: &AboutArguments, output: &Output) -> Result<ExitCode, Fa
         arguments.caller.connect().await?.cases_about(arguments.submission).await
     })?;
     if cases.is_empty() {
-        output.line("there is no case about it");
+        output.line("there are no cases about this submission");
     }
     for case in &cases {
         tell(case, output);
@@ -78,9 +78,9 @@ fn tell(case: &OwnCaseInfo, output: &Output) {
     output.heading(format_args!("case {}: {}", case.id, case.ground));
     output.line(format_args!("  {} ({})", case.state, case.source));
     output.line(match (case.concerned, case.locked) {
-        (false, _) => "  it does not concern your submission any more",
-        (true, true) => "  your submission is locked: only legal officers read it",
-        (true, false) => "  your submission is not locked by it",
+        (false, _) => "  it no longer affects your submission",
+        (true, true) => "  your submission is quarantined: only legal officers can read it",
+        (true, false) => "  this case does not quarantine your submission",
     });
     for entry in &case.history {
         output.line(format_args!("  {}  {}", entry.at, entry.state));
@@ -88,10 +88,13 @@ fn tell(case: &OwnCaseInfo, output: &Output) {
     tell_reasons(&case.reasons, output);
     tell_clocks(&case.clocks, output);
     for at in &case.objected {
-        output.line(format_args!("  you objected {at}"));
+        output.line(format_args!("  you filed a counter-notice {at}"));
     }
     if let Some(form) = &case.form {
-        output.line(format_args!("  you can object: {} ({})", form.title, form.source));
+        output.line(format_args!(
+            "  you can file a counter-notice: {} ({})",
+            form.title, form.source
+        ));
         tell_fields(&form.fields, output);
         output.line("  attestry case object CASE --submission ID --field NAME=TEXT …");
     }
@@ -110,12 +113,11 @@ pub fn object(arguments: &ObjectArguments, output: &Output) -> Result<ExitCode, 
         let client = arguments.caller.connect().await?;
         let cases = client.cases_about(submission).await?;
         let shown = cases.iter().find(|shown| shown.id == case);
-        let shown = shown.ok_or_else(|| {
-            Failure::refused(format!("the case {case} is not about {submission}"))
-        })?;
+        let shown = shown
+            .ok_or_else(|| Failure::refused(format!("case {case} is not about {submission}")))?;
         let form = shown.form.as_ref().ok_or_else(|| {
             Failure::refused(format!(
-                "nobody can object to the case {case} now: it is {}",
+                "a counter-notice cannot be filed in case {case} now; its status is {}",
                 shown.state
             ))
         })?;
@@ -129,7 +131,7 @@ pub fn object(arguments: &ObjectArguments, output: &Output) -> Result<ExitCode, 
         let object = state(&client, (submission, body), &arguments.signing, output).await?;
         let cases = client.cases_about(submission).await?;
         for shown in cases.iter().filter(|shown| shown.id == case) {
-            output.line(format_args!("  the case is {}", shown.state));
+            output.line(format_args!("  case status: {}", shown.state));
             tell_clocks(&shown.clocks, output);
         }
         Ok(object)

@@ -18,16 +18,16 @@ use crate::http::routes::recipients::{EscalateRequest, RecipientInfo, RemovalInf
 /// What to do about releases that this key took along.
 #[derive(clap::Subcommand)]
 pub enum Command {
-    /// List what takedown cases ask this key to remove.
+    /// List your deletion requests.
     List(Caller),
-    /// Say that you read what a case asks, while you are not done.
+    /// Acknowledge a deletion request that you have not completed yet.
     Acknowledge(AcknowledgeArguments),
 }
 
 /// Which case.
 #[derive(clap::Args)]
 pub struct AcknowledgeArguments {
-    /// The case that asks for it.
+    /// ID of the case that requests the deletion.
     case: Uuid,
     #[command(flatten)]
     caller: Caller,
@@ -36,12 +36,12 @@ pub struct AcknowledgeArguments {
 /// Whom somebody else deals with.
 #[derive(clap::Args)]
 pub struct EscalateArguments {
-    /// The case.
+    /// Case ID.
     case: Uuid,
-    /// The recipient's key, as `attestry case show` names it.
+    /// The recipient's key ID, from `attestry case show`.
     #[arg(long, value_name = "THUMBPRINT", allow_hyphen_values = true)]
     recipient: String,
-    /// Why, and what was done.
+    /// The reason, and what has been done.
     #[arg(long, value_name = "TEXT")]
     because: String,
     #[command(flatten)]
@@ -84,7 +84,7 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
         }
     })?;
     if removals.is_empty() {
-        output.line("there is nothing to remove");
+        output.line("no deletion requests");
     }
     for RemovalInfo { case, asked, submissions } in &removals {
         let (program, version, state) = (&asked.program, &asked.version, &asked.state);
@@ -95,8 +95,8 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
         }
     }
     if removals.iter().any(|it| it.asked.confirmed_index.is_none()) {
-        output.line("remove it: attestry purge DIR");
-        output.line("then say what is left elsewhere: --copies, --backups and --derived");
+        output.line("to delete it, run: attestry purge DIR");
+        output.line("to confirm the deletion, add: --copies, --backups and --derived");
     }
     output.json(&serde_json::json!({ "removals": removals }));
     Ok(ExitCode::SUCCESS)
@@ -105,14 +105,14 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
 pub fn escalate(arguments: &EscalateArguments, output: &Output) -> Result<ExitCode, Failure> {
     let recipient = Thumbprint::from_base64url(&arguments.recipient);
     let recipient = recipient.ok_or_else(|| {
-        Failure::usage("--recipient is the thumbprint of a key: 43 characters of base64url")
+        Failure::usage("--recipient must be a key ID: 43 characters of base64url")
     })?;
     let told = block_on(async {
         let client = arguments.caller.connect().await?;
         client.escalate(arguments.case, recipient, &arguments.because).await
     })?;
     told.iter().for_each(|it| output.line(line(it)));
-    output.line("  once nobody else is left, close the case and say what was done:");
+    output.line("  once no other recipient is pending, close the case and describe what was done:");
     output.line(format_args!(
         "  attestry case step {} closed --reason recipients-escalated --because TEXT",
         arguments.case

@@ -19,12 +19,12 @@ use crate::http::routes::searches::{FoundInfo, SearchAnswer, SearchRequest};
 /// What is looked for; whatever is given has to fit.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Words that are all in what was stated, or in names of files.
+    /// Keywords that must all appear in attestation answers or file names.
     words: Vec<String>,
-    /// A copy of a file that is part of it, or its SHA-256; only that is sent.
+    /// A copy of one of the submission's files, or its SHA-256 hash. Only the hash is sent.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
-    /// Whose copies: what this key handed in, or took along with releases.
+    /// Find everything this key submitted or downloaded in a release.
     #[arg(
         long,
         value_name = "THUMBPRINT",
@@ -32,25 +32,25 @@ pub struct Arguments {
         conflicts_with_all = ["words", "file", "case"]
     )]
     kept_by: Option<String>,
-    /// Words that stand so in a file; every file is read for them.
+    /// A passage that appears in a file. This reads the content of every file.
     #[arg(long, value_name = "TEXT")]
     excerpt: Option<String>,
-    /// Where it stands, such as attested or cleared.
+    /// Submission status, such as attested or cleared.
     #[arg(long)]
     state: Option<String>,
-    /// The first day on which it may have been handed in, such as 2026-03-01; days are those of UTC.
+    /// Earliest submission date (UTC), such as 2026-03-01.
     #[arg(long, value_name = "DAY")]
     from: Option<String>,
-    /// The last such day.
+    /// Latest submission date (UTC).
     #[arg(long, value_name = "DAY")]
     until: Option<String>,
-    /// The case that it is looked for in: the search is recorded there.
+    /// Record the search in this case.
     #[arg(long)]
     case: Option<Uuid>,
-    /// The program to look in; default: that of the key.
+    /// Program to search. Default: your key's program.
     #[arg(long)]
     program: Option<String>,
-    /// Why you look: legal, case or audit. It is logged with everything found.
+    /// Purpose of the search: legal, case or audit. It is logged with each result.
     #[arg(long, default_value = "legal")]
     purpose: String,
     #[command(flatten)]
@@ -105,11 +105,13 @@ impl Client {
             all.extend(answer.found);
             unsearched = answer.unsearched.max(unsearched);
             if answer.unread > 0 {
-                output
-                    .line(format_args!("  files of {} submissions cannot be read", answer.unread));
+                output.line(format_args!(
+                    "  the files of {} submissions could not be read",
+                    answer.unread
+                ));
             }
             if unsearched > 0 && answer.next.is_none() {
-                output.line(format_args!("  {unsearched} newer entries are not searched yet"));
+                output.line(format_args!("  {unsearched} recent entries are not indexed yet"));
             }
             // A service that does not go on is not asked for ever.
             if answer.next.is_none() || answer.next == request.after {

@@ -146,8 +146,9 @@ fn decide_again(
         files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
     let facts =
         restored(clearance).map_err(|error| format!("its facts are not readable: {error}"))?;
-    let again = replay_flagged(&named, facts, flags)
-        .map_err(|error| format!("its rules are refused by the engine of this program: {error}"))?;
+    let again = replay_flagged(&named, facts, flags).map_err(|error| {
+        format!("its rules are rejected by this version's policy engine: {error}")
+    })?;
     match again {
         Replay::Decided(decision) => Ok(compare(clearance, &decision)),
         Replay::NotReplayed { gone } => {

@@ -42,7 +42,7 @@ impl<'a> Evidence<'a> {
     /// A [`Failure`] if there is no place for temporary files.
     pub fn new(client: &'a Client) -> Result<Self, Failure> {
         let folder = tempfile::tempdir().map_err(|error| {
-            Failure::usage(format!("no directory for temporary files: {error}"))
+            Failure::usage(format!("cannot create a temporary directory: {error}"))
         })?;
         Ok(Self { client, folder, held: BTreeSet::new() })
     }
@@ -62,7 +62,7 @@ impl<'a> Evidence<'a> {
     pub async fn told(&mut self, submission: Uuid, index: u64) -> Result<Told, Failure> {
         let statement = self.statement(index).await?;
         if statement.header().subject != Subject::Submission(submission) {
-            return Err(wrong(index, "is about something else"));
+            return Err(wrong(index, "is about a different subject"));
         }
         let bytes = self.client.payload(LeafIndex(index)).await?;
         // The status of a submission is public; all else about it is sealed.
@@ -97,10 +97,10 @@ impl<'a> Evidence<'a> {
     ) -> Result<Payload, Failure> {
         let digest = statement.payload_digest();
         if Hash::of(bytes) != digest {
-            return Err(wrong(index, "has another payload than the log commits to"));
+            return Err(wrong(index, "has a payload that does not match the log"));
         }
         let payload = Payload::parse(bytes, sealed)
-            .map_err(|error| wrong(index, &format!("has a payload that is none: {error}")))?;
+            .map_err(|error| wrong(index, &format!("has an invalid payload: {error}")))?;
         let file = self.folder.path().join("payloads").join(format!("{digest}.json"));
         write(&file, bytes)?;
         self.held.insert(file);
@@ -137,7 +137,7 @@ impl<'a> Evidence<'a> {
 }
 
 fn wrong(index: u64, what: &str) -> Failure {
-    Failure::refused(format!("what the service answered for entry {index} {what}"))
+    Failure::refused(format!("the service's response for entry {index} {what}"))
 }
 
 /// A `policy` statement.
@@ -214,13 +214,13 @@ impl Archive {
                 Ok(bytes) => bytes,
                 Err(failure) if failure.code() == REFUSED => {
                     return Ok(Rules::Missing(format!(
-                        "its bundle is not archived: {path} is gone"
+                        "its bundle is not archived: {path} is missing"
                     )));
                 }
                 Err(failure) => return Err(failure),
             };
             if Hash::of(&bytes) != file.sha256.0 {
-                let reason = format!("its bundle is not archived: {path} is another file");
+                let reason = format!("its bundle is not archived: {path} has different content");
                 return Ok(Rules::Missing(reason));
             }
             files.push((path.to_owned(), bytes));

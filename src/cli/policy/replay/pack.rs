@@ -97,7 +97,7 @@ fn rules_of(bundle: Hash, pack: &GivenPack) -> Rules {
         .filter_map(|(path, bytes)| Some((path.strip_prefix(&folder)?.to_owned(), bytes.clone())))
         .collect();
     if files.is_empty() {
-        return Rules::Missing(format!("the pack has no bundle {bundle}"));
+        return Rules::Missing(format!("the audit pack has no bundle {bundle}"));
     }
     let named: Vec<(&str, &[u8])> =
         files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
