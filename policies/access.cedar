@@ -8,7 +8,7 @@
 // ---- everybody -----------------------------------------------------------------------------
 
 @id("public-log")
-@says("everybody may read the log's commitments, keys and published texts, and see that it runs")
+@says("anyone may read the log's commitments, keys and published texts, and check its health")
 permit (
     principal,
     action in
@@ -17,7 +17,7 @@ permit (
 );
 
 @id("join-by-invitation")
-@says("everybody with an open invitation may enrol a key, and with an enrolled key may sign in")
+@says("anyone with an open invitation may enroll a key, and anyone with an enrolled key may sign in")
 permit (
     principal,
     action in [Attestry::Action::"enroll", Attestry::Action::"signIn"],
@@ -25,7 +25,7 @@ permit (
 );
 
 @id("public-entries")
-@says("everybody may read entries if this log publishes them")
+@says("anyone may read entries if this log publishes them")
 permit (principal, action == Attestry::Action::"readEntries", resource)
 when { resource.publicEntries };
 
@@ -39,18 +39,18 @@ permit (
 unless { principal.roles.isEmpty() };
 
 @id("revoked-key")
-@says("a key that has ended may do nothing")
+@says("a revoked key may not be used for anything")
 forbid (principal is Attestry::Member, action, resource)
 when { principal.revoked };
 
 @id("public-notices")
-@says("everybody may send a takedown notice, follow it by its link, and see the register of cases")
+@says("anyone may file a takedown notice, follow it by its link, and view the takedown register")
 permit (principal, action == Attestry::Action::"fileNotice", resource);
 
 // ---- programs and keys ---------------------------------------------------------------------
 
 @id("member-program")
-@says("members with a role may see their program and list what they submitted")
+@says("members with a role may view their program and list their own submissions")
 permit (
     principal is Attestry::Member,
     action in
@@ -60,7 +60,7 @@ permit (
 when { principal.program == resource && !principal.roles.isEmpty() };
 
 @id("staff-work-list")
-@says("reviewers, legal officers and auditors may list what their program received")
+@says("reviewers, legal officers and auditors may list their program's submissions")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"listSubmissions",
@@ -75,7 +75,7 @@ when
 };
 
 @id("admin-invites")
-@says("administrators may invite into their program")
+@says("administrators may invite members to their program")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"invite",
@@ -87,7 +87,7 @@ when
 };
 
 @id("operations-opens-programs")
-@says("administrators of operations may open programs and invite into any of them")
+@says("administrators of the operations program may create programs and invite members to any of them")
 permit (
     principal is Attestry::Member,
     action in [Attestry::Action::"createProgram", Attestry::Action::"invite"],
@@ -100,7 +100,7 @@ when
 };
 
 @id("officer-reads-members")
-@says("administrators and legal officers may see who the members of their program are")
+@says("administrators and legal officers may list the members of their program")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"readMembers",
@@ -113,7 +113,7 @@ when
 };
 
 @id("oversight-reads-records")
-@says("legal officers and auditors may see who read sealed content of their program")
+@says("legal officers and auditors may see who accessed their program's encrypted content")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"readAccessRecord",
@@ -126,7 +126,7 @@ when
 };
 
 @id("officer-explains")
-@says("administrators, legal officers and auditors may ask why something is allowed or not")
+@says("administrators, legal officers and auditors may request an explanation of an access decision")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"explainDecision",
@@ -141,7 +141,7 @@ when
 };
 
 @id("legal-requires-signing")
-@says("legal officers decide who signs again after a clause of their program changed")
+@says("legal officers decide who must sign again after a clause of their program changes")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"requireSigning",
@@ -153,7 +153,7 @@ when
 };
 
 @id("admin-sets-retention")
-@says("administrators may set how long their program keeps content, those of operations for all")
+@says("administrators may set their program's retention period; those of the operations program may set any")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"setRetention",
@@ -166,7 +166,7 @@ when
 };
 
 @id("oversight-reads-retention")
-@says("legal officers and auditors may see what their program need not keep much longer")
+@says("legal officers and auditors may see which of their program's submissions are due for disposal")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"readRetention",
@@ -179,7 +179,7 @@ when
 };
 
 @id("legal-holds-and-cases")
-@says("legal officers place holds and handle takedown cases of their program")
+@says("legal officers may place legal holds and handle takedown cases in their program")
 permit (
     principal is Attestry::Member,
     action in
@@ -194,7 +194,7 @@ when
 };
 
 @id("custodian-answers")
-@says("whoever a hold names may see what to keep, and say that they do")
+@says("custodians may view and acknowledge the legal holds that name them")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"answerHold",
@@ -203,7 +203,7 @@ permit (
 when { principal == resource };
 
 @id("recipient-answers")
-@says("whoever took a release along may see what to remove from it, and say that they did")
+@says("recipients of a release may view their deletion requests and confirm deletion")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"answerRemoval",
@@ -212,7 +212,7 @@ permit (
 when { principal == resource };
 
 @id("admin-creates-releases")
-@says("administrators may release what is cleared in their program, and say what recipients accept")
+@says("administrators may create releases in their program and set its data use agreement")
 permit (
     principal is Attestry::Member,
     action in [Attestry::Action::"createRelease", Attestry::Action::"setAgreement"],
@@ -224,7 +224,7 @@ when
 };
 
 @id("releases-of-own-program")
-@says("consumers, administrators, legal officers and auditors may see the releases of their program, and what is taken back from them")
+@says("consumers, administrators, legal officers and auditors may view their program's releases, recalls and suspensions")
 permit (
     principal is Attestry::Member,
     action in
@@ -256,7 +256,7 @@ when
 };
 
 @id("consumer-webhook")
-@says("consumers may say where they want to be called about the releases of their program")
+@says("consumers may register a webhook for the releases of their program")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"keepWebhook",
@@ -269,7 +269,7 @@ when
 };
 
 @id("consumer-states-use")
-@says("consumers may state what they accept and do with releases of their program, and see what they stated")
+@says("consumers may accept agreements, record their use of their program's releases, and view their own records")
 permit (
     principal is Attestry::Member,
     action in [Attestry::Action::"stateUse", Attestry::Action::"listOwnUses"],
@@ -308,7 +308,7 @@ permit (
 when { principal == resource };
 
 @id("admin-ends-keys")
-@says("administrators may revoke keys and end sessions of their program, those of operations all")
+@says("administrators may revoke keys and end sessions in their program; those of the operations program may do so in any")
 permit (
     principal is Attestry::Member,
     action in [Attestry::Action::"revokeKey", Attestry::Action::"endSession"],
@@ -322,7 +322,7 @@ when
 };
 
 @id("officer-forgets-person")
-@says("administrators and legal officers may erase who holds a key of their program")
+@says("administrators and legal officers may erase the identity of a key's holder in their program")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"forgetPerson",
@@ -335,7 +335,7 @@ when
 };
 
 @id("operations-forgets-person")
-@says("administrators of operations may erase who holds any key")
+@says("administrators of the operations program may erase the identity of any key's holder")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"forgetPerson",
@@ -348,7 +348,7 @@ when
 };
 
 @id("officer-approves-key")
-@says("officers of a program, administrators or legal, may approve that a lost key is replaced")
+@says("administrators and legal officers may approve the replacement of a lost key in their program")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"approveKey",
@@ -364,7 +364,7 @@ when
 };
 
 @id("two-officers-replace-key")
-@says("two different officers of a program, administrators or legal, may replace a lost key")
+@says("two different administrators or legal officers of a program may replace a lost key")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"replaceKey",
@@ -386,7 +386,7 @@ when
 };
 
 @id("admin-key-takes-an-admin")
-@says("an administrator's lost key is replaced only with the approval of another administrator")
+@says("replacing an administrator's lost key requires the approval of another administrator")
 forbid (
     principal is Attestry::Member,
     action == Attestry::Action::"replaceKey",
@@ -400,7 +400,7 @@ unless
 };
 
 @id("not-ones-own-lost-key")
-@says("nobody approves the replacement of a key of their own")
+@says("officers may not approve the replacement of their own key")
 forbid (
     principal is Attestry::Member,
     action == Attestry::Action::"replaceKey",
@@ -418,7 +418,7 @@ when
 // ---- submissions: contractors --------------------------------------------------------------
 
 @id("contractor-submits")
-@says("contractors may upload files for, and attest to, submissions of their own")
+@says("contractors may upload files for, and attest to, their own submissions")
 permit (
     principal is Attestry::Member,
     action in
@@ -436,7 +436,7 @@ when
 };
 
 @id("owner-withdraws")
-@says("owners may withdraw what they submitted at any time, whatever their roles are now")
+@says("owners may withdraw their submissions at any time, regardless of their current roles")
 permit (
     principal is Attestry::Member,
     action in
@@ -446,7 +446,7 @@ permit (
 when { principal == resource.owner && principal.program == resource.program };
 
 @id("owner-answers-cases")
-@says("owners may see what takedown cases do to their submissions, and object to it")
+@says("owners may view takedown cases about their submissions and file a counter-notice")
 permit (
     principal is Attestry::Member,
     action in [Attestry::Action::"followCases", Attestry::Action::"counter"],
@@ -455,7 +455,7 @@ permit (
 when { principal == resource.owner && principal.program == resource.program };
 
 @id("replacement-follows-cases")
-@says("a key enrolled for a lost one may see what takedown cases do to what the lost one submitted")
+@says("a replacement key may view takedown cases about the lost key's submissions")
 permit (
     principal is Attestry::Member,
     action == Attestry::Action::"followCases",
@@ -469,7 +469,7 @@ when
 };
 
 @id("replacement-withdraws")
-@says("a key enrolled for a lost one may withdraw what the lost one submitted, nothing more")
+@says("a replacement key may withdraw the lost key's submissions, but not change them")
 permit (
     principal is Attestry::Member,
     action in
@@ -501,7 +501,7 @@ when
 };
 
 @id("withdrawn-submission")
-@says("a withdrawn submission takes nothing new and is not reviewed")
+@says("a withdrawn submission cannot be amended or reviewed")
 forbid (
     principal,
     action in
@@ -516,7 +516,7 @@ forbid (
 when { resource.withdrawn };
 
 @id("erased-submission")
-@says("of an erased submission only the record is left")
+@says("only the record of an erased submission remains")
 forbid (principal, action, resource is Attestry::Submission)
 when { resource.state == Attestry::State::"erased" }
 unless
@@ -527,7 +527,7 @@ unless
 };
 
 @id("held-content")
-@says("content on hold or in quarantine is for legal officers only")
+@says("only legal officers may access content that is on legal hold or quarantined")
 forbid (
     principal is Attestry::Member,
     action in
@@ -570,7 +570,7 @@ when
 };
 
 @id("reviewer-reviews")
-@says("reviewers may countersign, send back and ask for clearance in their program")
+@says("reviewers may accept, send back and request clearance for submissions in their program")
 permit (
     principal is Attestry::Member,
     action in
@@ -586,7 +586,7 @@ when
 };
 
 @id("no-review-of-own-work")
-@says("nobody reviews what their own key submitted")
+@says("reviewers may not review their own submissions")
 forbid (
     principal,
     action in
@@ -598,7 +598,7 @@ forbid (
 when { principal == resource.owner };
 
 @id("review-by-another-person")
-@says("whoever reviews must be known to be another person than the owner")
+@says("the reviewer must be on record as a different person from the owner")
 forbid (
     principal is Attestry::Member,
     action in

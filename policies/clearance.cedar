@@ -3,7 +3,7 @@
 // @missing is the word that the decision gives as a reason.
 
 @id("clearance-standard")
-@says("programs under the standard clearance policy clear what nothing below stands against")
+@says("under the standard clearance policy, a submission is cleared unless another rule forbids it")
 permit (
     principal is Attestry::Service,
     action == Attestry::Action::"grantClearance",
@@ -12,7 +12,7 @@ permit (
 when { resource.clearancePolicy == "standard" };
 
 @id("clearance-reviewed")
-@says("programs under the clearance policy \"reviewed\" clear on the same terms, but for the scan")
+@says("under the clearance policy \"reviewed\", a submission is cleared on the same terms, but without a scan")
 permit (
     principal is Attestry::Service,
     action == Attestry::Action::"grantClearance",
@@ -23,7 +23,7 @@ when { resource.clearancePolicy == "reviewed" };
 // ---- statements by the contractor ----------------------------------------------------------
 
 @id("needs-request-manifest")
-@says("needs a manifest of the request: current, not taken back, by a valid key")
+@says("requires a current task request manifest, signed by a valid key and not withdrawn")
 @missing("request-manifest")
 forbid (
     principal,
@@ -39,7 +39,7 @@ unless
 };
 
 @id("needs-deliverable-manifest")
-@says("needs a manifest of the deliverable: current, not taken back, by a valid key")
+@says("requires a current deliverable manifest, signed by a valid key and not withdrawn")
 @missing("deliverable-manifest")
 forbid (
     principal,
@@ -55,7 +55,7 @@ unless
 };
 
 @id("needs-own-work")
-@says("needs an own-work statement: current, not taken back, by a valid key")
+@says("requires a current own-work attestation, signed by a valid key and not withdrawn")
 @missing("own-work")
 forbid (
     principal,
@@ -71,7 +71,7 @@ unless
 };
 
 @id("needs-nda-check")
-@says("needs an NDA check: current, not taken back, by a valid key")
+@says("requires a current NDA check, signed by a valid key and not withdrawn")
 @missing("nda-check")
 forbid (
     principal,
@@ -87,7 +87,7 @@ unless
 };
 
 @id("needs-redaction-check")
-@says("needs a redaction check: current, not taken back, by a valid key")
+@says("requires a current redaction check, signed by a valid key and not withdrawn")
 @missing("redaction-check")
 forbid (
     principal,
@@ -103,7 +103,7 @@ unless
 };
 
 @id("needs-task-authority")
-@says("needs a task-authority statement: current, not taken back, by a valid key")
+@says("requires a current task authority attestation, signed by a valid key and not withdrawn")
 @missing("task-authority")
 forbid (
     principal,
@@ -119,7 +119,7 @@ unless
 };
 
 @id("needs-effort")
-@says("needs an effort statement: current, not taken back, by a valid key")
+@says("requires a current effort attestation, signed by a valid key and not withdrawn")
 @missing("effort")
 forbid (
     principal,
@@ -135,7 +135,7 @@ unless
 };
 
 @id("needs-consent")
-@says("needs consent to this very purpose, in the own-work statement")
+@says("requires consent to this purpose in the own-work attestation")
 @missing("consent")
 forbid (
     principal,
@@ -148,7 +148,7 @@ unless
 };
 
 @id("not-withdrawn")
-@says("a submission that was withdrawn is not cleared")
+@says("a withdrawn submission cannot be cleared")
 @missing("withdrawn")
 forbid (
     principal,
@@ -158,7 +158,7 @@ forbid (
 when { resource.withdrawn };
 
 @id("no-clause-refused")
-@says("nothing is cleared on a statement in which a clause is answered no")
+@says("a submission cannot be cleared if a clause is answered no")
 @missing("refused-clause")
 forbid (
     principal,
@@ -177,7 +177,7 @@ when
 };
 
 @id("declared-risk-within-limit")
-@says("the contractor must declare no more risk than the program allows")
+@says("the residual risk that the contractor declares must not exceed the program's maximum")
 @missing("declared-risk")
 forbid (
     principal,
@@ -202,7 +202,7 @@ forbid (
 unless { resource.waived.containsAll(resource.adverseAnswers) };
 
 @id("no-duplicate-content")
-@says("files that another contractor submitted too, or that were erased elsewhere, need a legal officer's waiver")
+@says("files that another contractor also submitted, or that were erased elsewhere, require a legal officer's waiver")
 @missing("other")
 forbid (
     principal,
@@ -214,7 +214,7 @@ unless { resource.waived.containsAll(resource.duplicateContent) };
 // ---- checks by others ----------------------------------------------------------------------
 
 @id("needs-scan")
-@says("needs a scan, unless the program is one whose files people review instead")
+@says("requires a scan, unless the program relies on manual review instead")
 @missing("scan")
 forbid (
     principal,
@@ -224,7 +224,7 @@ forbid (
 unless { resource has scanRisk || resource.clearancePolicy == "reviewed" };
 
 @id("risk-within-limit")
-@says("the scan must find no more risk than the program allows")
+@says("the residual risk that the scan finds must not exceed the program's maximum")
 @missing("risk")
 forbid (
     principal,
@@ -234,7 +234,7 @@ forbid (
 when { resource has scanRisk && resource.scanRisk > resource.allowedRisk };
 
 @id("needs-review")
-@says("needs a review of the current statements, by a valid key")
+@says("requires a review of the current statements, signed by a valid key")
 @missing("review")
 forbid (
     principal,
@@ -247,7 +247,7 @@ unless
 };
 
 @id("reviewed-by-another-person")
-@says("the reviewer must be another person than the contractor")
+@says("the reviewer must be a different person from the contractor")
 @missing("independent-review")
 forbid (
     principal,
@@ -257,7 +257,7 @@ forbid (
 when { resource has review && resource.review.samePerson };
 
 @id("review-accepts")
-@says("the review must accept")
+@says("the reviewer must have accepted the submission")
 @missing("acceptance")
 forbid (
     principal,
@@ -273,7 +273,7 @@ when
 // ---- locks ---------------------------------------------------------------------------------
 
 @id("no-hold")
-@says("no hold may be on it, and that must be known")
+@says("the submission must be known to be free of legal holds")
 @missing("hold")
 forbid (
     principal,
@@ -283,7 +283,7 @@ forbid (
 unless { resource has holds && resource.holds == 0 };
 
 @id("no-open-case")
-@says("no case about it may be open, and that must be known")
+@says("the submission must be known to have no open case")
 @missing("open-case")
 forbid (
     principal,

@@ -121,7 +121,7 @@ impl Occasion {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LettersError {
     /// The file is too large.
-    #[error("letters.toml has {found} bytes, at most {limit} are read")]
+    #[error("letters.toml has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// Bytes found.
         found: usize,
@@ -136,11 +136,12 @@ pub enum LettersError {
     },
     /// Reminders are too many, or a time between them is none.
     #[error(
-        "letters.toml: hold_reminders has at most {MAX_REMINDERS} times of 1 to {MAX_REMINDER_DAYS} days"
+        "letters.toml: hold_reminders takes at most {MAX_REMINDERS} intervals of 1 to \
+         {MAX_REMINDER_DAYS} days"
     )]
     Reminders,
     /// An occasion has two letters.
-    #[error("letters.toml: there are two letters for {occasion}")]
+    #[error("letters.toml: there are two templates for {occasion}")]
     Twice {
         /// Which occasion.
         occasion: Occasion,
@@ -154,7 +155,7 @@ pub enum LettersError {
         occasion: Occasion,
     },
     /// Braces name nothing that the service knows.
-    #[error("letters.toml: {occasion}: {{{found}}} is nothing that can be put in")]
+    #[error("letters.toml: {occasion}: {{{found}}} is not a known placeholder")]
     UnknownBlank {
         /// In the letter for which occasion.
         occasion: Occasion,

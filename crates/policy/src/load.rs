@@ -58,7 +58,7 @@ pub enum LoadError {
     #[error(transparent)]
     Bundle(#[from] BundleError),
     /// A file has too many bytes.
-    #[error("{file} has {found} bytes, at most {limit} are allowed")]
+    #[error("{file} has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// Path of the file.
         file: Box<str>,
@@ -96,7 +96,7 @@ pub enum LoadError {
     #[error("there is no rule in any {POLICY_SUFFIX} file, so nothing would be allowed")]
     NoRules,
     /// There are too many rules.
-    #[error("there are {found} rules, at most {limit} are allowed")]
+    #[error("there are {found} rules; the limit is {limit}")]
     TooManyRules {
         /// Rules found.
         found: usize,
@@ -128,7 +128,9 @@ pub enum LoadError {
         message: Box<str>,
     },
     /// A rule has slots to be filled in, which nothing does.
-    #[error("{place}: a rule with ?principal or ?resource is never filled in; write it out")]
+    #[error(
+        "{place}: templates with ?principal or ?resource are not supported; write the rule out"
+    )]
     Template {
         /// Where the rule begins.
         place: Place,
@@ -142,8 +144,8 @@ pub enum LoadError {
     /// A rule's name is not made of lower-case letters, digits and hyphens, is too long, or is
     /// reserved for decisions that no rule made.
     #[error(
-        "{place}: a rule's @id has 1 to {MAX_ID_BYTES} lower-case letters, digits and hyphens, \
-         and is not \"default-deny\""
+        "{place}: a rule's @id must have 1 to {MAX_ID_BYTES} lower-case letters, digits and \
+         hyphens, and must not be \"default-deny\""
     )]
     IdMalformed {
         /// Where the rule begins.
@@ -167,7 +169,7 @@ pub enum LoadError {
         place: Place,
     },
     /// The schema does not fit the facts that this program gives.
-    #[error("{SCHEMA_PATH} does not fit what this program knows about {action}: {message}")]
+    #[error("{SCHEMA_PATH} does not match what this version expects for {action}: {message}")]
     SchemaMismatch {
         /// The action asked about.
         action: &'static str,

@@ -33,7 +33,7 @@ pub enum PublicKeyError {
     #[error("the bytes do not encode a point of the curve in canonical form")]
     Encoding,
     /// The point has small order, so signatures under it bind nothing.
-    #[error("the key is one of the small-order points, for which anybody can sign")]
+    #[error("the key is a small-order point, for which anyone can sign")]
     SmallOrder,
 }
 

@@ -239,7 +239,7 @@ pub struct Finding {
     pub excerpt: String,
     /// How many of the same this finding stands for; more than 1 where single ones tell nothing.
     pub count: u64,
-    /// Why it matters.
+    /// The heading: what kind of finding it is, such as "E-mail address".
     pub why: String,
     /// What to do.
     pub what: String,

@@ -31,13 +31,13 @@ pub struct Line {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum OcrError {
     /// It is not there or does not start.
-    #[error("the engine does not start")]
+    #[error("the OCR engine did not start")]
     Unavailable,
     /// It took too long.
-    #[error("the engine took too long")]
+    #[error("the OCR engine timed out")]
     TooSlow,
     /// It ended without an answer.
-    #[error("the engine failed")]
+    #[error("the OCR engine failed")]
     Failed,
 }
 

@@ -29,7 +29,7 @@ pub enum Fault {
         part: Part,
     },
     /// The token signs another kind of content than a time stamp.
-    #[error("the content has type {found}, not that of a time stamp")]
+    #[error("the content has type {found}, which is not a timestamp")]
     ContentType {
         /// The type found.
         found: ObjectIdentifier,
@@ -82,10 +82,10 @@ pub enum Fault {
         found: ObjectIdentifier,
     },
     /// An issuer is no certification authority.
-    #[error("a certificate was issued by one that is no certification authority")]
+    #[error("a certificate's issuer is not a certification authority")]
     NotAuthority,
     /// An issuer allows fewer certificates below it than there are.
-    #[error("an issuer allows {limit} intermediate certificates below it, there are {found}")]
+    #[error("an issuer allows {limit} intermediate certificates below it, but there are {found}")]
     PathLength {
         /// Intermediate certificates below the issuer.
         found: usize,
@@ -112,7 +112,7 @@ pub enum Fault {
     #[error("no chain leads from the signer's certificate to a pinned one")]
     NotPinned,
     /// The token is about other bytes.
-    #[error("the token is about other bytes")]
+    #[error("the token covers different data")]
     Imprint,
     /// The token answers another request.
     #[error("the token does not have the nonce of the request")]
@@ -141,10 +141,10 @@ pub enum Part {
 impl fmt::Display for Part {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Response => "the authority's answer",
+            Self::Response => "the authority's response",
             Self::Token => "the token",
-            Self::Signer => "the signature's record",
-            Self::Info => "the time stamp",
+            Self::Signer => "the signer information",
+            Self::Info => "the timestamp",
             Self::Certificate => "a certificate",
             Self::Algorithm => "an algorithm's identifier",
             Self::Pem => "a PEM text",
@@ -192,7 +192,7 @@ impl fmt::Display for Problem {
             Self::Missing => "is missing",
             Self::Repeated => "is stated more than once",
             Self::Malformed => "is malformed",
-            Self::Mismatch => "is about something else",
+            Self::Mismatch => "does not match",
         })
     }
 }
@@ -211,9 +211,9 @@ pub enum PurposeProblem {
 impl fmt::Display for PurposeProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Missing => "does not say that it is for time stamping",
+            Self::Missing => "is not marked for timestamping",
             Self::NotCritical => "does not mark its purpose as critical",
-            Self::Other => "is not for time stamping alone",
+            Self::Other => "is not restricted to timestamping",
         })
     }
 }

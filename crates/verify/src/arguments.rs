@@ -12,19 +12,20 @@ use zip::result::ZipError;
 use crate::release::{CacheError, StatusError};
 use crate::report::Report;
 
-/// Verify statements, payloads, proofs, packs and directories, offline.
+/// Verify statements, payloads, proofs, audit packs and releases offline.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Arguments {
-    /// Files, directories and packs; what they hold is recognised by content.
+    /// Files, directories and audit packs. Their type is detected from their content.
     #[arg(required = true, value_name = "PATH")]
     pub paths: Vec<PathBuf>,
-    /// Trust policy (C2SP tlog-policy): the log's key, witnesses, quorum. All trust in logs comes from it.
+    /// Trust policy (C2SP tlog-policy) with the log's key, witnesses and quorum. It is the only
+    /// source of trust in a log.
     #[arg(long, value_name = "FILE")]
     pub trust: PathBuf,
-    /// Certificates (PEM) of time-stamping authorities whose word on the time you accept.
+    /// Certificates (PEM) of the timestamp authorities that you trust.
     #[arg(long, value_name = "FILE")]
     pub timestamp_trust: Option<PathBuf>,
-    /// COSE key set of the log that you vouch for, used where no genesis statement is given.
+    /// The log's COSE key set, which you vouch for. Used if the input has no genesis statement.
     #[arg(long, value_name = "FILE")]
     pub keys: Option<PathBuf>,
     /// Openings of a manifest: the file list that a manifest statement commits to.
@@ -33,34 +34,35 @@ pub struct Arguments {
     /// Directory whose files are compared with the openings.
     #[arg(long, value_name = "DIR", requires = "openings")]
     pub files: Option<PathBuf>,
-    /// Files to find in a release, by their content; PATH is then the proof that `attestry release prove` made.
+    /// Files to look up in a release by their content. PATH is then the proof from `attestry
+    /// release prove`.
     #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["sample", "cache"])]
     pub released: Vec<PathBuf>,
-    /// For releases: the size of the log as of which members have to be usable [default: the one that
-    /// the release was judged at].
+    /// For releases: the log size at which members must still be cleared [default: the size at
+    /// which the release was created].
     #[arg(long, value_name = "SIZE")]
     pub as_of: Option<u64>,
-    /// For releases: what `attestry sync` keeps of the log. Members are judged by all that was published up to
-    /// there, and --as-of demands that it is far enough.
+    /// For releases: the state file from `attestry sync`. Members are checked against every status
+    /// up to that point, and --as-of requires the state to reach that size.
     #[arg(long, value_name = "FILE")]
     pub status: Option<PathBuf>,
-    /// For releases: read the files of so many members only, chosen at random.
+    /// For releases: read the files of only this many members, chosen at random.
     #[arg(long, value_name = "N")]
     pub sample: Option<u64>,
-    /// For releases: leave out what contractors signed; the release itself commits to the files.
+    /// For releases: skip the contractors' attestations. The release itself commits to the files.
     #[arg(long)]
     pub no_attestations: bool,
-    /// For a release: do not read files again that were verified before and have the size, times and inode
-    /// that they had then. Kept in this file, which only you should be able to write.
+    /// For a release: cache file for skipping verified files whose size, times and inode are
+    /// unchanged. Only you should be able to write to it.
     #[arg(long, value_name = "FILE")]
     pub cache: Option<PathBuf>,
-    /// Threads to use [default: one for each core].
+    /// Number of threads [default: one per core].
     #[arg(long, value_name = "N")]
     pub jobs: Option<NonZeroUsize>,
-    /// Also write the outcome as JUnit XML, for continuous integration.
+    /// Also write the result as JUnit XML, for continuous integration.
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
-    /// List every statement and file, and all that payloads say.
+    /// List every statement and file, and the full contents of payloads.
     #[arg(long)]
     pub all: bool,
 }
@@ -127,7 +129,7 @@ pub enum InputError {
         source: PolicyError,
     },
     /// The certificates of authorities cannot be used.
-    #[error("{}: no certificates of time-stamping authorities: {source}", path.display())]
+    #[error("{}: not a file of timestamp authority certificates: {source}", path.display())]
     TimestampTrust {
         /// The file.
         path: PathBuf,
@@ -166,7 +168,7 @@ pub enum InputError {
     },
     /// A file named on the command line is of no known kind.
     #[error(
-        "{}: neither a statement, payload, proof, checkpoint, key set, openings file nor pack",
+        "{}: not a statement, payload, proof, checkpoint, key set, openings file or audit pack",
         path.display()
     )]
     Unrecognised {
@@ -182,19 +184,19 @@ pub enum InputError {
         limit: u64,
     },
     /// All inputs together are too many.
-    #[error("more than {limit} files are given; verify them in parts")]
+    #[error("more than {limit} files were given; verify them in batches")]
     TooManyFiles {
         /// Most files read.
         limit: usize,
     },
     /// All inputs together are too large.
-    #[error("the input has more than {limit} bytes; verify it in parts")]
+    #[error("the input has more than {limit} bytes; verify it in batches")]
     TooMuch {
         /// Most bytes read.
         limit: u64,
     },
     /// A pack is not a readable archive.
-    #[error("{}: not a readable pack: {source}", path.display())]
+    #[error("{}: not a readable audit pack: {source}", path.display())]
     Pack {
         /// The pack.
         path: PathBuf,
@@ -210,7 +212,7 @@ pub enum InputError {
         fault: PackFault,
     },
     /// The file given with `--cache` is something else, and is not written over.
-    #[error("{}: no cache of verified files: {source}; nothing is written over it", path.display())]
+    #[error("{}: not a cache of verified files: {source}; it will not be overwritten", path.display())]
     Cache {
         /// The file.
         path: PathBuf,
@@ -218,27 +220,25 @@ pub enum InputError {
         source: CacheError,
     },
     /// A cache is of one release.
-    #[error("--cache is for one release, and {found} were given")]
+    #[error("--cache takes one release, but {found} were given")]
     CacheOfSeveral {
         /// Releases among the paths.
         found: usize,
     },
     /// A directory that should have a release has none.
-    #[error("{}: no release is there", path.display())]
+    #[error("{}: no release found", path.display())]
     NoRelease {
         /// The directory.
         path: PathBuf,
     },
     /// A proof for some files came without any.
-    #[error("{}: a proof for single files and no release; name them with --released", path.display())]
+    #[error("{}: this is a proof for individual files, not a release; pass the files with --released", path.display())]
     ProofWithoutFiles {
         /// The directory.
         path: PathBuf,
     },
     /// Files came without a proof, or with several.
-    #[error(
-        "--released takes one proof that `attestry release prove` made, and no release beside it"
-    )]
+    #[error("--released takes one proof from `attestry release prove`, and no release")]
     FilesWithoutProof,
     /// There is no statement in the input.
     #[error("the input has no statement, so there is nothing to verify")]
@@ -257,22 +257,22 @@ pub enum PackFault {
         limit: usize,
     },
     /// Two entries have one name.
-    #[error("the pack has two entries of one name")]
+    #[error("the pack has two entries with the same name")]
     DuplicateName,
     /// Entries share bytes of the archive.
     #[error("entries of the pack overlap")]
     Overlap,
     /// An entry has a name that no pack has: a folder with content, or no UTF-8.
-    #[error("entry {entry} of the pack has a name that no file of a pack has")]
+    #[error("entry {entry} of the pack has a name that is not valid in a pack")]
     Name {
         /// Its number, from zero.
         entry: usize,
     },
     /// Something stands before the archive.
-    #[error("something stands before the first entry of the pack")]
+    #[error("there is data before the first entry of the pack")]
     Prefix,
     /// A file of the submission is compressed, as in no pack.
-    #[error("entry {entry} of the pack is compressed, files of a submission never are")]
+    #[error("entry {entry} of the pack is compressed, but submission files are never compressed")]
     Compressed {
         /// Its number, from zero.
         entry: usize,

@@ -98,8 +98,8 @@ pub enum Shortfall {
     },
     /// The key is said to have ended before the statement was logged, and the service is unknown.
     #[error(
-        "entry {ended} says that the issuer's key ended before this statement at entry {index}, and \
-         nothing among the inputs shows whether the log's service signed that"
+        "entry {ended} says that the issuer's key was revoked before this statement at entry \
+         {index}, but the inputs do not show whether the log's service signed that entry"
     )]
     KeyEndClaimed {
         /// Position of the revocation or rotation.
@@ -119,7 +119,7 @@ pub enum Fault {
     #[error("the signature of the statement does not verify under the key it names")]
     Signature,
     /// A file that goes by the payload's name is another payload.
-    #[error("the payload given has SHA-256 {found}, the statement commits to {required}")]
+    #[error("the payload has SHA-256 {found}, but the statement commits to {required}")]
     PayloadMismatch {
         /// Digest of the file.
         found: Hash,
@@ -127,7 +127,7 @@ pub enum Fault {
         required: Hash,
     },
     /// The payload is the one signed, and breaks the rules of its kind.
-    #[error("the payload is the one that was signed, but not a valid one: {0}")]
+    #[error("the payload is the one that was signed, but it is invalid: {0}")]
     PayloadInvalid(PayloadError),
     /// The payload contradicts the header of its statement.
     #[error("the payload contradicts the header of the statement: {0}")]
@@ -145,7 +145,9 @@ pub enum Fault {
     #[error("the receipt does not verify: {0}")]
     Receipt(ReceiptError),
     /// The statement is addressed to another log than the one that has it.
-    #[error("the statement is addressed to the log {required}, the proof is from the log {found}")]
+    #[error(
+        "the statement is addressed to the log {required}, but the proof is from the log {found}"
+    )]
     WrongAudience {
         /// Origin of the log that has it.
         found: String,
@@ -182,7 +184,9 @@ pub enum Fault {
         index: LeafIndex,
     },
     /// The key was revoked or replaced before the statement was logged.
-    #[error("the issuer's key ended at entry {ended}, before this statement at entry {index}")]
+    #[error(
+        "the issuer's key was revoked at entry {ended}, before this statement at entry {index}"
+    )]
     KeyEnded {
         /// Position of the revocation or rotation.
         ended: LeafIndex,
@@ -190,7 +194,7 @@ pub enum Fault {
         index: LeafIndex,
     },
     /// Only the service makes statements of this type.
-    #[error("only the service key {required} makes statements of this type, not {found}")]
+    #[error("statements of this type must be signed by the service key {required}, not by {found}")]
     NotByService {
         /// Issuer of the statement.
         found: Thumbprint,
@@ -198,14 +202,15 @@ pub enum Fault {
         required: Thumbprint,
     },
     /// The service says what only people say.
-    #[error("the service key {service} signed what only members say")]
+    #[error("the service key {service} signed a statement that only members may sign")]
     NotByMember {
         /// The service key that genesis names.
         service: Thumbprint,
     },
     /// The issuer's key was not enrolled for saying this.
     #[error(
-        "a {kind} is made by {}, and the issuer's key was enrolled at entry {enrolled} as {}",
+        "a {kind} must be signed by {}, but the issuer's key was enrolled at entry {enrolled} as \
+         {}",
         Makers(required),
         Words(found)
     )]
@@ -221,7 +226,7 @@ pub enum Fault {
     },
     /// The reviewer is the contractor.
     #[error(
-        "the reviewer's key, or another of the same holder, speaks as the contractor of this \
+        "the reviewer's key, or another key of the same person, signed as the contractor of this \
          submission at entry {entry}"
     )]
     OwnReview {
@@ -229,15 +234,15 @@ pub enum Fault {
         entry: LeafIndex,
     },
     /// The officer is the holder of the lost key.
-    #[error("the officer's key and the lost key {lost} are of the same holder")]
+    #[error("the officer's key and the lost key {lost} belong to the same person")]
     OwnKeyApproved {
         /// The lost key.
         lost: Thumbprint,
     },
     /// A key that stands in for a lost one attests again what was submitted with that.
     #[error(
-        "the issuer's key replaces the lost key {lost}, which speaks about this submission at entry \
-         {entry}: it may withdraw what was submitted with the lost key, and attest to none of it"
+        "the issuer's key replaces the lost key {lost}, which signed for this submission at \
+         entry {entry}: it may withdraw that key's submissions, but not attest to them"
     )]
     ReplacementAttests {
         /// The lost key.
@@ -396,7 +401,7 @@ impl std::fmt::Display for Anchor {
         write!(f, "it is entry {index} of the log {origin} as of size {size}; ")?;
         match self.checkpoint.quorum() {
             QuorumMet::NotAsked => {
-                f.write_str("no witnesses asked for, the log's own signature counts")
+                f.write_str("no witnesses are required, so the log's own signature is enough")
             }
             QuorumMet::Met { found, required, .. } => {
                 write!(f, "the quorum of witnesses is met ({found} of {required} needed): ")?;

@@ -39,7 +39,7 @@ const HEARD: [ContentType; 4] =
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FollowError {
     /// What was kept is damaged.
-    #[error("what was kept of the log is damaged; begin again without it")]
+    #[error("the state file is damaged; delete it and start again")]
     State,
     /// What was kept cannot be read now.
     #[error("{reason}")]
@@ -48,7 +48,7 @@ pub enum FollowError {
         reason: String,
     },
     /// What was kept is about another log.
-    #[error("what was kept is about the log {found:?}, the checkpoint is of {required:?}")]
+    #[error("the state file is for the log {found:?}, but the checkpoint is from {required:?}")]
     OtherLog {
         /// The log that was followed.
         found: String,
@@ -57,7 +57,8 @@ pub enum FollowError {
     },
     /// The log is shorter than it was.
     #[error(
-        "the log has {found} entries and had {required}: it was cut short, or this is an old copy of it"
+        "the log has {found} entries, but had {required}: it was truncated, or this is an old \
+         copy of it"
     )]
     Shorter {
         /// Its size now.
@@ -67,18 +68,18 @@ pub enum FollowError {
     },
     /// The entries do not give the root of the checkpoint.
     #[error(
-        "the entries that were served do not lead from the log as it was to its checkpoint at size {size}: some were \
-         changed or left out, or there are two histories"
+        "the entries served do not connect the saved state to the checkpoint at size {size}: \
+         some were changed or omitted, or there are two histories"
     )]
     OtherRoot {
         /// The size of the checkpoint.
         size: TreeSize,
     },
     /// What was kept was not held against a checkpoint yet.
-    #[error("what was kept of the log has no checkpoint; run `attestry sync` again")]
+    #[error("the state file has no checkpoint; run `attestry sync` again")]
     NotSettled,
     /// The checkpoint that was kept does not meet the policy.
-    #[error("the checkpoint that the log was followed to: {0}")]
+    #[error("the checkpoint in the state file: {0}")]
     NotTrusted(#[from] TrustError),
     /// An entry is none.
     #[error("entry {index} is not a statement")]
@@ -87,7 +88,7 @@ pub enum FollowError {
         index: LeafIndex,
     },
     /// A published statement is not the service's, or its payload is another.
-    #[error("entry {index} is not what the log's service published")]
+    #[error("entry {index} was not published by the log's service")]
     Payload {
         /// Its position.
         index: LeafIndex,

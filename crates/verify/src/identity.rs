@@ -22,13 +22,13 @@ pub struct LogIdentity {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum GenesisFault {
     /// It is not the first entry.
-    #[error("it is entry {found}, a log begins with entry 0")]
+    #[error("it is entry {found}, but a log starts with entry 0")]
     NotFirst {
         /// Where it is.
         found: LeafIndex,
     },
     /// It names another checkpoint key than the one that signed the checkpoint.
-    #[error("it names the checkpoint key {found}, the checkpoint is signed by {required}")]
+    #[error("it names the checkpoint key {found}, but the checkpoint is signed by {required}")]
     OtherLogKey {
         /// Key it names.
         found: KeyId,

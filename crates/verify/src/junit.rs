@@ -32,7 +32,8 @@ impl Report {
         let failures = cases.iter().filter(|case| case.failure.is_some()).count();
         if !self.verified && failures == 0 {
             let problems = self.summary.other_problems;
-            let reason = format!("{problems} problems beside statements; see the text or --json");
+            let reason =
+                format!("{problems} problems outside statements; see the text or --json output");
             cases.push(case("input", "everything else", Verdict::Failed, reason));
         }
         write(&cases)

@@ -12,9 +12,9 @@ use attestry_verify::release::Progress;
 use attestry_verify::{Arguments, InputError, Report, exit_code, run_showing};
 use clap::Parser;
 
-const EXIT_CODES: &str = "Exit codes: 0 verified, 1 not verified, 2 unusable input or usage";
+const EXIT_CODES: &str = "Exit codes: 0 verified, 1 not verified, 2 invalid input or usage";
 
-/// Verify, offline, what an Attestry log says.
+/// Verify evidence from an Attestry log offline.
 #[derive(Parser)]
 #[command(name = "attestry-verify", version, after_help = EXIT_CODES)]
 struct Command {

@@ -49,7 +49,7 @@ pub(crate) enum PackProblem {
     Index(IndexError),
     #[error(transparent)]
     Contents(PackFault),
-    #[error("pack.cose is missing, or no signature")]
+    #[error("pack.cose is missing, or is not a signature")]
     NoSignature,
     #[error("pack.cose is not the signature of the log's service over pack.json: {0}")]
     Signature(&'static str),
@@ -58,16 +58,20 @@ pub(crate) enum PackProblem {
     #[error("the log's service key is not known: its genesis statement is not proven")]
     NoIdentity,
     #[error(
-        "{path} is no checkpoint of the log, size and root that pack.json names, or is not trusted"
+        "{path} is untrusted, or is not a checkpoint of the log, size and root that pack.json \
+         names"
     )]
     Checkpoint { path: &'static str },
-    #[error("consistency.json does not show that the newest checkpoint continues the first one")]
+    #[error("consistency.json does not prove that the latest checkpoint extends the first one")]
     Consistency,
     #[error(
-        "{path} is not verified as the entry that its name says, in the log and at the size of the pack"
+        "{path} does not verify as the entry that its name indicates, in the pack's log and at \
+         its size"
     )]
     Statement { path: String },
-    #[error("nothing in the pack shows that whoever signed {path} was enrolled, and may say it")]
+    #[error(
+        "the pack does not prove that the signer of {path} was enrolled and authorized to sign it"
+    )]
     Issuer { path: String },
 }
 
@@ -116,14 +120,14 @@ impl ReplayOutcome {
     pub(crate) const fn note(self) -> Option<&'static str> {
         match self {
             Self::NotReplayed => {
-                Some("clearance decisions: not replayed; attestry verify makes them again")
+                Some("clearance decisions: not replayed; attestry verify replays them")
             }
-            Self::Agrees => {
-                Some("clearance decisions: the rules in the pack decide the same again")
+            Self::Agrees => Some("clearance decisions: the rules in the pack reproduce them"),
+            Self::Differs => {
+                Some("clearance decisions: the rules in the pack give different results")
             }
-            Self::Differs => Some("clearance decisions: the rules in the pack decide otherwise"),
             Self::Unreadable => {
-                Some("clearance decisions: not every one can be read, nothing was guessed")
+                Some("clearance decisions: some could not be read, and were not replayed")
             }
             Self::NothingDecided => None,
         }
@@ -298,19 +302,19 @@ impl GivenPack {
         let identity = verifier.identity(&index.origin).ok_or(PackProblem::NoIdentity)?;
         let header = signed.header();
         if header.content_type != ContentType::Pack {
-            return Err(PackProblem::Signature("it is of another type"));
+            return Err(PackProblem::Signature("it has the wrong type"));
         }
         if header.audience != index.origin {
             return Err(PackProblem::Signature("it is for another log"));
         }
         if header.subject != Subject::Submission(index.subject.0) {
-            return Err(PackProblem::Signature("it is about something else"));
+            return Err(PackProblem::Signature("it has a different subject"));
         }
         if signed.payload_digest() != self.index_sha256 {
-            return Err(PackProblem::Signature("it is over another index"));
+            return Err(PackProblem::Signature("it covers a different index"));
         }
         if header.issuer != identity.service_key.thumbprint() {
-            return Err(PackProblem::Signature("it is by another key"));
+            return Err(PackProblem::Signature("it was made with a different key"));
         }
         signed.verify(&identity.service_key).map_err(PackProblem::SignatureInvalid)
     }

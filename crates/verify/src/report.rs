@@ -201,12 +201,13 @@ impl UnmatchedKind {
     pub const fn sentence(self) -> &'static str {
         match self {
             Self::Payload => "a payload that none of the statements commits to",
-            Self::Proof => "a proof that fits none of the statements",
-            Self::Receipt => "a receipt without a statement of the same name beside it",
-            Self::Malformed => "not what its name says, or damaged",
-            Self::Unpacked => "the index of a pack that was unpacked: verify the archive itself",
+            Self::Proof => "a proof that matches none of the statements",
+            Self::Receipt => "a receipt without a statement of the same name next to it",
+            Self::Malformed => "damaged, or not what its name indicates",
+            Self::Unpacked => "the index of an extracted audit pack: verify the archive itself",
             Self::Release => {
-                "makes a release whose files were not looked at: name the directory that has statements/"
+                "a release statement whose files were not checked: pass the directory that \
+                 contains statements/"
             }
         }
     }

@@ -62,19 +62,19 @@ pub struct StampReport {
 /// Why a time stamp does not count.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum StampProblem {
-    #[error("{path} is no part of a time stamp")]
+    #[error("{path} is not part of a timestamp")]
     Odd { path: String },
     #[error("{path} is missing")]
     Missing { path: String },
-    #[error("{path} is no checkpoint of that size by the log that your trust file names")]
+    #[error("{path} is not a checkpoint of that size from the log in your trust policy")]
     Checkpoint { path: String },
-    #[error("{path} does not show that the newest checkpoint continues the one that was stamped")]
+    #[error("{path} does not prove that the latest checkpoint extends the timestamped one")]
     Consistency { path: String },
-    #[error("{path} is the time stamp of another checkpoint than the one beside it")]
+    #[error("{path} is the timestamp of a different checkpoint than the one next to it")]
     OtherCheckpoint { path: String },
-    #[error("{path} is by an authority that you did not pin: {fault}")]
+    #[error("{path} is from an authority that you did not pin: {fault}")]
     NotPinned { path: String, fault: Fault },
-    #[error("{path} is no valid time stamp: {fault}")]
+    #[error("{path} is not a valid timestamp: {fault}")]
     Token { path: String, fault: Fault },
 }
 
@@ -196,23 +196,25 @@ impl TimeReport {
     /// Sentences about it.
     pub(crate) fn notes(&self) -> Vec<String> {
         if self.stamps.is_empty() {
-            return vec!["time: no authority's time stamp is in the pack".to_owned()];
+            return vec!["time: the pack contains no timestamps".to_owned()];
         }
         if !self.judged {
             let stamps = self.stamps.len();
             return vec![format!(
-                "time: not judged ({stamps} in the pack); --timestamp-trust names the certificates \
-                 of time-stamping authorities that you trust"
+                "time: not checked ({stamps} in the pack); pass the certificates of trusted \
+                 timestamp authorities with --timestamp-trust"
             )];
         }
         let bounds = self.stamps.iter().filter_map(|stamp| {
             let (by, authority) = (stamp.existed_by.as_ref()?, stamp.authority.as_ref()?);
             let last = stamp.size.saturating_sub(1);
-            Some(format!("time: everything up to entry {last} existed by {by}, says {authority}"))
+            Some(format!(
+                "time: everything up to entry {last} existed by {by}, according to {authority}"
+            ))
         });
         let mut notes: Vec<String> = bounds.collect();
         if let Some(first) = self.unstamped.first() {
-            notes.push(format!("time: no time stamp covers events from entry {first} on"));
+            notes.push(format!("time: no timestamp covers events from entry {first} on"));
         }
         notes
     }

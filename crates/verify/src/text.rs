@@ -43,7 +43,7 @@ impl Report {
             text.release(release, facts);
         }
         for name in &self.unindexed {
-            let what = "no audit pack: it has no index, so nothing says that it is whole";
+            let what = "not an audit pack: it has no index, so its completeness cannot be checked";
             let what = text.paint(what, YELLOW);
             text.item("Archive", &format!("{}: {what}", plain(name)));
         }
@@ -136,7 +136,7 @@ impl Text {
             (count(|s| s.facts.issuer_key == "vouched"), "by keys you vouch for"),
             (
                 count(|s| s.facts.issuer_key == "not-proven"),
-                "by keys whose enrolment is not proven",
+                "by keys whose enrollment is not proven",
             ),
         ];
         self.item("Issuers", &tally(&issuers));
@@ -145,24 +145,23 @@ impl Text {
 
     fn events(&mut self, report: &Report) {
         let summary = report.summary;
-        let not_proven = "that there are no others is not proven, it takes an index proof";
+        let not_proven = "the absence of others is not proven; that requires an index proof";
         let mut revocations = format!("{} found", summary.revocations);
         if summary.rotations > 0 {
-            let _ = write!(revocations, ", {} by replacement of a key", summary.rotations);
+            let _ = write!(revocations, ", {} by key replacement", summary.rotations);
         }
         if summary.key_end_claims > 0 {
             let claims = summary.key_end_claims;
             let _ = write!(
                 revocations,
-                "; {claims} given, but nothing among the inputs shows that the log's service \
-                 signed that"
+                "; {claims} claimed, but the inputs do not show that the log's service signed them"
             );
         }
         self.item("Revocations", &format!("{revocations}; {not_proven}"));
         let mut withdrawals = format!("{} found", summary.withdrawals);
         if summary.partial_withdrawals > 0 {
             let partial = summary.partial_withdrawals;
-            let _ = write!(withdrawals, ", {partial} of them of some purposes only");
+            let _ = write!(withdrawals, ", {partial} of them for some purposes only");
         }
         self.item("Withdrawals", &format!("{withdrawals}; {not_proven}"));
     }
@@ -208,8 +207,8 @@ impl Text {
             let _ = write!(sizes, ", … {} more", not_proven_to_continue.len() - limit);
         }
         let history = format!(
-            "{}: not proven to be one history: size {size} is not proven to continue size {sizes}; \
-             it takes consistency proofs",
+            "{}: not proven to be one history: size {size} is not proven to extend size {sizes}; \
+             that requires consistency proofs",
             plain(origin)
         );
         let history = self.paint(&history, YELLOW);
@@ -229,10 +228,10 @@ impl Text {
             let names: Vec<_> = names.map(|(name, at)| format!("{} {at}", plain(name))).collect();
             let _ = write!(line, ", witnessed by {}", names.join(", "));
         } else {
-            line.push_str(", no witnesses asked for");
+            line.push_str(", no witnesses required");
         }
         for size in &checkpoint.continues {
-            let _ = write!(line, ", proven to continue size {size}");
+            let _ = write!(line, ", proven to extend size {size}");
         }
         self.item("Checkpoint", &line);
     }
@@ -293,8 +292,8 @@ impl Text {
             self.item("Cache", &cache.sentence());
         }
         let attestations = match release.attestations {
-            Some(count) => format!("{count} statements of contractors verified"),
-            None => "not looked at".to_owned(),
+            Some(count) => format!("{count} contractor statements verified"),
+            None => "not checked".to_owned(),
         };
         self.item("Attested", &attestations);
         if let Some(FactsReport { signed_by_contractor, vouched_by_service, .. }) = facts {
@@ -309,12 +308,13 @@ impl Text {
         let StatusReport { judged_at, as_of, proven, taken_back } = &release.status;
         let status = match proven {
             true if as_of > judged_at => format!(
-                "every member was cleared as of size {judged_at} of the log, which was followed from there to size \
-                 {as_of}"
+                "every member was cleared as of size {judged_at} of the log, which was synced \
+                 from there to size {as_of}"
             ),
             true => format!("every member was cleared as of size {judged_at} of the log"),
             false => format!(
-                "not proven as of size {as_of}: the service judged members as of size {judged_at}"
+                "not proven as of size {as_of}: the service evaluated the members as of size \
+                 {judged_at}"
             ),
         };
         let since = format!("{taken_back} known to be suspended or recalled since");
@@ -329,7 +329,7 @@ impl Text {
         if let Some(proven) = &release.proven_files {
             self.item(
                 "Members",
-                &format!("{}, of which the proof shows single files", release.members),
+                &format!("{}, of which the proof shows individual files", release.members),
             );
             let places = proven.iter().map(|it| plain(&format!("{} is {}", it.file, it.path)));
             return self.list("file", places);
@@ -339,8 +339,8 @@ impl Text {
         self.item(
             "Members",
             &format!(
-                "{members}: {members_read} read{sampled}, {members_left_out} no longer usable and \
-                 not here; {files} files as released, {bytes} bytes"
+                "{members}: {members_read} read{sampled}, {members_left_out} no longer cleared \
+                 and not present; {files} files as released, {bytes} bytes"
             ),
         );
     }
@@ -370,7 +370,7 @@ impl Text {
         }
         if !report.ignored.is_empty() {
             let count = report.ignored.len();
-            self.item("Ignored", &format!("{count} files that are no evidence"));
+            self.item("Ignored", &format!("{count} files that are not evidence"));
             if self.all {
                 self.list("ignored", report.ignored.iter().map(|name| plain(name)));
             }

@@ -8,8 +8,8 @@ use crate::Digest;
 pub enum HistoryError {
     /// A text was edited in place.
     #[error(
-        "the text {set} {version} {locale} is another than before; restore it, and put the change \
-         into a file with a new version"
+        "the text {set} {version} {locale} has changed; restore it, and put the change in a file \
+         with a new version"
     )]
     Changed {
         /// Clause set.
@@ -25,7 +25,7 @@ pub enum HistoryError {
     },
     /// A text was taken out.
     #[error(
-        "the text {set} {version} {locale} is gone; what was signed under it must stay readable"
+        "the text {set} {version} {locale} is missing; texts that were signed must stay available"
     )]
     Gone {
         /// Clause set.

@@ -53,7 +53,7 @@ pub enum CatalogueError {
     #[error("there is no {CATALOGUE_PATH} among the policy files")]
     Missing,
     /// The catalogue file has too many bytes.
-    #[error("{CATALOGUE_PATH} has {found} bytes, at most {limit} are allowed")]
+    #[error("{CATALOGUE_PATH} has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// Bytes found.
         found: usize,
@@ -61,7 +61,7 @@ pub enum CatalogueError {
         limit: usize,
     },
     /// The catalogue file is not UTF-8.
-    #[error("{CATALOGUE_PATH} stops being UTF-8 at byte {valid_up_to}")]
+    #[error("{CATALOGUE_PATH} is not valid UTF-8 at byte {valid_up_to}")]
     NotUtf8 {
         /// Offset of the first byte that is not UTF-8.
         valid_up_to: usize,
@@ -73,7 +73,7 @@ pub enum CatalogueError {
         line: usize,
     },
     /// No texts, or too many.
-    #[error("{CATALOGUE_PATH} names {found} texts, 1 to {limit} are allowed")]
+    #[error("{CATALOGUE_PATH} lists {found} texts; 1 to {limit} are allowed")]
     Count {
         /// Texts found.
         found: usize,
@@ -124,10 +124,10 @@ pub struct ClauseReference<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ClauseError {
     /// The catalogue has no text of this set, version and locale.
-    #[error("the clause text named is not in the catalogue")]
+    #[error("the referenced clause text is not in the catalog")]
     UnknownText,
     /// The text shown was another than the catalogue's.
-    #[error("the text that was shown is not the catalogue's text of that name")]
+    #[error("the text that was shown differs from the catalog's text of that name")]
     WrongDigest {
         /// SHA-256 in the reference.
         found: Digest,
@@ -141,13 +141,13 @@ pub enum ClauseError {
         position: usize,
     },
     /// An answer is to no clause of the text.
-    #[error("answer {} is to a clause that the text does not have", position + 1)]
+    #[error("answer {} refers to a clause that the text does not have", position + 1)]
     UnknownClause {
         /// Position of the answer.
         position: usize,
     },
     /// A clause is answered twice.
-    #[error("answer {} is to a clause that was answered before", position + 1)]
+    #[error("answer {} refers to a clause that is already answered", position + 1)]
     AnsweredTwice {
         /// Position of the later answer.
         position: usize,

@@ -106,7 +106,7 @@ pub struct ResignDecision {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ResignError {
     /// Too many bytes.
-    #[error("{RESIGN_PATH} has {found} bytes, at most {limit} are allowed")]
+    #[error("{RESIGN_PATH} has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// Bytes found.
         found: usize,
@@ -128,7 +128,7 @@ pub enum ResignError {
         message: Box<str>,
     },
     /// Too many decisions.
-    #[error("{RESIGN_PATH} has {found} decisions, at most {limit} are allowed")]
+    #[error("{RESIGN_PATH} has {found} decisions; the limit is {limit}")]
     Count {
         /// Decisions found.
         found: usize,
@@ -136,19 +136,19 @@ pub enum ResignError {
         limit: usize,
     },
     /// The catalogue has no text of this set.
-    #[error("{place}: the catalogue has no text of this set")]
+    #[error("{place}: the catalog has no text of this set")]
     UnknownSet {
         /// Where the set is named.
         place: Place,
     },
     /// The catalogue has no text of this version.
-    #[error("{place}: the catalogue has no text of this set and version")]
+    #[error("{place}: the catalog has no text of this set and version")]
     UnknownVersion {
         /// Where the version is named.
         place: Place,
     },
     /// The version to be signed is not listed after the one that was signed.
-    #[error("{place}: the catalogue does not list this version after the one in `from`")]
+    #[error("{place}: the catalog does not list this version after the one in `from`")]
     NotLater {
         /// Where the version to be signed is named.
         place: Place,
@@ -160,19 +160,19 @@ pub enum ResignError {
         place: Place,
     },
     /// No clause is named, or one twice.
-    #[error("{place}: name at least one clause, and none twice")]
+    #[error("{place}: list at least one clause, without duplicates")]
     Clauses {
         /// Where the clauses are named.
         place: Place,
     },
     /// No answer is named, or one twice.
-    #[error("{place}: name at least one answer, and none twice, or leave `answered` out")]
+    #[error("{place}: list at least one answer, without duplicates, or omit `answered`")]
     Answers {
         /// Where the answers are named.
         place: Place,
     },
     /// The reason is empty or too long.
-    #[error("{place}: a reason has 1 to {limit} bytes")]
+    #[error("{place}: a reason must have 1 to {limit} bytes")]
     Reason {
         /// Where it is given.
         place: Place,
@@ -180,13 +180,13 @@ pub enum ResignError {
         limit: usize,
     },
     /// Not a day.
-    #[error("{place}: a day is written \"YYYY-MM-DD\"")]
+    #[error("{place}: write the date as \"YYYY-MM-DD\"")]
     Date {
         /// Where it is given.
         place: Place,
     },
     /// The same was decided before.
-    #[error("{place}: the decision at {first} says the same")]
+    #[error("{place}: this duplicates the decision at {first}")]
     Repeated {
         /// Where the later decision begins.
         place: Place,

@@ -26,7 +26,7 @@ pub struct ClauseText {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TextError {
     /// Too many bytes.
-    #[error("the file has {found} bytes, at most {limit} are allowed")]
+    #[error("the file has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// Bytes found.
         found: usize,
@@ -34,7 +34,7 @@ pub enum TextError {
         limit: usize,
     },
     /// Not UTF-8.
-    #[error("the file stops being UTF-8 at byte {valid_up_to}")]
+    #[error("the file is not valid UTF-8 at byte {valid_up_to}")]
     NotUtf8 {
         /// Offset of the first byte that is not UTF-8.
         valid_up_to: usize,
@@ -49,13 +49,13 @@ pub enum TextError {
         key: &'static str,
     },
     /// The front matter says something else than the catalogue.
-    #[error("`{key}` in the front matter is not what the catalogue says")]
+    #[error("`{key}` in the front matter does not match the catalog")]
     OtherThanCatalogue {
         /// The key.
         key: &'static str,
     },
     /// A second-level heading is not of the form `## 1. Title {#identifier}`, numbered in order.
-    #[error("line {line} is no heading of the form `## {number}. Title {{#identifier}}`")]
+    #[error("line {line} is not a heading of the form `## {number}. Title {{#identifier}}`")]
     Heading {
         /// Line of the heading.
         line: usize,
@@ -76,7 +76,7 @@ pub enum TextError {
     },
     /// The clauses are not those that the catalogue lists, in that order.
     #[error(
-        "the text has {found} clauses, the catalogue lists {listed}; clause {position} differs"
+        "the text has {found} clauses and the catalog lists {listed}; clause {position} differs"
     )]
     ClausesDiffer {
         /// Clauses in the text.

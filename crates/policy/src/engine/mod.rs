@@ -28,13 +28,13 @@ pub(crate) use slice::Verdict;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum Fault {
     /// The resource is not of the kind that the action is done to.
-    #[error("this action is not done to this kind of thing")]
+    #[error("this action does not apply to this kind of resource")]
     WrongResource,
     /// One key is described twice, differently.
-    #[error("the facts describe one key in two ways")]
+    #[error("the facts describe the same key inconsistently")]
     Contradiction,
     /// The rules' language cannot hold the facts.
-    #[error("the facts cannot be put into the rules' language")]
+    #[error("the facts cannot be expressed in the policy language")]
     Facts,
 }
 

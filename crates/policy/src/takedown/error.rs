@@ -73,7 +73,7 @@ words! {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RulesError {
     /// Too many bytes.
-    #[error("{RULES_PATH} has {found} bytes, at most {limit} are allowed")]
+    #[error("{RULES_PATH} has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// Bytes found.
         found: usize,
@@ -111,7 +111,7 @@ pub enum RulesError {
         what: Named,
     },
     /// A name that is not made of lower-case letters, digits and hyphens, or is too long.
-    #[error("{place}: a name has 1 to {limit} lower-case letters, digits and hyphens")]
+    #[error("{place}: a name must have 1 to {limit} lower-case letters, digits and hyphens")]
     Name {
         /// Where it is.
         place: Place,
@@ -119,7 +119,7 @@ pub enum RulesError {
         limit: usize,
     },
     /// A text that is empty or too long.
-    #[error("{place}: a text has 1 to {limit} bytes")]
+    #[error("{place}: a text must have 1 to {limit} bytes")]
     Text {
         /// Where it is.
         place: Place,
@@ -127,7 +127,7 @@ pub enum RulesError {
         limit: usize,
     },
     /// The same again: a name, a word in a list, or a transition that the same actor could take.
-    #[error("{place}: this repeats what was said before")]
+    #[error("{place}: this duplicates an earlier entry")]
     Repeated {
         /// Where the later one is.
         place: Place,
@@ -139,7 +139,7 @@ pub enum RulesError {
         place: Place,
     },
     /// A time of no length, or of too much.
-    #[error("{place}: a time has 1 to {limit} of its unit")]
+    #[error("{place}: a period must be 1 to {limit} of its unit")]
     Length {
         /// Where it is given.
         place: Place,
@@ -153,37 +153,42 @@ pub enum RulesError {
         place: Place,
     },
     /// Business days are counted by a calendar that is always open.
-    #[error("{place}: business days need a calendar with days without business")]
+    #[error("{place}: business days need a calendar with weekends or holidays")]
     NeverClosed {
         /// Where the calendar is named.
         place: Place,
     },
     /// Offsets from UTC that are none, or west of each other the wrong way round.
-    #[error("{place}: offsets are minutes from -720 to 840, offset_west not above offset_east")]
+    #[error(
+        "{place}: offsets must be minutes from -720 to 840, and offset_west must not exceed \
+         offset_east"
+    )]
     Offset {
         /// Where the western one is given.
         place: Place,
     },
     /// A time that ends in a state in which it starts, or that no case on this ground can end.
-    #[error("{place}: a case on this ground never comes from a start of this time to an end of it")]
+    #[error(
+        "{place}: a case on this ground can never get from the start of this deadline to its end"
+    )]
     NeverEnds {
         /// Where the time begins.
         place: Place,
     },
     /// Choices for a field that is not chosen, or none for one that is.
-    #[error("{place}: choices belong to fields that are chosen from a list, and only to those")]
+    #[error("{place}: choice fields must have choices, and other fields must not")]
     Choices {
         /// Where the field begins.
         place: Place,
     },
     /// A form asks for a field that has no title.
-    #[error("{place}: this field has no [[field]] that says what is asked")]
+    #[error("{place}: this field has no [[field]] that defines it")]
     FieldUntitled {
         /// Where the field is named.
         place: Place,
     },
     /// Reasons without `reason-code` among the needs, or the other way round.
-    #[error("{place}: a transition lists reasons exactly if it needs a reason-code")]
+    #[error("{place}: a transition must list reasons if and only if it needs a reason-code")]
     ReasonsWithoutNeed {
         /// Where the transition begins.
         place: Place,
@@ -207,25 +212,25 @@ pub enum RulesError {
         ground: Place,
     },
     /// A transition from a state to itself, or into the beginning.
-    #[error("{place}: a transition leads from one state to another")]
+    #[error("{place}: a transition must lead to a different state")]
     SameState {
         /// Where the transition begins.
         place: Place,
     },
     /// A case that begins elsewhere than in `received`.
-    #[error("{place}: a case begins in \"received\", and nothing leads back there")]
+    #[error("{place}: a case must start in \"received\", and no transition may lead back there")]
     Beginning {
         /// Where the transition begins.
         place: Place,
     },
     /// A transition out of a final state that neither looks at the case again nor objects.
-    #[error("{place}: nothing leads out of a final state but \"reopened\" and \"countered\"")]
+    #[error("{place}: only \"reopened\" and \"countered\" may follow a final state")]
     OutOfFinal {
         /// Where the transition begins.
         place: Place,
     },
     /// A decision that somebody else than the deciders takes.
-    #[error("{place}: an outcome is for \"deciders\" alone")]
+    #[error("{place}: only \"deciders\" may set an outcome")]
     OutcomeByOthers {
         /// Where the transition begins.
         place: Place,
@@ -247,13 +252,13 @@ pub enum RulesError {
         place: Place,
     },
     /// Content said to be destroyed though nobody looked.
-    #[error("{place}: out of \"remediating\" only with the need \"erased\"")]
+    #[error("{place}: leaving \"remediating\" requires the need \"erased\"")]
     DestructionUnproven {
         /// Where the transition begins.
         place: Place,
     },
     /// Content brought back that may be gone.
-    #[error("{place}: into \"restored\" only with the need \"content-kept\"")]
+    #[error("{place}: entering \"restored\" requires the need \"content-kept\"")]
     RestoredUnchecked {
         /// Where the transition begins.
         place: Place,

@@ -58,14 +58,14 @@ impl FieldText {
             return None;
         }
         Some(match self.field.kind() {
-            FieldKind::Email => "write an e-mail address".into(),
-            FieldKind::Date => "write the day such as 2026-03-01".into(),
-            FieldKind::Agreement => format!("write {AGREED:?} to agree: {}", self.asks),
+            FieldKind::Email => "enter an e-mail address".into(),
+            FieldKind::Date => "enter a date like 2026-03-01".into(),
+            FieldKind::Agreement => format!("enter {AGREED:?} to agree: {}", self.asks),
             FieldKind::Choice => {
                 let words: Vec<&str> = self.choices.iter().map(|(word, _)| &**word).collect();
                 format!("choose one of: {}", words.join(", "))
             }
-            FieldKind::Line | FieldKind::Text | FieldKind::File => "write one line".into(),
+            FieldKind::Line | FieldKind::Text | FieldKind::File => "enter a single line".into(),
         })
     }
 }

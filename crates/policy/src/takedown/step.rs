@@ -193,32 +193,60 @@ impl fmt::Display for StepRefused {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}; ", self.why)?;
         if self.next.is_empty() {
-            return f.write_str("no step is possible from here");
+            return f.write_str("no further step is possible");
         }
-        write!(f, "possible from here: {}", list(&self.next))
+        write!(f, "possible next states: {}", list(&self.next))
     }
 }
 
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let state = |from: Option<State>| from.map_or("the beginning", State::as_str);
+        let state = |from: Option<State>| from.map_or("the start", State::as_str);
         match self {
             Self::NoTransition { from, to } => {
-                write!(f, "nothing leads from {} to {to}", state(*from))
+                write!(f, "a case cannot move from {} to {to}", state(*from))
             }
             Self::NotOnGround { from, to } => {
-                write!(f, "on this ground nothing leads from {} to {to}", state(*from))
+                write!(f, "on this ground, a case cannot move from {} to {to}", state(*from))
             }
-            Self::WrongActor { required } => write!(f, "this step is for {}", list(required)),
-            Self::Party => f.write_str("whoever has a part in the case takes no step in it"),
-            Self::Missing { needs } => write!(f, "missing: {}", list(needs)),
+            Self::WrongActor { required } => {
+                write!(f, "this step can be taken only by: {}", list(required))
+            }
+            Self::Party => f.write_str("an officer who is a party to the case cannot act on it"),
+            Self::Missing { needs } => {
+                let needs = needs.iter().map(|need| format!("{} ({need})", requirement(*need)));
+                write!(f, "this step requires {}", list(&needs.collect::<Vec<_>>()))
+            }
             Self::WrongReason { allowed } if allowed.is_empty() => {
-                f.write_str("no reason is given for this step")
+                f.write_str("this step takes no reason code")
             }
             Self::WrongReason { allowed } => {
-                write!(f, "the reason of this step is one of {}", list(allowed))
+                write!(f, "the reason code for this step must be one of: {}", list(allowed))
             }
         }
+    }
+}
+
+/// What a need asks for, as the object of "this step requires".
+const fn requirement(need: Need) -> &'static str {
+    match need {
+        Need::ReasonCode => "a reason code",
+        Need::Ground => "a ground",
+        Need::Notice => "a complete notice",
+        Need::Acknowledgement => "proof that receipt was acknowledged",
+        Need::Question => "a question for the claimant",
+        Need::Answer => "the claimant's answer",
+        Need::Concerned => "a list of the affected content",
+        Need::Locked => "the affected content to be quarantined",
+        Need::Evidence => "evidence",
+        Need::StatementOfReasons => "a statement of reasons",
+        Need::SecondOfficer => "approval by a second legal officer",
+        Need::NoHold => "the content to be free of legal holds",
+        Need::WaitingTimeOver => "the waiting period to have ended",
+        Need::Erased => "the erasure to be complete",
+        Need::ContentKept => "the content to still exist",
+        Need::RecipientsSettled => "every recipient to have confirmed deletion or been escalated",
+        Need::CounterNotice => "a complete counter-notice",
     }
 }
 

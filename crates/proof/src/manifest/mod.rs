@@ -72,7 +72,7 @@ pub enum ManifestError {
         source: RecordError,
     },
     /// Two files have one path, or paths that some file systems hold to be one.
-    #[error("files {first} and {second} of the list have the same path, capitals aside")]
+    #[error("files {first} and {second} of the list have the same path, ignoring case")]
     DuplicatePath {
         /// Position of one file.
         first: usize,

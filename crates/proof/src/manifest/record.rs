@@ -68,7 +68,7 @@ pub enum PathError {
     #[error("the path has a segment . or ..")]
     DotSegment,
     /// The path is not in Unicode normalisation form C.
-    #[error("the path is not in Unicode normalisation form C")]
+    #[error("the path is not in Unicode normalization form C")]
     NotNormalized,
 }
 

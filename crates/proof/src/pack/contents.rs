@@ -72,14 +72,15 @@ pub enum PackFault {
         index: u64,
     },
     /// A file that is derived from others is not what follows from them.
-    #[error("{path} is not what follows from the statements")]
+    #[error("{path} does not match the statements")]
     Derived {
         /// The file.
         path: &'static str,
     },
     /// Somebody who is shown everything is not shown this.
     #[error(
-        "custody.json: the payload of entry {index} is withheld from a reader who is shown all"
+        "custody.json: the payload of entry {index} is withheld from a reader who is entitled to \
+         all payloads"
     )]
     Withheld {
         /// Position.
@@ -115,13 +116,13 @@ pub enum PackFault {
         path: String,
     },
     /// Nothing here shows that content was destroyed by a decision that another officer agreed to.
-    #[error("the order to erase at entry {index} rests on no decision with an approval of it")]
+    #[error("the erasure order at entry {index} is not based on an approved decision")]
     Unapproved {
         /// Position of the order.
         index: u64,
     },
     /// Whoever decided that content is destroyed agreed to it as well.
-    #[error("the order to erase at entry {index} was decided and approved by one officer")]
+    #[error("the erasure order at entry {index} was decided and approved by the same officer")]
     OneOfficer {
         /// Position of the order.
         index: u64,

@@ -108,7 +108,7 @@ pub struct PackFile {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IndexError {
     /// There is none.
-    #[error("there is no index, and what is there belongs into a pack")]
+    #[error("there is no index, but the files belong to an audit pack")]
     Missing,
     /// It is longer than the limit; nothing was decoded.
     #[error("the index has {found} bytes, the limit is {limit}")]
@@ -138,7 +138,7 @@ pub enum IndexError {
         limit: usize,
     },
     /// A path is not one that a pack may have.
-    #[error("the index names {path:?}, which is no path of a pack")]
+    #[error("the index names {path:?}, which is not a valid path in a pack")]
     Path {
         /// The path.
         path: String,

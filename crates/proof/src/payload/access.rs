@@ -108,13 +108,13 @@ impl RecordBody for Access {
 
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Submission", self.subject);
-        summary.add("Access by the key", self.by);
-        summary.add("Act", self.act);
+        summary.add("Accessed by the key", self.by);
+        summary.add("Action", self.act);
         summary.add("Object", self.object);
         summary.add("Purpose", self.purpose);
         summary.add_some("Note", self.note.as_ref());
         summary.add("Accessed at", self.accessed_at);
-        summary.add("Signed in by", self.session);
+        summary.add("Signed in with", self.session);
     }
 }
 

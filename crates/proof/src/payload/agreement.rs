@@ -60,16 +60,16 @@ impl RecordBody for Agreement {
     }
 
     fn summarize(&self, summary: &mut Summary) {
-        summary.add("Number of the program", self.subject);
+        summary.add("Program ID", self.subject);
         summary.add("Program", &self.program);
-        summary.add("Version of its agreement", self.version);
+        summary.add("Agreement version", self.version);
         if let Some(recipient) = self.recipient {
             summary.add("Only for the key", recipient);
         }
         match (self.text, self.recipient) {
             (Some(text), _) => summary.add("Text SHA-256", text),
-            (None, Some(_)) => summary.add("Text SHA-256", "none: that of the program counts"),
-            (None, None) => summary.add("Text SHA-256", "none: nothing has to be accepted"),
+            (None, Some(_)) => summary.add("Text SHA-256", "none: the program's agreement applies"),
+            (None, None) => summary.add("Text SHA-256", "none: no agreement is required"),
         }
         summary.add("Set by the key", self.by);
         summary.add("Set at", self.set_at);
@@ -88,9 +88,9 @@ impl OfficialBody for AgreementAccepted {
     }
 
     fn summarize(&self, summary: &mut Summary) {
-        summary.add("Number of the program", self.subject);
+        summary.add("Program ID", self.subject);
         summary.add("Program", &self.program);
-        summary.add("Version of its agreement", self.version);
+        summary.add("Agreement version", self.version);
         summary.add("Text SHA-256", self.text);
     }
 }

@@ -156,7 +156,7 @@ impl ClearanceFacts {
     pub(super) fn summarize(&self, summary: &mut Summary) {
         summary.add("Fact, purpose", self.purpose);
         summary.add("Fact, clearance policy", &self.clearance_policy);
-        summary.add("Fact, most risk allowed", &self.allowed_risk);
+        summary.add("Fact, maximum residual risk", &self.allowed_risk);
         match &self.attestations {
             Recorded::Redacted => summary.add("Fact, statements", "redacted"),
             Recorded::Known(attestations) => {
@@ -172,7 +172,7 @@ impl ClearanceFacts {
         }
         add_optional(summary, "Fact, scan", &self.scan, "none");
         add_optional(summary, "Fact, review", &self.review, "none");
-        add_optional(summary, "Fact, holds", &self.holds, "not known");
+        add_optional(summary, "Fact, legal holds", &self.holds, "not known");
         add_optional(summary, "Fact, open cases", &self.open_cases, "not known");
     }
 }

@@ -185,7 +185,7 @@ impl OfficialBody for ReleaseReceived {
 
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Release", self.release);
-        summary.add("Made by the statement", self.stated);
+        summary.add("Created by the statement", self.stated);
         summary.add("Members verified", self.members);
         summary.add("Files verified", self.files);
         summary.add("As of log size", self.as_of);
@@ -209,16 +209,16 @@ impl OfficialBody for PurgeConfirmed {
 
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Release", self.release);
-        summary.add("Made by the statement", self.stated);
+        summary.add("Created by the statement", self.stated);
         summary.add_some("Case", self.case.as_ref());
         match &self.removed {
-            Removed::Submissions(named) => summary.add_each("Removed submission", named),
-            Removed::List(list) => summary.add("Removed submissions", list),
+            Removed::Submissions(named) => summary.add_each("Deleted submission", named),
+            Removed::List(list) => summary.add("Deleted submissions", list),
         }
         summary.add("Other copies", &self.copies);
         summary.add("Backups", &self.backups);
-        summary.add("Made from them", &self.derived);
-        summary.add("Removed at", self.purged_at);
+        summary.add("Derived data", &self.derived);
+        summary.add("Deleted at", self.purged_at);
     }
 }
 
@@ -238,7 +238,7 @@ impl OfficialBody for Use {
 
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Release", self.release);
-        summary.add("Made by the statement", self.stated);
+        summary.add("Created by the statement", self.stated);
         summary.add("Run", &self.run);
         summary.add("Kind of run", self.kind);
         summary.add("Model", &self.model);

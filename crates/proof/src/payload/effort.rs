@@ -191,7 +191,7 @@ impl AttestationBody for Effort {
         summary.add("Occupation", &self.occupation);
         summary.add("Seniority", self.seniority);
         summary.add("Minutes spent", self.minutes);
-        summary.add("Basis of the time", self.basis);
+        summary.add("Basis of the time estimate", self.basis);
         summary.add("Days of the effort", self.period);
         summary.add_each("Evidence", &self.evidence);
         summary.add("Done on the job", self.on_the_job);

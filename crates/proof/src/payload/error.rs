@@ -10,7 +10,7 @@ use super::kind::StatementKind;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PayloadError {
     /// More bytes than a payload may have; nothing was decoded.
-    #[error("a payload has at most {limit} bytes, this one has {found}")]
+    #[error("the payload has {found} bytes; the limit is {limit}")]
     TooLarge {
         /// Bytes given.
         found: usize,
@@ -18,7 +18,7 @@ pub enum PayloadError {
         limit: usize,
     },
     /// The bytes are not UTF-8.
-    #[error("the payload stops being UTF-8 at byte {valid_up_to}")]
+    #[error("the payload is not valid UTF-8 at byte {valid_up_to}")]
     NotUtf8 {
         /// Offset of the first byte that is not UTF-8.
         valid_up_to: usize,
@@ -53,7 +53,7 @@ pub enum PayloadError {
         required: u32,
     },
     /// The text means the same as an accepted payload but hides or respells part of it.
-    #[error("the payload spells a value in a form that a reader would not be shown")]
+    #[error("the payload encodes a value in a form that differs from what a reader would see")]
     Respelled,
     /// A field breaks a rule of its own.
     #[error("`{field}` {problem}")]
@@ -109,13 +109,13 @@ pub enum FieldProblem {
         max: u64,
     },
     /// The same element twice where each may come once.
-    #[error("names the same thing twice")]
+    #[error("contains a duplicate")]
     Repeated,
     /// Elements out of their order, or one twice.
-    #[error("is not in its order, or names the same thing twice")]
+    #[error("is out of order, or contains a duplicate")]
     Unsorted,
     /// An element that must be there is not.
-    #[error("leaves out something that has to be answered")]
+    #[error("omits a required answer")]
     Incomplete,
     /// Required here, given what other fields say.
     #[error("is required here")]
@@ -136,7 +136,7 @@ pub enum FieldProblem {
     #[error("contradicts another field of the payload")]
     Contradiction,
     /// Consent that must be given for the statement to mean anything was not.
-    #[error("has to be agreed to")]
+    #[error("must be agreed to")]
     NotAgreed,
 }
 

@@ -117,7 +117,7 @@ impl OfficialBody for Hold {
     }
 
     fn summarize(&self, summary: &mut Summary) {
-        summary.add("Hold", self.hold);
+        summary.add("Legal hold", self.hold);
         summary.add("Program", &self.program);
         summary.add("Covers", &self.scope);
         summary.add_each("Held submission", self.scope.submissions());
@@ -139,7 +139,7 @@ impl OfficialBody for HoldAcknowledged {
     }
 
     fn summarize(&self, summary: &mut Summary) {
-        summary.add("Hold", self.hold);
+        summary.add("Legal hold", self.hold);
         summary.add("Placed by the statement", self.placed);
         summary.add_some("Note", self.note.as_ref());
     }
@@ -157,7 +157,7 @@ impl OfficialBody for HoldRelease {
     }
 
     fn summarize(&self, summary: &mut Summary) {
-        summary.add("Hold", self.hold);
+        summary.add("Legal hold", self.hold);
         summary.add("Reason for the release", &self.reason);
     }
 }

@@ -87,12 +87,9 @@ impl OfficialBody for KeyApproval {
         summary.add("Lost key", self.lost);
         summary.add("Replaced by the key", self.replacement);
         summary.add("Program", &self.program);
-        summary.add("Identity shown", self.identity_proof.method);
+        summary.add("Identity verified by", self.identity_proof.method);
         summary.add_each("Document seen", &self.identity_proof.documents_seen);
-        summary.add("Identity shown on", self.identity_proof.date);
-        summary.add_bool(
-            "The officer is another person than the holder",
-            self.officer_is_another_person,
-        );
+        summary.add("Identity verified on", self.identity_proof.date);
+        summary.add_bool("The officer is not the key's holder", self.officer_is_another_person);
     }
 }

@@ -197,7 +197,7 @@ impl AttestationBody for OwnWork {
         summary.add("Role", &self.role);
         summary.add("Owner", &self.ownership);
         summary.add("Work for hire", self.work_for_hire);
-        summary.add_each("Licence", &self.licence_chain);
+        summary.add_each("License", &self.licence_chain);
         summary.add_each("Third-party content", &self.third_party_content);
         match &self.ai_assistance {
             AiAssistance::None => summary.add("AI assistance", "none"),

@@ -241,7 +241,7 @@ impl AttestationBody for RedactionCheck {
                 summary.add("Scan report SHA-256", report_sha256);
                 summary.add("Scan rules SHA-256", rules_sha256);
             }
-            Scan::Manual(how) => summary.add("Searched by reading", how),
+            Scan::Manual(how) => summary.add("Checked manually", how),
         }
         summary.add_each("Removed", &self.removed);
         summary.add_each("Hidden channel", &self.hidden_channels);

@@ -57,10 +57,10 @@ impl PublicBody for Release {
         summary.add("Name", &self.name);
         summary.add("Version", &self.version);
         summary.add("Cleared for", self.purpose);
-        summary.add_some("Release before it", self.previous.as_ref());
+        summary.add_some("Previous release", self.previous.as_ref());
         summary.add("Members", self.count);
         summary.add("Commitment", self.commitment);
-        summary.add("Judged as of log size", self.judged_at);
+        summary.add("Evaluated as of log size", self.judged_at);
         summary.add("Created at", self.created_at);
     }
 }

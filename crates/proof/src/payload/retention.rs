@@ -46,11 +46,11 @@ impl RecordBody for Retention {
     }
 
     fn summarize(&self, summary: &mut Summary) {
-        summary.add("Number of the program", self.subject);
+        summary.add("Program ID", self.subject);
         summary.add("Program", &self.program);
         match self.days {
-            Some(days) => summary.add("Days for which content is kept", days),
-            None => summary.add("Days for which content is kept", "no time is set"),
+            Some(days) => summary.add("Retention period in days", days),
+            None => summary.add("Retention period in days", "no time is set"),
         }
         summary.add("Set by the key", self.by);
         summary.add("Set at", self.set_at);

@@ -151,7 +151,7 @@ impl OfficialBody for Review {
         // Its other fields can have one value only.
         summary.add("Submission", self.subject);
         summary.add_each("Waived by the legal officer", &self.accepted_findings);
-        summary.add_each("Rests on the statement", &self.rests_on);
+        summary.add_each("Based on the statement", &self.rests_on);
     }
 
     fn summarize(&self, summary: &mut Summary) {
@@ -160,7 +160,7 @@ impl OfficialBody for Review {
         summary.add_bool("Redaction check countersigned", self.redaction_countersigned);
         summary.add_each("Reason for sending back", &self.reasons);
         summary.add_each("Finding accepted by the reviewer", &self.accepted_findings);
-        summary.add_each("Rests on the statement", &self.rests_on);
+        summary.add_each("Based on the statement", &self.rests_on);
     }
 }
 

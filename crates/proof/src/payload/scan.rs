@@ -113,7 +113,7 @@ impl RecordBody for Scan {
         summary.add("Submission", self.subject);
         summary.add_each("Manifest", &self.manifests);
         summary.add("Scanned with", &self.tool);
-        summary.add_some("Pictures read by", self.picture_reader.as_ref());
+        summary.add_some("Images read by", self.picture_reader.as_ref());
         summary.add("Scan rules SHA-256", self.rules_sha256);
         summary.add("Scan report SHA-256", self.report_sha256);
         summary.add("Compared with entry", self.compared_with);

@@ -126,7 +126,7 @@ impl AttestationBody for TaskAuthority {
         match &self.right_to_share {
             ShareRight::Author => summary.add("Right to share", "author"),
             ShareRight::Permission(grant) => summary.add("Permission to share", grant),
-            ShareRight::Licence(which) => summary.add("Licence to share", which),
+            ShareRight::Licence(which) => summary.add("License to share", which),
             ShareRight::Other(ground) => summary.add("Other right to share", ground),
             ShareRight::NoneKnown => summary.add("Right to share", "none-known"),
         }

@@ -17,7 +17,7 @@ pub enum ValueError {
     #[error("the text is empty")]
     Empty,
     /// Longer than the field allows.
-    #[error("the text has {found} characters, at most {limit} are allowed")]
+    #[error("the text has {found} characters; the limit is {limit}")]
     TooLong {
         /// Characters given.
         found: usize,
@@ -28,7 +28,7 @@ pub enum ValueError {
     #[error("the text starts or ends with a space")]
     Untrimmed,
     /// A control character, or one that changes how other characters are shown.
-    #[error("the text holds a character that is invisible or reorders others")]
+    #[error("the text contains an invisible or bidirectional control character")]
     Unprintable,
     /// Not of the required form.
     #[error("expected {required}")]

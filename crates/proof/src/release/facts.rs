@@ -134,7 +134,7 @@ impl Facts {
                 summary.add("Occupation code", format_args!("{scheme} {occupation}"));
                 summary.add("Seniority", seniority);
                 summary.add("Minutes spent", minutes);
-                summary.add("Basis of the time", basis);
+                summary.add("Basis of the time estimate", basis);
                 summary.add("Done on the job", on_the_job);
             }
         }

@@ -47,7 +47,7 @@ pub enum MemberError {
         required: usize,
     },
     /// The line is not spelled as a member is.
-    #[error("the line is not the one spelling of a member from byte {at} on")]
+    #[error("the line is not in canonical form from byte {at} on")]
     Spelling {
         /// First byte of the part that differs, from zero.
         at: usize,

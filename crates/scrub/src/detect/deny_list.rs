@@ -25,7 +25,7 @@ const OVERLAP_BYTES: usize = 4096;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DenyListError {
     /// It has too many terms.
-    #[error("the deny-list has {found} terms, at most {limit} are allowed")]
+    #[error("the deny list has {found} terms; the limit is {limit}")]
     TooMany {
         /// Terms found.
         found: usize,
@@ -33,7 +33,7 @@ pub enum DenyListError {
         limit: usize,
     },
     /// A term is too short or too long to be looked for.
-    #[error("term {at} of the deny-list has {found} letters and digits; 2 to 128 are allowed")]
+    #[error("term {at} of the deny list has {found} letters and digits; 2 to 128 are allowed")]
     Length {
         /// Position of the term, counted from 0.
         at: usize,

@@ -66,10 +66,10 @@ impl Report {
             let _ = write!(categories, "<tr><td>{}</td><td>{count}</td></tr>", escape(&name));
         }
         let verdict = match (self.counts.findings, not_read) {
-            (0, 0) => "Nothing was found, and everything was read.",
-            (_, 0) => "Everything was read. Look at what was found below.",
-            (0, _) => "Nothing was found, but some content could not be read.",
-            _ => "Look at what was found below, and at what could not be read.",
+            (0, 0) => "No findings. All content was scanned.",
+            (_, 0) => "All content was scanned. Review the findings below.",
+            (0, _) => "No findings, but some content could not be read.",
+            _ => "Review the findings below, and the content that could not be read.",
         };
         let list = self.deny_list_digest.as_deref().unwrap_or("none");
         let fields = [
@@ -120,12 +120,12 @@ impl Report {
                 "why": match entry.count {
                     1 => format!("Not read ({}): {}", word(&entry.kind), meaning(&reason)),
                     count => format!(
-                        "{count} more that were not read and are not listed one by one: {}",
+                        "{count} more items were not read and are not listed individually: {}",
                         meaning(&reason)
                     ),
                 },
                 "count": entry.count,
-                "what": "Open it and look for yourself, or take it out; then say why it may stay.",
+                "what": "Check it manually and accept it with a reason, or remove it.",
             })
         });
         let not_read: Vec<Value> = not_read.collect();
@@ -134,7 +134,7 @@ impl Report {
                 "file": file_of(&entry.path),
                 "kind": match entry.count {
                     1 => word(&entry.kind),
-                    count => format!("{} ({count} more, not listed one by one)", word(&entry.kind)),
+                    count => format!("{} ({count} more, not listed individually)", word(&entry.kind)),
                 },
                 "bytes": entry.bytes,
                 "encoding": entry.encoding.map(crate::report::Encoding::name),
@@ -166,20 +166,20 @@ fn word(value: &impl serde::Serialize) -> String {
 #[must_use]
 pub fn meaning(reason: &str) -> String {
     let known = match reason {
-        "no-reader" => "there is no reader for this kind of file.",
-        "unknown-kind" => "what it is could not be told.",
-        "encrypted" => "it needs a password.",
-        "broken" => "it is damaged or ends too early; what comes before was searched.",
-        "unknown-compression" => "its compression is not known.",
-        "too-deep" => "files are packed into each other too deeply.",
+        "no-reader" => "this file type is not supported.",
+        "unknown-kind" => "its file type could not be determined.",
+        "encrypted" => "it is password-protected.",
+        "broken" => "it is damaged or truncated; the readable part was scanned.",
+        "unknown-compression" => "its compression method is not supported.",
+        "too-deep" => "archives are nested too deeply.",
         "too-large" => "it is too large.",
-        "ratio" => "it unpacks to far more than it takes; probably a bomb.",
+        "ratio" => "its compression ratio is too high; it may be a decompression bomb.",
         "too-many-entries" => "it has too many entries.",
-        "total-too-large" => "all unpacked content together is too large.",
-        "too-many-findings" => "there are more findings than a report holds.",
-        "empty" => "it has no content.",
-        "link" => "it is a link to something else, which was not followed.",
-        "unreadable" => "the system did not let it be read.",
+        "total-too-large" => "the total extracted content is too large.",
+        "too-many-findings" => "there are more findings than a report can hold.",
+        "empty" => "it is empty.",
+        "link" => "it is a link, which was not followed.",
+        "unreadable" => "the operating system could not read it.",
         other => return format!("{}.", other.replace('-', " ")),
     };
     known.to_owned()

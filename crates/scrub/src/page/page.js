@@ -29,7 +29,7 @@
     const done = items.filter((item) => isDone(item.id)).length;
     $('bar').max = Math.max(items.length, 1);
     $('bar').value = done;
-    $('done').textContent = `${done} of ${items.length} dealt with`;
+    $('done').textContent = `${done} of ${items.length} resolved`;
   };
   const decide = (id, state, reason) => {
     if (state === 'open') delete decided[id]; else decided[id] = { state, reason };
@@ -41,7 +41,7 @@
   const control = (item, row) => {
     const box = make('div', 'decide');
     const select = make('select');
-    select.setAttribute('aria-label', `Decision about ${item.rule} in ${item.file}`);
+    select.setAttribute('aria-label', `Decision for ${item.why} in ${item.file}`);
     for (const [value, text] of [['open', 'Open'], ['fixed', 'Fixed in the file'], ['accepted', 'Accepted, because …']]) {
       const option = make('option', '', text);
       option.value = value;
@@ -70,18 +70,17 @@
     const row = make('article', 'item');
     const head = make('div', 'head');
     head.append(make('span', 'pill ' + item.severity, item.category === 'not-read' ? 'not read' : item.severity));
-    head.append(make('strong', '', item.rule));
+    head.append(make('strong', '', item.why));
     if (item.excerpt) head.append(make('code', '', item.excerpt));
     if (item.count > 1) head.append(make('span', 'soft', '× ' + item.count));
     head.append(make('span', 'state'));
     row.append(head);
     row.append(make('p', 'soft', [item.place, item.channel.replaceAll('-', ' ')].filter(Boolean).join(' · ')));
-    row.append(make('p', '', item.why));
     const what = make('p');
     what.append(make('b', '', 'What to do: '), item.what);
     row.append(what);
     const [box, refresh] = control(item, row);
-    row.append(box, make('p', 'id', item.id));
+    row.append(box, make('p', 'id', `${item.rule} · ${item.id}`));
     refresh();
     return row;
   };

@@ -37,7 +37,7 @@ impl std::error::Error for RuleError {}
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Trouble {
     /// The file has too many bytes.
-    #[error("{found} bytes, at most {limit} are allowed")]
+    #[error("{found} bytes; the limit is {limit}")]
     TooLarge {
         /// Bytes found.
         found: usize,
@@ -45,7 +45,7 @@ pub enum Trouble {
         limit: usize,
     },
     /// There are too many rules.
-    #[error("{found} rules, at most {limit} are allowed")]
+    #[error("{found} rules; the limit is {limit}")]
     TooMany {
         /// Rules found.
         found: usize,
@@ -59,10 +59,10 @@ pub enum Trouble {
         message: Box<str>,
     },
     /// Two rules have the same id.
-    #[error("the id is used twice")]
+    #[error("the ID is used twice")]
     SameId,
     /// An id has other characters than small letters, digits, `-` and `.`.
-    #[error("an id has small letters, digits, '-' and '.' only")]
+    #[error("an ID may contain only lower-case letters, digits, '-' and '.'")]
     Id,
     /// Neither the rule nor the defaults of its file give this.
     #[error("{field} is missing")]
@@ -71,13 +71,13 @@ pub enum Trouble {
         field: &'static str,
     },
     /// The pattern does not compile.
-    #[error("the pattern is refused: {message}")]
+    #[error("the pattern is invalid: {message}")]
     Pattern {
         /// What the compiler says.
         message: Box<str>,
     },
     /// The pattern can match nothing at all.
-    #[error("the pattern matches the empty text")]
+    #[error("the pattern matches the empty string")]
     MatchesEmpty,
     /// There is no checksum of this name.
     #[error("there is no checksum {name}")]
@@ -92,7 +92,7 @@ pub enum Trouble {
         name: Box<str>,
     },
     /// A rule needs anchors, or digits as trigger.
-    #[error("give anchors, or trigger = \"digits\", and not both")]
+    #[error("set either anchors or trigger = \"digits\", but not both")]
     Trigger,
     /// Anchors and context words have at least one character and no more than 64.
     #[error("an anchor or context word is empty or too long")]
@@ -101,13 +101,13 @@ pub enum Trouble {
     #[error("at least one example and one counter-example are needed")]
     NoExample,
     /// An example is not found.
-    #[error("example {at} is not found")]
+    #[error("example {at} does not match")]
     ExampleMissed {
         /// Position, counted from 0.
         at: usize,
     },
     /// A counter-example is found.
-    #[error("counter-example {at} is found")]
+    #[error("counter-example {at} matches")]
     CounterExampleFound {
         /// Position, counted from 0.
         at: usize,
@@ -116,6 +116,6 @@ pub enum Trouble {
     #[error("there is no such notice")]
     UnknownNotice,
     /// A notice has no wording.
-    #[error("no file words this notice")]
+    #[error("no file defines the text of this notice")]
     NoWording,
 }

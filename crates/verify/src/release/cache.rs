@@ -47,7 +47,7 @@ type Seen = [u8; SEEN_BYTES];
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CacheError {
     /// They begin otherwise: this is some other file.
-    #[error("it is another kind of file")]
+    #[error("it is a different kind of file")]
     OtherFile,
     /// They were cut off or changed.
     #[error("it is damaged")]
@@ -83,12 +83,14 @@ impl CacheReport {
     pub fn sentence(&self) -> String {
         let files = self.files;
         match self.state {
-            CacheState::New => "there was none yet, so every file was read".to_owned(),
-            CacheState::OtherRelease => "of another release, so every file was read".to_owned(),
+            CacheState::New => "no cache yet, so every file was read".to_owned(),
+            CacheState::OtherRelease => {
+                "for a different release, so every file was read".to_owned()
+            }
             CacheState::Damaged => "damaged, so every file was read".to_owned(),
             CacheState::Used => format!(
-                "{files} files were not read again: size, times and inode are those of the last time; \
-                 leave out --cache to read all"
+                "{files} files were skipped because their size, times and inode are unchanged; \
+                 omit --cache to read all files"
             ),
         }
     }

@@ -19,10 +19,10 @@ use crate::verdict::Verdict;
 #[derive(Debug, thiserror::Error)]
 pub enum ReleaseFault {
     /// No statement among those of the directory makes a release.
-    #[error("no release statement is in statements/")]
+    #[error("statements/ contains no release statement")]
     NoRelease,
     /// Several do, and nothing says which one is meant.
-    #[error("{found} release statements are in statements/; it has to be the one")]
+    #[error("statements/ contains {found} release statements; there must be exactly one")]
     SeveralReleases {
         /// How many.
         found: usize,
@@ -56,7 +56,7 @@ pub enum ReleaseFault {
     #[error("membership.cbor: {0}")]
     Membership(#[from] MembershipError),
     /// Members were added or cut off.
-    #[error("members.jsonl has {found} members, the release {required}")]
+    #[error("members.jsonl has {found} members, but the release has {required}")]
     Count {
         /// Members listed.
         found: u64,
@@ -64,7 +64,7 @@ pub enum ReleaseFault {
         required: u64,
     },
     /// The members are not those of the release.
-    #[error("members.jsonl has commitment {found}, the release {required}")]
+    #[error("members.jsonl has commitment {found}, but the release has {required}")]
     Commitment {
         /// Commitment of the members listed.
         found: Hash,
@@ -81,14 +81,14 @@ pub enum ReleaseFault {
     },
     /// A line of `openings.jsonl` is about no member, or out of order.
     #[error(
-        "openings.jsonl lists files of a submission that is no member, or lists it out of order"
+        "openings.jsonl lists files of a submission that is not a member, or lists it out of order"
     )]
     NoMember {
         /// The submission.
         submission: Uuid,
     },
     /// A member has no files here, and nothing says why.
-    #[error("nothing of this member is here, and no published word says why")]
+    #[error("this member is missing, and no published status explains why")]
     MemberMissing {
         /// The submission.
         submission: Uuid,
@@ -105,8 +105,8 @@ pub enum ReleaseFault {
     },
     /// Clearance of a member was taken back and given anew, which may be for other files.
     #[error(
-        "cleared anew at entry {index} after that was taken back, and these may be other files than the ones cleared; \
-         export the release again, and purge it if this remains"
+        "cleared again at entry {index} after a suspension or recall, so these files may not be \
+         the cleared ones; export the release again, and purge it if this finding remains"
     )]
     ClearedAnew {
         /// The submission.
@@ -115,7 +115,7 @@ pub enum ReleaseFault {
         index: LeafIndex,
     },
     /// More is stated about a member than anybody has to say.
-    #[error("more than {limit} statements about it are in attestations.cose")]
+    #[error("attestations.cose has more than {limit} statements about it")]
     AttestationCount {
         /// The submission.
         submission: Uuid,
@@ -187,31 +187,31 @@ pub enum FileFault {
         required: Hash,
     },
     /// It is `tasks.jsonl`, and has other pairs or efforts than lists and statements.
-    #[error("other pairs, occupations or hours than in the release; delete it, or export again")]
+    #[error("its pairs, occupations or hours differ from the release; delete it, or export again")]
     Tasks,
     /// It changed while it was read, so nothing can be said about it.
-    #[error("changed while it was read; verify again when nobody writes")]
+    #[error("changed while it was being read; verify again when nothing is writing to it")]
     Unsteady,
     /// It is a symbolic link: what it leads to can change without it.
-    #[error("a symbolic link; put the file itself there")]
+    #[error("a symbolic link; replace it with the file itself")]
     SymbolicLink,
     /// It has other names: whoever writes to one of them changes it.
-    #[error("a hard link with {links} names; put a copy there")]
+    #[error("a hard link with {links} names; replace it with a copy")]
     HardLink {
         /// Names that it has.
         links: u64,
     },
     /// It is a directory where a file is listed, or a device or socket.
-    #[error("no ordinary file")]
+    #[error("not a regular file")]
     Special,
     /// It is there under a name that differs in capitals.
-    #[error("named {found:?} here: the file system changed capitals")]
+    #[error("named {found:?} here: the file system changed its case")]
     Capitals {
         /// The name found.
         found: String,
     },
     /// It is there under a name in another Unicode normalisation.
-    #[error("its name is here in another Unicode normalisation than form C")]
+    #[error("its name is not in Unicode normalization form C here")]
     NotNormalized,
     /// It cannot be read.
     #[error("unreadable: {0}")]

@@ -16,7 +16,7 @@ pub(super) const SIGN1: u8 = 0xd2;
 pub(super) fn open(path: &Path) -> io::Result<BufReader<File>> {
     match fs::metadata(path)?.is_file() {
         true => Ok(BufReader::with_capacity(BUFFER_BYTES, File::open(path)?)),
-        false => Err(io::Error::new(io::ErrorKind::InvalidInput, "no ordinary file")),
+        false => Err(io::Error::new(io::ErrorKind::InvalidInput, "not a regular file")),
     }
 }
 

@@ -232,7 +232,7 @@ impl Pairs {
         let place = lists.listed.members.count() - 1;
         match self.committed.has(place, &found.member) {
             true => Ok(found),
-            false => Err((MEMBERS, std::io::Error::other("changed while it was read"))),
+            false => Err((MEMBERS, std::io::Error::other("changed while it was being read"))),
         }
     }
 

@@ -18,9 +18,7 @@ pub enum StatusError {
     #[error(transparent)]
     Follow(#[from] FollowError),
     /// More was logged by the size asked about.
-    #[error(
-        "the log was followed up to size {found}, and {required} is asked for; run `attestry sync`"
-    )]
+    #[error("the state file reaches size {found}, but {required} is required; run `attestry sync`")]
     Older {
         /// How far it was followed.
         found: TreeSize,
@@ -29,8 +27,8 @@ pub enum StatusError {
     },
     /// It has something else where the release was made.
     #[error(
-        "the log {origin:?} that was followed did not make this release at entry {index}: the release is of another \
-         log, or of another history of this one"
+        "the synced log {origin:?} does not have this release at entry {index}: the release is \
+         from another log, or from another history of this one"
     )]
     OtherHistory {
         /// Name of the log that was followed.

@@ -133,12 +133,12 @@ fn reasons(verdict: &StatementVerdict) -> Vec<String> {
         reasons.push("a receipt was not checked: nothing vouches for its key".to_owned());
     }
     if let Some(at) = verdict.standing.key_ended {
-        reasons.push(format!("the issuer's key ended later, at entry {at}"));
+        reasons.push(format!("the issuer's key was revoked later, at entry {at}"));
     }
     if let Some(at) = verdict.standing.key_end_claimed {
         reasons.push(format!(
-            "entry {at} says that the issuer's key ended there, but nothing among the inputs shows \
-             that the log's service signed that"
+            "entry {at} says that the issuer's key was revoked, but the inputs do not show that \
+             the log's service signed that entry"
         ));
     }
     reasons.extend(verdict.standing.withdrawn.iter().map(withdrawal));
@@ -149,11 +149,11 @@ fn reasons(verdict: &StatementVerdict) -> Vec<String> {
 fn withdrawal(withdrawn: &Withdrawn) -> String {
     let Withdrawn { at, scope } = withdrawn;
     match scope {
-        Scope::Everything => format!("every consent for the submission is withdrawn at entry {at}"),
+        Scope::Everything => format!("all consent for the submission was withdrawn at entry {at}"),
         Scope::Purposes(purposes) => {
             let purposes: Vec<_> = purposes.iter().map(|purpose| purpose.as_str()).collect();
             let purposes = purposes.join(" and ");
-            format!("consent for the submission is withdrawn at entry {at}, for {purposes} only")
+            format!("consent for the submission was withdrawn at entry {at}, for {purposes} only")
         }
     }
 }

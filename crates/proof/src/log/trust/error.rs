@@ -28,7 +28,7 @@ pub enum PolicyError {
     #[error("the last line does not end in a newline, so the policy may be cut off")]
     Unterminated,
     /// No line defines the quorum.
-    #[error("no line defines the quorum; `quorum none` asks for no witness")]
+    #[error("no line defines the quorum; use `quorum none` to require no witness")]
     NoQuorum,
     /// A URL that cannot stand in a policy.
     #[error("the URL is empty or has white space or control characters")]

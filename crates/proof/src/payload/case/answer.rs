@@ -55,7 +55,7 @@ impl RecordBody for CaseAnswer {
 
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Case", self.case);
-        summary.add("Says", self.says);
+        summary.add("Response type", self.says);
         summary.add("Answer SHA-256", self.answer_sha256);
         summary.add("Received at", self.received_at);
     }

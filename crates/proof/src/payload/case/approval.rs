@@ -50,10 +50,10 @@ impl OfficialBody for CaseApproval {
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Case", self.case);
         summary.add("Approves the statement", self.approves);
-        summary.add("To be destroyed", self.concerned);
+        summary.add("To be erased", self.concerned);
         summary.add_some("Note", self.note.as_ref());
         summary.add_bool(
-            "The officer is another person than the one who decided",
+            "The approving officer is not the deciding officer",
             self.officer_is_another_person,
         );
     }

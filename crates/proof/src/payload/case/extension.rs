@@ -44,7 +44,7 @@ impl OfficialBody for CaseExtension {
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Case", self.case);
         summary.add("After the statement", self.after);
-        summary.add("More time for", &self.deadline);
+        summary.add("Extended deadline", &self.deadline);
         summary.add("Due before", self.due);
         summary.add("Reason", &self.reason);
     }

@@ -70,7 +70,7 @@ impl RecordBody for CaseMoved {
         summary.add("After the statement", self.after);
         summary.add("From", self.from);
         summary.add("To", self.to);
-        summary.add("Because", self.because);
+        summary.add("Cause", self.because);
         summary.add("Moved at", self.moved_at);
     }
 }

@@ -136,10 +136,10 @@ impl RecordBody for CaseOpened {
         summary.add("Case", self.case);
         summary.add("Program", &self.program);
         summary.add("Ground", &self.ground);
-        summary.add("Came by", self.channel);
+        summary.add("Channel", self.channel);
         summary.add_some("Entered by the key", self.entered.as_ref());
         summary.add_some("Notice SHA-256", self.notice_sha256.as_ref());
-        summary.add_some("Concerns", self.concerned.as_ref());
+        summary.add_some("Affected content", self.concerned.as_ref());
         summary.add("Received at", self.received_at);
     }
 }

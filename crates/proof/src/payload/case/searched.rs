@@ -66,14 +66,14 @@ impl RecordBody for CaseSearched {
 
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Case", self.case);
-        summary.add("Search by the key", self.by);
+        summary.add("Searched by the key", self.by);
         summary.add_some("In the program", self.program.as_ref());
-        summary.add_some("For the words", self.words.as_ref());
-        summary.add_some("For the file with SHA-256", self.file.as_ref());
-        summary.add_some("For the excerpt", self.excerpt.as_ref());
-        summary.add_some("Among those that are", self.state.as_ref());
-        summary.add_some("Handed in at or after", self.begun_from.as_ref());
-        summary.add_some("Handed in at or before", self.begun_until.as_ref());
+        summary.add_some("Keywords", self.words.as_ref());
+        summary.add_some("File SHA-256", self.file.as_ref());
+        summary.add_some("Excerpt", self.excerpt.as_ref());
+        summary.add_some("Status filter", self.state.as_ref());
+        summary.add_some("Submitted at or after", self.begun_from.as_ref());
+        summary.add_some("Submitted at or before", self.begun_until.as_ref());
         summary.add("Submissions whose files were read", self.read);
         match &self.found {
             Some(found) => summary.add("Found", found),

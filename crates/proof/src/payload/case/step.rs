@@ -65,7 +65,7 @@ impl OfficialBody for CaseStep {
         summary.add("To", self.to);
         summary.add("Ground", &self.ground);
         summary.add("Reason", &self.reason);
-        summary.add_some("Concerns from now on", self.concerned.as_ref());
+        summary.add_some("Affected content from now on", self.concerned.as_ref());
         summary.add_each("Evidence SHA-256", &self.evidence);
         summary.add_some("Statement", self.statement.as_ref());
     }

@@ -65,7 +65,7 @@ pub enum MembershipError {
     #[error(transparent)]
     Cbor(#[from] CborError),
     /// They are something else in CBOR, or positions do not rise.
-    #[error("it is no proof of membership")]
+    #[error("it is not a proof of membership")]
     Shape,
     /// The members do not lead to the commitment of the release.
     #[error("members: {0}")]
