@@ -1,10 +1,10 @@
-//! The README's walkthrough, line by line as it is written, by someone at a terminal who answers yes.
+//! The walkthrough of the manual, line by line as it is written, by someone at a terminal who answers yes.
 
 use std::{path::Path, process::Stdio};
 
 use crate::support::{DONE, Service, finish, text};
 
-const README: &str = include_str!("../../README.md");
+const WALKTHROUGH: &str = include_str!("../../docs/WALKTHROUGH.md");
 const ADDRESS: &str = "http://127.0.0.1:8080";
 
 /// Runs a shell line on a terminal of its own, and types `y`.
@@ -18,7 +18,7 @@ sys.exit(subprocess.run(['sh', '-c', sys.argv[1]], stdin=terminal).returncode)
 /// The commands of the section, without comments, and with continued lines joined.
 fn walkthrough() -> Vec<String> {
     let section =
-        README.split_once("\n## Run your own\n").unwrap().1.split("\n## ").next().unwrap();
+        WALKTHROUGH.split_once("\n## Commands\n").unwrap().1.split("\n## ").next().unwrap();
     let joined = section.replace("\\\n", "");
     let lines = joined.lines().filter_map(|line| line.strip_prefix("    "));
     lines.filter(|line| !line.starts_with('#')).map(str::to_owned).collect()
@@ -37,7 +37,7 @@ fn every_line_of_the_walkthrough_works_in_order() {
     let lines = walkthrough();
     assert!(lines.len() >= 30, "{lines:#?}");
 
-    // The one difference from the README: a free port.
+    // The one difference from the manual: a free port.
     let data = folder.path().join("ledger");
     let serve = lines[0].strip_prefix("attestry serve --data ledger ").unwrap();
     let service = Service::start_with(&data, &serve.split(' ').collect::<Vec<_>>());
