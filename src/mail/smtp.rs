@@ -308,7 +308,7 @@ mod tests {
     fn what_is_no_address_is_never_written_to() {
         for to in ["ann", "ann@", "@example.org", "ann@example.org\r\nRCPT TO:<b@example.org>"] {
             let built = courier().message(&outgoing(to, "Ann", "Subject", "Text"));
-            assert_eq!(built.unwrap_err(), "the address cannot be written to", "{to}");
+            assert_eq!(built.unwrap_err(), "the recipient's address is invalid", "{to}");
         }
     }
 }

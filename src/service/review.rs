@@ -334,7 +334,7 @@ mod tests {
         let ids: Vec<&str> = found.iter().map(|it| it.id.as_str()).collect();
         assert_eq!(ids, ["4", "2", "3", "1"]);
         assert!(found[0].is_open && !found[1].is_open);
-        assert_eq!((found[0].severity, found[0].why.as_str()), (None, "it needs a password."));
+        assert_eq!((found[0].severity, found[0].why.as_str()), (None, "it is password-protected."));
         assert_eq!((found[1].place.as_str(), found[1].path.len()), ("line 3", 2));
         assert!(findings(b"{}", &scan("4")).is_err());
     }

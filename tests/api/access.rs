@@ -17,7 +17,7 @@ use crate::{
     support::{Call, Member, Refusal, Server, Work, fsck},
 };
 
-const PURPOSE: Refusal = (400, "purpose-missing", "Purpose not stated");
+const PURPOSE: Refusal = (400, "purpose-missing", "Purpose required");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");

@@ -34,8 +34,8 @@ use tokio::sync::oneshot;
 
 use crate::support::{Member, ORIGIN, Refusal, Server, Token};
 
-const STALE: Refusal = (400, "stale-iat", "Time of issue not accepted");
-const INVITATION: Refusal = (403, "invitation", "Invitation not valid");
+const STALE: Refusal = (400, "stale-iat", "Issue time out of range");
+const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
 pub const DAY: i64 = 86_400;
 
 /// This machine's clock and so many seconds.

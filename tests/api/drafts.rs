@@ -10,10 +10,10 @@ use crate::{
     support::{Member, Refusal, Server, effort, new_id},
 };
 
-const TOO_MANY: Refusal = (429, "too-many-open", "Too many submissions without statement");
+const TOO_MANY: Refusal = (429, "too-many-open", "Too many unfinished submissions");
 const ABANDONED: Refusal = (410, "abandoned", "Submission abandoned");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
-const NOT_YOURS: Refusal = (403, "not-yours", "Submission of another key");
+const NOT_YOURS: Refusal = (403, "not-yours", "Submission belongs to another key");
 
 async fn upload(server: &Server, by: &Member, id: Uuid, content: &[u8]) -> crate::support::Answer {
     let path = format!("/api/v1/submissions/{id}/files/{}", Hash::of(content));

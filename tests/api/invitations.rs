@@ -9,7 +9,7 @@ use crate::{
     support::{Answer, Call, Member, Refusal, Server},
 };
 
-const INVITATION: Refusal = (403, "invitation", "Invitation not valid");
+const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");

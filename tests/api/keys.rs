@@ -5,11 +5,11 @@ use serde_json::{Value, json};
 
 use crate::support::{Answer, Member, Refusal, Server};
 
-const INVITATION: Refusal = (403, "invitation", "Invitation not valid");
+const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
 const ENROLLED: Refusal = (409, "key-enrolled", "Key enrolled already");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
-const PUBLIC_KEY: Refusal = (400, "public-key", "Public key not acceptable");
+const PUBLIC_KEY: Refusal = (400, "public-key", "Invalid public key");
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const REVOKED: Refusal = (403, "revoked-key", "Key revoked");

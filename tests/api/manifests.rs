@@ -12,9 +12,9 @@ use uuid::Uuid;
 
 use crate::support::{self, Answer, Draft, Member, Refusal, Server, new_id, random};
 
-const OPENINGS: Refusal = (422, "openings", "Openings not usable");
-const NOT_STORED: Refusal = (409, "manifest-not-stored", "Files of the manifest not stored");
-const DIFFERS: Refusal = (422, "manifest-differs", "Manifest differs");
+const OPENINGS: Refusal = (422, "openings", "Invalid openings");
+const NOT_STORED: Refusal = (409, "manifest-not-stored", "Manifest not stored");
+const DIFFERS: Refusal = (422, "manifest-differs", "Manifest mismatch");
 const FILES_MISSING: Refusal = (409, "files-missing", "Files missing");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
@@ -162,7 +162,7 @@ async fn lists_that_could_escape_or_deceive_are_refused() {
         ("memo\\\\final.txt", "backslash"),
         ("memo//final.txt", "empty segment"),
         ("memo/final\\u0000.txt", "control character"),
-        ("memo/re\\u0301sume\\u0301.txt", "normalisation form C"),
+        ("memo/re\\u0301sume\\u0301.txt", "normalization form C"),
         ("memo/annex.txt", "same path"),
         ("memo/ANNEX.txt", "same path"),
         ("memo/annex.txt/final.txt", "is a directory"),

@@ -13,11 +13,11 @@ use crate::{
 };
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
-const HAS_KEY: Refusal = (409, "has-key", "Has a key in this program");
+const HAS_KEY: Refusal = (409, "has-key", "Already has a key in this program");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const UNKNOWN: Refusal = (403, "unknown-key", "Key not enrolled");
-const ON_HOLD: Refusal = (409, "on-hold", "On hold");
+const ON_HOLD: Refusal = (409, "on-hold", "On legal hold");
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
 
 const MEMBERS: &str = "/api/v1/programs/pilot/members";

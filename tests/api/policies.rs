@@ -128,7 +128,7 @@ async fn keys_programs_and_the_log_can_be_asked_about() {
     let question = json!({ "who": name, "action": "review", "what": "log" });
     let answer = explain(&server, &legal, question).await.status(200).json();
     assert_eq!(answer["allowed"], false);
-    assert!(answer["fault"].as_str().unwrap().contains("kind of thing"), "{answer}");
+    assert!(answer["fault"].as_str().unwrap().contains("kind of resource"), "{answer}");
 }
 
 #[tokio::test]
@@ -275,7 +275,7 @@ async fn a_text_that_was_in_force_is_never_edited() {
     let edited_text = Hash(*text.sha256()).to_hex();
     let refused = server.service.adopt_policies(edited).await.unwrap_err();
     assert!(matches!(refused, ServiceError::Malformed { .. }), "{refused}");
-    assert!(refused.to_string().contains("effort 1.0 en is another than before"), "{refused}");
+    assert!(refused.to_string().contains("effort 1.0 en has changed"), "{refused}");
     // The old one stays, nothing is logged, nothing of the other is kept.
     assert_eq!((server.service.policies().digest(), server.size()), (before, size));
     server.get(format!("/api/v1/policies/files/{edited_text}")).send().await.refused(NOT_FOUND);

@@ -326,11 +326,17 @@ async fn who_does_not_answer_in_time_is_left_to_the_officers() {
 /// A change behind the service's back, and a part of the line that tells it.
 const CHANGES: [(&str, &str); 9] = [
     ("DELETE FROM release_downloads", "release_downloads"),
-    ("UPDATE release_downloads SET leaf_index = leaf_index - 1", "those who took it along"),
-    ("UPDATE release_downloads SET recipient = zeroblob(32)", "those who took it along"),
-    ("DELETE FROM release_purges", "not what recipients confirmed"),
-    ("UPDATE release_purges SET leaf_index = leaf_index + 1", "not what recipients confirmed"),
-    ("UPDATE release_purges SET submission = randomblob(16)", "not what recipients confirmed"),
+    ("UPDATE release_downloads SET leaf_index = leaf_index - 1", "do not match the downloads"),
+    ("UPDATE release_downloads SET recipient = zeroblob(32)", "do not match the downloads"),
+    ("DELETE FROM release_purges", "does not match the recipients' deletion confirmations"),
+    (
+        "UPDATE release_purges SET leaf_index = leaf_index + 1",
+        "does not match the recipients' deletion confirmations",
+    ),
+    (
+        "UPDATE release_purges SET submission = randomblob(16)",
+        "does not match the recipients' deletion confirmations",
+    ),
     ("DELETE FROM case_recipients", "somebody who has a copy is not asked"),
     ("UPDATE case_recipients SET recipient = randomblob(32)", "never took the release along"),
     (

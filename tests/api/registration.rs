@@ -6,15 +6,15 @@ use uuid::Uuid;
 
 use crate::support::{Draft, Member, Refusal, Server, new_id, withdrawal};
 
-const SCHEMA: Refusal = (422, "payload-schema", "Payload not acceptable");
+const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
 const CLAUSES: Refusal = (422, "clauses", "Clauses do not match");
-const STALE: Refusal = (400, "stale-iat", "Time of issue not accepted");
+const STALE: Refusal = (400, "stale-iat", "Issue time out of range");
 const AUDIENCE: Refusal = (400, "wrong-audience", "Statement for another log");
 const UNKNOWN_KEY: Refusal = (403, "unknown-key", "Key not enrolled");
 const REVOKED_KEY: Refusal = (403, "revoked-key", "Key revoked");
 const RESERVED: Refusal = (403, "reserved-type", "Type reserved for the service");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
-const NOT_YOURS: Refusal = (403, "not-yours", "Submission of another key");
+const NOT_YOURS: Refusal = (403, "not-yours", "Submission belongs to another key");
 const WITHDRAWN: Refusal = (409, "withdrawn", "Submission withdrawn");
 const CONTENT_TYPE: Refusal = (415, "content-type", "Unsupported content type");
 
@@ -76,9 +76,9 @@ async fn clauses_that_were_not_shown_or_not_answered_are_refused() {
     let first = text("effort").clauses()[0].clone();
     let answer = format!(r#"{{"clause":"{first}","answer":"yes","text":null}},"#);
     for (draft, words) in [
-        (draft().edit(&effort.to_hex(), &other.to_hex()), "not the catalogue's text"),
-        (draft().edit(r#""set":"effort""#, r#""set":"manifest""#), "not in the catalogue"),
-        (draft().edit(r#""version":"1.0""#, r#""version":"9.9""#), "not in the catalogue"),
+        (draft().edit(&effort.to_hex(), &other.to_hex()), "differs from the catalog's text"),
+        (draft().edit(r#""set":"effort""#, r#""set":"manifest""#), "not in the catalog"),
+        (draft().edit(r#""version":"1.0""#, r#""version":"9.9""#), "not in the catalog"),
         (draft().edit(&answer, ""), "not answered"),
         (draft().edit(&first, "weather-fine"), "does not have"),
     ] {
@@ -94,11 +94,11 @@ async fn only_enrolled_contractors_attest_for_this_log_and_now() {
     let stranger = Member::new();
     let draft = || server.draft(&member);
     let now = server.now();
-    let late = "check the clock";
+    let late = "check your clock";
     refuses(&server, &draft().claim(6, now - 24 * 3600 - 60), &member, STALE, late).await;
     refuses(&server, &draft().claim(6, now + 5 * 60 + 60), &member, STALE, late).await;
     let staging = draft().claim(3, "staging.log.test/attestry");
-    refuses(&server, &staging, &member, AUDIENCE, "sign it again for this one").await;
+    refuses(&server, &staging, &member, AUDIENCE, "sign it again for this log").await;
     let unknown = server.draft(&stranger);
     refuses(&server, &unknown, &stranger, UNKNOWN_KEY, "attestry enroll").await;
     for signer in [&auditor, &server.admin] {
@@ -181,7 +181,7 @@ async fn a_revoked_key_signs_nothing_new_but_keeps_its_receipts() {
     let path = format!("/api/v1/keys/{}/revocation", member.thumbprint());
     let body = json!({ "reason": "compromised" });
     let revoked = server.post(path).json(&body).by(&member).send().await.status(201).json();
-    let words = format!("revoked by entry {}", revoked["index"]);
+    let words = format!("revoked in entry {}", revoked["index"]);
     refuses(&server, &server.draft(&member), &member, REVOKED_KEY, &words).await;
 
     let size = server.size();

@@ -30,7 +30,7 @@ use crate::{
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const NOTHING: Refusal = (409, "nothing-to-release", "Nothing to release");
-const TAKEN: Refusal = (409, "version-taken", "Version used before");
+const TAKEN: Refusal = (409, "version-taken", "Version already exists");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const RELEASES: &str = "/api/v1/programs/pilot/releases";

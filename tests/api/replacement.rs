@@ -16,11 +16,11 @@ use crate::support::{
 const NOT_APPROVED: Refusal = (403, "not-approved", "Not approved by two officers");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
-const NOT_YOURS: Refusal = (403, "not-yours", "Submission of another key");
+const NOT_YOURS: Refusal = (403, "not-yours", "Submission belongs to another key");
 const REVOKED: Refusal = (403, "revoked-key", "Key revoked");
 const ENROLLED: Refusal = (409, "key-enrolled", "Key enrolled already");
-const HAS_KEY: Refusal = (409, "has-key", "Has a key in this program");
-const SCHEMA: Refusal = (422, "payload-schema", "Payload not acceptable");
+const HAS_KEY: Refusal = (409, "has-key", "Already has a key in this program");
+const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const UNKNOWN: Refusal = (403, "unknown-key", "Key not enrolled");
 const RESERVED: Refusal = (403, "reserved-type", "Type reserved for the service");

@@ -16,9 +16,9 @@ use uuid::Uuid;
 use crate::support::{Draft, Member, Refusal, Server, Work, new_id, review, withdrawal};
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
-const SUPERSEDES_NOTHING: Refusal = (422, "supersedes-nothing", "Supersedes something else");
-const OUTDATED: Refusal = (409, "review-outdated", "Review overtaken");
-const OF_NOTHING: Refusal = (422, "review-of-nothing", "Review of something else");
+const SUPERSEDES_NOTHING: Refusal = (422, "supersedes-nothing", "Invalid superseded statement");
+const OUTDATED: Refusal = (409, "review-outdated", "Review out of date");
+const OF_NOTHING: Refusal = (422, "review-of-nothing", "Invalid statement in review");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const WITHDRAWN: Refusal = (409, "withdrawn", "Submission withdrawn");

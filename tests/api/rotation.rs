@@ -12,10 +12,10 @@ use crate::{
 
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
 const ENROLLED: Refusal = (409, "key-enrolled", "Key enrolled already");
-const SCHEMA: Refusal = (422, "payload-schema", "Payload not acceptable");
+const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
 const REVOKED: Refusal = (403, "revoked-key", "Key revoked");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
-const NOT_YOURS: Refusal = (403, "not-yours", "Submission of another key");
+const NOT_YOURS: Refusal = (403, "not-yours", "Submission belongs to another key");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 
 fn message(from: Thumbprint, to: Thumbprint) -> Vec<u8> {
@@ -215,7 +215,7 @@ async fn a_rotated_administrator_still_administers() {
     let code = call.send().await.status(201).json()["code"].as_str().unwrap().to_owned();
     let new = rotate(&server, &old).await;
     // What the old key invited ends with it.
-    let refusal = (403, "invitation", "Invitation not valid");
+    let refusal = (403, "invitation", "Invalid invitation");
     server.try_enroll(&Member::new(), &code).await.refused(refusal);
     server.post("/api/v1/invitations").json(&body).by(&new).send().await.status(201);
     let elsewhere = json!({ "roles": ["contractor"], "program": "operations" });

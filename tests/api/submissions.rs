@@ -11,7 +11,7 @@ const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const MISSING: Refusal = (400, "payload-missing", "Payload Missing");
 const DIGEST: Refusal = (400, "digest-mismatch", "Digest does not match");
-const SCHEMA: Refusal = (422, "payload-schema", "Payload not acceptable");
+const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
 const TOO_LARGE: Refusal = (413, "too-large", "Too large");
 
 async fn custody(server: &Server, member: &Member, id: Uuid, from: u64) -> Vec<Value> {

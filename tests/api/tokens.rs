@@ -52,7 +52,7 @@ async fn a_good_token_is_good_once() {
     let token = scene.token().signed(&scene.member);
     assert_eq!(scene.send(&token).await.status(200).json(), json!([]));
     let detail = refused(scene.send(&token).await);
-    assert!(detail.contains("used before"), "{detail}");
+    assert!(detail.contains("already used"), "{detail}");
     // The query is not part of what is signed.
     let token = scene.token().signed(&scene.member);
     scene.server.get(format!("{PATH}?before=7")).token(token).send().await.status(200);

@@ -13,8 +13,8 @@ const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const REVOKED: Refusal = (403, "revoked-key", "Key revoked");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
-const SCHEMA: Refusal = (422, "payload-schema", "Payload not acceptable");
-const STATED: Refusal = (409, "run-stated", "Run stated before");
+const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
+const STATED: Refusal = (409, "run-stated", "Run already recorded");
 
 /// Two cleared submissions, released as "1.0".
 struct Released {

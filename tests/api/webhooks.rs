@@ -104,9 +104,9 @@ async fn who_cannot_be_called_is_told_to_the_officers() {
         // They want nothing more.
         (&[410][..], Reach::Loopback, 0, "410"),
         // The operator does not let it go there any more.
-        (&[], Reach::Public, 0, "not called"),
+        (&[], Reach::Public, 0, "not allowed"),
         // Nobody took it for days.
-        (&[500], Reach::Loopback, 6 * clock::DAY, "given up"),
+        (&[500], Reach::Loopback, 6 * clock::DAY, "gave up"),
     ] {
         let taken = Taken::on(clock::start().await).await;
         let server = taken.server();

@@ -37,13 +37,13 @@ const TOLD: [&str; 18] = [
     "9.",
     "10.",
     "11.",
-    "alone cannot have it destroyed",
-    "the pack from before still verifies",
-    "was erased again before anything was served",
-    "everybody who had a copy confirmed",
+    "cannot erase it alone",
+    "the earlier audit pack still verifies",
+    "was erased again before the service started serving",
+    "every recipient has confirmed deletion",
     "offline",
     "one bit",
-    "Every step held.",
+    "All steps passed.",
 ];
 
 #[test]

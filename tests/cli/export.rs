@@ -436,7 +436,7 @@ fn a_pack_is_for_legal_officers_and_nothing_is_overwritten() {
     let command = ["export", &id, "--out", &out];
     scene.run("lena", &[&command[..], &["--redact-for", "anybody"]].concat()).exits(REFUSED);
     let early = scene.run("lena", &[&command[..], &["--at", "1"]].concat()).exits(REFUSED).json();
-    assert!(early["error"].as_str().unwrap().contains("entries long"), "{early}");
+    assert!(early["error"].as_str().unwrap().contains("not a valid export position"), "{early}");
     scene.run("lena", &[&command[..], &["--at", "1000000"]].concat()).exits(REFUSED);
     assert!(!Path::new(&out).exists());
     fs::write(&out, "mine").unwrap();

@@ -67,6 +67,58 @@ fn groups_name_their_commands() {
     }
 }
 
+/// Paraphrases of terms that users know, each with the term to write instead.
+const PARAPHRASES: [(&str, &str); 22] = [
+    ("hand in", "submit"),
+    ("handed in", "submitted"),
+    ("along", "download, export"),
+    ("take back", "withdraw, revoke"),
+    ("taken back", "withdrawn, recalled"),
+    ("whoever", "the role"),
+    ("somebody", "the role"),
+    ("anybody", "anyone"),
+    ("nobody is", "no one is"),
+    ("sealed", "encrypted"),
+    ("locked", "quarantined"),
+    ("letters", "e-mails"),
+    ("objection", "takedown notice, counter-notice"),
+    ("object to", "file a notice"),
+    ("where it stands", "status"),
+    ("good until", "expires"),
+    ("for good", "permanently"),
+    ("anew", "again"),
+    ("signed state", "checkpoint"),
+    ("small letters", "lower-case letters"),
+    ("pictures", "images"),
+    ("enrol", "enroll"),
+];
+
+/// The paraphrases that a text has as whole words, wherever its lines break.
+fn paraphrases(text: &str) -> Vec<(&'static str, &'static str)> {
+    let words = text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
+    let words = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_lowercase());
+    PARAPHRASES.into_iter().filter(|(phrase, _)| words.contains(&format!(" {phrase} "))).collect()
+}
+
+#[test]
+fn every_help_uses_standard_terms() {
+    let mut commands = vec![vec![]];
+    commands.extend(COMMANDS.map(|command| vec![command]));
+    for (group, members) in GROUPS {
+        commands.extend(members.iter().map(|member| vec![group, *member]));
+    }
+    for command in commands {
+        let help = attestry(&[&command[..], &["--help"]].concat()).exits(DONE).stdout;
+        assert_eq!(paraphrases(&help), [], "attestry {}:\n{help}", command.join(" "));
+    }
+}
+
+#[test]
+fn a_paraphrase_is_noticed() {
+    assert_eq!(paraphrases("What was Handed\n    in."), [("handed in", "submitted")]);
+    assert_eq!(paraphrases("Enroll a key that is not blocked."), []);
+}
+
 #[test]
 fn exit_codes_are_told() {
     let help = attestry(&["--help"]).exits(DONE).stdout;

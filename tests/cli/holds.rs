@@ -44,7 +44,7 @@ fn whoever_a_hold_names_is_written_to_and_answers() {
 
     let show = ["hold", "show", hold, "--server", &scene.url(), "--key", &scene.key("lena")];
     let told = attestry(&show).exits(DONE).stdout;
-    for words in [format!("entry {index}"), "no address is known".into(), cara, me] {
+    for words in [format!("entry {index}"), "no e-mail address is known".into(), cara, me] {
         assert!(told.contains(&words), "{words}: {told}");
     }
     let end = ["hold", "release", hold, "--reason", "It is settled.", "--yes"];
@@ -125,5 +125,5 @@ fn what_a_search_finds_is_held(scene: &Scene, submission: &Value) {
     assert!(shown["scope"].as_str().unwrap().contains(&me), "{shown}");
     by("large", &["--kept-by", &me]).exits(USAGE);
     let refused = by("zeppelin", &[]).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("nothing was found"), "{refused}");
+    assert!(refused["error"].as_str().unwrap().contains("no submissions match"), "{refused}");
 }

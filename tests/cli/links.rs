@@ -77,14 +77,14 @@ fn a_release_is_fetched_by_its_link_and_goes_on_where_it_broke_off() {
     let other = [&[!came[0]][..], &came[1..]].concat();
     fs::write(scene.path("damaged").join(&large), other).unwrap();
     let refused = fetch(&link, &damaged).exits(SERVICE).json();
-    assert!(refused["error"].as_str().unwrap().contains("other content"), "{refused}");
+    assert!(refused["error"].as_str().unwrap().contains("the wrong content"), "{refused}");
     fetch(&link, &damaged).exits(DONE);
 
     // Another release is not mixed into it, and nothing else is written over.
     released.create("1.1");
     let other = scene.run("lab", &["release", "link", "pilot", "1.1"]).exits(DONE).json();
     let refused = fetch(other["link"].as_str().unwrap(), &directory).json();
-    assert!(refused["error"].as_str().unwrap().contains("another release"), "{refused}");
+    assert!(refused["error"].as_str().unwrap().contains("a different release"), "{refused}");
     let (code, report) = released.verify(&folder, &[]);
     assert_eq!(code, DONE, "{report}");
     fetch(&link, &scene.at("")).exits(USAGE);

@@ -47,7 +47,7 @@ fn an_invitation_is_used_as_a_link_or_as_a_code() {
 
     let link = scene.invite(&["contractor"]);
     let refused = attestry(&["enroll", &link, "--key", &key]).exits(REFUSED);
-    refused.says("enrolled already");
+    refused.says("already enrolled");
     let said = attestry(&["invite", "--server", &url, "--key", &admin, "--role", "auditor"]);
     let said = said.exits(DONE);
     assert!(said.stdout.contains("/enroll#"), "{said:?}");
@@ -60,8 +60,8 @@ fn what_cannot_be_used_is_said() {
     let invite = |key: &str, role: &str| {
         attestry(&["invite", "--server", &url, "--key", key, "--role", role])
     };
-    invite(&me, "admin").exits(REFUSED).says("administrators may invite into their program");
-    invite(&scene.key("admin"), "owner").exits(REFUSED).says("roles are");
+    invite(&me, "admin").exits(REFUSED).says("administrators may invite members to their program");
+    invite(&scene.key("admin"), "owner").exits(REFUSED).says("each role must be one of");
     attestry(&["enroll", "--key", &me]).exits(USAGE).says("--server and --code");
     attestry(&["enroll", &url, "--key", &me]).exits(USAGE).says("must look like");
     let code = ["enroll", "--server", &url, "--code", "x", "--key", &me];
@@ -69,7 +69,7 @@ fn what_cannot_be_used_is_said() {
     let nobody = ["enroll", "--server", "http://127.0.0.1:9", "--code", "x", "--key", &me];
     attestry(&nobody).exits(SERVICE).says("is the service running there?");
     let address = ["enroll", "--server", "localhost", "--code", "x", "--key", &me];
-    attestry(&address).exits(USAGE).says("is not an address");
+    attestry(&address).exits(USAGE).says("is not a valid URL");
 }
 
 #[test]

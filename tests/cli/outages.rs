@@ -83,7 +83,7 @@ fn silent_connections_lock_no_one_out() {
     assert_eq!(scene.get_json("/health")["status"], "ok");
     scene.submitted("out");
     let log = scene.service.operators_log();
-    assert!(log.contains("too many connections are open"), "{log}");
+    assert!(log.contains("too many open connections"), "{log}");
     drop(silent);
 }
 

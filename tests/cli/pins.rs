@@ -138,7 +138,7 @@ fn saying_to_be_the_log_is_not_being_it() {
         runtime.block_on(async { reqwest::get(url).await.unwrap().bytes().await.unwrap() });
     proxy.replace("/checkpoint", Answer::Fixed(foreign.to_vec()));
     let refused = scene.submit(&scene.url(), "out", &["--yes"]).exits(REFUSED);
-    refused.says("the checkpoint of").says("does not meet");
+    refused.says("the checkpoint of").says("does not satisfy");
     untouched(&scene, entries);
     proxy.replace("/checkpoint", Answer::Honest);
     scene.submit(&scene.url(), "out", &["--yes"]).exits(DONE);
@@ -152,7 +152,7 @@ fn what_the_service_cannot_prove_is_not_said_to_be_in_the_log() {
     proxy.replace("/statement", Answer::Unproven);
     let refused = scene.submit(&scene.url(), "out", &["--yes"]).exits(REFUSED);
     assert!(!refused.stdout.contains("is in the log"), "{refused:?}");
-    refused.says("own-work.cose").says("is not verified under");
+    refused.says("own-work.cose").says("does not verify under");
     proxy.replace("/statement", Answer::Honest);
     let entries = scene.entries();
     let done = scene.submit(&scene.url(), "out", &["--yes", "--json"]).exits(DONE).json();
@@ -171,7 +171,10 @@ fn what_the_service_cannot_prove_is_not_said_to_be_in_the_log() {
 fn a_policy_that_is_none_is_said() {
     let scene = Scene::new();
     let (url, file) = (scene.url(), scene.at("request/mail.txt"));
-    scene.submit(&url, "out", &["--yes", "--trust", &file]).exits(USAGE).says("no trust policy");
+    scene
+        .submit(&url, "out", &["--yes", "--trust", &file])
+        .exits(USAGE)
+        .says("not a valid trust policy");
     let missing = scene.at("missing.policy");
     scene.submit(&url, "out", &["--yes", "--trust", &missing]).exits(USAGE).says("missing.policy");
     let nobody = scene.submit("http://127.0.0.1:9", "out", &["--yes"]).exits(SERVICE);
@@ -183,5 +186,5 @@ fn a_policy_that_is_none_is_said() {
     let path = scene.at("several.policy");
     fs::write(&path, several).unwrap();
     let refused = scene.submit(&url, "out", &["--yes", "--trust", &path]).exits(USAGE);
-    refused.says("for one log alone");
+    refused.says("for one log only");
 }

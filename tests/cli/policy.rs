@@ -23,7 +23,7 @@ fn explain(words: [&str; 3], more: &[&str], code: i32) -> Value {
 #[test]
 fn the_policies_built_in_are_in_order() {
     let said = attestry(&["policy", "check"]).exits(DONE).stdout;
-    assert!(said.contains("a service would take these policies"), "{said}");
+    assert!(said.contains("the policies are valid"), "{said}");
     assert!(!said.contains("warning"), "{said}");
     let built_in = attestry(&["--json", "policy", "check"]).exits(DONE).json();
     let folder = Folder::new();
@@ -112,8 +112,8 @@ fn what_can_never_apply_and_what_is_not_read_is_told() {
     let warning = warnings[0].as_str().unwrap();
     assert!(warning.contains("archives never applies"), "{warning}");
     let said = attestry(&["policy", "check", folder.arg()]).exits(DONE).stdout;
-    assert!(said.contains("notes.txt") && said.contains("not read"), "{said}");
-    assert_eq!(said.matches("not read").count(), 1, "{said}");
+    assert!(said.contains("notes.txt") && said.contains("unused"), "{said}");
+    assert_eq!(said.matches("unused").count(), 1, "{said}");
 }
 
 #[test]
@@ -123,20 +123,26 @@ fn a_changed_text_is_a_new_version_and_says_who_signs_again() {
     let check =
         |folder: &Folder| attestry(&["policy", "check", folder.arg(), "--since", before.arg()]);
     let said = check(&after).exits(DONE).stdout;
-    assert!(said.contains("effort 1.0: what was signed stays current"), "{said}");
+    assert!(said.contains("effort 1.0: existing signatures remain valid"), "{said}");
     let decision = "[[require]]\nset = \"effort\"\nversion = \"1.1\"\nclauses = [\"breaks\"]\n\
                     from = \"1.0\"\nreason = \"breaks count now\"\ndecided = \"2026-03-01\"\n\
                     applies_to = \"cleared\"\n";
     after.append("clauses/resign.toml", decision);
     let said = check(&after).exits(DONE).stdout;
-    assert!(said.contains("effort 1.0: to be signed again as 1.1 (breaks) for cleared"), "{said}");
-    assert!(said.contains("breaks count now") && !said.contains("stays current"), "{said}");
+    assert!(
+        said.contains("effort 1.0: must be signed again as 1.1 (breaks) for cleared"),
+        "{said}"
+    );
+    assert!(
+        said.contains("breaks count now") && !said.contains("signatures remain valid"),
+        "{said}"
+    );
 
     // Edited in place, or taken out.
     let edited = Folder::new();
     edited.edit("clauses/en/effort.md", "locale: en", "locale: en\nnote: new");
     attestry(&["policy", "check", edited.arg()]).exits(DONE);
-    check(&edited).exits(REFUSED).says("effort 1.0 en is another than before");
+    check(&edited).exits(REFUSED).says("effort 1.0 en has changed");
     let gone = attestry(&["policy", "check", before.arg(), "--since", after.arg()]);
     gone.exits(REFUSED).says("effort 1.1 en is gone");
 }
@@ -145,7 +151,7 @@ fn a_changed_text_is_a_new_version_and_says_who_signs_again() {
 fn folders_that_hold_no_policies_are_unusable() {
     let folder = tempfile::tempdir().unwrap();
     let check = |path: &Path| attestry(&["policy", "check", text(path)]);
-    check(&folder.path().join("none")).exits(USAGE).says("is no folder");
+    check(&folder.path().join("none")).exits(USAGE).says("is not a folder");
     check(folder.path()).exits(REFUSED).says("at least one file");
     for number in 0..=400 {
         fs::write(folder.path().join(number.to_string()), "").unwrap();
@@ -161,7 +167,10 @@ fn a_decision_is_told_in_a_line_and_rule_by_rule() {
     assert!(first.starts_with("DENIED: contractor of main, review on own submission"), "{said}");
     assert!(first.contains("no-review-of-own-work"), "{said}");
     let marked: Vec<&str> = said.lines().filter(|line| line.starts_with('●')).collect();
-    assert!(marked.iter().any(|line| line.contains("nobody reviews what their own key")), "{said}");
+    assert!(
+        marked.iter().any(|line| line.contains("reviewers may not review their own submissions")),
+        "{said}"
+    );
     assert!(
         said.lines()
             .any(|line| line.contains("reviewer-reviews") && line.contains("does not apply"))
@@ -216,7 +225,7 @@ fn an_answer_can_be_asked_again_under_other_policies() {
     assert_eq!(deciding(&held), ["held-content"]);
     assert_eq!(held["request"]["what"]["state"], "quarantined");
     let flat = attestry(&again).exits(USAGE).json();
-    assert!(flat["error"].as_str().unwrap().contains("of an earlier answer"), "{flat}");
+    assert!(flat["error"].as_str().unwrap().contains("from earlier output"), "{flat}");
 }
 
 #[test]
@@ -226,7 +235,7 @@ fn what_cannot_be_asked_is_said() {
     explain(&["legal", "review"]).exits(USAGE);
     explain(&["lawyer", "review", "submission"]).exits(USAGE).says("roles are: contractor");
     explain(&["legal", "look", "log"]).exits(USAGE).says("actions are: readLog");
-    explain(&["legal", "review", "log"]).exits(USAGE).says("is done to a submission");
+    explain(&["legal", "review", "log"]).exits(USAGE).says("applies to a submission");
     explain(&["legal", "review", "submission", "--with", "helt=yes"])
         .exits(USAGE)
         .says("facts are:");
@@ -268,7 +277,7 @@ fn a_service_explains_by_the_facts_it_has() {
     assert!(foreign["error"].as_str().unwrap().contains("explainDecision"), "{foreign}");
     let words = ["policy", "explain", "visitor", "readLog", "log", "--with", "held=yes"];
     let with = [&words[..], &["--server", &url, "--key", &admin]].concat();
-    attestry(&with).exits(USAGE).says("a service knows the facts");
+    attestry(&with).exits(USAGE).says("the service supplies the facts");
     let nobody = ["visitor", "readLog", "log", "--server", "http://127.0.0.1:9", "--key", &admin];
     attestry(&[&["policy", "explain"], &nobody[..]].concat()).exits(SERVICE);
 }

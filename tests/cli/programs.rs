@@ -70,7 +70,7 @@ fn members_are_invited_by_name_and_shown_to_officers_alone() {
     crate::support::attestry(&["key", "new", "--out", &second]).exits(DONE);
     let refused = ["--json", "enroll", &link, "--key", &second];
     let refused = crate::support::attestry(&refused).exits(REFUSED).json();
-    assert!(error(&refused).contains("valid key in the program"), "{refused}");
+    assert!(error(&refused).contains("active key in the program"), "{refused}");
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn the_work_list_shows_what_waits_and_what_became_of_it() {
     assert!(listed("waiting").is_empty());
     assert_eq!((listed("cleared"), listed("all")), (vec![json!(id)], vec![json!(id)]));
     let odd = work("rosa", "odd").exits(REFUSED).json();
-    assert!(error(&odd).contains("show is"), "{odd}");
+    assert!(error(&odd).contains("`show` must be one of"), "{odd}");
     for outsider in ["cara", "me"] {
         let denied = work(outsider, "all").exits(REFUSED).json();
         assert!(error(&denied).contains("not allowed"), "{denied}");

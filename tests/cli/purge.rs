@@ -272,7 +272,13 @@ fn what_was_held_and_is_cleared_again_stays() {
     let before = names(&directory);
     let purge = ["purge", directory.to_str().unwrap()];
     let refused = scene.run("lab", &purge).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("keep what you have"), "{refused}");
+    assert!(
+        refused["error"]
+            .as_str()
+            .unwrap()
+            .contains("preserve your copies and contact its legal officer"),
+        "{refused}"
+    );
     assert_eq!(names(&directory), before);
     end_hold(scene, &hold);
     published(scene, 0);
@@ -390,7 +396,7 @@ fn what_is_no_release_or_leads_out_of_it_is_refused() {
     let folder = scene.path("folder");
     fs::create_dir(&folder).unwrap();
     fs::write(folder.join("thesis.txt"), "mine").unwrap();
-    assert!(purge(&folder).contains("no release"));
+    assert!(purge(&folder).contains("not a release"));
     assert!(purge(&scene.path("nowhere")).contains("nowhere"));
     symlink(&taken.directory, scene.path("link")).unwrap();
     assert!(purge(&scene.path("link")).contains("not a directory"));
@@ -415,13 +421,13 @@ fn what_is_no_release_or_leads_out_of_it_is_refused() {
     let (checkpoint, kept) = (taken.directory.join("checkpoint"), scene.path("kept"));
     fs::rename(&checkpoint, &kept).unwrap();
     assert!(Command::new("mkfifo").arg(&checkpoint).status().unwrap().success());
-    assert!(purge(&taken.directory).contains("checkpoint is a link, or no such part"));
+    assert!(purge(&taken.directory).contains("checkpoint is a link, or is not a valid part"));
     fs::rename(&kept, &checkpoint).unwrap();
 
     // Something else where what is taken out would wait.
     fs::create_dir(taken.staging()).unwrap();
     fs::write(taken.staging().join("thesis.txt"), "mine").unwrap();
-    assert!(purge(&taken.directory).contains("in the way"));
+    assert!(purge(&taken.directory).contains("needed for staging"));
     fs::remove_dir_all(taken.staging()).unwrap();
     let kept = |names: Vec<String>| -> Vec<String> {
         names.into_iter().filter(|name| !name.ends_with("-status.cose")).collect()
@@ -527,11 +533,11 @@ fn a_log_with_another_past_decides_about_nothing() {
     // An old copy of the log, which is shorter than what is known.
     let refused = run("lab", &["purge", &directory, "--state", &state]).exits(REFUSED).json();
     let error = refused["error"].as_str().unwrap();
-    assert!(error.contains("cut short") || error.contains("two histories"), "{refused}");
+    assert!(error.contains("truncated") || error.contains("two histories"), "{refused}");
     let withdraw = ["withdraw", &released.ids[1], "--yes"];
     assert!(["cara", "carl"].iter().any(|member| run(member, &withdraw).code == DONE));
     let refused = run("lab", &["purge", &directory]).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("does not go on"), "{refused}");
+    assert!(refused["error"].as_str().unwrap().contains("is inconsistent with"), "{refused}");
     assert_eq!(names(&released.scene.path("release")), before);
     // Longer than what is known, it is found out by its entries.
     let (longer, end) = (released.scene.at("fork.state"), Instant::now() + PATIENCE);

@@ -306,16 +306,16 @@ fn a_release_may_be_of_some_of_them_and_says_which() {
     assert!(released.scene.path("one/submissions").join(&released.ids[1]).is_dir());
     // The same again is the same; another selection is another release.
     assert_eq!(create("one", &named).exits(DONE).json()["leaf"], one["leaf"]);
-    refused("one", "hours:1..", "other submissions");
+    refused("one", "hours:1..", "different purpose, selection or name");
     let other = released.scene.at("other.txt");
     fs::write(&other, format!("{}\n", released.ids[0])).unwrap();
-    refused("one", &format!("ids:{other}"), "other submissions");
+    refused("one", &format!("ids:{other}"), "different purpose, selection or name");
     let all = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "one"];
     released.scene.run("eve", &all).exits(REFUSED);
     for none in ["occupation:99", "hours:..0", "attested:..2020-01-01", "file:picture"] {
-        refused("none", none, "nothing in the program");
+        refused("none", none, "no submission in the program");
     }
-    refused("none", "size:large", "no condition");
+    refused("none", "size:large", "is not a filter");
     create("none", "ids:gone.txt").exits(USAGE);
 }
 

@@ -83,7 +83,7 @@ fn a_changed_rule_decides_after_sighup_and_a_broken_one_never() {
     invite(&scene).exits(DONE);
     reload(&scene, "in-force");
     let second = in_force(&scene);
-    logs(&scene, &["a new version is in force", &second.1]);
+    logs(&scene, &["a new version is in effect", &second.1]);
     let checked = attestry(&["--json", "policy", "check", folder.arg()]).exits(DONE).json();
     assert_eq!(second, (2, checked["bundle_sha256"].as_str().unwrap().to_owned()));
     let refused = invite(&scene).exits(REFUSED).json();
@@ -95,7 +95,7 @@ fn a_changed_rule_decides_after_sighup_and_a_broken_one_never() {
     folder.append("access.cedar", "permitt (principal, action, resource);\n");
     let line = fs::read_to_string(folder.path("access.cedar")).unwrap().lines().count();
     reload(&scene, "refused");
-    logs(&scene, &["those in force stay", &format!("access.cedar:{line}:1")]);
+    logs(&scene, &["the current ones stay", &format!("access.cedar:{line}:1")]);
     assert_eq!(in_force(&scene), second);
     invite(&scene).exits(REFUSED);
     scene.submitted("out");
@@ -124,7 +124,7 @@ fn policies_built_in_are_not_read_again_and_the_service_stays() {
     let scene = Scene::new();
     let before = in_force(&scene);
     reload(&scene, "refused");
-    logs(&scene, &["built in", "--policies"]);
+    logs(&scene, &["built-in", "--policies"]);
     assert_eq!(in_force(&scene), before);
     invite(&scene).exits(DONE);
     assert_eq!(scene.service.stop(), (DONE, String::new()));

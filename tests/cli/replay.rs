@@ -111,7 +111,7 @@ fn whoever_may_not_read_does_not_replay() {
     }
     let odd = ["policy", "replay", &id, "--purpose", "curiosity"];
     let odd = scene.run("rosa", &odd).exits(REFUSED).json();
-    assert!(odd["error"].as_str().unwrap().contains("purposes are"), "{odd}");
+    assert!(odd["error"].as_str().unwrap().contains("the purpose must be one of"), "{odd}");
     scene.run("cara", &["policy", "replay", "not-an-id"]).exits(USAGE);
     let nowhere = ["policy", "replay", &id, "--server", "http://127.0.0.1:9", "--key"];
     attestry(&[&nowhere[..], &[&scene.key("cara")]].concat()).exits(SERVICE);

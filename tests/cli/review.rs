@@ -110,7 +110,7 @@ fn what_is_sent_back_is_not_cleared_and_says_why_to_its_owner() {
         |reason: &str| scene.run("rosa", &["review", &id, "--send-back", reason, "--yes"]);
     for (unusable, hint) in [
         ("the second page", "ABOUT:CODE:TEXT"),
-        ("redaction-check:ugly:It is.", "no such code"),
+        ("redaction-check:ugly:It is.", "unknown code"),
         ("redaction-check:unclear:", "--send-back"),
     ] {
         let refused = send_back(unusable).exits(USAGE).json();
@@ -204,7 +204,7 @@ fn who_opens_somebody_elses_custody_says_why_and_is_logged() {
     let silent = custody("rosa", &[]).exits(REFUSED).json();
     assert!(error(&silent).contains("purpose"), "{silent}");
     let odd = custody("rosa", &["--purpose", "curiosity"]).exits(REFUSED).json();
-    assert!(error(&odd).contains("purposes are"), "{odd}");
+    assert!(error(&odd).contains("the purpose must be one of"), "{odd}");
     custody("cara", &[]).exits(DONE);
     assert_eq!(scene.entries(), before, "the owner leaves no trace, nor does a refusal");
     let read = custody("rosa", &["--purpose", "review"]).exits(DONE).json();

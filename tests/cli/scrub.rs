@@ -110,7 +110,7 @@ fn what_is_in_the_way_is_not_signed() {
     let scene = Scene::new();
     fs::write(scene.path("work/deploy.txt"), KEY).unwrap();
     let refused = scene.submit(&scene.url(), "out", &["--yes"]).exits(REFUSED);
-    let refused = refused.says("have to be fixed or accepted").says("report.html");
+    let refused = refused.says("must be redacted or accepted").says("report.html");
     assert!(refused.stdout.contains("deploy.txt"), "{refused:?}");
     assert!(names(&scene.path("out")).iter().all(|name| name.starts_with("scrub/")));
     // Accepted with a reason each, the same files are signed, and the statement says so.
@@ -146,7 +146,7 @@ fn the_words_of_the_list_stay_on_the_contractors_machine() {
     fs::write(&words, "Haldenbrook Marine\n").unwrap();
     fs::write(scene.path("work/note.txt"), "For haldenbrook-marine only.\n").unwrap();
     let refused = scene.submit(&scene.url(), "out", &["--yes", "--deny-list", &words]);
-    refused.exits(REFUSED).says("have to be fixed or accepted");
+    refused.exits(REFUSED).says("must be redacted or accepted");
     fs::write(scene.path("work/note.txt"), "For the client only.\n").unwrap();
     let more = ["--yes", "--json", "--deny-list", &words];
     scene.submit(&scene.url(), "out", &more).exits(DONE);
@@ -180,7 +180,7 @@ fn copies_lose_no_file_and_overwrite_none() {
     }
     let (one, two) = (at("a/x.txt"), at("b/x.txt"));
     let both = ["scrub", &one, &two, "--fix", "--out", &at("out")];
-    attestry(&both).exits(USAGE).says("two of the files");
+    attestry(&both).exits(USAGE).says("two files would both be copied");
     assert_eq!(names(&folder.path().join("out")), Vec::<String>::new());
     attestry(&["scrub", &one, "--fix", "--out", &at("full")]).exits(USAGE).says("not empty");
     attestry(&["scrub", &one, "--report", &one]).exits(USAGE).says("searched");

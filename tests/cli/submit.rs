@@ -150,7 +150,7 @@ fn the_same_command_again_signs_nothing_new() {
     // The files must still be those that were signed, and the key too.
     fs::write(scene.path("work/src/main.rs"), "fn main() { loop {} }\n").unwrap();
     let changed = scene.submit(&scene.url(), "out", &["--yes"]).exits(USAGE);
-    changed.says("not there as it was signed");
+    changed.says("differs from what was signed");
     fs::write(scene.path("work/src/main.rs"), "fn main() {}\n").unwrap();
     let link = scene.invite(&["contractor"]);
     fs::rename(scene.key("me"), scene.key("old")).unwrap();
@@ -221,8 +221,8 @@ fn a_run_that_differs_from_what_was_signed_is_refused() {
     again(&["--exclude", "large.bin"])
         .exits(USAGE)
         .says("own-work.consent.training was \"granted\" and is now \"refused\"")
-        .says("work/src/main.rs is not there as it was signed (edited)")
-        .says("work/large.bin is not there as it was signed (removed")
+        .says("work/src/main.rs differs from what was signed (edited)")
+        .says("work/large.bin differs from what was signed (removed")
         .says("request/more.txt was added")
         .says(&format!("--amend {id} and another --out"));
     fs::write(scene.path("said.toml"), format!("# A comment changes nothing.\n{}", answers()))
@@ -232,7 +232,7 @@ fn a_run_that_differs_from_what_was_signed_is_refused() {
     again(&["--amend", &id]).exits(USAGE).says("was not given before");
     again(&["--unread-because", "Another reason."]).exits(USAGE).says("acceptance of finding");
     fs::write(scene.path("words.txt"), "write the memo\n").unwrap();
-    again(&["--deny-list", &scene.at("words.txt")]).exits(REFUSED).says("fixed or accepted");
+    again(&["--deny-list", &scene.at("words.txt")]).exits(REFUSED).says("redacted or accepted");
     again(&[]).exits(DONE);
     assert_eq!(scene.entries(), size);
 

@@ -69,7 +69,7 @@ fn a_withdrawal_is_learnt_and_another_history_refused() {
     let other = reviewed_program_with(&[]);
     let refused = sync(&other, "cara", &state).exits(REFUSED).json();
     let error = refused["error"].as_str().unwrap();
-    assert!(error.contains("cut short") || error.contains("two histories"), "{error}");
+    assert!(error.contains("truncated") || error.contains("two histories"), "{error}");
     let kept = fs::read(&state).unwrap();
     fs::write(&state, &kept[..kept.len() - 9]).unwrap();
     sync(&scene, "cara", &state).exits(USAGE);
@@ -102,7 +102,7 @@ fn a_log_that_was_cut_short_is_refused() {
     let key = scene.key("me");
     let from_old = ["--json", "sync", "--state", &state, "--server", old.url(), "--key", &key];
     let refused = attestry(&from_old).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("cut short"), "{refused}");
+    assert!(refused["error"].as_str().unwrap().contains("truncated"), "{refused}");
     assert_eq!(fs::read(&state).unwrap(), known);
 }
 

@@ -99,7 +99,7 @@ fn what_was_withdrawn_is_destroyed_by_two_officers_and_stays_so_after_kill_9() {
     let alone = scene.run("lena", &destroy).exits(REFUSED).json();
     assert!(alone["error"].as_str().unwrap().contains("second-officer"), "{alone}");
     let own = scene.run("lena", &["case", "approve", &case, "--yes"]).exits(REFUSED).json();
-    assert!(own["error"].as_str().unwrap().contains("cannot approve"), "{own}");
+    assert!(own["error"].as_str().unwrap().contains("cannot also approve"), "{own}");
     scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
 
     let matter = ["--matter", "Example v. Example", "--authority", "A letter of 2 February."];
@@ -260,7 +260,8 @@ fn whoever_submitted_sees_the_case_and_objects_in_a_statement() {
     let text =
         attestry(&["case", "about", &id, "--server", &scene.url(), "--key", &scene.key("cara")]);
     let text = text.exits(DONE).stdout;
-    for words in ["licensed to one client", "your submission is locked", "jurisdiction (agreement"]
+    for words in
+        ["licensed to one client", "your submission is quarantined", "jurisdiction (agreement"]
     {
         assert!(text.contains(words), "{words}: {text}");
     }

@@ -29,7 +29,7 @@ fn a_key_is_rotated_and_the_next_one_takes_over_everything() {
     rotate("me", &next, &[]).exits(USAGE).json();
     new_key(&scene, "next");
     let odd = rotate("me", &next, &["--reason", "boredom"]).exits(REFUSED).json();
-    assert!(error(&odd).contains("reasons are"), "{odd}");
+    assert!(error(&odd).contains("the reason must be one of"), "{odd}");
     // A key that somebody has already takes over from nobody.
     let taken = rotate("me", &scene.key("admin"), &[]).exits(REFUSED).json();
     assert!(error(&taken).contains("enrolled"), "{taken}");

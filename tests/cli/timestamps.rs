@@ -88,7 +88,7 @@ fn a_pack_says_by_when_it_existed_and_anybody_can_check_it_offline() {
     assert_eq!((code, &report["verdict"]), (DONE, &json!("verified")), "{report}");
     assert_eq!(report["time"]["judged"], false, "{report}");
     let text = attestry(&["verify", &made, "--trust", &trust]).exits(DONE).stdout;
-    assert!(text.contains("time: not judged"), "{text}");
+    assert!(text.contains("time: not checked"), "{text}");
 
     let (code, report) = verify(&made, &trust, Some(&root));
     assert_eq!((code, &report["verdict"]), (DONE, &json!("verified")), "{report}");
@@ -213,12 +213,18 @@ fn whatever_is_wrong_with_a_time_stamp_is_told_in_its_own_words() {
     odd.insert("timestamps/noon.txt".into(), b"noon".to_vec());
     for (changed, words) in [
         (pack_of.expired(&server.workshop), "a certificate expired on 2021-01-01"),
-        (pack_of.moved("tst"), "is the time stamp of another checkpoint than the one beside it"),
+        (
+            pack_of.moved("tst"),
+            "is the timestamp of a different checkpoint than the one next to it",
+        ),
         (pack_of.altered(), "the signature does not verify"),
-        (pack_of.moved("checkpoint"), "is no checkpoint of that size by the log that"),
-        (pack_of.moved("json"), "does not show that the newest checkpoint continues the one"),
+        (pack_of.moved("checkpoint"), "is not a checkpoint of that size from the log in"),
+        (
+            pack_of.moved("json"),
+            "does not prove that the latest checkpoint extends the timestamped one",
+        ),
         (pack_of.with("json", None), "is missing"),
-        (odd, "is no part of a time stamp"),
+        (odd, "is not part of a timestamp"),
     ] {
         let (code, report) = judged(changed, &root);
         assert_eq!((code, &report["verdict"]), (REFUSED, &json!("failed")), "{words}: {report}");
@@ -231,7 +237,9 @@ fn whatever_is_wrong_with_a_time_stamp_is_told_in_its_own_words() {
     assert_eq!((code, &report["verdict"]), (REFUSED, &json!("not-proven")), "{report}");
     assert!(report["fault"].as_str().unwrap().contains("an authority that you did not pin"));
     let command = ["verify", path.to_str().unwrap(), "--trust", &trust, "--timestamp-trust"];
-    attestry(&[&command[..], &[&trust]].concat()).exits(USAGE).says("no certificates");
+    attestry(&[&command[..], &[&trust]].concat())
+        .exits(USAGE)
+        .says("not a file of timestamp authority certificates");
 }
 
 #[test]
@@ -241,10 +249,10 @@ fn an_authority_that_fails_disturbs_nothing_and_is_asked_again() {
     let id = scene.submission_of("cara");
     measured(&scene, "attestry_timestamps_total{outcome=\"failed\"}");
     assert_eq!(scene.get_json("/api/v1/timestamps"), json!([]));
-    assert!(scene.service.operators_log().contains("the server answers with status 503"));
+    assert!(scene.service.operators_log().contains("the server returned status 503"));
     wait_for(&scene, "a word that it takes too long", || {
         let log = scene.service.operators_log();
-        log.contains("the newest time stamp is too old").then_some(())
+        log.contains("the latest timestamp is too old").then_some(())
     });
     assert_eq!(scene.get_json("/health")["status"], "ok");
     accept(&scene, "rosa", &id);
@@ -264,9 +272,9 @@ fn every_change_is_found(scene: Scene) {
     let check = ["--json", "fsck", "--data", data.to_str().unwrap()];
     attestry(&check).exits(DONE);
     for (change, words) in [
-        ("existed_by = existed_by - 1", "its time or authority is not what its token says"),
-        ("token = substr(token, 2)", "its token does not hold"),
-        ("size = size + 999, packs_from = packs_from + 999", "its checkpoint is of another size"),
+        ("existed_by = existed_by - 1", "its time or authority does not match its token"),
+        ("token = substr(token, 2)", "its token does not verify"),
+        ("size = size + 999, packs_from = packs_from + 999", "its checkpoint has a different size"),
         ("checkpoint = x'00'", "its checkpoint cannot be read"),
     ] {
         execute(&data.join("ledger.db"), &format!("UPDATE timestamps SET {change}"));
@@ -330,7 +338,8 @@ fn an_authority_is_named_with_its_certificates_or_not_at_all() {
     let url = ["--timestamp-url", "http://127.0.0.1:1/"];
     with(&url).says("--timestamp-trust");
     with(&["--timestamp-trust", &empty]).says("--timestamp-url");
-    with(&[&url[..], &["--timestamp-trust", &empty]].concat()).says("no certificates");
+    with(&[&url[..], &["--timestamp-trust", &empty]].concat())
+        .says("no timestamp authority certificates");
     with(&[&url[..], &["--timestamp-trust", &at("gone.pem")]].concat()).says("gone.pem");
     let pin = Workshop::new();
     let pin = pin.path("root.pem").to_str().unwrap().to_owned();

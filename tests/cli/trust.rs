@@ -19,7 +19,7 @@ fn a_log_is_trusted_by_its_fingerprint_alone() {
     assert!(asked["error"].as_str().unwrap().contains("--fingerprint"), "{asked}");
     let wrong = right.replace(char::is_numeric, "0");
     let refused = trust(&["--fingerprint", &wrong]).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("not the log you mean"), "{refused}");
+    assert!(refused["error"].as_str().unwrap().contains("this is a different log"), "{refused}");
     trust(&["--fingerprint", ""]).exits(REFUSED);
     trust(&["--fingerprint", &right[..32]]).exits(REFUSED);
     assert!(!scene.path("log.policy").exists());

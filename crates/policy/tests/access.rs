@@ -277,11 +277,11 @@ fn an_explanation_reads_well() {
         [
             "exportContent is denied by held-content",
             "  forbid revoked-key does not apply",
-            "      a key that has ended may do nothing",
+            "      a revoked key may not be used for anything",
             "  forbid erased-submission does not apply",
-            "      of an erased submission only the record is left",
+            "      only the record of an erased submission remains",
             "  forbid held-content applies",
-            "      content on hold or in quarantine is for legal officers only",
+            "      only legal officers may access content that is on legal hold or quarantined",
             "  permit legal-exports does not apply",
             "      legal officers may export submissions of their program, but not their own",
         ]

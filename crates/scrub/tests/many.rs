@@ -91,7 +91,7 @@ fn what_is_beyond_the_list_is_counted_and_stands_in_the_way() {
     let blocking = report.blocking(Severity::Critical);
     assert_eq!((blocking.not_read.len(), blocking.not_read_count()), (1_001, 1_200));
     assert!(blocking.ids().any(|id| id == more.id));
-    assert!(report.to_html().contains("200 more that were not read"));
+    assert!(report.to_html().contains("200 more items were not read"));
     let json = String::from_utf8(report.to_canonical_json()).expect("text");
     assert_eq!(json.matches("\"count\":200").count(), 1);
     // Whoever accepts the others accepts these and no others.

@@ -258,8 +258,8 @@ mod tests {
             problem.map(|(_, words)| words)
         };
         assert_eq!(judged("log.example", b"root"), None);
-        assert!(judged("other.example", b"root").unwrap().contains("is no checkpoint"));
-        assert!(judged("log.example", b"other").unwrap().contains("does not show"));
+        assert!(judged("other.example", b"root").unwrap().contains("is not a checkpoint"));
+        assert!(judged("log.example", b"other").unwrap().contains("does not prove"));
     }
 
     #[test]

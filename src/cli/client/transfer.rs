@@ -127,7 +127,7 @@ mod tests {
         assert_eq!(down.unwrap(), "x".repeat(STEPS));
         for stalled in [silent, stuck] {
             let reasons = crate::outbound::reasons(&*stalled.unwrap_err());
-            assert!(reasons.contains("no data moved"), "{reasons}");
+            assert!(reasons.contains("no data was transferred"), "{reasons}");
         }
     }
 }

@@ -371,7 +371,7 @@ mod tests {
         assert!(refused(["legal", "peek", "log"], &[]).contains("actions are: readLog"));
         assert!(refused(["legal", "review", "file"], &[]).contains("own-submission"));
         assert!(refused(["legal", "readLog", "log@main"], &[]).contains("program:main"));
-        assert!(refused(["legal", "review", "log"], &[]).contains("is done to a submission"));
+        assert!(refused(["legal", "review", "log"], &[]).contains("applies to a submission"));
         assert!(refused(["visitor", "attest", "own-submission"], &[]).contains("a visitor has no"));
         assert!(refused(words, &["state=lost"]).contains("states are: received"));
         assert!(refused(words, &["held=maybe"]).contains("yes or no"));
@@ -391,7 +391,7 @@ mod tests {
             (["legal", "review", "submission"], "target-roles=legal"),
             (["legal", "review", "submission"], "second-officer-is=caller"),
         ] {
-            assert!(refused(words, &[fact]).contains("says nothing about"), "{fact}");
+            assert!(refused(words, &[fact]).contains("does not apply to"), "{fact}");
         }
     }
 }

@@ -11,9 +11,9 @@ use super::{
 };
 use crate::support::{Answer, Member, Refusal, Server, Work, fsck, review};
 
-const ADDRESS: Refusal = (409, "address-known", "Address known here");
+const ADDRESS: Refusal = (409, "address-known", "E-mail address already registered");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
-const HAS_KEY: Refusal = (409, "has-key", "Has a key in this program");
+const HAS_KEY: Refusal = (409, "has-key", "Already has a key in this program");
 
 const CONTRACTOR: &str = "lena@example.org";
 

@@ -80,7 +80,7 @@ async fn claims_that_are_not_for_this_sign_in_are_refused() {
         ("another audience", "Invalid audiences", "aud", json!("another-client")),
         ("nobody", "Invalid audiences", "aud", json!([])),
         ("this and another audience", "not a trusted", "aud", json!([CLIENT, "another-client"])),
-        ("another party", "made for", "azp", json!("another-client")),
+        ("another party", "issued for", "azp", json!("another-client")),
         ("another nonce", "Invalid nonce", "nonce", json!("bm9uY2U")),
         ("no nonce", "Invalid nonce", "nonce", Value::Null),
         ("expired", "Expired", "exp", json!(now - 1)),

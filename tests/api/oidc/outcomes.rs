@@ -13,11 +13,11 @@ const NOTHING: Refusal = (403, "nothing-granted", "No role granted");
 const NOT_GRANTED: Refusal = (403, "roles-not-granted", "Roles not granted");
 const INVITED_ONLY: Refusal = (403, "invited-only", "By invitation only");
 const UNCLEAR: Refusal = (409, "program-unclear", "Several programs");
-const TAKEN: Refusal = (409, "identity-taken", "Identity of somebody else");
-const ADDRESS: Refusal = (409, "address-known", "Address known here");
+const TAKEN: Refusal = (409, "identity-taken", "Identity belongs to another member");
+const ADDRESS: Refusal = (409, "address-known", "E-mail address already registered");
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
 const KEY_NEEDED: Refusal = (403, "key-needed", "Key needed");
-const INVITATION: Refusal = (403, "invitation", "Invitation not valid");
+const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 
 struct Scene {

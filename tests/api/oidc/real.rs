@@ -132,7 +132,7 @@ async fn an_answer_names_its_issuer() {
             back.query_pairs_mut().append_pair("iss", issuer);
         }
         let problem = driver.get(back.as_str()).await.refused(REFUSED);
-        assert!(problem["detail"].as_str().unwrap().contains("the answer is by"), "{problem}");
+        assert!(problem["detail"].as_str().unwrap().contains("the response is from"), "{problem}");
     }
 }
 
@@ -141,7 +141,7 @@ async fn whom_the_provider_refuses_is_refused() {
     let (_provider, server) = scene().await;
     let answer = Driver::new().sign_in(&login(&server), "nobody").await;
     let problem = answer.refused(REFUSED);
-    assert!(problem["detail"].as_str().unwrap().contains("did not let you in"), "{problem}");
+    assert!(problem["detail"].as_str().unwrap().contains("denied the sign-in"), "{problem}");
 }
 
 #[tokio::test]

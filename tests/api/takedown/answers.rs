@@ -53,7 +53,7 @@ async fn a_question_is_seen_and_answered_without_an_account() {
     assert!(!asked["clocks"].as_array().unwrap().is_empty(), "{asked}");
 
     for (answer, says) in [
-        (json!({ "says": "answer" }), "says nothing"),
+        (json!({ "says": "answer" }), "it is empty"),
         (json!({ "says": "maybe", "text": "x" }), "one of"),
         (json!({ "says": "answer", "fields": { "shoe-size": "43" } }), "shoe-size"),
         (json!({ "says": "answer", "fields": { "contact-email": "me" } }), "e-mail"),
@@ -151,7 +151,7 @@ async fn an_officer_does_not_overtake_an_answer() {
     say(&desk, &link, &json!({ "says": "answer", "text": PLANTED })).await.status(201);
     let late = Step::new("rejected", "no-answer").because("You did not answer.");
     let draft = crate::support::case_step(&desk.server, &desk.officer, &seen, &late);
-    let moved_on = (409, "case-moved-on", "Case moved on");
+    let moved_on = (409, "case-moved-on", "Case has changed");
     desk.server.send(&draft, &desk.officer).await.refused(moved_on);
 }
 

@@ -71,7 +71,10 @@ async fn a_file_is_no_silence() {
     let silent = Step::new("rejected", "no-answer").because("You did not answer.");
     attach(&desk, &link, "b", b"The contract.").await.status(201);
     let refused = server.try_step(officer, case, &silent).await.refused(CASE_STEP);
-    assert!(refused["detail"].as_str().unwrap().contains("a file was sent"), "{refused}");
+    assert!(
+        refused["detail"].as_str().unwrap().contains("the claimant attached a file"),
+        "{refused}"
+    );
     let weighed = Step::new("rejected", "not-shown").because("The contract says otherwise.");
     server.step(officer, case, &weighed).await;
 

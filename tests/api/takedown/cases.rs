@@ -18,7 +18,7 @@ use crate::{
 };
 
 const CASE_STEP: Refusal = (409, "case-step", "Step not possible");
-const MOVED_ON: Refusal = (409, "case-moved-on", "Case moved on");
+const MOVED_ON: Refusal = (409, "case-moved-on", "Case has changed");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 

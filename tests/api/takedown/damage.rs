@@ -41,12 +41,15 @@ const CHANGES: [(&str, &str); 43] = [
         "UPDATE case_submissions SET files = zeroblob(32)",
         "case_submissions CASE: WORK is not there",
     ),
-    ("DELETE FROM erasures", "is missing, but the entry there ordered it"),
-    ("UPDATE erasures SET order_leaf = zeroblob(32)", "order_leaf is not what its statements say"),
-    ("UPDATE erasures SET case_id = randomblob(16)", "case_id is not what its statements say"),
-    ("UPDATE erasures SET erased_index = ordered_index", "erased_index is not what its statements"),
-    ("UPDATE erasures SET journalled = 0", "journalled is not what its statements say"),
-    ("DELETE FROM refused_files", "refused_files is not what its statements say"),
+    ("DELETE FROM erasures", "is missing, but the log entry at that position ordered it"),
+    ("UPDATE erasures SET order_leaf = zeroblob(32)", "order_leaf does not match its statements"),
+    ("UPDATE erasures SET case_id = randomblob(16)", "case_id does not match its statements"),
+    (
+        "UPDATE erasures SET erased_index = ordered_index",
+        "erased_index does not match its statements",
+    ),
+    ("UPDATE erasures SET journalled = 0", "journalled does not match its statements"),
+    ("DELETE FROM refused_files", "refused_files does not match its statements"),
     ("UPDATE holds SET released_index = 3", "holds HOLD: released_index"),
     ("UPDATE holds SET program = 'other'", "holds HOLD: program"),
     ("DELETE FROM held_submissions", "holds HOLD: held_submissions"),
@@ -71,7 +74,7 @@ const CHANGES: [(&str, &str); 43] = [
     ("UPDATE programs SET retention_days = NULL", ": retention_days is not what"),
     (
         "UPDATE programs SET retention_days = 9 WHERE name = 'main'",
-        ": no statement says how long it keeps content",
+        ": no statement sets its retention period",
     ),
 ];
 
@@ -146,7 +149,10 @@ async fn every_change_to_cases_and_holds_is_named() {
     let whole = std::fs::read(&journal).unwrap();
     std::fs::write(&journal, &whole[..whole.len() - 100]).unwrap();
     let found = findings(&storage).await;
-    assert!(found.iter().any(|line| line.contains("journal does not have it")), "{found:#?}");
+    assert!(
+        found.iter().any(|line| line.contains("disappeared from the erasure journal")),
+        "{found:#?}"
+    );
     std::fs::write(&journal, whole).unwrap();
     let kept = directory.path().join("kept.db");
     std::fs::copy(storage.ledger(), &kept).unwrap();

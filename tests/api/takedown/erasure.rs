@@ -30,7 +30,7 @@ use crate::support::{Refusal, Server, Step, Work};
 
 const ONLY_A_RECORD: Refusal = (403, "forbidden", "Not allowed");
 const FILE_ERASED: Refusal = (409, "file-erased", "File was erased");
-const LIST: Refusal = (422, "concerned-list", "List not usable");
+const LIST: Refusal = (422, "concerned-list", "Invalid list");
 
 /// What a person would look for.
 const MARKER: &str = "Obersalzberg-Gesprächsnotiz 8814-K";

@@ -167,7 +167,7 @@ async fn refused_for_now_is_tried_again_and_refused_for_good_is_not() {
     for (case, state, problem) in [
         (later, "due", "the server answered 451"),
         (never, "failed", "the server answered 550"),
-        (odd, "failed", "the address cannot be written to"),
+        (odd, "failed", "the recipient's address is invalid"),
         (good, "sent", ""),
     ] {
         let message = desk.only_message(case).await;
@@ -209,7 +209,7 @@ async fn a_server_that_is_down_loses_nothing() {
         let (one, two) = (desk.only_message(first).await, desk.only_message(second).await);
         assert_eq!((&one["state"], &two["state"]), (&json!("due"), &json!("due")));
         let tried = if one["attempts"] == 1 { one } else { two };
-        assert_eq!(tried["problem"], "no connection to the server");
+        assert_eq!(tried["problem"], "cannot connect to the server");
     };
     attempts().await;
     // Without any server, messages wait.
@@ -232,7 +232,7 @@ async fn a_server_that_is_down_loses_nothing() {
     let (third, _) = desk.noticed(&[]).await;
     wait(&desk.server, GIVE_UP_AFTER_S);
     service.send_due(None).await.unwrap();
-    assert_eq!(desk.only_message(third).await["problem"], "given up: there is no mail server");
+    assert_eq!(desk.only_message(third).await["problem"], "gave up: no mail server is configured");
 }
 
 #[tokio::test]
@@ -283,7 +283,7 @@ async fn a_protected_server_gets_names_and_passwords_only_under_tls() {
     let starttls = "security = \"starttls\"\n";
     for (settings, problem) in [
         ("security = \"plain\"\n".to_owned(), "the server answered 530"),
-        (format!("{starttls}{}", login("desk")), "no connection to the server"),
+        (format!("{starttls}{}", login("desk")), "cannot connect to the server"),
         (format!("{starttls}{trust}"), "the server answered 530"),
         (format!("{starttls}{trust}{}", login("nobody")), "the server answered 535"),
     ] {

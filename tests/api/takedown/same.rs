@@ -10,7 +10,7 @@ use super::{mail::Desk, notices::notice};
 use crate::support::{Refusal, Step, Work};
 
 const CASE_STEP: Refusal = (409, "case-step", "Step not possible");
-const REPEATED: Refusal = (409, "notice-repeated", "Notice came before");
+const REPEATED: Refusal = (409, "notice-repeated", "Duplicate notice");
 
 /// What each of a case's possible doubles shares with it.
 pub(super) async fn alike(desk: &Desk, case: Uuid) -> Vec<(String, Value)> {

@@ -20,7 +20,7 @@ use super::Scene;
 use crate::support::{Member, Refusal, Work};
 
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
-const PURPOSE: Refusal = (400, "purpose-missing", "Purpose not stated");
+const PURPOSE: Refusal = (400, "purpose-missing", "Purpose required");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 

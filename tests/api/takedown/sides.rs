@@ -13,7 +13,7 @@ use crate::{
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const CASE_STEP: Refusal = (409, "case-step", "Step not possible");
-const LOCKED: Refusal = (409, "locked", "Submission locked");
+const LOCKED: Refusal = (409, "locked", "Submission quarantined");
 
 async fn says(server: &Server, link: &str, answer: serde_json::Value) {
     let path = format!("{}/answers", link.strip_prefix(&server.url).unwrap());
@@ -81,7 +81,7 @@ async fn nothing_is_destroyed_unseen_for_an_objection_that_was_taken_back() {
     says(server, &link, json!({ "says": "objection-withdrawn", "text": "We settled." })).await;
     let destroy = Step::new("remediating", "erasure-approved");
     let problem = server.try_step(officer, case, &destroy).await.refused(CASE_STEP);
-    assert!(problem["detail"].as_str().unwrap().contains("taken back"), "{problem}");
+    assert!(problem["detail"].as_str().unwrap().contains("withdrew the notice"), "{problem}");
     server.step(officer, case, &destroy.because("A duty to erase it is left.")).await;
 }
 

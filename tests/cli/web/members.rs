@@ -82,7 +82,7 @@ fn is_read_by_others(scene: &Scene, backup: &str) {
     }
     let show = |file: &str| attestry(&["--json", "key", "show", backup, "--passphrase-file", file]);
     let refused = show(&wrong).exits(USAGE).json();
-    assert!(refused["error"].as_str().unwrap().contains("not its passphrase"), "{refused}");
+    assert!(refused["error"].as_str().unwrap().contains("wrong passphrase"), "{refused}");
     attestry(&["key", "show", backup]).exits(USAGE).says("--passphrase-file");
     let shown = show(&right).exits(DONE).json();
 

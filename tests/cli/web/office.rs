@@ -309,7 +309,7 @@ fn a_hold_can_be_on_the_work_of_somebody_who_left() {
     browser.click("main form button");
     browser.wait("return document.querySelector('.summary') !== null");
     site.refused(409, &forget);
-    assert!(site.words().contains("a hold is on work of this person"), "{}", site.words());
+    assert!(site.words().contains("work is on legal hold"), "{}", site.words());
 
     // Whoever is in no office finds the holds that name them, too.
     change_to(&site, &scene, "rosa", "/review");

@@ -266,7 +266,7 @@ fn an_officer_sees_to_it(released: &Released, site: &Site) -> String {
     browser.click(note);
     browser.wait("return document.querySelector('.summary') !== null");
     site.refused(400, &format!("{case}/recipients"));
-    assert!(site.words().contains("say what was done"), "{}", site.words());
+    assert!(site.words().contains("describe what was done"), "{}", site.words());
     assert_eq!(browser.text("return document.getElementById('wrote-to').value"), HOSTILE);
     browser.write("#reason", HOSTILE);
     browser.click(note);

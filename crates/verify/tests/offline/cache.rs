@@ -64,7 +64,7 @@ fn files_that_look_as_before_are_not_read_again_and_every_report_says_so() {
     assert_eq!(held.verified(), (CacheState::New, 0));
     assert_eq!(held.verified(), (CacheState::Used, 4));
     let report = held.verify(Some(&held.cache())).unwrap();
-    let sentence = "4 files were not read again";
+    let sentence = "4 files were skipped";
     for told in [report.to_text(false), report.to_junit()] {
         assert!(told.contains(sentence), "{told}");
     }

@@ -45,10 +45,10 @@ fn a_withdrawal_of_one_purpose_is_not_one_of_everything() {
     assert_eq!(facts.withdrawals[0].purposes, ["training"]);
     let text = found.to_text(false);
     assert!(text.contains("withdrawn at entry 5, for training only"), "{text}");
-    assert!(!text.contains("every consent for the submission is withdrawn at entry 5"), "{text}");
+    assert!(!text.contains("all consent for the submission was withdrawn at entry 5"), "{text}");
     // Bob's is of everything.
     assert_eq!(of(&found, 4).facts.withdrawn_scope, Some("everything"));
-    assert!(line(&text, "Withdrawals").contains("2 found, 1 of them of some purposes only"));
+    assert!(line(&text, "Withdrawals").contains("2 found, 1 of them for some purposes only"));
 
     let whole = world.withdraw(ALICE, TASK);
     let found = report(&world);
@@ -57,7 +57,7 @@ fn a_withdrawal_of_one_purpose_is_not_one_of_everything() {
     let entries: Vec<_> = facts.withdrawals.iter().map(|it| (it.at, it.scope)).collect();
     assert_eq!(entries, [(partial, "purposes"), (whole, "everything")]);
     let text = found.to_text(false);
-    assert!(text.contains("every consent for the submission is withdrawn at entry 6"), "{text}");
+    assert!(text.contains("all consent for the submission was withdrawn at entry 6"), "{text}");
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn events_are_counted_not_what_they_concern() {
     world.enroll(BOB);
     world.rotate(BOB, 12);
     let text = report(&world).to_text(false);
-    assert!(line(&text, "Revocations").contains("1 found, 1 by replacement"), "{text}");
+    assert!(line(&text, "Revocations").contains("1 found, 1 by key replacement"), "{text}");
 }
 
 #[test]
@@ -102,14 +102,14 @@ fn without_genesis_a_revocation_is_not_passed_over() {
     let before = of(&found, 3);
     assert_eq!(before.verdict, Verdict::Verified);
     assert_eq!(before.facts.key_end_claimed_at, Some(revoked));
-    assert!(before.reasons.iter().any(|reason| reason.contains("nothing among the inputs shows")));
+    assert!(before.reasons.iter().any(|reason| reason.contains("the inputs do not show")));
     let later = of(&found, after);
     assert_eq!((later.verdict, later.code), (Verdict::NotProven, "key-end-claimed"));
     assert_eq!(of(&found, by_bob).verdict, Verdict::Verified);
     assert_eq!((found.summary.revocations, found.summary.key_end_claims), (0, 1));
     let text = found.to_text(false);
     let revocations = line(&text, "Revocations");
-    assert!(revocations.contains("1 given, but nothing among the inputs shows"), "{text}");
+    assert!(revocations.contains("1 claimed, but the inputs do not show"), "{text}");
 
     // Once the service is known, it counts.
     let mut arguments = arguments(&[root], &trust);

@@ -124,7 +124,7 @@ fn checkpoints_without_a_link_are_said_to_be_unlinked() {
     let text = report.to_text(false);
     let lines = text.lines().filter(|line| line.contains("not proven to be one history"));
     assert_eq!(lines.count(), 1, "{text}");
-    assert!(text.contains("size 8 is not proven to continue size 3, 5"), "{text}");
+    assert!(text.contains("size 8 is not proven to extend size 3, 5"), "{text}");
     assert!(report.to_json().contains("\"not_proven_to_continue\""));
     // It is no reason to doubt what is proven.
     assert_eq!((report.statements[0].verdict, exit_code(&Ok(report))), (Verdict::Verified, 0));
@@ -205,7 +205,7 @@ fn a_checkpoint_needs_no_witnesses_if_they_saw_one_that_continues_it() {
     assert!(!judged().verified, "nothing links the two");
     write_consistency(root, "consistency.json", &world, 7);
     let text = judged().to_text(false);
-    assert!(judged().verified && text.contains("proven to continue size 7"), "{text}");
+    assert!(judged().verified && text.contains("proven to extend size 7"), "{text}");
 
     write(root, "first.checkpoint", &forked.checkpoint(7, &[]));
     assert!(!judged().verified, "the proof is of another history");

@@ -40,7 +40,7 @@ fn a_proof_to_a_trusted_checkpoint_verifies() {
     assert_eq!(verdict.verdict(), Verdict::Verified, "{}", verdict.finding);
     assert_eq!(verdict.finding.code(), "log-signed");
     assert!(verdict.finding.to_string().contains("entry 3"));
-    assert!(verdict.finding.to_string().contains("no witnesses asked for"));
+    assert!(verdict.finding.to_string().contains("no witnesses are required"));
     assert_eq!(verdict.payload, PayloadFact::Missing);
 }
 

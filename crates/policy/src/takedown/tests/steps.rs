@@ -86,7 +86,7 @@ fn steps_that_lead_nowhere_are_refused_and_say_what_is_possible() {
     assert_eq!(refused.next, [State::Acknowledged]);
     assert_eq!(
         refused.to_string(),
-        "nothing leads from received to remediating; possible from here: acknowledged"
+        "a case cannot move from received to remediating; possible next states: acknowledged"
     );
     for to in State::ALL {
         let refused = ask(rules, "dmca-notice", (Some(State::Closed), *to), OFFICER, &[], None);
@@ -140,7 +140,8 @@ fn the_second_officer_may_take_the_step_or_have_agreed_before() {
     let given = [Need::Concerned, Need::NoHold];
     let refused = ask(rules, "withdrawal", erase, OFFICER, &given, reason).unwrap_err();
     assert_eq!(refused.why, missing(&[Need::SecondOfficer]));
-    assert!(refused.to_string().starts_with("missing: second-officer; possible from here: "));
+    let said = "this step requires approval by a second legal officer (second-officer); possible";
+    assert!(refused.to_string().starts_with(said), "{refused}");
     let second = ActorFacts { is_second_officer: true, ..OFFICER };
     ask(rules, "withdrawal", erase, second, &given, reason).unwrap();
     let agreed = [Need::Concerned, Need::NoHold, Need::SecondOfficer];

@@ -200,7 +200,7 @@ fn facts_of_a_clearance_are_known_absent_or_redacted_and_nothing_else() {
     assert_eq!(shown(&payload, "Fact, statements").as_deref(), Some("redacted"));
     assert_eq!(shown(&payload, "Fact, withdrawn").as_deref(), Some("no"));
     let payload = changed(kind, &[("/body/facts/holds", json!({"known": null}))]).unwrap();
-    assert_eq!(shown(&payload, "Fact, holds").as_deref(), Some("not known"));
+    assert_eq!(shown(&payload, "Fact, legal holds").as_deref(), Some("not known"));
     assert_eq!(shown(&payload, "Fact, open cases").as_deref(), Some("redacted"));
 }
 
