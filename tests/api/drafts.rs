@@ -48,7 +48,7 @@ async fn a_key_prepares_a_bounded_number_of_submissions() {
         };
     }
     let problem = upload(&server, &member, new_id(), b"content").await.refused(TOO_MANY);
-    assert!(problem["detail"].as_str().unwrap().contains("register"), "{problem}");
+    assert!(problem["detail"].as_str().unwrap().contains("finish one"), "{problem}");
     stage(&server, &member, new_id()).await.refused(TOO_MANY);
     pack(&server, &member, new_id(), b"content").await.refused(TOO_MANY);
     // Those that were begun go on, statements are not affected, and neither is anybody else.

@@ -216,7 +216,7 @@ async fn who_somebody_is_stays_known_while_their_work_is_on_hold() {
         let id = matter_id();
         server.send(&hold(&server, &officer, id, scope), &officer).await.status(201);
         let problem = server.delete(person_of(&owner)).by(&officer).send().await.refused(ON_HOLD);
-        assert!(problem["detail"].as_str().unwrap().contains("releases"), "{problem}");
+        assert!(problem["detail"].as_str().unwrap().contains("release the hold"), "{problem}");
         assert!(person(&server, &owner).await.is_some());
         server.send(&hold_release(&server, &officer, id), &officer).await.status(201);
     }

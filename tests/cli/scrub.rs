@@ -183,8 +183,8 @@ fn copies_lose_no_file_and_overwrite_none() {
     attestry(&both).exits(USAGE).says("two files would both be copied");
     assert_eq!(names(&folder.path().join("out")), Vec::<String>::new());
     attestry(&["scrub", &one, "--fix", "--out", &at("full")]).exits(USAGE).says("not empty");
-    attestry(&["scrub", &one, "--report", &one]).exits(USAGE).says("searched");
-    attestry(&["scrub", &at("a"), "--html", &one]).exits(USAGE).says("searched");
+    attestry(&["scrub", &one, "--report", &one]).exits(USAGE).says("being scanned");
+    attestry(&["scrub", &at("a"), "--html", &one]).exits(USAGE).says("being scanned");
     assert_eq!(fs::read_to_string(&one).unwrap(), "nothing\n");
 }
 

@@ -146,7 +146,8 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
         output.line("no cases");
     }
     for CaseInfo { id, program, ground, channel, state, .. } in &cases {
-        output.line(format_args!("{id}  {state:<13}  {ground}, by {channel}, in {program}"));
+        let state = super::names::case(state);
+        output.line(format_args!("{id}  {state:<21}  {ground}, by {channel}, in {program}"));
     }
     output.json(&serde_json::json!({ "cases": cases }));
     Ok(ExitCode::SUCCESS)
@@ -189,14 +190,19 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
 /// A case, in lines.
 fn told(details: &CaseDetails) -> String {
     let CaseDetails { case, concerned, notice, history, next, approvals, .. } = details;
-    let mut text =
-        format!("  {} in {}, by {}: {}\n", case.ground, case.program, case.channel, case.state);
+    let mut text = format!(
+        "  {} in {}, by {}: {}\n",
+        case.ground,
+        case.program,
+        case.channel,
+        super::names::case(&case.state)
+    );
     let mut line = |words: std::fmt::Arguments<'_>| {
         // Writing into a string does not fail.
         let _written = writeln!(text, "{words}");
     };
     for entry in history {
-        line(format_args!("  {}  {}", entry.at, entry.state));
+        line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state)));
     }
     for told in times_of(details) {
         line(format_args!("  {told}"));
@@ -244,7 +250,7 @@ fn told(details: &CaseDetails) -> String {
     }
     match next.is_empty() {
         true => line(format_args!("  there is no next step")),
-        false => line(format_args!("  next: {}", next.join(", "))),
+        false => line(format_args!("  next: {}", super::names::steps(next))),
     }
     text.trim_end().to_owned()
 }
@@ -275,7 +281,10 @@ fn times_of(details: &CaseDetails) -> Vec<String> {
 
 /// Who has copies, and how far they are, a line each.
 fn recipients_of(details: &CaseDetails) -> Vec<String> {
-    let counts = details.recipients_in.iter().map(|(state, count)| format!("{count} {state}"));
+    let counts = details
+        .recipients_in
+        .iter()
+        .map(|(state, count)| format!("{count} {}", super::names::recipient(state)));
     let counts: Vec<String> = counts.collect();
     let heading = (!counts.is_empty()).then(|| format!("recipients: {}", counts.join(", ")));
     heading.into_iter().chain(details.recipients.iter().map(recipients::line)).collect()
@@ -416,9 +425,9 @@ fn state_of(case: &CaseInfo) -> Result<CaseState, Failure> {
 /// Where the case is now, and what is next.
 async fn after(client: &Client, case: Uuid, output: &Output) -> Result<(), Failure> {
     let shown = client.case(case).await?;
-    output.line(format_args!("  case status: {}", shown.case.state));
+    output.line(format_args!("  case status: {}", super::names::case(&shown.case.state)));
     if !shown.next.is_empty() {
-        output.line(format_args!("  next: {}", shown.next.join(", ")));
+        output.line(format_args!("  next: {}", super::names::steps(&shown.next)));
     }
     Ok(())
 }

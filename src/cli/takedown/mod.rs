@@ -7,6 +7,7 @@ mod client;
 mod extend;
 pub mod hold;
 mod messages;
+mod names;
 pub mod notice;
 pub mod own;
 pub mod recipients;

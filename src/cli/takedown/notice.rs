@@ -147,7 +147,7 @@ fn answer(arguments: &AnswerArguments, output: &Output) -> Result<ExitCode, Fail
         files: arguments.copies.iter().map(|path| sha256_of(path)).collect::<Result<_, _>>()?,
     };
     let case = block_on(async { Client::new(server)?.answer_notice(secret, &answer).await })?;
-    output.good(format_args!("received; case status: {}", case.case.state));
+    output.good(format_args!("received; case status: {}", super::names::case(&case.case.state)));
     output.json(&case);
     Ok(ExitCode::SUCCESS)
 }
@@ -190,7 +190,7 @@ fn tell(followed: &FollowedCaseInfo, output: &Output) {
     let case = &followed.case;
     output.heading(format_args!("case {}, {}", case.id, case.class));
     for entry in &case.history {
-        output.line(format_args!("  {}  {}", entry.at, entry.state));
+        output.line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state)));
     }
     if case.erased > 0 {
         output.line(format_args!("  erased: {}", case.erased));
@@ -227,7 +227,12 @@ fn tell(followed: &FollowedCaseInfo, output: &Output) {
 
 pub(super) fn tell_reasons(reasons: &[ReasonsInfo], output: &Output) {
     for told in reasons {
-        output.line(format_args!("  {}, {}: {}", told.state, told.at, told.means));
+        output.line(format_args!(
+            "  {}, {}: {}",
+            super::names::case(&told.state),
+            told.at,
+            told.means
+        ));
         output.line(format_args!("    {}", plain(&told.statement)));
     }
 }

@@ -76,14 +76,14 @@ pub fn about(arguments: &AboutArguments, output: &Output) -> Result<ExitCode, Fa
 
 fn tell(case: &OwnCaseInfo, output: &Output) {
     output.heading(format_args!("case {}: {}", case.id, case.ground));
-    output.line(format_args!("  {} ({})", case.state, case.source));
+    output.line(format_args!("  {} ({})", super::names::case(&case.state), case.source));
     output.line(match (case.concerned, case.locked) {
         (false, _) => "  it no longer affects your submission",
         (true, true) => "  your submission is quarantined: only legal officers can read it",
         (true, false) => "  this case does not quarantine your submission",
     });
     for entry in &case.history {
-        output.line(format_args!("  {}  {}", entry.at, entry.state));
+        output.line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state)));
     }
     tell_reasons(&case.reasons, output);
     tell_clocks(&case.clocks, output);
@@ -118,7 +118,7 @@ pub fn object(arguments: &ObjectArguments, output: &Output) -> Result<ExitCode, 
         let form = shown.form.as_ref().ok_or_else(|| {
             Failure::refused(format!(
                 "a counter-notice cannot be filed in case {case} now; its status is {}",
-                shown.state
+                super::names::case(&shown.state)
             ))
         })?;
         let body = CounterNotice {
@@ -131,7 +131,7 @@ pub fn object(arguments: &ObjectArguments, output: &Output) -> Result<ExitCode, 
         let object = state(&client, (submission, body), &arguments.signing, output).await?;
         let cases = client.cases_about(submission).await?;
         for shown in cases.iter().filter(|shown| shown.id == case) {
-            output.line(format_args!("  case status: {}", shown.state));
+            output.line(format_args!("  case status: {}", super::names::case(&shown.state)));
             tell_clocks(&shown.clocks, output);
         }
         Ok(object)

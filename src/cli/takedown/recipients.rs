@@ -87,7 +87,8 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
         output.line("no deletion requests");
     }
     for RemovalInfo { case, asked, submissions } in &removals {
-        let (program, version, state) = (&asked.program, &asked.version, &asked.state);
+        let (program, version, state) =
+            (&asked.program, &asked.version, super::names::recipient(&asked.state));
         output
             .line(format_args!("{program} {version}  {state} since {}  case {case}", asked.since));
         for submission in submissions {
@@ -124,7 +125,8 @@ pub fn escalate(arguments: &EscalateArguments, output: &Output) -> Result<ExitCo
 /// Somebody with a copy, in a line.
 pub(super) fn line(recipient: &RecipientInfo) -> String {
     let RecipientInfo { key, asked, problem, remains, escalation } = recipient;
-    let (program, version, state) = (&asked.program, &asked.version, &asked.state);
+    let (program, version, state) =
+        (&asked.program, &asked.version, super::names::recipient(&asked.state));
     let mut line = format!("  {key}  {program} {version}  {state} since {}", asked.since);
     if let Some(index) = asked.confirmed_index {
         line.push_str(&format!(", entry {index}"));

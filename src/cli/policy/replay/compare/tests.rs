@@ -244,7 +244,7 @@ fn what_is_gone_gives_no_verdict() {
     assert_eq!(gone, Outcome::NotReplayed("its bundle is not archived".into()));
     let broken = Rules::Archived(vec![("access.cedar".into(), b"permit".to_vec())]);
     let refused = judge((AT, &cleared()), &broken, &record());
-    assert!(matches!(refused, Outcome::NotReplayed(reason) if reason.contains("refused")));
+    assert!(matches!(refused, Outcome::NotReplayed(reason) if reason.contains("rejected")));
     // What is known to be wrong is said all the same.
     let mut forged = cleared();
     forged.facts.withdrawn = Recorded::Known(true);
