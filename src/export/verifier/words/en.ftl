@@ -4,98 +4,98 @@
 
 verified = Verified
 unconfirmed = Consistent, log not confirmed
-incomplete = Not complete
+incomplete = Incomplete
 failed = Not verified
 unchecked = Not checked
-running = Checking
-running-here = Nothing leaves this machine.
-witnessed = The witnesses that you demand saw the log at this size.
-unwitnessed = You asked for no witnesses: that the log shows everybody the same is its own word.
-pack-unconfirmed = Everything was checked but who the log is.
-pack-trust = Give a trust file or the log’s key above, from somewhere else than this pack.
-choose-next = Nothing is wrong so far. Choose next:
-first-fault = The first thing that fails:
+running = Verifying
+running-here = Nothing leaves this device.
+witnessed = Your required witnesses cosigned the log at this size.
+unwitnessed = You required no witnesses, so a split view of the log would not be detected.
+pack-unconfirmed = Everything was verified except the identity of the log.
+pack-trust = Provide a trust file or the log’s key above, from a source other than this pack.
+choose-next = No errors so far. Choose this file next:
+first-fault = First failure:
 do-not-rely = Do not rely on it.
-statement-unconfirmed = Signature and path hold. Who signed the log was not checked.
-statement-trust = Give a trust file or the log’s key, from somewhere else than this proof.
-file-trust = Who signed the log was not checked: give a trust file or the log’s key, from somewhere else than this opening.
+statement-unconfirmed = The signature and inclusion proof are valid. The identity of the log was not verified.
+statement-trust = Provide a trust file or the log’s key from a source other than this proof.
+file-trust = The identity of the log was not verified. Provide a trust file or the log’s key from a source other than this opening.
 file-trusted = You trust this log.
-trust-unusable = What you gave to say whom you trust cannot be used. Correct it above, or remove it.
-unable = This browser cannot do it
-unable-here = Open this page from a file or over HTTPS: elsewhere browsers do not let it compute digests.
-unable-old = This browser cannot check Ed25519 signatures. Use a newer one: Chrome or Edge 137, Firefox 129, Safari 17, or later.
-pack-verified = Everything holds for the log that you trust, at { $size } entries.
-statement-verified = This statement is entry { $index } of the log that you trust.
+trust-unusable = The trust file or key is not valid. Correct or remove it above.
+unable = This browser is not supported
+unable-here = Open this page from a file or over HTTPS. Browsers do not allow it to compute hashes otherwise.
+unable-old = This browser cannot verify Ed25519 signatures. Use Chrome or Edge 137, Firefox 129, Safari 17, or a later version.
+pack-verified = All checks passed against your trusted log at { $size } entries.
+statement-verified = This statement is entry { $index } of your trusted log.
 file-verified = { $name } is, byte for byte, what entry { $index } of the log commits to.
-one-at-a-time = { $one } and { $other } cannot be checked together. Give one at a time.
+one-at-a-time = { $one } and { $other } cannot be verified together. Choose one at a time.
 
 ## What is still needed
 
-need-statement = the statement that this belongs to, a file whose name ends in .cose
-need-proof = the proof that the statement is in the log, its .tlog-proof file
-need-checkpoint = the file checkpoint, which came along with the statement
-need-opening = the opening of the file, a list like openings/deliverable.json, or openings.jsonl of a release
+need-statement = the statement that this belongs to (a .cose file)
+need-proof = the statement’s inclusion proof (a .tlog-proof file)
+need-checkpoint = the checkpoint file that came with the statement
+need-opening = the opening (the list of files), such as openings/deliverable.json, or a release’s openings.jsonl
 need-file = the file itself
-need-manifest = the statement that commits to the opening, like …-manifest.cose, or attestations.cose of a release
-need-genesis = the first entry of the log, statements/00000000-genesis.cose of the release
-need-payload = what the statement says, the file payloads/{ $digest }.json
+need-manifest = the statement that commits to the opening, such as …-manifest.cose, or a release’s attestations.cose
+need-genesis = the log’s first entry, statements/00000000-genesis.cose in the release
+need-payload = the statement’s payload, payloads/{ $digest }.json
 
 ## What was checked
 
-checked = What was checked
-checked-before = What was found in order before that
-passed-opening = The opening has a file of exactly these bytes: { $places }
-passed-commitment = The statement ({ $kind }) commits to the opening, so to these bytes and no others
-passed-facts-signed = The contractor signed that the statement commits to this opening
+checked = Checks passed
+checked-before = Checks passed before the failure
+passed-opening = The opening lists a file with exactly these bytes: { $places }
+passed-commitment = The statement ({ $kind }) commits to the opening, and therefore to exactly these bytes
+passed-facts-signed = The contractor attested that the statement commits to this opening
 passed-facts-vouched = The service vouches that the statement commits to this opening
-passed-signature = The statement was signed by the key that it names, and is as it was signed
-passed-path = Its path leads to the root of { $size } entries, as entry { $index }
-passed-root = That root is signed by the log that you trust
-passed-checkpoint = The checkpoint of { $size } entries is signed by the log, and continues the one of { $first } entries
-passed-root-witnessed = That root is signed by the log that you trust and was seen by the witnesses that you demand
-passed-checkpoint-witnessed = The checkpoint of { $size } entries is signed by the log and was seen by the witnesses that you demand, and continues the one of { $first } entries
-passed-keys = No key had ended where it signed, and each had the role for what can be read
-passed-keys-unknown = No key had ended where it signed, and each had the role for what can be read; of { $unknown } statements the enrolment of the key is not in the pack
-passed-files = Each of { $count } files has the size and SHA-256 that the index names
-passed-files-natives = Each of { $count } files has the size and SHA-256 that the index names, { $natives } files of the submission among them
-passed-statements = Each of { $count } statements was signed by the key that it names, and is in the log at its position
-passed-index = The index is signed by the log's service
-passed-custody = The chain of custody has no gap: each event names the one before it and leaves no statement out
-passed-lists = The lists of files are those that the statements commit to
-passed-rules = The rules and clause texts are those that were in force and shown
+passed-signature = The statement was signed by the key that it names and has not been altered
+passed-path = Its inclusion proof leads from entry { $index } to the root of { $size } entries
+passed-root = That root is signed by your trusted log
+passed-checkpoint = The checkpoint of { $size } entries is signed by the log and is consistent with the checkpoint of { $first } entries
+passed-root-witnessed = That root is signed by your trusted log and cosigned by your required witnesses
+passed-checkpoint-witnessed = The checkpoint of { $size } entries is signed by the log, cosigned by your required witnesses and consistent with the checkpoint of { $first } entries
+passed-keys = Every key was active when it signed, and had the required role for each readable statement
+passed-keys-unknown = Every key was active when it signed, and had the required role for each readable statement; for { $unknown } statements, the key’s enrollment is not in the pack
+passed-files = All { $count } files match the size and SHA-256 hash in the index
+passed-files-natives = All { $count } files match the size and SHA-256 hash in the index, including { $natives } native files of the submission
+passed-statements = All { $count } statements were signed by the keys that they name and are in the log at their stated positions
+passed-index = The index is signed by the log’s service
+passed-custody = The chain of custody is unbroken: each event references the previous one, and no statement is omitted
+passed-lists = The manifests match the commitments in the statements
+passed-rules = The policies and clause texts are the versions that were in force and shown to the signers
 
 ## What was not
 
-not-checked = What was not
-not-decisions = Clearance decisions were not made again from the rules in the pack. The program does that: attestry verify pack.zip --trust FILE.
-not-md5 = MD5 in the load file was not computed. SHA-256 of the same files was.
-not-notes = Notes, purposes and times of logging in the chain of custody are the service’s word, signed with the index.
-not-stamps = Time stamps of authorities were not judged. The program does that under certificates that you trust: attestry verify pack.zip --trust FILE --timestamp-trust CERTIFICATES.
-not-others = That there are no other statements about the submission is the service’s word. What was withdrawn or revoked after this position is not in the pack.
-not-words = What the statement says: its words are not in the file, only their digest.
-not-role = Whether the key had the role for it, and whether it had ended. A pack shows that.
-not-receipts = Receipts attached to it: the proof shows the same.
-not-truth = Whether what its contractor said of the file is true.
-not-withdrawn = Whether the file was withdrawn since.
+not-checked = Not checked
+not-decisions = Clearance decisions were not replayed against the policies in the pack. To replay them, run: attestry verify pack.zip --trust FILE.
+not-md5 = The MD5 hashes in the load file were not recomputed. The SHA-256 hashes of the same files were.
+not-notes = Notes, purposes and logging times in the chain of custody are asserted by the service and signed with the index.
+not-stamps = Trusted timestamps were not validated. To validate them against certificates that you trust, run: attestry verify pack.zip --trust FILE --timestamp-trust CERTIFICATES.
+not-others = Only the service asserts that there are no other statements about the submission. Withdrawals and revocations after this checkpoint are not in the pack.
+not-words = The statement’s contents: the file contains only their hash.
+not-role = Whether the key had the required role or had been revoked. An audit pack shows this.
+not-receipts = Attached receipts: the inclusion proof establishes the same facts.
+not-truth = Whether the contractor’s attestations about the file are true.
+not-withdrawn = Whether the file has since been withdrawn.
 
 ## Packs
 
-pack = What this pack is
+pack = Pack summary
 submission = Submission
 log = Log
-log-key = Key of the log
-log-key-trusted = which you trust
-log-key-unconfirmed = not confirmed: compare it with one that you got elsewhere
-position = Position
-root = Root
+log-key = Log public key
+log-key-trusted = trusted
+log-key-unconfirmed = not confirmed: compare it with a key from an independent source
+position = Checkpoint
+root = Root hash
 witnesses = Witnesses
-witnesses-none = none that you asked for
-stamps = Time stamps
+witnesses-none = none required
+stamps = Timestamps
 stamps-none = none in the pack
-stamps-unjudged = not judged here
-reader = Made for
+stamps-unjudged = not validated here
+reader = Exported for
 events = Events
-left = Left out
+left = Omissions
 left-nothing = No payload was withheld or erased.
 events-counted = { $readable } readable, { $withheld } withheld, { $erased } erased
 entries = { $count ->
@@ -103,24 +103,24 @@ entries = { $count ->
    *[other] { $count } entries
 }
 left-withheld = { $count ->
-    [one] { $count } payload was withheld: the pack was made for { $reader }.
-   *[other] { $count } payloads were withheld: the pack was made for { $reader }.
+    [one] { $count } payload was withheld because the pack was exported for { $reader }.
+   *[other] { $count } payloads were withheld because the pack was exported for { $reader }.
 }
-left-withheld-proven = What was signed is still proven, by its digest.
+left-withheld-proven = The hash still proves what was signed.
 left-erased = { $count ->
-    [one] { $count } payload was erased and can be read by nobody.
-   *[other] { $count } payloads were erased and can be read by nobody.
+    [one] { $count } payload was erased and can no longer be read.
+   *[other] { $count } payloads were erased and can no longer be read.
 }
-left-erased-proven = That something was signed, and where it is in the log, is still proven.
+left-erased-proven = The signature and the position in the log are still proven.
 
 ## Chain of custody
 
 custody = Chain of custody
-key-unknown = a key whose enrolment is not in the pack
+key-unknown = a key whose enrollment is not in the pack
 event-withheld = withheld from this reader
-event-erased = erased: nobody can read it any more
-event-unreadable = Statement that cannot be read here
-event-first = first of its chain
+event-erased = erased: no longer readable
+event-unreadable = Unreadable statement
+event-first = first event in the chain
 key-of = { $who }, key
 event-entry = Entry { $index }
 event-purpose = Purpose: { $purpose }
@@ -131,56 +131,56 @@ more-events = { $count ->
    *[other] { $count } more events are in custody.json.
 }
 custody-picture = Chain of custody: { $count } events
-custody-listed = The same events follow as a list.
+custody-listed = The same events are listed below.
 lane-contractor = contractor
 lane-reviewer = reviewer
-lane-officer = officer
+lane-officer = legal officer
 lane-service = service
 lane-other = other
 
 ## Statements and their paths
 
-statements = Statements and their paths
-statements-hint = Each statement is a leaf of the log’s tree. The hashes beside its path are given; the others are computed, up to the root that the log signed.
-statement = The statement
-sealed = sealed statement
-subject = About
+statements = Statements and inclusion proofs
+statements-hint = Each statement is a leaf of the log’s Merkle tree. The proof supplies the sibling hashes; the others are computed up to the signed root.
+statement = Statement
+sealed = encrypted statement
+subject = Subject
 signer = Signed by
 signed-at = Signer’s clock
-receipts = Receipts that verify
-digest = Digest of its words
+receipts = Valid receipts
+digest = Payload hash
 leaf = Leaf
-path = Its path to the root
-path-of-statement = The statement’s path to the root
+path = Inclusion proof
+path-of-statement = The statement’s inclusion proof
 entry = entry { $index }
 root-of = Root of { $size }
 path-root = root of { $size }
-path-given = given
+path-given = supplied
 path-computed = computed
 path-picture = Path of entry { $index } through { $steps } hashes to the root of { $size } entries
 path-left = With { $sibling } on the left: { $parent }.
 path-right = With { $sibling } on the right: { $parent }.
-path-end = That is the root { $root }, which the log signed.
+path-end = This is the root { $root } that the log signed.
 
 ## Files
 
-files-title = Files of the submission
-files-unlisted = The pack has no list of files: it was left out for this reader, or erased.
+files-title = Submission files
+files-unlisted = The pack contains no manifest: it was withheld from this reader or erased.
 files-elsewhere = The files themselves are not in the pack.
-files-erased = All files of this list were erased.
-list-committed = A statement commits to this list.
-list-uncommitted = No readable statement commits to this list.
+files-erased = All files in this manifest were erased.
+list-committed = A statement commits to this manifest.
+list-uncommitted = No readable statement commits to this manifest.
 file-name = File
 file-bytes = Bytes
-file-title = The file
+file-title = File
 file-committed = Committed to as
-compare = Is a file of yours one of them?
-compare-choose = Choose the file
+compare = Compare your own file
+compare-choose = Choose a file
 compare-busy = Reading the file.
-compare-unable = This browser cannot read the file as a whole. Compare its SHA-256 with the lists.
-compare-same = { $name } is the same, byte for byte, as { $places }.
-compare-other = { $name } is none of these files, or it was changed.
-files-there = The files are in the pack and are those of the list.
+compare-unable = This browser cannot read the whole file. Compare its SHA-256 hash with the manifests.
+compare-same = { $name } is identical to { $places }.
+compare-other = { $name } does not match any of these files. It may have been modified.
+files-there = The files are in the pack and match the manifest.
 files = { $count ->
     [one] { $count } file
    *[other] { $count } files
@@ -190,6 +190,6 @@ more-files = { $count ->
    *[other] { $count } more files are in { $path }.
 }
 files-some-erased = { $count ->
-    [one] { $count } file was erased. All others are in the pack and are those of the list.
-   *[other] { $count } files were erased. All others are in the pack and are those of the list.
+    [one] { $count } file was erased. All others are in the pack and match the manifest.
+   *[other] { $count } files were erased. All others are in the pack and match the manifest.
 }

@@ -2,235 +2,235 @@
 # Looking after a program
 
 nav-program = Members
-program-client = For whom the work is collected
-program-clearance = How it is decided what may be used
-program-risk = Most risk that may be left in files
-program-members = Who is here
-program-unnamed = Whose keys they are is for administrators and legal officers to know.
+program-client = Client
+program-clearance = Clearance policy
+program-risk = Maximum residual risk
+program-members = Current and former members
+program-unnamed = Only administrators and legal officers can see members’ names.
 program-who = Name
-program-does = What they do
-program-key = Key
-program-nobody = Name not known
-program-ended = Ended
+program-does = Roles
+program-key = Key ID
+program-nobody = Name unknown
+program-ended = Revoked
 program-more = More members
 program-more-invited = More invitations
-program-invited = Open invitations
-program-invited-none = Nobody is invited at the moment.
-program-until = Good until
-program-cancel = Take it back
+program-invited = Pending invitations
+program-invited-none = There are no pending invitations.
+program-until = Expires on
+program-cancel = Revoke invitation
 member-contractor = Contractor
 member-reviewer = Reviewer
 member-legal = Legal officer
-member-consumer = User of releases
+member-consumer = Dataset consumer
 member-admin = Administrator
 member-auditor = Auditor
-member-may-contractor = hands in work
-member-may-reviewer = looks at what others hand in, and agrees or sends it back
-member-may-legal = decides about objections, and what must be kept
-member-may-consumer = takes releases along
-member-may-admin = invites people, and releases what may be used
-member-may-auditor = reads everything, changes nothing
-member-joined = Joined
-member-end = End this key
-member-end-hint = It signs nothing more from now on. What it signed before stays valid. This cannot be undone: whoever comes back needs an invitation.
-member-end-own = This is your own key. You are signed out.
-member-end-go = End the key
-key-end-compromised = Somebody else has it
-key-end-lost = It is lost
-key-end-left-program = The person has left
-key-end-misuse = It was misused
-key-end-enrolled-in-error = It joined by mistake
+member-may-contractor = submits work
+member-may-reviewer = reviews submissions and accepts them or sends them back
+member-may-legal = decides takedown cases and manages legal holds
+member-may-consumer = downloads releases
+member-may-admin = invites members and creates releases
+member-may-auditor = has read-only access to all records
+member-joined = Enrolled
+member-end = Revoke this key
+member-end-hint = A revoked key can no longer sign. Its earlier signatures remain valid. You cannot undo this: the member needs a new invitation to return.
+member-end-own = This is your own key. You will be signed out.
+member-end-go = Revoke key
+key-end-compromised = Compromised
+key-end-lost = Lost
+key-end-left-program = Left the program
+key-end-misuse = Misuse
+key-end-enrolled-in-error = Enrolled in error
 
 # Forgetting who somebody is
 
-forget-title = Erase their name
-forget-hint = For somebody who left and wants to be forgotten. What they signed stays.
-forget-lead = Nobody can bring the name back afterwards, not even this service.
-forget-own = This is you.
-forget-goes = What goes
-forget-goes-name = Name and e-mail address, and open invitations for them
-forget-goes-keys = That all their keys in this program belong to one person
-forget-goes-seen = What officers noted about their identity when a lost key was replaced
-forget-stays = What stays
-forget-stays-log = The log, with everything that they signed
-forget-stays-work = The work that they handed in. If it has to go, they take it back, or an officer decides.
-forget-stays-key = This key. It goes on signing until you end it.
-forget-stays-backups = The name in backups, until those are deleted
-forget-first = Think of this first
-forget-first-review = Work of theirs that waits for a review can no longer be accepted. Wait until that is decided.
-forget-first-hold = While a hold is on their work, the name stays. Open cases do not stop this, but nobody can write to them about these any more. Ask a legal officer whether the name is still needed.
-forget-alone = Nobody else has to agree.
-forget-sure = I am sure that the name has to go for good
-forget-go = Erase the name
+forget-title = Erase personal details
+forget-hint = For a former member who asks to be forgotten. Their signed statements remain.
+forget-lead = Erasure is permanent. Not even this service can recover the name.
+forget-own = These are your own details.
+forget-goes = What is erased
+forget-goes-name = The member’s name, e-mail address and pending invitations
+forget-goes-keys = The link between their keys in this program
+forget-goes-seen = Identity evidence that officers recorded when replacing a lost key
+forget-stays = What is retained
+forget-stays-log = The log, including every statement that they signed
+forget-stays-work = Their submissions. Removing those requires a consent withdrawal or a legal officer’s decision.
+forget-stays-key = This key, which can sign until you revoke it
+forget-stays-backups = The name in backups, until the backups are deleted
+forget-first = Before you continue
+forget-first-review = Their submissions that are awaiting review can no longer be accepted. Wait until those reviews are complete.
+forget-first-hold = The name cannot be erased while their work is under legal hold. Open cases do not prevent erasure, but the member can no longer be notified about them. Ask a legal officer whether the name is still needed.
+forget-alone = No second approval is required.
+forget-sure = I confirm that these details should be erased permanently
+forget-go = Erase details
 
 # Inviting
 
-invite-title = Invite somebody
-invite-lead = They get a link, make a key with it, and join.
+invite-title = Invite a member
+invite-lead = The invitee uses a link to create a key and enroll.
 invite-name = Name
 invite-email = E-mail address
-invite-email-hint = One address is one person. Nobody can review their own work under another name.
-invite-go = Make the invitation
-invited-title = The invitation is ready
+invite-email-hint = The address identifies the person, which prevents members from reviewing their own work under another name.
+invite-go = Create invitation
+invited-title = Invitation created
 invited-lead = Send this link to
-invited-hint = It is shown only now, and works once. Whoever has it can join, so send it to nobody else. It is good until
+invited-hint = The link is shown only once and can be used only once. Anyone who has it can enroll, so do not share it with others. It expires on
 programs-all = All programs
-programs-since = Opened
+programs-since = Created
 programs-more = More programs
-open-program = Open a program
-open-lead = A program is a collection of work with its own members and its own terms.
+open-program = Create a program
+open-lead = A program is a collection of submissions with its own members and terms.
 open-name = Short name
-open-name-hint = Small letters, digits, dots and hyphens. Everybody can read it in the log: choose one that gives nothing away.
+open-name-hint = Use lower-case letters, digits, dots and hyphens. The name is public in the log, so do not include confidential information.
 open-title = Title
-clearance-standard = The service searches every file, and a reviewer agrees
-clearance-reviewed = People read every file; nothing is searched by itself
-risk-none-known = none that is known
-risk-low = little
-risk-medium = some
-risk-high = much
+clearance-standard = Standard: the service scans every file, and a reviewer accepts the submission
+clearance-reviewed = Manual review: reviewers read every file, and no scan is required
+risk-none-known = None known
+risk-low = Low
+risk-medium = Medium
+risk-high = High
 
 # Terms
 
-retention-title = How long content is kept
-retention-set = Content is kept for
-retention-none = No time is set.
-retention-hint = When the time is over, officers are asked whether it can go. Nothing is deleted by itself.
-retention-days = Days (empty for no time)
-retention-go = Set the time
-due-title = What need not be kept much longer
-due-lead = When the time for something is over, a case is opened about it. Nothing goes before two legal officers agree.
-due-nothing = Nothing comes due until
+retention-title = Retention period
+retention-set = Content is retained for
+retention-none = No retention period is set.
+retention-hint = When the period expires, legal officers decide whether to erase the content. Nothing is erased automatically.
+retention-days = Days (leave empty for no limit)
+retention-go = Set retention period
+due-title = Content due for disposal
+due-lead = A case is opened when a submission’s retention period expires. Erasure requires the approval of two legal officers.
+due-nothing = Nothing is due for disposal before
 due-work = Submission
-due-at = Time ends
-due-next = What happens
-due-case = It is decided in a case
-due-held = A hold is on it: it waits until that ends
-due-asked = A case is opened then
-due-more = More of them
-set-agreement = Agreement for users
-set-agreement-lead = Whoever takes a release along reads this text first and accepts it with their signature. To give one user other terms, open their page under “Members”.
+due-at = Retention expires
+due-next = Next step
+due-case = A case is open
+due-held = Deferred until the legal hold is released
+due-asked = A case will be opened on expiry
+due-more = Show more
+set-agreement = Data use agreement
+set-agreement-lead = Dataset consumers must read and sign this agreement before they download a release. To set individual terms for a consumer, open their page under “Members”.
 set-agreement-now = Version { $version } is in force.
-set-agreement-none = Nothing has to be accepted at the moment.
-set-agreement-text = The exact text
-set-agreement-hint = Another text is a new version, which everybody has to accept again. Without a text, nothing has to be accepted.
-set-agreement-go = Put it in force
-own-agreement = Agreement for one user
-own-agreement-lead = This user can have terms of their own, in the place of the agreement for everybody. Other users do not see them.
-own-agreement-theirs = It is for this user alone.
-own-agreement-common = It is the agreement for everybody.
-own-agreement-accepted = They accepted it.
-own-agreement-due = They have not accepted it yet.
-own-agreement-hint = They accept this text before their next download. Without a text, the agreement for everybody counts again.
-make-release = Make a release
-make-release-lead = Everything that may be used for a purpose goes to users together, under one signed list. It cannot be changed afterwards.
-make-version-hint = Such as 1.0: small letters, digits, dots and hyphens. Each version is used once.
-make-purpose = What may it be used for?
-make-name-hint = Everybody can read it in the log.
-make-some = Only some of it
-make-some-hint = Whatever you fill in here has to hold. The conditions stand in the name of the release.
+set-agreement-none = No agreement is currently required.
+set-agreement-text = Agreement text
+set-agreement-hint = Changing the text creates a new version, which every consumer must accept. Leave it empty to require no agreement.
+set-agreement-go = Publish agreement
+own-agreement = Individual data use agreement
+own-agreement-lead = You can set individual terms for this consumer in place of the standard agreement. Other consumers cannot see them.
+own-agreement-theirs = It applies only to this consumer.
+own-agreement-common = It is the standard agreement.
+own-agreement-accepted = The consumer has accepted it.
+own-agreement-due = The consumer has not accepted it yet.
+own-agreement-hint = The consumer must accept this text before their next download. Leave it empty to return to the standard agreement.
+make-release = Create a release
+make-release-lead = A release bundles the submissions cleared for one purpose under a signed manifest. It cannot be changed later.
+make-version-hint = For example, 1.0. Use lower-case letters, digits, dots and hyphens. A version cannot be reused.
+make-purpose = Purpose
+make-name-hint = The name is public in the log.
+make-some = Filter submissions
+make-some-hint = Submissions must match every filter that you set. The filters are added to the release name.
 make-occupation = Occupations
-make-occupation-hint = Codes, or what they begin with, with commas between: 13-20, 2411
-make-files = With such a file
-make-hours-from = At least so many hours of work
-make-hours-until = At most so many hours of work
-make-attested-from = Last signed on this day or later
-make-attested-until = Last signed on this day or earlier
+make-occupation-hint = Occupation codes or prefixes, separated by commas: 13-20, 2411
+make-files = File types
+make-hours-from = Minimum hours of work
+make-hours-until = Maximum hours of work
+make-attested-from = Last attested on or after
+make-attested-until = Last attested on or before
 file-kind-pdf = PDF
-file-kind-document = document
-file-kind-spreadsheet = spreadsheet
-file-kind-presentation = presentation
-file-kind-archive = archive
-file-kind-text = text or code
-file-kind-picture = picture
-file-kind-sound = sound or film
-file-kind-other = something else
+file-kind-document = Document
+file-kind-spreadsheet = Spreadsheet
+file-kind-presentation = Presentation
+file-kind-archive = Archive
+file-kind-text = Text or code
+file-kind-picture = Image
+file-kind-sound = Audio or video
+file-kind-other = Other
 
 # Rules
 
-nav-rules = Rules
-rules-title = Rules and texts
-rules-lead = These decide who may do what, and what work may be used for. The log says when each version came into force, so no rule is changed unnoticed.
-rules-versions = What was in force, and when
+nav-rules = Policies
+rules-title = Policies and clauses
+rules-lead = These policies govern access and clearance. The log records when each version took effect, so every change can be audited.
+rules-versions = Version history
 rules-version = Version { $version }
 rules-changed = { $count ->
     [one] { $count } file changed
    *[other] { $count } files changed
 }
-rules-first = The first version
-rules-texts = What people sign
-rules-texts-hint = The texts that are shown before somebody signs, in their newest version.
+rules-first = Initial version
+rules-texts = Clause texts
+rules-texts-hint = The current versions of the texts that members see before they sign.
 rules-text = Text
 rules-text-first = This text has no earlier version.
-rules-text-after = What changed after version
+rules-text-after = Changes since version
 rules-files = { $count ->
-    [one] The file in force
-   *[other] All { $count } files in force
+    [one] Policy file in force
+   *[other] All { $count } policy files in force
 }
-rules-changes-lead = Lines with − went, lines with + came.
-rules-cut = There is more. The file has all of it.
-rules-file = The whole file
-rules-gone = This file is not there any more.
-explain-title = Why is something allowed, or not?
-explain-who = Key of the person
-explain-who-hint = You find it on the page of the member. Leave it empty for somebody who is not signed in.
-explain-action = What they want to do
-explain-what = Which submission or key is it about?
-explain-what-hint = Its number, if it is about one.
-explain-go = Ask the rules
+rules-changes-lead = Lines marked − were removed, and lines marked + were added.
+rules-cut = The comparison is truncated. Download the file to see all of it.
+rules-file = Download file
+rules-gone = This file was removed.
+explain-title = Explain an access decision
+explain-who = Member’s key ID
+explain-who-hint = The ID is on the member’s page. Leave this empty for a visitor who is not signed in.
+explain-action = Action
+explain-what = Submission or key
+explain-what-hint = Enter its ID if the action applies to one.
+explain-go = Evaluate
 explain-allowed = Allowed
-explain-denied = Not allowed
-explain-no-rule = No rule allows it.
-explain-near = These rules allow it in other situations:
+explain-denied = Denied
+explain-no-rule = No rule permits this action.
+explain-near = These rules permit it in other circumstances:
 explain-rules = { $count ->
-    [one] The rule about it
-   *[other] All { $count } rules about it
+    [one] Relevant rule
+   *[other] All { $count } relevant rules
 }
 explain-outcome-applies = applies
 explain-outcome-does-not-apply = does not apply
 explain-outcome-failed = failed
-explain-outcome-not-asked = not asked
+explain-outcome-not-asked = not evaluated
 
 # How the log is
 
-health-title = How the log is
+health-title = Log health
 health-goes-on = Running
-health-goes-on-means = The log takes new statements.
+health-goes-on-means = The log is accepting new statements.
 health-stopped = Stopped
-health-stopped-means = Nothing new is accepted. What is in the log can still be read and checked.
-health-needs = This needs a hand
+health-stopped-means = The log is not accepting new statements. Existing entries can still be read and verified.
+health-needs = Action required
 health-needs-repair = { $count ->
-    [one] The last check found that { $count } thing is wrong. Keep a copy of everything as it is, then restore it from a backup.
-   *[other] The last check found that { $count } things are wrong. Keep a copy of everything as it is, then restore it from a backup.
+    [one] The last integrity check found { $count } problem. Preserve a copy of the current data, then restore from a backup.
+   *[other] The last integrity check found { $count } problems. Preserve a copy of the current data, then restore from a backup.
 }
-health-needs-room = The disk is nearly full. Once it is full, nothing new is accepted: make room, or move to a larger one.
+health-needs-room = The disk is almost full, and the log will stop accepting statements when it fills up. Free up space or move to a larger disk.
 health-storage = Storage
-health-storage-unknown = How much room there is could not be found out. The log of the program says why.
+health-storage-unknown = Storage usage could not be determined. See the server log for the cause.
 health-databases = Databases
 health-files = Files
-health-free = Left on the disk
-health-checked = Last check of everything
+health-free = Free disk space
+health-checked = Last integrity check
 health-findings = { $count ->
-    [0] nothing is wrong
-    [one] { $count } thing is wrong
-   *[other] { $count } things are wrong
+    [0] no problems
+    [one] { $count } problem
+   *[other] { $count } problems
 }
-health-never-checked = Never. Stop the service now and then and run “attestry fsck”.
+health-never-checked = Never. Stop the service periodically and run “attestry fsck”.
 health-witnesses = Witnesses
-health-witnesses-none = Nobody outside signs the states of this log yet. Keep some of its signed states yourself: two that contradict each other would prove that it was rewritten.
-health-witnesses-hint = They are run by others and sign a state of this log only if it continues the last one they saw. Whoever trusts one of them knows that nothing was rewritten.
-health-witness-late = Late
-health-contradicted = A witness saw something that is not in this log.
-health-witness-conflict = Contradicts this log
-health-witness-conflict-means = It saw or signed something that is not in this log. Entries may have been lost here, or others may be shown another log. Ask whoever runs the service to explain it. This stays here until the witness signs a state of this log again.
-health-witness-conflict-since = Known since
-health-witness-in-time = In time
-health-witness-last = Last signed:
-health-witness-never = Has not signed anything yet.
+health-witnesses-none = No external witness cosigns this log’s checkpoints yet. Save checkpoints yourself: two inconsistent checkpoints would prove that the log was rewritten.
+health-witnesses-hint = Independent witnesses cosign a checkpoint only if it is consistent with the last one that they saw. If you trust a witness, its cosignature shows that the log has not been rewritten.
+health-witness-late = Overdue
+health-contradicted = A witness has seen a checkpoint that is inconsistent with this log.
+health-witness-conflict = Inconsistent with this log
+health-witness-conflict-means = This witness saw or cosigned a checkpoint that is inconsistent with this log. Entries may have been lost, or others may be seeing a different log. Ask the operator for an explanation. This warning remains until the witness cosigns a checkpoint of this log again.
+health-witness-conflict-since = First detected
+health-witness-in-time = Up to date
+health-witness-last = Last cosigned:
+health-witness-never = Has not cosigned a checkpoint yet.
 health-growth = New entries
 health-day = Day (UTC)
 health-entries = Entries
-health-stamps = Proof of time
-health-stamps-hint = An outside authority signs from time to time that a state of the log existed. What it holds cannot be younger than that.
-health-stamps-none = No authority has signed a state of this log yet.
+health-stamps = Trusted timestamps
+health-stamps-hint = An external timestamp authority periodically certifies that a checkpoint existed. Every entry that the checkpoint covers existed by that time.
+health-stamps-none = No checkpoint has been timestamped yet.
 health-by = existed by
-health-token = Time stamp (.tst)
+health-token = Download timestamp (.tst)

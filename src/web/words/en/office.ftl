@@ -2,106 +2,106 @@
 # Steps of legal officers
 
 nav-search = Search
-nav-holds = Holds
-office-which = Which cases
-office-open = Open, due first
+nav-holds = Legal holds
+office-which = Filter cases
+office-open = Open, by deadline
 office-all = All, newest first
-office-none-open = No case is open. When somebody objects, it is here.
+office-none-open = There are no open cases. New takedown notices and erasure requests appear here.
 office-look = Search for the content
-office-not-found = Nothing is named yet.
-office-attached = A file was sent
-office-attached-hint = Nobody has checked this file. Open it only where it can do no harm.
-office-attached-save = Save the file
-office-officer = An officer
-office-longer = More time taken
-longer-title = Take more time
-longer-hint = The law allows this once, and only if it is necessary.
-longer-told = Whoever objected is sent your reason by e-mail.
-longer-tell = There is no e-mail address for whoever objected. Tell them your reason yourself before the first date: only then does the law allow more time.
-longer-until = The new date is
-longer-why = Why do you need more time?
-step-refused = This cannot be signed like this
-step-unsigned = You wrote:
-step-conditions = This only works if:
-step-second-officer = another officer has agreed
-step-no-hold = nothing of it is on hold
-step-waiting-time = the time that has to pass is over
-step-recipients = everybody with a copy has confirmed, or somebody was asked to deal with them
-step-reason = What is the reason?
-step-question = What do you need to know?
-step-answer = What was answered?
-step-reasons = Your reasons
-step-note = A word to those who are told
-step-text-hint = Whoever is told about this step can read it.
-step-concerned = What is it about?
-step-concerned-hint = The number of a submission on each line. For a single file, its fingerprint after the number.
-step-evidence = Documents that it rests on
-step-evidence-hint = The fingerprint (SHA-256) of each, on a line of its own. The documents stay with you.
-approve-title = Do you agree that this is destroyed?
-approve-hint = Another officer decided it. Read the reasons and what it concerns below. Nothing is destroyed before two people agree.
-approve-note = A note
-approve-go = I agree
-approve-done = You have agreed.
+office-not-found = No content has been identified yet.
+office-attached = Attachment
+office-attached-hint = This file has not been checked for malware. Open it only in a safe environment.
+office-attached-save = Download attachment
+office-officer = Legal officer
+office-longer = Deadline extended
+longer-title = Extend deadline
+longer-hint = The law allows one extension, and only where it is necessary.
+longer-told = The claimant receives your reason by e-mail.
+longer-tell = The claimant gave no e-mail address. Notify them of your reason yourself before the original deadline, or the extension is not valid.
+longer-until = The new deadline is
+longer-why = Reason for the extension
+step-refused = This cannot be signed yet
+step-unsigned = Your unsigned text:
+step-conditions = This step requires that:
+step-second-officer = a second legal officer has approved it
+step-no-hold = none of the content is under legal hold
+step-waiting-time = the waiting period has ended
+step-recipients = every recipient has confirmed deletion or been escalated
+step-reason = Reason
+step-question = Question for the claimant
+step-answer = Response received
+step-reasons = Statement of reasons
+step-note = Note to the parties
+step-text-hint = Everyone who is notified of this step can read this text.
+step-concerned = Affected content
+step-concerned-hint = Enter one submission ID per line. To specify a single file, add its SHA-256 hash after the ID.
+step-evidence = Supporting documents
+step-evidence-hint = Enter the SHA-256 hash of each document, one per line. The documents are not uploaded.
+approve-title = Your approval is needed for erasure
+approve-hint = Another legal officer upheld this case. Review the reasons and the affected content below. Nothing is erased without the approval of two legal officers.
+approve-note = Note
+approve-go = Approve erasure
+approve-done = You have approved erasure.
 
 # Objecting to a case
 
-object-title = Say why this objection is wrong
-object-lead = An officer reads your answer and weighs both sides. Whoever objected may get a copy of it.
-object-go = Say why this is wrong
+object-title = File a counter-notice
+object-lead = A legal officer reviews your counter-notice and considers both sides. The claimant may receive a copy.
+object-go = File a counter-notice
 
 # Objections that came another way
 
-enter-title = Enter an objection that came another way
-enter-lead = Somebody wrote or called instead of using the form. Enter what they said. The page of the case then has a link that you pass on to them.
-enter-refused = This cannot be entered like this
-enter-as-said = Write down what they said, in their own words where you can.
-enter-means = How did it come?
-enter-arrived = On which day did it come?
-enter-arrived-hint = The times for the case run from this day.
-enter-said = What did they say?
-enter-said-hint = “You” in these questions is whoever objects. Leave out what they did not say: you can ask for it later. Tick a promise only if they made it.
-enter-recorded = The record will say that you entered this, and when.
-enter-go = Open the case
-came-by = It came
-came-on = On
-came-entered = Entered by
-came-letter = By letter
+enter-title = Record a notice received by other means
+enter-lead = Use this form for a notice received by post, e-mail, telephone or in person. The case page then shows a link for you to give to the claimant.
+enter-refused = The notice could not be recorded
+enter-as-said = Record the notice in the claimant’s own words where possible.
+enter-means = How was the notice received?
+enter-arrived = Date received
+enter-arrived-hint = The deadlines of the case run from this date.
+enter-said = Contents of the notice
+enter-said-hint = In these questions, “you” means the claimant. Leave a field empty if they did not provide it; you can request it later. Select a declaration only if they made it.
+enter-recorded = The record will show that you entered this notice, and when.
+enter-go = Open case
+came-by = Received
+came-on = Date
+came-entered = Recorded by
+came-letter = By post
 came-e-mail = By e-mail
 came-telephone = By telephone
 came-in-person = In person
-came-other = In another way
-came-link = Pass this link on
-came-link-hint = Whoever objects can follow the case with it, answer questions, and take the objection back. Only you see it here, until the case is closed.
-office-missing = The form also asks for this, and nobody has said it yet:
+came-other = By other means
+came-link = Give this link to the claimant
+came-link-hint = The claimant uses it to follow the case, answer questions or withdraw the notice. It is shown only to you, until the case is closed.
+office-missing = The claimant has not yet provided this required information:
 
 # Those who have a copy
 
-copies-title = Who has a copy
-copies-lead = They took a release along before the content was locked. Each is asked to remove it, and to confirm that.
-copies-who = Who
+copies-title = Recipients
+copies-lead = These recipients downloaded a release before the content was quarantined. Each is asked to delete the content and confirm the deletion.
+copies-who = Recipient
 copies-release = Release
-copies-state = How far they are
-copies-late = Not confirmed in time
-copies-remains = They say that this is left:
+copies-state = Status
+copies-late = Confirmation overdue
+copies-remains = Remaining copies reported by the recipient:
 copies-more = { $count ->
-    [one] { $count } more is not shown.
-   *[other] { $count } more are not shown.
+    [one] { $count } more recipient is not shown.
+   *[other] { $count } more recipients are not shown.
 }
-copies-wrote-to = wrote to
-copies-refused = This cannot be noted like this
-copies-note = Note what you did about somebody
-copies-note-hint = Write to those who do not confirm, and note it here. Once everybody has confirmed or is with an officer, you can close the case.
-copies-note-who = Who has not confirmed?
-copies-note-to = Whom did you write to?
-copies-note-on = On which day?
-copies-note-what = What did you write or agree on?
-copies-note-go = Keep this in the case
-copy-due = About to be told
-copy-sent = Told
-copy-acknowledged = Has read it
-copy-purge-confirmed = No copy left
-copy-failed = Could not be told
-copy-escalated = With an officer
+copies-wrote-to = contacted
+copies-refused = The escalation could not be recorded
+copies-note = Escalate a recipient
+copies-note-hint = Contact any recipient who has not confirmed, and record it here. You can close the case when every recipient has confirmed deletion or been escalated.
+copies-note-who = Recipient
+copies-note-to = Person contacted
+copies-note-on = Date of contact
+copies-note-what = Summary of the message or agreement
+copies-note-go = Record escalation
+copy-due = Notification pending
+copy-sent = Notified
+copy-acknowledged = Acknowledged
+copy-purge-confirmed = Deletion confirmed
+copy-failed = Notification failed
+copy-escalated = Escalated
 
 # Notices and contractors that cannot be reached
 
@@ -111,143 +111,143 @@ notices-unhandled = { $count ->
 }
 notices-invite = Invite a legal officer, with name and e-mail address
 notices-no-officer = The program “operations” has no legal officer. A takedown notice that cannot be assigned to a single program will reach no one until you invite one.
-contractor-erased-with-case = This is the contractor’s own request. Carrying it out also erases their name and e-mail address. If it is someone else’s, choose that reason when you uphold it.
-contractor-still-needed = This is the contractor’s own request, but they have other work here or belong to another program. Their name and e-mail address stay, and the case does not close by itself. Erase them on the member’s page, or close the case and say why they stay.
-contractor-kept = The contractor’s name and e-mail address stay. If this is the contractor’s own request, choose that reason when you uphold it, or erase them on the member’s page.
+contractor-erased-with-case = This is the contractor’s own request. Erasure also removes their name and e-mail address. If the request is someone else’s, select that reason when you uphold it.
+contractor-still-needed = This is the contractor’s own request, but they have other submissions or belong to another program. Their name and e-mail address are retained, and the case does not close automatically. Erase them on the member’s page, or close the case and explain why they are retained.
+contractor-kept = The contractor’s name and e-mail address are retained. If this is the contractor’s own request, select that reason when you uphold it, or erase them on the member’s page.
 office-without-address = No e-mail address is known for the contractors of these submissions, so no notification is sent. Inform them by other means.
 
 # Records of others
 
-record-title = Record of a submission
+record-title = Submission record
 record-contractor = Contractor
 record-elsewhere = To open a submission of another program, search for it from a case.
-record-files = Look at the files
-side-request = What was asked for
-side-deliverable = What was handed in
-pack-title = For somebody else
-pack-hint = An audit pack holds this record with all its proofs. Anybody can check it without trusting this service.
-pack-go = Download the audit pack
-pack-natives = Download it with the files
-access-title = Why do you open this record?
-access-lead = What you open here is sealed. Your answer is kept in the record, and so is when you looked.
+record-files = View files
+side-request = Task request
+side-deliverable = Deliverable
+pack-title = Export
+pack-hint = An audit pack contains this record and all its proofs. Anyone can verify it without trusting this service.
+pack-go = Export audit pack
+pack-natives = Export with native files
+access-title = State your purpose of access
+access-lead = This record is confidential. Your purpose and the time of access are logged in its chain of custody.
 access-why = Purpose
-access-legal = Legal work
-access-case = An objection
-access-audit = Checking the program
-access-review = Reviewing
-access-support = Helping the contractor
-access-note = More about it
-access-go = Open the record
-work-received = Not complete
-work-attested = Waiting for review
-work-reviewed = Reviewed, not cleared
+access-legal = Legal matter
+access-case = Takedown case
+access-audit = Audit
+access-review = Review
+access-support = Contractor support
+access-note = Details
+access-go = Open record
+work-received = Received
+work-attested = Attested
+work-reviewed = Reviewed
 work-sent-back = Sent back
-work-cleared = May be used
-work-uncleared = May not be used
-work-withdrawn = Taken back
-work-quarantined = Locked
+work-cleared = Cleared
+work-uncleared = Not cleared
+work-withdrawn = Withdrawn
+work-quarantined = Quarantined
 work-erased = Erased
 
 # Searching
 
 search-title = Search
-search-logged = Everything that you find keeps a record that you looked for it.
-search-refused = This cannot be searched for
+search-logged = Your search is logged in the chain of custody of every submission that it finds.
+search-refused = The search could not be run
 search-found = { $count ->
-    [0] Nothing found
+    [0] No submissions found
     [one] { $count } submission found
    *[other] { $count } submissions found
 }
 search-found-so-far = { $count ->
-    [0] Nothing found so far
+    [0] No submissions found so far
     [one] { $count } submission found so far
    *[other] { $count } submissions found so far
 }
-search-not = What was not searched
-search-rest = Only a part was searched so far. Press “Search on” for the rest.
-search-elsewhere = Other programs than { $program }.
-search-erased = What is erased, or is about to be.
+search-not = Not searched
+search-rest = The search is not complete. Select “Continue search” to search the rest.
+search-elsewhere = Programs other than { $program }.
+search-erased = Content that has been erased or is being erased.
 search-unread = { $count ->
-    [one] The files of { $count } submission could not be read. It may have it all the same.
-   *[other] The files of { $count } submissions could not be read. They may have it all the same.
+    [one] The files of { $count } submission could not be read. It may still contain a match.
+   *[other] The files of { $count } submissions could not be read. They may still contain a match.
 }
 search-unsearched = { $count ->
-    [one] { $count } new entry is not searched yet. Try again in a moment.
-   *[other] { $count } new entries are not searched yet. Try again in a moment.
+    [one] { $count } new entry has not been indexed yet. Try again in a moment.
+   *[other] { $count } new entries have not been indexed yet. Try again in a moment.
 }
 search-submission = Submission
 search-program = Program
-search-program-hint = Leave this empty to look into every program. To look for words inside files, or only by date or state, name one.
-search-take = Choose what the objection is about, then the next step:
-search-more = Search on
-search-again = Search again
-search-words = Words
-search-words-hint = They stand in what was said about a submission or in the names of its files. You can also enter the number of a submission.
-search-file = Fingerprint of a file
-search-file-hint = Its SHA-256: 64 digits and letters. It finds exact copies.
-search-excerpt = Words inside a file
-search-excerpt-hint = A few words that follow each other. This takes longer.
-search-who = Who handed it in, or took it along with a release
-search-who-hint = Their name, their e-mail address, or the number of their key. Leave the words and the fingerprint above empty then.
-search-any = Anywhere
-search-from = Handed in on or after
-search-until = Handed in on or before
+search-program-hint = Leave this empty to search all programs. A program is required to search file contents, or to search only by date or status.
+search-take = Select the affected submissions, then the next step:
+search-more = Continue search
+search-again = New search
+search-words = Keywords
+search-words-hint = Searches attestation answers and file names, but not file contents. You can also enter a submission ID.
+search-file = File hash
+search-file-hint = A SHA-256 hash (64 hexadecimal characters). Finds exact copies.
+search-excerpt = Text in a file
+search-excerpt-hint = Searches file contents for a phrase. This takes longer.
+search-who = Contractor or recipient
+search-who-hint = Enter a name, e-mail address or key ID, and leave the keywords and file hash empty.
+search-any = Any status
+search-from = Submitted on or after
+search-until = Submitted on or before
 search-go = Search
 
 # Holds
 
-holds-title = Holds
-holds-lead = What is on hold is not destroyed, whatever else is decided.
-holds-empty = There is no hold.
-holds-none-for-you = No hold names you.
-hold-place = Place a hold
-hold-title = Hold
-hold-in-place = In place
-hold-released = Ended
-hold-means = Nobody may destroy what it covers until an officer ends it. Until then only legal officers can read it, and it may not be used.
+holds-title = Legal holds
+holds-lead = Content under legal hold cannot be erased, regardless of any other decision.
+holds-empty = There are no legal holds.
+holds-none-for-you = You are not a custodian of any legal hold.
+hold-place = Place a legal hold
+hold-title = Legal hold
+hold-in-place = Active
+hold-released = Released
+hold-means = Content in scope must be preserved until a legal officer releases the hold. Until then, only legal officers can read it, and it may not be used.
 hold-matter = Matter
-hold-matter-hint = The dispute or request, in one line.
+hold-matter-hint = A one-line name for the dispute or request.
 hold-authority = Authority
-hold-authority-hint = Who asks for it, and where this is written.
-hold-covers = What does it cover?
-hold-covers-submissions = Single submissions
-hold-covers-contractor = All work of one person, now and later
-hold-covers-release = Everything in one release
-hold-covers-found = Everything that a search finds now
-hold-words = Words to look for
-hold-words-hint = All of them have to be in what was stated, or in names of files. What comes later is not covered. That you looked is recorded.
-hold-covers-kept = Everything that one person has now
-hold-keeper = Who has it
-hold-keeper-hint = What they handed in, and what they took along with releases. What comes later is not covered. Tick their name below too, so that they are told.
-hold-covers-program = The whole program, now and later
-hold-covers-erased = The words of this hold were erased.
-hold-numbers = Their numbers
-hold-whose = Whose work
-hold-key-ended = key ended
-hold-more-members = Their name, e-mail address or the number of their key.
-hold-more-custodians = Names, e-mail addresses or numbers of keys, one on each line
-hold-version = Name of the release
+hold-authority-hint = Who requires preservation, and the document that requires it.
+hold-covers = Scope
+hold-covers-submissions = Specific submissions
+hold-covers-contractor = All current and future submissions of one contractor
+hold-covers-release = All submissions in one release
+hold-covers-found = All current results of a search
+hold-words = Keywords
+hold-words-hint = Every keyword must appear in the attestation answers or file names. Later submissions are not covered. The search is logged.
+hold-covers-kept = Everything that one custodian currently holds
+hold-keeper = Custodian
+hold-keeper-hint = Covers their submissions and the releases that they downloaded, but nothing added later. To notify them, also select them as a custodian below.
+hold-covers-program = All current and future submissions in the program
+hold-covers-erased = The details of this legal hold were erased.
+hold-numbers = Submission IDs
+hold-whose = Contractor
+hold-key-ended = key revoked
+hold-more-members = Enter a name, e-mail address or key ID.
+hold-more-custodians = Names, e-mail addresses or key IDs, one per line
+hold-version = Release name
 hold-placed = Placed
-hold-custodians = Who has to keep their copies
-hold-custodians-hint = Each of them gets a letter and is asked to confirm.
-hold-acknowledge = Please confirm that you keep what you have
-hold-acknowledge-hint = Do not delete or change anything that it covers. Confirming takes a minute.
-hold-note = What do you have, and who else may have some?
-hold-release = End this hold
-hold-reason = Why need nothing be kept any longer?
-reached-no-address = Not told: no address is known.
-reached-no-letter = Not told: there is no letter for it.
-reached-waiting = Not told yet: a letter is waiting.
-reached-not-delivered = Not told: no letter could be delivered.
-reached-told = Told, and not confirmed yet.
-reached-unanswered = Told several times, never confirmed.
-reached-acknowledged = Confirmed
+hold-custodians = Custodians
+hold-custodians-hint = Each custodian receives a legal hold notice by e-mail and is asked to acknowledge it.
+hold-acknowledge = Acknowledge this legal hold
+hold-acknowledge-hint = Do not delete or alter anything in its scope. Acknowledging takes about a minute.
+hold-note = What relevant material do you hold, and who else may hold any?
+hold-release = Release this legal hold
+hold-reason = Reason for releasing this legal hold
+reached-no-address = Not notified: no e-mail address is known.
+reached-no-letter = Not notified: no e-mail template is configured.
+reached-waiting = Notification pending.
+reached-not-delivered = Not notified: the e-mail could not be delivered.
+reached-told = Notified, not yet acknowledged.
+reached-unanswered = No response despite reminders.
+reached-acknowledged = Acknowledged
 
 # A certificate for a court
 
-certificate-title = Certificate for a court
-certificate-lead = The record fills in most of this certificate. Add what only you can say, and leave out what you do not know. Then print it, read it, and sign it by hand.
-certificate-counsel = It follows rules of the United States (Federal Rules of Evidence 902). Counsel has to say whether it fits your case.
-certificate-take = Take both along
-certificate-take-hint = The certificate and the audit pack are about the same state of the log, with { $size } entries. Keep them together.
-certificate-go = Make the certificate (PDF)
+certificate-title = Certificate of authenticity
+certificate-lead = Most of the certificate is completed from the record. Add the facts within your personal knowledge and leave the rest blank. Then print it, review it and sign it by hand.
+certificate-counsel = The certificate follows Rule 902 of the US Federal Rules of Evidence. Ask counsel whether it suits your matter.
+certificate-take = Download both documents
+certificate-take-hint = The certificate and the audit pack refer to the same checkpoint of { $size } entries. Keep them together.
+certificate-go = Create certificate (PDF)

@@ -1,31 +1,31 @@
 
 # Reviewing
 
-nav-review = To review
+nav-review = Review queue
 review-title = Review
-review-filter = Which submissions
-review-show-waiting = Waiting
+review-filter = Filter submissions
+review-show-waiting = Awaiting review
 review-show-sent-back = Sent back
-review-show-cleared = May be used
+review-show-cleared = Cleared
 review-show-all = All
-review-empty = There is nothing here.
-review-logged = You see what is sealed. That you opened it, and for which purpose, is kept in its record.
+review-empty = No submissions match this filter.
+review-logged = This content is confidential. Your access and its purpose are logged in the chain of custody.
 review-more-files = { $count ->
     [one] And { $count } more file.
    *[other] And { $count } more files.
 }
-review-rest = Show the next ones
-review-part = You see a later part of the lists.
-review-begin = Go to their beginning
-review-anew = The files were listed anew since the last review.
-review-says = What the contractor says
-review-findings = What the service found
-review-no-scan = The service has not searched these files.
-review-scan-old = Something has changed since this search. A new one follows.
-review-found-nothing = Nothing was found.
-review-no-report = The report cannot be shown now: it is gone, it is too long for a page, or the service is busy. What was found is counted above.
-review-excuse = The contractor says:
-review-may-stay = This may stay, because:
+review-rest = Show more
+review-part = You are viewing a later page of the lists.
+review-begin = Go to the first page
+review-anew = The files were resubmitted after the last review.
+review-says = Contractor’s attestations
+review-findings = Scan findings
+review-no-scan = These files have not been scanned.
+review-scan-old = This scan is out of date. A new scan will follow.
+review-found-nothing = The scan found nothing.
+review-no-report = The scan report cannot be displayed: it is missing or too large, or the service is busy. The totals are shown above.
+review-excuse = Contractor’s justification:
+review-may-stay = Reason for accepting this finding:
 review-more-findings = { $count ->
     [one] And { $count } more finding.
    *[other] And { $count } more findings.
@@ -34,85 +34,85 @@ severity-critical = Critical
 severity-high = High
 severity-medium = Medium
 severity-low = Low
-severity-not-read = Not read
-review-accept = Accept it
-review-accept-hint = You countersign that the check for confidential things was done. The rules then decide what the work may be used for.
+severity-not-read = Not scanned
+review-accept = Accept the submission
+review-accept-hint = You countersign the redaction check. The clearance policy then decides which purposes the submission is cleared for.
 review-accept-go = Accept
-review-accept-there = You accept it where the lists begin: what needs a reason is there.
-review-back = Or send it back
-review-back-hint = The contractor reads what you write here.
+review-accept-there = Accept the submission from the first page, which lists the findings that need a reason.
+review-back = Send back for changes
+review-back-hint = The contractor will see your comments.
 review-back-go = Send back
-review-change = What has to change ({ $number })
-review-about = It is about
-review-code = What is wrong
-review-text = Say it so that the contractor knows what to do
-topic-files = the files
-topic-manifest = a list of files
-topic-own-work = whose work it is
-topic-nda-check = agreements looked at
-topic-redaction-check = confidential things removed
-topic-task-authority = who asked for the work
-topic-effort = time and occupation
-send-back-missing = Something is missing
-send-back-unclear = It is not clear
-send-back-contradiction = It does not fit something else
-send-back-not-redacted = Something confidential is still there
-send-back-wrong-files = These are the wrong files
-send-back-other = Something else
-review-reading-only = You can read this, but not decide about it.
+review-change = Requested change { $number }
+review-about = Item
+review-code = Problem
+review-text = Tell the contractor what to change
+topic-files = Files
+topic-manifest = Manifest
+topic-own-work = Own-work attestation
+topic-nda-check = NDA check
+topic-redaction-check = Redaction check
+topic-task-authority = Task authority attestation
+topic-effort = Effort attestation
+send-back-missing = Missing information
+send-back-unclear = Unclear
+send-back-contradiction = Inconsistent
+send-back-not-redacted = Confidential information not redacted
+send-back-wrong-files = Wrong files
+send-back-other = Other
+review-reading-only = You have read-only access to this submission.
 
 # Looking at a file
 
 file-earlier = Earlier version
-file-take = Download the file
-file-picture = The picture, without anything but its pixels
-file-nothing = This cannot be shown here. Download it, and open it with care.
-file-busy = The service is reading the files of others. Open this page again in a minute.
-file-cut = The file is longer. This is its beginning.
+file-take = Download file
+file-picture = Image preview without metadata
+file-nothing = No preview is available. Download the file and open it with caution.
+file-busy = The service is busy processing other files. Reload this page in a minute.
+file-cut = The preview shows only the beginning of the file.
 file-pages = Pages
 file-page = Page { $number }
-file-unshown = This page cannot be shown. Read its text below, or download the file.
-file-no-pages = The pages of this file cannot be shown now.
-file-make-pages = Show its pages as pictures
-file-made-pages = In the program that the file was made with, its pages can look a little different.
-file-no-made-pages = There are no pictures of this file, or not yet. Read its text below, or load this page again in a minute.
+file-unshown = This page cannot be displayed. Read its text below, or download the file.
+file-no-pages = Page previews are currently unavailable for this file.
+file-make-pages = Show page previews
+file-made-pages = The pages may look slightly different in the original application.
+file-no-made-pages = Page previews are not available yet, or cannot be generated. Read the text below, or reload this page in a minute.
 file-more-pages = { $count ->
-    [one] The file has { $count } more page. Download it to see that.
-   *[other] The file has { $count } more pages. Download it to see them.
+    [one] The file has { $count } more page. Download the file to see it.
+   *[other] The file has { $count } more pages. Download the file to see them.
 }
-file-text = The text
-file-no-text = There is no text in it that can be read here.
+file-text = Extracted text
+file-no-text = No text could be extracted from this file.
 file-slide = Slide { $number }
 file-sheet = Sheet
-file-cells = Numbers and dates stand here as the file keeps them. A spreadsheet program shows them in other forms.
-file-overlooked = Easily overlooked
-file-overlooked-hint = This is also in the file: comments, notes, or text that was deleted, hidden or covered.
+file-cells = Numbers and dates are shown as raw values. A spreadsheet application may format them differently.
+file-overlooked = Hidden content
+file-overlooked-hint = The file also contains these comments, notes, or deleted, hidden or covered text.
 
 # Two files
 
 both-title = Side by side
-both-go = Show both
-both-changes = What changed
-both-changes-hint = Lines that are only in the first file are marked −, lines that are only in the second +.
-both-same = Both say the same.
+both-go = Compare
+both-changes = Differences
+both-changes-hint = Lines marked − appear only in the first file, and lines marked + only in the second.
+both-same = The files have the same text.
 
 # Which files changed
 
-changes-title = What changed, file by file
-changes-hint = Open a file to read what changed in it. Lines are counted in short texts only.
+changes-title = Changes by file
+changes-hint = Open a file to see its changes. Line counts are shown only for short text files.
 changes-since = Since the last review
-changes-sides = From what was asked for to what was handed in
-changes-apart = No file is in both, so there is nothing to compare.
-changes-none = No file changed.
+changes-sides = From task request to deliverable
+changes-apart = The two sets have no files in common, so there is nothing to compare.
+changes-none = No files changed.
 changes-file = File
-changes-what = What happened
+changes-what = Change
 changes-lines = Lines
-changes-was = It was called
+changes-was = Previously
 changes-same = { $count ->
-    [one] { $count } file stayed the same.
-   *[other] { $count } files stayed the same.
+    [one] { $count } file is unchanged.
+   *[other] { $count } files are unchanged.
 }
-changes-history = The folder “.git”, in which Git keeps earlier versions, is left out here.
+changes-history = The “.git” folder, which holds the repository’s history, is not compared.
 change-changed = Changed
 change-moved = Renamed
 change-added = Added

@@ -1,36 +1,36 @@
 
 # Signing
 
-sign-title = Read, then sign
-sign-lead = These are the exact statements that your key will sign. They are in the log for good once you sign.
-sign-change = Change something
-sign-text = The text it names:
-sign-bytes = The exact bytes
+sign-title = Review and sign
+sign-lead = These are the exact statements that you will sign. Once signed, they are recorded permanently in the log.
+sign-change = Make changes
+sign-text = Clause text:
+sign-bytes = Exact bytes to be signed
 sign-consumers = What consumers receive
 sign-consumers-get = If this work is cleared and released, consumers receive both sets of files with their names, your public key with the times at which you signed, what the work is cleared for, and these facts. You sign the facts too.
 sign-consumers-never = Consumers do not receive your name, your e-mail address or any other answer, including everything that you typed.
 sign-go = Sign
-sign-busy = Signing, and checking the receipts …
-sign-other-key = This is another key than the one that you signed in with. Choose that one.
-sign-changed = This page was changed after it was loaded. Load it again.
+sign-busy = Signing and verifying receipts …
+sign-other-key = This is not the key that you signed in with. Choose that key file instead.
+sign-changed = This page was modified after it loaded. Reload it.
 sign-done = Signed
-sign-over = You are not signed in any more. Choose your key file to sign.
-sign-done-hint = Your browser followed each receipt to the root that the log signed.
+sign-over = Your session has expired. Choose your key file to sign.
+sign-done-hint = Your browser verified each receipt against the log’s signed root.
 
 # Taking consent back
 
-withdraw = Take consent back
-withdraw-lead = Nobody may use your work for what you take back, from the moment you sign. This cannot be undone.
-withdraw-scope = What do you take back?
-withdraw-everything = All of it
-withdraw-only = Only the use for:
-withdraw-why = Why?
-withdraw-note = More about it
-withdraw-erase = Also ask for the files to be erased
-withdraw-erase-hint = An officer decides, and two have to agree. Only the record that something was here stays.
+withdraw = Withdraw consent
+withdraw-lead = As soon as you sign, your work may no longer be used for the purposes that you select. You cannot undo this.
+withdraw-scope = Withdraw consent for
+withdraw-everything = All purposes
+withdraw-only = Only these purposes:
+withdraw-why = Reason
+withdraw-note = Details
+withdraw-erase = Also request erasure of the files
+withdraw-erase-hint = Erasure requires the approval of two legal officers. Only the log entries remain afterward.
 reason-changed-mind = I changed my mind
-reason-third-party-claim = Somebody else claims it
-reason-confidential-content = It holds something confidential
-reason-personal-data = It says something about a person
-reason-wrong-statement = Something that I signed is wrong
-reason-other = Something else
+reason-third-party-claim = A third party claims rights to the work
+reason-confidential-content = The work contains confidential information
+reason-personal-data = The work contains personal data
+reason-wrong-statement = An attestation that I signed is incorrect
+reason-other = Other
