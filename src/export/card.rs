@@ -115,10 +115,10 @@ impl Card {
         let _ = write!(
             page,
             "# {name}\n\n\
-             Release {version} of the program {program}, for {purpose}. Made {created_at}.\n\n\
+             Release {version} of the program {program}, for {purpose}. Created {created_at}.\n\n\
              | | |\n| --- | ---: |\n\
              | submissions released | {count} |\n\
-             | submissions here | {} |\n\
+             | submissions in this copy | {} |\n\
              | of these, with consent, occupation and effort that only the service vouches for | {} |\n\
              | files | {} |\n\
              | bytes | {} |\n",
@@ -138,25 +138,25 @@ impl Card {
         for (hours, submissions) in self.effort_groups() {
             let _ = writeln!(page, "| {hours} | {submissions} |");
         }
-        page.push_str("\n## Files\n\n| kind | files | bytes |\n| --- | ---: | ---: |\n");
+        page.push_str("\n## Files\n\n| type | files | bytes |\n| --- | ---: | ---: |\n");
         for (kind, (files, bytes)) in &self.kinds {
             let _ = writeln!(page, "| {kind} | {files} | {bytes} |");
         }
         let _ = write!(
             page,
-            "\n## What is here\n\n\
-             - `submissions/<id>/request/`: what was asked for; `submissions/<id>/deliverable/`: the work that answered it\n\
-             - `members.jsonl`: every submission of the release, `openings.jsonl`: the files of those that are here\n\
+            "\n## Contents\n\n\
+             - `submissions/<id>/request/`: the task request; `submissions/<id>/deliverable/`: the deliverable\n\
+             - `members.jsonl`: every submission in the release; `openings.jsonl`: the files of the submissions in this copy\n\
              - `attestations.cose`: contractors' signed envelopes with consent, occupation and effort; `statements/` and `checkpoint`: the release in the log\n\
              - `tasks.jsonl`: each request with its deliverable, occupation and hours, for evaluation\n\
-             - `SHA256SUMS`: for `sha256sum -c`, which finds damage and not forgery\n\n\
+             - `SHA256SUMS`: for `sha256sum -c`, which detects corruption but not forgery\n\n\
              ## Before you use it\n\n\
-             Every submission was cleared for {purpose} as of size {judged_at} of the log. Verify that this is \
-             what was released, offline and without trusting whoever gave it to you:\n\n\
+             Every submission was cleared for {purpose} at log size {judged_at}. Verify offline that this \
+             copy matches the release, without trusting its sender:\n\n\
              \x20   attestry-verify . --trust log.policy\n\n\
-             Submissions can be suspended or recalled: export the release again before each use. Stop using what is \
-             suspended and preserve it; delete what is recalled (`attestry purge`). That somebody stated something proves that they did, not that \
-             it is true. The numbers above are counted from the files and from what contractors stated.\n"
+             Submissions can be suspended or recalled: export the release again before each use. Stop using \
+             suspended submissions and preserve them; delete recalled submissions (`attestry purge`). An attestation proves \
+             what a contractor signed, not that it is true. The figures above come from the files and the attestations.\n"
         );
         page
     }
@@ -168,7 +168,7 @@ impl Card {
             let until = bounds.get(at + 1);
             let name = match until {
                 Some(until) => format!("{from} to {until}"),
-                None => format!("{from} and more"),
+                None => format!("{from} or more"),
             };
             let is_in = |(_, minutes): &&(String, u64)| {
                 minutes / 60 >= *from && until.is_none_or(|until| minutes / 60 < *until)
@@ -197,8 +197,8 @@ pub const KINDS: [(&str, &str); 9] = [
     ("presentation", "presentation"),
     ("archive", "archive"),
     ("text", "text and code"),
-    ("picture", "picture"),
-    ("sound", "sound and film"),
+    ("picture", "image"),
+    ("sound", "audio and video"),
     ("other", "other"),
 ];
 
@@ -269,7 +269,7 @@ mod tests {
         }
         let groups = card.effort_groups();
         assert_eq!(groups.iter().map(|(_, submissions)| submissions).sum::<usize>(), 7);
-        assert_eq!(groups.last(), Some(&("40 and more".to_owned(), 2)));
+        assert_eq!(groups.last(), Some(&("40 or more".to_owned(), 2)));
         assert_eq!(card.occupations()["13-2051.00 A | B"], (7, 991 * 60));
         assert_eq!(cell("A | B"), "A \\| B");
     }

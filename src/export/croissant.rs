@@ -29,7 +29,7 @@ pub fn croissant(card: &Card, members: &Listing<'_>) -> Option<Vec<u8>> {
     let release = card.release.as_ref()?;
     let Release { name, program, version, purpose, created_at, .. } = release;
     let description = format!(
-        "{} pieces of real work from {} occupations, each with the request that it answers, released by the \
+        "{} real work samples from {} occupations, each with its task request, released by the \
          program {program} for {purpose}.",
         card.submissions,
         card.occupations().len()
@@ -45,15 +45,18 @@ pub fn croissant(card: &Card, members: &Listing<'_>) -> Option<Vec<u8>> {
         "isLiveDataset": false,
         "distribution": distribution(members),
         "recordSet": [record_set(members.name)],
-        "rai:dataCollection": "Contractors submitted work that they had done on the job: what was asked for and \
-            what they delivered. Each stated ownership, agreements, redaction and effort, and signed that.",
+        "rai:dataCollection": "Contractors submitted work that they had done on the job: a task \
+            request and its deliverable. Each signed attestations on ownership, NDAs, redaction and \
+            effort.",
         "rai:dataCollectionType": ["Manual Human Curator"],
-        "rai:dataPreprocessingProtocol": ["Contractors removed what is confidential or personal before they \
-            submitted anything, other people reviewed that, and written rules decided on clearance."],
+        "rai:dataPreprocessingProtocol": ["Contractors redacted confidential information and \
+            personal data before submitting. Independent reviewers checked the redaction, and a \
+            written policy decided clearance."],
         "rai:dataUseCases": [purpose.as_str()],
-        "rai:dataLimitations": ["That somebody stated something proves that they did, not that it is true."],
-        "rai:dataReleaseMaintenancePlan": "Submissions can be suspended or recalled: export the release \
-            again before each use. Stop using what is suspended and preserve it; delete what is recalled.",
+        "rai:dataLimitations": ["An attestation proves what a contractor signed, not that it is true."],
+        "rai:dataReleaseMaintenancePlan": "Submissions can be suspended or recalled: export the \
+            release again before each use. Stop using suspended submissions and preserve them; \
+            delete recalled submissions.",
     });
     serde_json::to_vec_pretty(&document).ok()
 }
@@ -131,8 +134,8 @@ fn distribution(members: &Listing<'_>) -> Value {
             "encodingFormat": "application/jsonlines",
             "sha256": members.sha256.to_hex(),
         },
-        files("request", "What was asked for."),
-        files("deliverable", "The work that answered it."),
+        files("request", "The task request."),
+        files("deliverable", "The deliverable."),
     ])
 }
 
@@ -155,7 +158,7 @@ fn record_set(listing: &str) -> Value {
         "description": "The submissions of the release.",
         "key": { "@id": "members/submission" },
         "field": [
-            field("submission", "Id of the submission, and name of its folder."),
+            field("submission", "Submission ID, which is also the name of its folder."),
             field("request", "Commitment to the files of the request."),
             field("deliverable", "Commitment to the files of the deliverable."),
             field("clearance", "Leaf hash of the decision that cleared it."),

@@ -68,9 +68,10 @@ fn source(card: &Card, release: &Release) -> Value {
         // The log's name is all that a release says of whoever made it.
         "issuer": [{ "name": card.origins.log }],
         "description": format!(
-            "{submissions} pieces of real work from {occupations} occupations, each with the request that it answers, \
-             released by the program {program}. Contractors stated ownership, agreements, redaction and effort, and \
-             signed that; `members.jsonl` lists every submission, and `attestry-verify` checks each file."
+            "{submissions} real work samples from {occupations} occupations, each with its task \
+             request, released by the program {program}. Contractors signed attestations on \
+             ownership, NDAs, redaction and effort. `members.jsonl` lists every submission, and \
+             `attestry-verify` verifies each file."
         ),
     })
 }
@@ -86,8 +87,9 @@ fn origin(origins: &Origins, release: &Release) -> Value {
         "generation-method": [{
             "code": "primary-user-source-other",
             "system": METHODS,
-            "description": "Contractors submitted work that they had done on the job, without what is confidential or \
-                personal; other people reviewed that, and written rules decided on clearance.",
+            "description": "Contractors submitted work that they had done on the job, with \
+                confidential information and personal data redacted. Independent reviewers checked \
+                the redaction, and a written policy decided clearance.",
         }],
         "format": origins.formats,
     });

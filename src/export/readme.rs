@@ -13,60 +13,57 @@ pub(super) fn readme(dossier: &Dossier) -> String {
     let (withheld, erased) = (count(PayloadState::Withheld), count(PayloadState::Erased));
     let left_out = left_out(index.reader, withheld);
     let natives = match !dossier.natives().is_empty() {
-        true => "files/        the files of the submission\n",
+        true => "files/        the native files of the submission\n",
         false => "",
     };
     let timestamps = match dossier.timestamps.is_empty() {
         true => "",
-        false => {
-            "timestamps/   by when it existed, in the word of an authority: tokens (RFC 3161), checkpoints\n"
-        }
+        false => "timestamps/   trusted timestamp tokens (RFC 3161) and their checkpoints\n",
     };
     format!(
         "AUDIT PACK\n\
          \n\
          Submission    {subject}\n\
          Log           {origin}\n\
-         Position      {size} entries, the last of them logged {as_of} by the service's clock\n\
-         Root          {root}\n\
-         Events        {events}, of which {erased} can no longer be read by anybody\n\
+         Checkpoint    {size} entries, the last logged {as_of} by the service's clock\n\
+         Root hash     {root}\n\
+         Events        {events}, of which {erased} have been erased\n\
          {left_out}\n\
          \n\
-         What it shows\n\
+         What this pack proves\n\
          \n\
-         Each statement in statements/ was signed by the key that it names, and is in the log at the\n\
-         position in its file name. The log proves that somebody with that key said this, no later than\n\
-         the first checkpoint that covers it. It does not prove that what was said is true. That there are no other\n\
-         statements about the submission is the service's word.\n\
+         Each statement in statements/ was signed by the key that it names and is in the log at the\n\
+         position in its file name. The log proves that the key's holder made the statement no later\n\
+         than the first checkpoint that covers it. It does not prove that the statement is true. Only\n\
+         the service asserts that there are no other statements about the submission.\n\
          \n\
-         How to check it\n\
+         How to verify it\n\
          \n\
-         With the program, from somewhere else than this pack, and a trust file that you did not get\n\
-         together with it:\n\
+         Obtain the command-line tool and a trust file from a source other than this pack, then run:\n\
          \n\
          \x20   attestry verify pack.zip --trust FILE\n\
          \n\
-         Without a program: open verify.html in a browser, from a copy whose digest you compared with\n\
-         the published one, and drop the pack on it. Neither way uses a network.\n\
+         Alternatively, compare the hash of your copy of verify.html with the published one, open it\n\
+         in a browser and drop the pack onto it. Both methods work offline.\n\
          \n\
-         What is in it\n\
+         Contents\n\
          \n\
-         pack.json     the digest of every file; pack.cose is the service's signature over it\n\
+         pack.json     the hash of every file; pack.cose is the service's signature over it\n\
          statements/   {statements} statements with receipts and proofs (COSE, RFC 9052, 9942, 9995)\n\
-         payloads/     what the statements commit to, by SHA-256\n\
-         openings/     the lists of files, with what is needed to prove each one\n\
-         policies/     the rules and clause texts in force, by the digest of the bundle\n\
-         checkpoint    the newest checkpoint; first.checkpoint that of the first statement, and\n\
-         \x20             consistency.json the proof that one continues the other\n\
-         keys.json     how the keys came into the log, and left it\n\
-         custody.json  the chain of custody; custody.csv as a table, report.pdf to read\n\
+         payloads/     the contents of the statements, named by SHA-256 hash\n\
+         openings/     the manifests, with the data needed to prove each file\n\
+         policies/     the policies and clause texts in force, by bundle hash\n\
+         checkpoint    the latest checkpoint; first.checkpoint covers the first statement, and\n\
+         \x20             consistency.json is the consistency proof between them\n\
+         keys.json     key enrollments, rotations and revocations\n\
+         custody.json  the chain of custody; also as a table (custody.csv) and a report (report.pdf)\n\
          {timestamps}\
          loadfile.dat  load file for review platforms (Concordance, UTF-8)\n\
          {natives}\
-         certificate.pdf  a draft for whoever certifies the record; not signed, not filed\n\
+         certificate.pdf  a draft certificate of records; not signed, not filed\n\
          \n\
-         pack.json, custody.*, report.pdf, certificate.pdf, loadfile.dat and this page are copies for\n\
-         people and programs. Evidence is statements, payloads, proofs and checkpoints.\n",
+         pack.json, custody.*, report.pdf, certificate.pdf, loadfile.dat and this file are derived for\n\
+         convenience. The evidence is the statements, payloads, proofs and checkpoints.\n",
         subject = index.subject,
         origin = index.origin,
         size = index.size,
@@ -77,9 +74,9 @@ pub(super) fn readme(dossier: &Dossier) -> String {
 
 fn left_out(reader: Reader, withheld: usize) -> String {
     match reader {
-        Reader::Legal | Reader::Auditor => "Nothing was left out for the reader.".to_owned(),
+        Reader::Legal | Reader::Auditor => "Nothing was withheld from the reader.".to_owned(),
         reader => format!(
-            "Made for: {}. Payloads of {withheld} events were left out; their digests are here.",
+            "Exported for: {}. The payloads of {withheld} events were withheld; their hashes are included.",
             reader.as_str()
         ),
     }

@@ -60,7 +60,7 @@ pub fn timeline(events: &[CustodyEvent], gaps: &[u64]) -> String {
         draw(&mut body, event, (y, time.trim_end_matches('Z')), gap);
         y += ROW;
     }
-    let words = format!("{} events, from the first to the last", events.len());
+    let words = format!("{} events, oldest first", events.len());
     let _ = writeln!(
         drawing,
         r#"<svg class="timeline" role="img" aria-label="{words}" viewBox="0 0 {WIDTH} {}" xmlns="http://www.w3.org/2000/svg">"#,
@@ -91,7 +91,7 @@ fn draw(out: &mut String, event: &CustodyEvent, (y, time): (u32, &str), gap: boo
     if gap {
         let _ = writeln!(
             out,
-            r#"<line class="gap" x1="{LINE}" y1="{}" x2="{LINE}" y2="{}"/><text class="gap" x="{WORDS}" y="{}">not linked to the event before it</text>"#,
+            r#"<line class="gap" x1="{LINE}" y1="{}" x2="{LINE}" y2="{}"/><text class="gap" x="{WORDS}" y="{}">not linked to the previous event</text>"#,
             y.saturating_sub(ROW / 2),
             y + 4,
             y.saturating_sub(6)
@@ -138,7 +138,7 @@ fn details(event: &CustodyEvent) -> String {
     }
     match event.payload {
         PayloadState::Readable => {}
-        PayloadState::Withheld => words.push_str(" · payload not shown to you"),
+        PayloadState::Withheld => words.push_str(" · payload withheld"),
         PayloadState::Erased => words.push_str(" · payload erased"),
     }
     words

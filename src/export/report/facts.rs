@@ -28,8 +28,8 @@ pub struct Facts {
 pub const fn missing(state: PayloadState) -> Option<&'static str> {
     match state {
         PayloadState::Readable => None,
-        PayloadState::Withheld => Some("not shown to this reader"),
-        PayloadState::Erased => Some("erased: nobody can read it any more"),
+        PayloadState::Withheld => Some("withheld from this reader"),
+        PayloadState::Erased => Some("erased: no longer readable"),
     }
 }
 

@@ -32,12 +32,12 @@ pub(super) fn report(dossier: &Dossier) -> Result<Vec<u8>, TypesetError> {
     document.framed(
         Color::ACCENT,
         &[
-            "*This report is a copy for reading, not evidence.* It is made from the signed statements \
-             of the same audit pack. What the pack proves is proven by those statements, their \
-             receipts and the checkpoints, and can be checked offline by anyone, without trusting \
-             whoever made this report.",
-            "A log proves that the holder of a key stated something, and where in the log. It does \
-             not prove that what was stated is true.",
+            "*This report is a readable summary, not evidence.* It is generated from the signed \
+             statements in the same audit pack. The evidence is those statements, their receipts \
+             and the checkpoints, which anyone can verify offline without trusting the author of \
+             this report.",
+            "The log proves that the holder of a key made a statement, and its position in the \
+             log. It does not prove that the statement is true.",
         ],
     );
     sections::record(&mut document, dossier, &facts);

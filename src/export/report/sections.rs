@@ -17,24 +17,24 @@ const fn column(name: &'static str, share: f32) -> Column {
 
 /// What the report is of.
 pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
-    document.section("The record");
+    document.section("Summary");
     let index = &dossier.index;
     let count = |state| dossier.custody.events.iter().filter(|it| it.payload == state).count();
     let (withheld, erased) = (count(PayloadState::Withheld), count(PayloadState::Erased));
     let events = format!(
-        "{} ({} readable, {withheld} not shown to this reader, {erased} erased)",
+        "{} ({} readable, {withheld} withheld, {erased} erased)",
         dossier.custody.events.len(),
         count(PayloadState::Readable),
     );
     let made_for = match index.reader {
         Reader::Legal | Reader::Auditor => {
-            format!("{}: nothing was left out for the reader", index.reader.as_str())
+            format!("{}: nothing was withheld", index.reader.as_str())
         }
-        reader => format!("{}: what this reader may not see was left out", reader.as_str()),
+        reader => format!("{}: restricted content was withheld", reader.as_str()),
     };
     let gaps = dossier.custody.gaps();
     let links = match gaps.as_slice() {
-        [] => "Every event names the one before it about the same thing: no gap.".to_owned(),
+        [] => "Unbroken: each event references the previous one on its subject.".to_owned(),
         gaps => format!("Gaps before entries {gaps:?}."),
     };
     let first = dossier.custody.events.iter().find(|event| event.subject == facts.own);
@@ -44,28 +44,28 @@ pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
         row("Submission", Cell::text(index.subject.to_string())),
         row("Attested by key", Cell::digest(custodian)),
         row("Log", Cell::text(index.origin.clone())),
-        row("Position", Cell::text(format!("the first {} entries of the log", index.size))),
-        row("Root at that size", Cell::digest(index.root.to_string())),
+        row("Checkpoint", Cell::text(format!("the first {} entries of the log", index.size))),
+        row("Root hash", Cell::digest(index.root.to_string())),
         row("First statement", Cell::text(format!("in the first {} entries", index.first_size))),
         row(
             "Last entry logged",
             Cell::text(format!("{}, by the service's clock", utc(dossier.as_of))),
         ),
         row("Events", Cell::text(events)),
-        row("Links", Cell::text(links)),
-        row("Made for", Cell::text(made_for)),
+        row("Chain", Cell::text(links)),
+        row("Exported for", Cell::text(made_for)),
     ];
     let columns = [column("", 22.0), column("", 78.0)];
-    document.table(Table { summary: "What the report is of", columns, rows });
+    document.table(Table { summary: "Summary of the record", columns, rows });
 }
 
 /// By when the events existed, in the word of others than the service.
 pub fn existence(document: &mut Document, dossier: &Dossier) {
-    document.section("By when it existed");
+    document.section("Trusted timestamps");
     if dossier.timestamps.is_empty() {
         return document.paragraph(
-            "No time stamp covers these events at this position. Times in this report are the word of \
-             the service and of signers.",
+            "No trusted timestamp covers these events at this checkpoint. Times in this report \
+             are asserted by the service and the signers.",
         );
     }
     let rows = dossier.timestamps.iter().map(|TimeStamp { bound, .. }| {
@@ -73,19 +73,19 @@ pub fn existence(document: &mut Document, dossier: &Dossier) {
         let (by, authority) = (utc(bound.existed_by), bound.authority.clone());
         [Cell::text(format!("up to {last}")), Cell::strong(by), Cell::text(authority)]
     });
-    let columns = [column("Entries", 16.0), column("Existed by", 30.0), column("Says", 54.0)];
+    let columns = [column("Entries", 16.0), column("Existed by", 30.0), column("Authority", 54.0)];
     let rows = rows.collect();
-    document.table(Table { summary: "By when entries existed, and who says so", columns, rows });
+    document.table(Table { summary: "Trusted timestamps and their authorities", columns, rows });
     document.note(
-        "The tokens (RFC 3161) are in the pack, under timestamps. Whether the authority is to be \
-         believed is for whoever checks them, under certificates of their own choice. Other times in \
-         this report are the word of the service and of signers.",
+        "The timestamp tokens (RFC 3161) are in the timestamps directory of the pack. Validate \
+         them against certificates that you trust. All other times in this report are asserted by \
+         the service and the signers.",
     );
 }
 
 /// Where the submission stands.
 pub fn standing(document: &mut Document, dossier: &Dossier, facts: &Facts) {
-    document.section("Where it stands at this position");
+    document.section("Status at this checkpoint");
     let events = &dossier.custody.events;
     let status = events.iter().rfind(|event| event.event == "status");
     let status = match status {
@@ -96,19 +96,20 @@ pub fn standing(document: &mut Document, dossier: &Dossier, facts: &Facts) {
             let (index, since) = (event.index, utc(event.logged_at));
             Cell::strong(format!("{note}{purposes}")).and_faint(format!("entry {index}, {since}"))
         }
-        None => Cell::text("no public status was given yet"),
+        None => Cell::text("no status published yet"),
     };
     let holds = holds_in_force(events);
     let holds = match (holds.as_slice(), hidden(dossier)) {
-        ([], false) => Cell::text("none in force"),
-        ([], true) => Cell::text("none that this reader is shown"),
+        ([], false) => Cell::text("none active"),
+        ([], true) => Cell::text("none visible to this reader"),
         (holds, _) => Cell::strong(holds.join("\n")),
     };
-    let mut rows = vec![[Cell::strong("Public status"), status], [Cell::strong("Holds"), holds]];
+    let mut rows =
+        vec![[Cell::strong("Public status"), status], [Cell::strong("Legal holds"), holds]];
     let cases = cases(dossier, facts);
     if cases.is_empty() {
         let none = match hidden(dossier) {
-            true => "none that this reader is shown",
+            true => "none visible to this reader",
             false => "none",
         };
         rows.push([Cell::strong("Cases"), Cell::text(none)]);
@@ -127,7 +128,7 @@ pub fn standing(document: &mut Document, dossier: &Dossier, facts: &Facts) {
         rows.push([Cell::strong("Erased"), cell]);
     }
     let columns = [column("", 22.0), column("", 78.0)];
-    let summary = "Status, holds, cases and erasures at this position";
+    let summary = "Status, legal holds, cases and erasures at this checkpoint";
     document.table(Table { summary, columns, rows });
 }
 
@@ -171,7 +172,7 @@ fn cases<'a>(dossier: &'a Dossier, facts: &Facts) -> Vec<(String, &'a CustodyEve
 
 /// Holds, cases and destruction, event by event.
 pub fn matters(document: &mut Document, dossier: &Dossier) {
-    document.section("Holds, cases and erasures");
+    document.section("Legal holds, cases and erasures");
     let is_matter = |event: &&CustodyEvent| {
         let kind = event.event.as_str();
         kind.starts_with("case-") || kind.starts_with("hold") || kind.starts_with("eras")
@@ -180,20 +181,20 @@ pub fn matters(document: &mut Document, dossier: &Dossier) {
         dossier.custody.events.iter().filter(is_matter).map(matter).collect();
     if rows.is_empty() {
         let none = match hidden(dossier) {
-            true => "No hold, case or erasure is among what this reader is shown.",
-            false => "There was no hold, case or erasure up to this position.",
+            true => "No legal hold, case or erasure is visible to this reader.",
+            false => "There was no legal hold, case or erasure up to this checkpoint.",
         };
         return document.paragraph(none);
     }
-    let columns = [column("Entry", 14.0), column("Event", 22.0), column("What it says", 64.0)];
-    document.table(Table { summary: "Holds, cases and erasures, event by event", columns, rows });
+    let columns = [column("Entry", 14.0), column("Event", 22.0), column("Details", 64.0)];
+    document.table(Table { summary: "Legal hold, case and erasure events", columns, rows });
 }
 
 fn matter(event: &CustodyEvent) -> [Cell; 3] {
     let mut says = Cell::text(said(event).join("\n"));
     says = says.and_faint(format!("about {}", event.subject));
     for by in event.disposal.iter().flat_map(|disposal| &disposal.authorised_by) {
-        says = says.and_digest("authorised by", by.to_string());
+        says = says.and_digest("authorized by", by.to_string());
     }
     let when = Cell::strong(event.event.clone()).and_faint(utc(event.logged_at));
     [Cell::text(event.index.to_string()), when, says]
@@ -204,8 +205,8 @@ pub fn files(document: &mut Document, dossier: &Dossier) {
     document.section("Files");
     if dossier.openings.is_empty() {
         return document.paragraph(
-            "No list of files is in this pack: none was given yet, it was erased, or this reader is \
-             not shown it. The statements commit to the files all the same.",
+            "This pack contains no manifest: none has been submitted, it was erased, or it is \
+             withheld from this reader. Any manifest statements still commit to the files.",
         );
     }
     let rows = dossier.openings.iter().map(|(manifest, _)| {
@@ -216,19 +217,19 @@ pub fn files(document: &mut Document, dossier: &Dossier) {
             Cell::digest(manifest.commitment().to_string()),
         ]
     });
-    let columns = [column("Side", 16.0), column("Files", 20.0), column("Commitment", 64.0)];
+    let columns = [column("Set", 16.0), column("Files", 20.0), column("Commitment", 64.0)];
     let rows = rows.collect();
-    document.table(Table { summary: "The sides of the submission", columns, rows });
+    document.table(Table { summary: "The task request and the deliverable", columns, rows });
     let where_to = match (dossier.index.natives, dossier.index.erased_files.len()) {
-        (true, 0) => "The files themselves are in the directory files/ of the pack.".to_owned(),
+        (true, 0) => "The native files are in the files/ directory of the pack.".to_owned(),
         (true, erased) => format!(
-            "The files themselves are in the directory files/ of the pack, but for those that were erased \
-             ({erased})."
+            "The native files are in the files/ directory of the pack, except those that were \
+             erased ({erased})."
         ),
-        (false, _) => "The files themselves are not in the pack.".to_owned(),
+        (false, _) => "The native files are not in the pack.".to_owned(),
     };
     document.note(&format!(
-        "{where_to} Each file with its SHA-256 is listed in openings/ and loadfile.dat, and in \
+        "{where_to} Each file and its SHA-256 hash are listed in openings/, loadfile.dat and \
          certificate.pdf."
     ));
 }
@@ -246,12 +247,12 @@ pub fn left_out(document: &mut Document, dossier: &Dossier) {
         .collect();
     if rows.is_empty() {
         return document
-            .paragraph("Nothing: the payload of every event is in the pack and can be read.");
+            .paragraph("None: the payload of every event is in the pack and is readable.");
     }
     document.paragraph(
-        "That these statements exist, who signed them, when and in which order is proven as for all \
-         others. What they say is not in the pack; whoever has such a payload from elsewhere can \
-         show by its digest that it is the one.",
+        "The existence, signers, times and order of these statements are proven like all others, \
+         but their contents are not in the pack. A payload obtained elsewhere can be \
+         authenticated by its hash.",
     );
     let columns = [column("Entry", 12.0), column("Payload", 26.0), column("SHA-256", 62.0)];
     document.table(Table { summary: "Payloads that are not in the pack", columns, rows });
@@ -259,21 +260,22 @@ pub fn left_out(document: &mut Document, dossier: &Dossier) {
 
 /// The keys, and how they came and went.
 pub fn keys(document: &mut Document, dossier: &Dossier, facts: &Facts) {
-    document.section("Keys and their history");
+    document.section("Key history");
     document.paragraph(
-        "A statement counts if its key was valid at its position in the log. Who holds a key is not \
-         in the log; it is evidence from elsewhere, such as an invitation and a check of identity.",
+        "A statement is valid if its key was active at its position in the log. The log does not \
+         record who holds a key. That requires separate evidence, such as an invitation and an \
+         identity check.",
     );
     let rows = facts.keys.changes.iter().map(key_row).collect();
     let columns = [column("Entry", 10.0), column("Change", 24.0), column("Keys", 66.0)];
-    document.table(Table { summary: "How keys came into the log and left it", columns, rows });
+    document.table(Table { summary: "Key enrollments, rotations and revocations", columns, rows });
     let mut bundles: Vec<&str> =
         dossier.policies.keys().filter_map(|path| Some(path.split_once('/')?.0)).collect();
     bundles.dedup();
     if bundles.is_empty() {
         return;
     }
-    document.subsection("Rules and clause texts in force");
+    document.subsection("Policies and clause texts in force");
     let rows = bundles.iter().map(|bundle| {
         let files = dossier.policies.keys().filter(|path| path.starts_with(*bundle)).count();
         [Cell::digest(*bundle), Cell::text(format!("{files} files"))]
@@ -290,7 +292,7 @@ fn key_row(change: &KeyChange) -> [Cell; 3] {
     facts.extend(Some(roles.join(", ")).filter(|roles| !roles.is_empty()));
     facts.extend(Some(change.reason.clone()).filter(|reason| !reason.is_empty()));
     let mut keys = Cell::default();
-    let named = [("key", &change.key), ("ended", &change.ended), ("replaces", &change.replaces)];
+    let named = [("key", &change.key), ("retired", &change.ended), ("replaces", &change.replaces)];
     for (what, key) in named {
         if let Some(key) = key {
             keys = keys.and_digest(what, key.to_string());
@@ -302,19 +304,19 @@ fn key_row(change: &KeyChange) -> [Cell; 3] {
 
 /// The digests that are shortened elsewhere, written out.
 pub fn digests(document: &mut Document, dossier: &Dossier) {
-    document.section("Events with their digests");
+    document.section("Event hashes");
     document.note(
-        "Statement: the leaf hash in the log. Before: the leaf hash of the event before it about the \
-         same thing. All digests are SHA-256; keys are thumbprints (RFC 9679).",
+        "Statement: the leaf hash in the log. Previous: the leaf hash of the previous event on \
+         the same subject. All hashes are SHA-256; key IDs are thumbprints (RFC 9679).",
     );
     let rows = dossier.custody.events.iter().map(|event| {
         let mut cell = Cell::default().and_digest("statement", event.leaf.to_string());
         if let Some(previous) = event.previous {
-            cell = cell.and_digest("before", previous.to_string());
+            cell = cell.and_digest("previous", previous.to_string());
         }
         cell = cell.and_digest("payload", event.payload_sha256.to_string());
         if let Some(rules) = event.configuration {
-            cell = cell.and_digest("rules", rules.to_string());
+            cell = cell.and_digest("policy", rules.to_string());
         }
         for content in event.before.iter().chain(&event.after) {
             cell = cell.and_digest(&content.what, content.sha256.to_string());
@@ -330,32 +332,32 @@ pub fn digests(document: &mut Document, dossier: &Dossier) {
         }
         [Cell::text(event.index.to_string()), event_cell, cell]
     });
-    let columns = [column("Entry", 9.0), column("Event", 23.0), column("Digests and keys", 68.0)];
+    let columns = [column("Entry", 9.0), column("Event", 23.0), column("Hashes and keys", 68.0)];
     let rows = rows.collect();
-    document.table(Table { summary: "Digests and keys of every event", columns, rows });
+    document.table(Table { summary: "Hashes and keys of every event", columns, rows });
 }
 
 /// How to check the pack.
 pub fn verify(document: &mut Document) {
     document.section("How to verify");
     document.steps(&[
-        "Obtain the verifier and the trust file from somewhere else than this pack, and compare their \
-         digests with the published ones.",
-        "On a computer of your own, offline if you like, run: attestry verify pack.zip --trust FILE. \
-         Without the program, open verify.html in a browser and drop the pack on it.",
-        "The verdict *verified* means that every statement is signed by the key that it names, that \
-         the key was valid at that position, and that the statement is in the log whose checkpoint \
-         your trust file accepts. It does not mean that a statement is true.",
-        "Compare the root at the foot of this page with the checkpoint in the pack, and with \
-         checkpoints that others keep.",
-        "That no other statement about the submission exists is the service's word. Ask for a newer \
-         pack to learn what came later.",
+        "Obtain the verifier and the trust file from a source other than this pack, and compare \
+         their hashes with the published ones.",
+        "On your own computer, online or offline, run: attestry verify pack.zip --trust FILE. \
+         Alternatively, open verify.html in a browser and drop the pack onto it.",
+        "The result *verified* means that every statement is signed by the key that it names, \
+         that the key was active at that position, and that the statement is in the log whose \
+         checkpoint your trust file accepts. It does not mean that a statement is true.",
+        "Compare the root hash in the footer of this page with the checkpoint in the pack, and \
+         with checkpoints held by third parties.",
+        "Only the service asserts that no other statement about the submission exists. Request a \
+         newer pack to see later events.",
     ]);
     document.note(&format!(
-        "In this report, ‹ › enclose letters that would be invisible or change the direction of \
-         text, by their number in Unicode; □ stands for a letter that its fonts lack. Digests ending \
-         in … are written out under Events with their digests. Times are UTC. {} and {} say the same \
-         for programs.",
+        "In this report, ‹ › encloses the Unicode code point of an invisible or text-direction \
+         character, and □ replaces a character that the fonts lack. Hashes ending in … appear in \
+         full under Event hashes. Times are UTC. {} and {} contain the same data in \
+         machine-readable form.",
         pack::CUSTODY_JSON,
         pack::CUSTODY_CSV,
     ));

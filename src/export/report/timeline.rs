@@ -20,10 +20,9 @@ pub fn timeline(document: &mut Document, dossier: &Dossier, facts: &Facts) {
     document.section("Timeline");
     let events = &dossier.custody.events;
     document.paragraph(
-        "Every statement about the submission, and about holds and cases that concern it, in the \
-         order of the log. Lines connect each statement with the one before it about the same \
-         thing. Times are those at which the service logged the statement, by the service's clock; \
-         the order is that of the log and does not depend on a clock.",
+        "Every statement about the submission and its legal holds and cases, in log order. A line \
+         connects each statement to the previous one on the same subject. Times show when the \
+         service logged the statement, by its own clock. The order does not depend on any clock.",
     );
     let speakers = facts.speakers(dossier);
     let lanes = speakers.iter().map(|speaker| (looks(*speaker), title(*speaker))).collect();

@@ -3,97 +3,97 @@
 ## Verdicts
 
 verified = Bestätigt
-unconfirmed = Stimmig, Register nicht bestätigt
+unconfirmed = Stimmig, Log nicht bestätigt
 incomplete = Nicht vollständig
 failed = Nicht bestätigt
 unchecked = Nicht geprüft
 running = Wird geprüft
 running-here = Nichts verlässt dieses Gerät.
-witnessed = Die Zeugen, die Sie verlangen, haben das Register in dieser Größe gesehen.
-unwitnessed = Sie haben keine Zeugen verlangt: Dass das Register allen dasselbe zeigt, sagt nur es selbst.
-pack-unconfirmed = Alles wurde geprüft, nur nicht, wer das Register ist.
-pack-trust = Geben Sie oben eine Vertrauensdatei oder den Schlüssel des Registers an, aus anderer Quelle als diesem Paket.
+witnessed = Die verlangten Zeugen haben das Log in dieser Größe gegengezeichnet.
+unwitnessed = Sie haben keine Zeugen verlangt. Abweichende Ansichten des Logs würden daher nicht erkannt.
+pack-unconfirmed = Alles außer der Identität des Logs wurde geprüft.
+pack-trust = Geben Sie oben eine Vertrauensdatei oder den Schlüssel des Logs an, aus anderer Quelle als diesem Paket.
 choose-next = Bisher stimmt alles. Als Nächstes fehlt:
-first-fault = Das Erste, was nicht stimmt:
+first-fault = Erster Fehler:
 do-not-rely = Verlassen Sie sich nicht darauf.
-statement-unconfirmed = Unterschrift und Pfad stimmen. Wer das Register unterschrieben hat, wurde nicht geprüft.
-statement-trust = Geben Sie eine Vertrauensdatei oder den Schlüssel des Registers an, aus anderer Quelle als diesem Beweis.
-file-trust = Wer das Register unterschrieben hat, wurde nicht geprüft: Geben Sie eine Vertrauensdatei oder seinen Schlüssel an, aus anderer Quelle als dieser Dateiliste.
-file-trusted = Sie vertrauen diesem Register.
-trust-unusable = Ihre Angabe, wem Sie vertrauen, ist unbrauchbar. Berichtigen oder entfernen Sie sie oben.
-unable = Dieser Browser kann das nicht
-unable-here = Öffnen Sie diese Seite aus einer Datei oder über HTTPS: Sonst lassen Browser sie keine Prüfsummen berechnen.
-unable-old = Dieser Browser kann keine Ed25519-Unterschriften prüfen. Nehmen Sie Chrome oder Edge 137, Firefox 129, Safari 17 oder neuer.
-pack-verified = Alles stimmt für das Register, dem Sie vertrauen, bei { $size } Einträgen.
-statement-verified = Diese Erklärung ist Eintrag { $index } des Registers, dem Sie vertrauen.
-file-verified = { $name } ist Byte für Byte das, was Eintrag { $index } des Registers festhält.
+statement-unconfirmed = Signatur und Inklusionsnachweis sind gültig. Die Identität des Logs wurde nicht geprüft.
+statement-trust = Geben Sie eine Vertrauensdatei oder den Schlüssel des Logs an, aus anderer Quelle als diesem Nachweis.
+file-trust = Wer das Log signiert hat, wurde nicht geprüft: Geben Sie eine Vertrauensdatei oder seinen Schlüssel an, aus anderer Quelle als dieser Dateiliste.
+file-trusted = Sie vertrauen diesem Log.
+trust-unusable = Die Vertrauensdatei oder der Schlüssel ist ungültig. Berichtigen oder entfernen Sie die Angabe oben.
+unable = Dieser Browser wird nicht unterstützt
+unable-here = Öffnen Sie diese Seite aus einer Datei oder über HTTPS. Sonst erlauben Browser ihr nicht, Hashes zu berechnen.
+unable-old = Dieser Browser kann keine Ed25519-Signaturen prüfen. Nehmen Sie Chrome oder Edge 137, Firefox 129, Safari 17 oder neuer.
+pack-verified = Alles stimmt für das Log, dem Sie vertrauen, bei { $size } Einträgen.
+statement-verified = Diese Erklärung ist Eintrag { $index } des Logs, dem Sie vertrauen.
+file-verified = { $name } ist Byte für Byte das, was Eintrag { $index } des Logs festhält.
 one-at-a-time = { $one } und { $other } lassen sich nicht zusammen prüfen. Wählen Sie sie nacheinander.
 
 ## What is still needed
 
 need-statement = die Erklärung, zu der das gehört: eine Datei, deren Name auf .cose endet
-need-proof = der Beweis, dass die Erklärung im Register steht: ihre Datei .tlog-proof
+need-proof = der Inklusionsnachweis der Erklärung (eine .tlog-proof-Datei)
 need-checkpoint = die Datei checkpoint, die mit der Erklärung kam
-need-opening = die Dateiliste, etwa openings/deliverable.json oder openings.jsonl einer Freigabe
+need-opening = die Dateiliste, etwa openings/deliverable.json oder openings.jsonl eines Release
 need-file = die Datei selbst
-need-manifest = die Erklärung, die die Dateiliste festhält, etwa …-manifest.cose oder attestations.cose einer Freigabe
-need-genesis = der erste Eintrag des Registers, statements/00000000-genesis.cose der Freigabe
-need-payload = der Wortlaut der Erklärung, die Datei payloads/{ $digest }.json
+need-manifest = die Erklärung, die die Dateiliste festhält, etwa …-manifest.cose oder attestations.cose eines Release
+need-genesis = der erste Eintrag des Logs, statements/00000000-genesis.cose im Release
+need-payload = der Inhalt der Erklärung, payloads/{ $digest }.json
 
 ## What was checked
 
-checked = Was geprüft wurde
-checked-before = Was bis dahin in Ordnung war
+checked = Bestandene Prüfungen
+checked-before = Vor dem Fehler bestandene Prüfungen
 passed-opening = Die Dateiliste nennt eine Datei mit genau diesen Bytes: { $places }
 passed-commitment = Die Erklärung ({ $kind }) hält die Dateiliste fest, also diese Bytes und keine anderen
-passed-facts-signed = Wer die Arbeit eingereicht hat, hat unterschrieben, dass die Erklärung diese Dateiliste festhält
+passed-facts-signed = Der Auftragnehmer hat signiert, dass die Erklärung diese Dateiliste festhält
 passed-facts-vouched = Der Dienst bürgt dafür, dass die Erklärung diese Dateiliste festhält
-passed-signature = Die Erklärung ist mit dem Schlüssel unterschrieben, den sie nennt, und unverändert
+passed-signature = Die Erklärung ist mit dem Schlüssel signiert, den sie nennt, und unverändert
 passed-path = Ihr Pfad führt als Eintrag { $index } zur Wurzel von { $size } Einträgen
-passed-root = Diese Wurzel ist vom Register Ihres Vertrauens unterschrieben
-passed-checkpoint = Der Stand von { $size } Einträgen ist vom Register unterschrieben; er setzt den von { $first } Einträgen fort
-passed-root-witnessed = Diese Wurzel ist vom Register Ihres Vertrauens unterschrieben und wurde von den Zeugen gesehen, die Sie verlangen
-passed-checkpoint-witnessed = Der Stand von { $size } Einträgen ist vom Register unterschrieben und wurde von den Zeugen gesehen, die Sie verlangen; er setzt den von { $first } Einträgen fort
-passed-keys = Kein Schlüssel war beim Unterschreiben beendet, und jeder hatte die Rolle für das, was lesbar ist
-passed-keys-unknown = Kein Schlüssel war beim Unterschreiben beendet, und jeder hatte die Rolle für das, was lesbar ist; bei { $unknown } Erklärungen fehlt die Aufnahme des Schlüssels im Paket
+passed-root = Diese Wurzel ist vom Log Ihres Vertrauens signiert
+passed-checkpoint = Der Checkpoint mit { $size } Einträgen ist vom Log signiert und konsistent mit dem von { $first } Einträgen
+passed-root-witnessed = Diese Wurzel ist vom Log Ihres Vertrauens signiert und wurde von den Zeugen gesehen, die Sie verlangen
+passed-checkpoint-witnessed = Der Checkpoint mit { $size } Einträgen ist vom Log signiert, von den verlangten Zeugen gegengezeichnet und konsistent mit dem von { $first } Einträgen
+passed-keys = Jeder Schlüssel war beim Signieren aktiv und hatte für jede lesbare Erklärung die erforderliche Rolle
+passed-keys-unknown = Jeder Schlüssel war beim Signieren aktiv und hatte für jede lesbare Erklärung die erforderliche Rolle; bei { $unknown } Erklärungen fehlt die Registrierung des Schlüssels im Paket
 passed-files = Jede von { $count } Dateien hat Größe und SHA-256 wie im Verzeichnis
 passed-files-natives = Jede von { $count } Dateien hat Größe und SHA-256 wie im Verzeichnis, darunter { $natives } Dateien der Einreichung
-passed-statements = Jede von { $count } Erklärungen ist mit dem Schlüssel unterschrieben, den sie nennt, und steht an ihrem Platz im Register
-passed-index = Das Verzeichnis ist vom Dienst des Registers unterschrieben
-passed-custody = Die Verwahrkette ist lückenlos: Jedes Ereignis nennt das vorige und lässt keine Erklärung aus
+passed-statements = Jede von { $count } Erklärungen ist mit dem Schlüssel signiert, den sie nennt, und steht an ihrem Platz im Log
+passed-index = Das Verzeichnis ist vom Dienst des Logs signiert
+passed-custody = Die Beweiskette ist lückenlos: Jedes Ereignis verweist auf das vorige, und keine Erklärung fehlt
 passed-lists = Die Dateilisten sind die, die die Erklärungen festhalten
-passed-rules = Regeln und Klauseln sind die, die galten und gezeigt wurden
+passed-rules = Richtlinien und Klauseln sind die Fassungen, die galten und angezeigt wurden
 
 ## What was not
 
-not-checked = Was nicht
+not-checked = Nicht geprüft
 not-decisions = Entscheidungen wurden nicht nach den Regeln im Paket wiederholt. Das tut das Programm: attestry verify pack.zip --trust DATEI.
 not-md5 = MD5 in der Ladedatei wurde nicht berechnet, wohl aber SHA-256 derselben Dateien.
-not-notes = Notizen, Zwecke und Zeiten in der Verwahrkette sind Angaben des Dienstes, mit dem Verzeichnis unterschrieben.
+not-notes = Notizen, Zwecke und Zeiten in der Beweiskette sind Angaben des Dienstes, mit dem Verzeichnis signiert.
 not-stamps = Zeitstempel wurden nicht beurteilt. Das tut das Programm mit Zertifikaten Ihres Vertrauens: attestry verify pack.zip --trust DATEI --timestamp-trust ZERTIFIKATE.
-not-others = Dass es keine weiteren Erklärungen zur Einreichung gibt, sagt nur der Dienst. Was nach diesem Stand zurückgenommen oder widerrufen wurde, steht nicht im Paket.
-not-words = Was die Erklärung sagt: In der Datei steht nicht ihr Wortlaut, nur seine Prüfsumme.
-not-role = Ob der Schlüssel die Rolle dafür hatte und ob er beendet war. Das zeigt ein Prüfpaket.
-not-receipts = Angehängte Quittungen: Der Beweis zeigt dasselbe.
+not-others = Dass es keine weiteren Erklärungen zur Einreichung gibt, sagt nur der Dienst. Widerrufe nach diesem Checkpoint stehen nicht im Paket.
+not-words = Der Inhalt der Erklärung: Die Datei enthält nur seinen Hash.
+not-role = Ob der Schlüssel die erforderliche Rolle hatte oder widerrufen war. Das zeigt ein Prüfpaket.
+not-receipts = Angehängte Quittungen: Der Inklusionsnachweis belegt dasselbe.
 not-truth = Ob wahr ist, was über die Datei erklärt wurde.
-not-withdrawn = Ob die Datei seither zurückgenommen wurde.
+not-withdrawn = Ob die Einwilligung für die Datei seither widerrufen wurde.
 
 ## Packs
 
-pack = Was dieses Paket ist
+pack = Übersicht
 submission = Einreichung
-log = Register
-log-key = Schlüssel des Registers
+log = Log
+log-key = Schlüssel des Logs
 log-key-trusted = dem Sie vertrauen
 log-key-unconfirmed = nicht bestätigt: Vergleichen Sie ihn mit einem aus anderer Quelle
-position = Stand
-root = Wurzel
+position = Checkpoint
+root = Wurzel-Hash
 witnesses = Zeugen
 witnesses-none = keine, die Sie verlangt haben
 stamps = Zeitstempel
 stamps-none = keine im Paket
 stamps-unjudged = hier nicht beurteilt
-reader = Erstellt für
+reader = Exportiert für
 events = Ereignisse
 left = Ausgelassen
 left-nothing = Kein Wortlaut wurde zurückgehalten oder gelöscht.
@@ -106,17 +106,17 @@ left-withheld = { $count ->
     [one] { $count } Wortlaut wurde zurückgehalten: Das Paket ist für { $reader } erstellt.
    *[other] { $count } Wortlaute wurden zurückgehalten: Das Paket ist für { $reader } erstellt.
 }
-left-withheld-proven = Was unterschrieben wurde, bleibt durch seine Prüfsumme bewiesen.
+left-withheld-proven = Was signiert wurde, bleibt durch seinen Hash nachgewiesen.
 left-erased = { $count ->
     [one] { $count } Wortlaut wurde gelöscht; niemand kann ihn lesen.
    *[other] { $count } Wortlaute wurden gelöscht; niemand kann sie lesen.
 }
-left-erased-proven = Dass etwas unterschrieben wurde und wo es im Register steht, bleibt bewiesen.
+left-erased-proven = Dass etwas signiert wurde und wo es im Log steht, bleibt bewiesen.
 
 ## Chain of custody
 
-custody = Verwahrkette
-key-unknown = ein Schlüssel, dessen Aufnahme nicht im Paket ist
+custody = Beweiskette
+key-unknown = ein Schlüssel, dessen Registrierung nicht im Paket ist
 event-withheld = für diesen Leser zurückgehalten
 event-erased = gelöscht: Niemand kann es mehr lesen
 event-unreadable = Erklärung, die hier nicht lesbar ist
@@ -130,37 +130,37 @@ more-events = { $count ->
     [one] { $count } weiteres Ereignis steht in custody.json.
    *[other] { $count } weitere Ereignisse stehen in custody.json.
 }
-custody-picture = Verwahrkette: { $count } Ereignisse
+custody-picture = Beweiskette: { $count } Ereignisse
 custody-listed = Dieselben Ereignisse folgen als Liste.
-lane-contractor = Einreichung
-lane-reviewer = Durchsicht
-lane-officer = Aufsicht
+lane-contractor = Auftragnehmer
+lane-reviewer = Prüfer
+lane-officer = Recht
 lane-service = Dienst
 lane-other = andere
 
 ## Statements and their paths
 
-statements = Erklärungen und ihre Pfade
-statements-hint = Jede Erklärung ist ein Blatt im Baum des Registers. Die Prüfsummen neben ihrem Pfad sind gegeben; die anderen werden berechnet, bis zur Wurzel, die das Register unterschrieben hat.
-statement = Die Erklärung
-sealed = verschlossene Erklärung
-subject = Worum es geht
-signer = Unterschrieben von
-signed-at = Nach der Uhr der Person
+statements = Erklärungen und Inklusionsnachweise
+statements-hint = Jede Erklärung ist ein Blatt im Merkle-Baum des Logs. Der Nachweis liefert die Nachbar-Hashes; die übrigen werden bis zur signierten Wurzel berechnet.
+statement = Erklärung
+sealed = verschlüsselte Erklärung
+subject = Gegenstand
+signer = Signiert von
+signed-at = Uhr des Signierenden
 receipts = Gültige Quittungen
-digest = Prüfsumme des Wortlauts
+digest = Hash des Inhalts
 leaf = Blatt
-path = Ihr Pfad zur Wurzel
-path-of-statement = Der Pfad der Erklärung zur Wurzel
+path = Inklusionsnachweis
+path-of-statement = Inklusionsnachweis der Erklärung
 entry = Eintrag { $index }
 root-of = Wurzel von { $size }
 path-root = Wurzel von { $size }
 path-given = gegeben
 path-computed = berechnet
-path-picture = Pfad von Eintrag { $index } über { $steps } Prüfsummen zur Wurzel von { $size } Einträgen
+path-picture = Pfad von Eintrag { $index } über { $steps } Hashes zur Wurzel von { $size } Einträgen
 path-left = Mit { $sibling } links: { $parent }.
 path-right = Mit { $sibling } rechts: { $parent }.
-path-end = Das ist die Wurzel { $root }, die das Register unterschrieben hat.
+path-end = Das ist die Wurzel { $root }, die das Log signiert hat.
 
 ## Files
 

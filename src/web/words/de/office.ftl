@@ -2,115 +2,115 @@
 # Steps of legal officers
 
 nav-search = Suche
-nav-holds = Aufbewahrung
-office-which = Welche Fälle
-office-open = Offene, Dringendes zuerst
+nav-holds = Legal Holds
+office-which = Fälle filtern
+office-open = Offene, nach Frist
 office-all = Alle, neueste zuerst
-office-none-open = Kein Fall ist offen. Wenn jemand Einwände erhebt, steht es hier.
+office-none-open = Es gibt keine offenen Fälle. Neue Meldungen und Löschanträge erscheinen hier.
 office-look = Nach dem Inhalt suchen
-office-not-found = Noch ist nichts benannt.
-office-attached = Eine Datei wurde gesendet
-office-attached-hint = Niemand hat diese Datei geprüft. Öffnen Sie sie nur, wo sie nichts anrichten kann.
-office-attached-save = Datei speichern
-office-officer = Eine zuständige Person
-office-longer = Mehr Zeit genommen
-longer-title = Mehr Zeit nehmen
-longer-hint = Das Gesetz erlaubt das einmal, und nur wenn es nötig ist.
-longer-told = Wer den Einwand erhebt, erhält Ihren Grund per E-Mail.
-longer-tell = Zu diesem Einwand gibt es keine E-Mail-Adresse. Teilen Sie Ihren Grund selbst mit, bevor die erste Frist endet: Nur dann erlaubt das Gesetz mehr Zeit.
-longer-until = Das neue Datum ist
-longer-why = Warum brauchen Sie mehr Zeit?
-step-refused = So kann das nicht unterschrieben werden
-step-unsigned = Sie haben geschrieben:
-step-conditions = Das geht nur, wenn:
-step-second-officer = eine zweite zuständige Person zugestimmt hat
-step-no-hold = nichts davon aufbewahrt werden muss
-step-waiting-time = die Wartezeit vorbei ist
-step-recipients = alle, die eine Kopie haben, bestätigt haben oder sich jemand um sie kümmert
-step-reason = Was ist der Grund?
-step-question = Was müssen Sie wissen?
-step-answer = Was wurde geantwortet?
-step-reasons = Ihre Gründe
-step-note = Ein Wort an alle, die es erfahren
+office-not-found = Bisher sind keine Inhalte benannt.
+office-attached = Anhang
+office-attached-hint = Diese Datei wurde nicht auf Schadsoftware geprüft. Öffnen Sie sie nur in einer sicheren Umgebung.
+office-attached-save = Anhang herunterladen
+office-officer = Rechtsbeauftragter
+office-longer = Frist verlängert
+longer-title = Frist verlängern
+longer-hint = Das Gesetz erlaubt eine Verlängerung, und nur wenn sie erforderlich ist.
+longer-told = Der Antragsteller erhält Ihre Begründung per E-Mail.
+longer-tell = Der Antragsteller hat keine E-Mail-Adresse angegeben. Teilen Sie ihm die Begründung vor Ablauf der ursprünglichen Frist selbst mit, sonst ist die Verlängerung unwirksam.
+longer-until = Die neue Frist endet am
+longer-why = Grund der Verlängerung
+step-refused = Das kann noch nicht signiert werden
+step-unsigned = Ihr nicht signierter Text:
+step-conditions = Dieser Schritt setzt voraus, dass:
+step-second-officer = ein zweiter Rechtsbeauftragter ihn genehmigt hat
+step-no-hold = keiner der Inhalte unter Legal Hold steht
+step-waiting-time = die Wartefrist abgelaufen ist
+step-recipients = jeder Empfänger die Löschung bestätigt hat oder eskaliert wurde
+step-reason = Grund
+step-question = Frage an den Antragsteller
+step-answer = Erhaltene Antwort
+step-reasons = Begründung
+step-note = Hinweis an die Beteiligten
 step-text-hint = Wer von diesem Schritt erfährt, kann es lesen.
-step-concerned = Worum geht es?
-step-concerned-hint = In jeder Zeile die Nummer einer Einreichung. Für eine einzelne Datei danach deren Fingerabdruck.
-step-evidence = Unterlagen, auf denen es beruht
-step-evidence-hint = Der Fingerabdruck (SHA-256) von jeder, in einer eigenen Zeile. Die Unterlagen bleiben bei Ihnen.
-approve-title = Stimmen Sie zu, dass das vernichtet wird?
-approve-hint = Das hat jemand anderes entschieden. Lesen Sie unten die Gründe und worum es geht. Nichts wird vernichtet, bevor zwei Personen zustimmen.
-approve-note = Eine Anmerkung
-approve-go = Ich stimme zu
-approve-done = Sie haben zugestimmt.
+step-concerned = Betroffene Inhalte
+step-concerned-hint = Geben Sie pro Zeile eine Einreichungs-ID ein. Für eine einzelne Datei ergänzen Sie dahinter ihren SHA-256-Hash.
+step-evidence = Belege
+step-evidence-hint = Geben Sie pro Zeile den SHA-256-Hash eines Belegs ein. Die Belege werden nicht hochgeladen.
+approve-title = Die Löschung erfordert Ihre Genehmigung
+approve-hint = Ein anderer Rechtsbeauftragter hat dem Antrag stattgegeben. Prüfen Sie unten die Begründung und die betroffenen Inhalte. Ohne die Genehmigung von zwei Rechtsbeauftragten wird nichts gelöscht.
+approve-note = Anmerkung
+approve-go = Löschung genehmigen
+approve-done = Sie haben die Löschung genehmigt.
 
 # Objecting to a case
 
-object-title = Sagen Sie, warum dieser Einwand falsch ist
-object-lead = Eine zuständige Person liest Ihre Antwort und wägt beide Seiten ab. Wer den Einwand erhob, bekommt vielleicht eine Kopie.
-object-go = Sagen, warum das falsch ist
+object-title = Gegendarstellung einreichen
+object-lead = Ein Rechtsbeauftragter prüft Ihre Gegendarstellung und wägt beide Seiten ab. Der Antragsteller kann eine Kopie erhalten.
+object-go = Gegendarstellung einreichen
 
 # Objections that came another way
 
-enter-title = Einen Einwand eintragen, der anders kam
-enter-lead = Jemand hat geschrieben oder angerufen, statt das Formular zu benutzen. Tragen Sie ein, was gesagt wurde. Auf der Seite des Falls steht dann ein Link, den Sie weitergeben.
-enter-refused = So kann das nicht eingetragen werden
-enter-as-said = Schreiben Sie auf, was gesagt wurde, wo es geht mit denselben Worten.
-enter-means = Wie kam es?
-enter-arrived = An welchem Tag kam es?
+enter-title = Anderweitig eingegangene Meldung erfassen
+enter-lead = Erfassen Sie hier eine Meldung, die per Post, E-Mail, Telefon oder persönlich eingegangen ist. Die Fallseite zeigt dann einen Link für den Antragsteller.
+enter-refused = Die Meldung konnte nicht erfasst werden
+enter-as-said = Erfassen Sie die Meldung möglichst im Wortlaut des Antragstellers.
+enter-means = Wie ist die Meldung eingegangen?
+enter-arrived = Eingangsdatum
 enter-arrived-hint = Die Fristen des Falls laufen von diesem Tag an.
-enter-said = Was wurde gesagt?
-enter-said-hint = „Sie“ meint in diesen Fragen die Person, die den Einwand erhebt. Lassen Sie weg, was nicht gesagt wurde: Sie können später danach fragen. Kreuzen Sie eine Zusage nur an, wenn sie gemacht wurde.
-enter-recorded = Die Akte sagt, dass Sie das eingetragen haben, und wann.
+enter-said = Inhalt der Meldung
+enter-said-hint = „Sie“ meint in diesen Fragen den Antragsteller. Lassen Sie fehlende Angaben leer; Sie können sie später anfordern. Kreuzen Sie eine Erklärung nur an, wenn sie abgegeben wurde.
+enter-recorded = In der Akte wird vermerkt, dass und wann Sie die Meldung erfasst haben.
 enter-go = Fall eröffnen
-came-by = Es kam
-came-on = Am
-came-entered = Eingetragen von
+came-by = Eingang
+came-on = Datum
+came-entered = Erfasst von
 came-letter = Mit der Post
 came-e-mail = Per E-Mail
 came-telephone = Am Telefon
 came-in-person = Persönlich
 came-other = Auf andere Weise
-came-link = Geben Sie diesen Link weiter
-came-link-hint = Damit kann die Person, die den Einwand erhebt, den Fall verfolgen, Fragen beantworten und den Einwand zurücknehmen. Nur Sie sehen ihn hier, bis der Fall geschlossen ist.
-office-missing = Das Formular fragt auch danach, und noch hat es niemand gesagt:
+came-link = Geben Sie diesen Link an den Antragsteller weiter
+came-link-hint = Damit kann der Antragsteller den Fall verfolgen, Fragen beantworten oder die Meldung zurückziehen. Nur Sie sehen ihn, bis der Fall abgeschlossen ist.
+office-missing = Diese Pflichtangaben des Antragstellers fehlen noch:
 
 # Those who have a copy
 
-copies-title = Wer eine Kopie hat
-copies-lead = Diese Personen haben eine Ausgabe mitgenommen, bevor der Inhalt gesperrt war. Jede soll ihn entfernen und das bestätigen.
-copies-who = Wer
-copies-release = Ausgabe
-copies-state = Wie weit es ist
-copies-late = Nicht rechtzeitig bestätigt
+copies-title = Empfänger
+copies-lead = Diese Empfänger haben vor der Quarantäne ein Release heruntergeladen. Jeder wird aufgefordert, den Inhalt zu löschen und das zu bestätigen.
+copies-who = Empfänger
+copies-release = Release
+copies-state = Status
+copies-late = Bestätigung überfällig
 copies-remains = Davon ist nach eigener Angabe noch übrig:
 copies-more = { $count ->
     [one] { $count } weitere Zeile ist nicht gezeigt.
    *[other] { $count } weitere Zeilen sind nicht gezeigt.
 }
 copies-wrote-to = schrieb an
-copies-refused = So kann das nicht vermerkt werden
-copies-note = Vermerken, was Sie unternommen haben
-copies-note-hint = Schreiben Sie an alle, die nicht bestätigen, und vermerken Sie es hier. Sobald alle bestätigt haben oder jemand Zuständiges sich kümmert, können Sie den Fall schließen.
-copies-note-who = Wer hat nicht bestätigt?
-copies-note-to = An wen haben Sie geschrieben?
-copies-note-on = An welchem Tag?
+copies-refused = Die Eskalation konnte nicht erfasst werden
+copies-note = Empfänger eskalieren
+copies-note-hint = Kontaktieren Sie Empfänger, die nicht bestätigt haben, und vermerken Sie es hier. Sie können den Fall abschließen, sobald jeder die Löschung bestätigt hat oder eskaliert wurde.
+copies-note-who = Empfänger
+copies-note-to = Kontaktierte Person
+copies-note-on = Datum des Kontakts
 copies-note-what = Was haben Sie geschrieben oder vereinbart?
-copies-note-go = Im Fall vermerken
-copy-due = Wird gleich benachrichtigt
+copies-note-go = Eskalation erfassen
+copy-due = Benachrichtigung ausstehend
 copy-sent = Benachrichtigt
-copy-acknowledged = Hat es gelesen
-copy-purge-confirmed = Keine Kopie mehr
-copy-failed = War nicht zu erreichen
-copy-escalated = Bei einer zuständigen Person
+copy-acknowledged = Zur Kenntnis genommen
+copy-purge-confirmed = Löschung bestätigt
+copy-failed = Benachrichtigung fehlgeschlagen
+copy-escalated = Eskaliert
 
 # Notices and contractors that cannot be reached
 
 notices-unhandled = { $count ->
-    [one] Niemand aus der Rechtsabteilung kann { $count } Meldung bearbeiten, und ihre Fristen laufen.
-   *[other] Niemand aus der Rechtsabteilung kann { $count } Meldungen bearbeiten, und ihre Fristen laufen.
+    [one] Kein Rechtsbeauftragter kann { $count } Meldung bearbeiten, und ihre Fristen laufen.
+   *[other] Kein Rechtsbeauftragter kann { $count } Meldungen bearbeiten, und ihre Fristen laufen.
 }
-notices-invite = Jemanden aus der Rechtsabteilung einladen, mit Name und E-Mail-Adresse
-notices-no-officer = Im Programm „operations“ ist niemand aus der Rechtsabteilung. Eine Meldung, die sich keinem einzelnen Programm zuordnen lässt, erreicht niemanden, bis Sie jemanden einladen.
+notices-invite = Rechtsbeauftragten einladen, mit Name und E-Mail-Adresse
+notices-no-officer = Das Programm „operations“ hat keinen Rechtsbeauftragten. Eine Meldung, die sich keinem einzelnen Programm zuordnen lässt, erreicht niemanden, bis Sie einen einladen.
 contractor-erased-with-case = Der Antrag stammt von der Person, die eingereicht hat. Mit seiner Ausführung werden auch ihr Name und ihre E-Mail-Adresse gelöscht. Stammt er von jemand anderem, wählen Sie diesen Grund, wenn Sie ihm stattgeben.
 contractor-still-needed = Der Antrag stammt von der Person, die eingereicht hat, aber sie hat hier weitere Arbeiten oder gehört einem anderen Programm an. Name und E-Mail-Adresse bleiben, und der Fall schließt sich nicht von selbst. Löschen Sie beides auf der Seite des Mitglieds, oder schließen Sie den Fall mit einer Begründung.
 contractor-kept = Name und E-Mail-Adresse der Person, die eingereicht hat, bleiben. Stammt der Antrag von ihr, wählen Sie diesen Grund, wenn Sie ihm stattgeben, oder löschen Sie beides auf der Seite des Mitglieds.
@@ -119,40 +119,40 @@ office-without-address = Für die Auftragnehmer dieser Einreichungen ist keine E
 # Records of others
 
 record-title = Akte einer Einreichung
-record-contractor = Wer einreicht
+record-contractor = Auftragnehmer
 record-elsewhere = Um eine Einreichung eines anderen Programms zu öffnen, suchen Sie von einem Fall aus danach.
 record-files = Dateien ansehen
-side-request = Was verlangt war
-side-deliverable = Was eingereicht wurde
-pack-title = Für jemand anderen
-pack-hint = Ein Prüfpaket enthält diese Akte mit allen Beweisen. Jeder kann es prüfen, ohne diesem Dienst zu vertrauen.
-pack-go = Prüfpaket herunterladen
-pack-natives = Mit den Dateien herunterladen
-access-title = Wozu öffnen Sie diese Akte?
-access-lead = Was Sie hier öffnen, ist verschlossen. Ihre Antwort bleibt in der Akte, und auch, wann Sie hineingesehen haben.
+side-request = Auftrag
+side-deliverable = Arbeitsergebnis
+pack-title = Export
+pack-hint = Ein Prüfpaket enthält diese Akte mit allen Nachweisen. Jeder kann es prüfen, ohne diesem Dienst zu vertrauen.
+pack-go = Prüfpaket exportieren
+pack-natives = Mit Originaldateien exportieren
+access-title = Zweck des Zugriffs angeben
+access-lead = Diese Akte ist vertraulich. Zweck und Zeitpunkt Ihres Zugriffs werden in der Beweiskette protokolliert.
 access-why = Zweck
-access-legal = Rechtliche Arbeit
-access-case = Ein Einwand
-access-audit = Prüfung des Programms
+access-legal = Rechtssache
+access-case = Fall zu einer Meldung
+access-audit = Audit
 access-review = Prüfung der Einreichung
-access-support = Hilfe für die Person, die einreicht
-access-note = Mehr dazu
+access-support = Unterstützung des Auftragnehmers
+access-note = Details
 access-go = Akte öffnen
-work-received = Nicht vollständig
-work-attested = Wartet auf Prüfung
-work-reviewed = Geprüft, nicht freigegeben
+work-received = Eingegangen
+work-attested = Erklärt
+work-reviewed = Geprüft
 work-sent-back = Zurückgeschickt
-work-cleared = Darf benutzt werden
-work-uncleared = Darf nicht benutzt werden
-work-withdrawn = Zurückgenommen
-work-quarantined = Gesperrt
+work-cleared = Freigegeben
+work-uncleared = Nicht freigegeben
+work-withdrawn = Widerrufen
+work-quarantined = In Quarantäne
 work-erased = Gelöscht
 
 # Searching
 
 search-title = Suche
-search-logged = In allem, was Sie finden, bleibt vermerkt, dass Sie danach gesucht haben.
-search-refused = Danach kann nicht gesucht werden
+search-logged = Ihre Suche wird in der Beweiskette jeder gefundenen Einreichung protokolliert.
+search-refused = Die Suche konnte nicht ausgeführt werden
 search-found = { $count ->
     [0] Nichts gefunden
     [one] { $count } Einreichung gefunden
@@ -163,7 +163,7 @@ search-found-so-far = { $count ->
     [one] Bisher { $count } Einreichung gefunden
    *[other] Bisher { $count } Einreichungen gefunden
 }
-search-not = Was nicht durchsucht wurde
+search-not = Nicht durchsucht
 search-rest = Bisher wurde nur ein Teil durchsucht. Drücken Sie „Weitersuchen“ für den Rest.
 search-elsewhere = Andere Programme als { $program }.
 search-erased = Was gelöscht ist oder gleich gelöscht wird.
@@ -177,77 +177,77 @@ search-unsearched = { $count ->
 }
 search-submission = Einreichung
 search-program = Programm
-search-program-hint = Lassen Sie das leer, um in allen Programmen zu suchen. Für Wörter in Dateien, oder nur nach Tag oder Stand, nennen Sie eines.
-search-take = Wählen Sie, worum es in dem Einwand geht, und dann den nächsten Schritt:
+search-program-hint = Lassen Sie das Feld leer, um alle Programme zu durchsuchen. Für die Suche in Dateiinhalten oder nur nach Datum oder Status ist ein Programm erforderlich.
+search-take = Wählen Sie die betroffenen Einreichungen und dann den nächsten Schritt:
 search-more = Weitersuchen
 search-again = Neu suchen
-search-words = Wörter
-search-words-hint = Sie stehen in dem, was zu einer Einreichung gesagt wurde, oder in Namen ihrer Dateien. Auch die Nummer einer Einreichung geht.
-search-file = Fingerabdruck einer Datei
-search-file-hint = Ihr SHA-256: 64 Ziffern und Buchstaben. Er findet genaue Kopien.
-search-excerpt = Wörter in einer Datei
-search-excerpt-hint = Einige Wörter, die aufeinander folgen. Das dauert länger.
-search-who = Wer es eingereicht oder mit einer Freigabe mitgenommen hat
-search-who-hint = Name, E-Mail-Adresse oder die Nummer des Schlüssels. Lassen Sie Wörter und Fingerabdruck oben dann leer.
-search-any = Egal
+search-words = Suchbegriffe
+search-words-hint = Durchsucht die Antworten in Erklärungen und die Dateinamen, nicht die Dateiinhalte. Sie können auch eine Einreichungs-ID eingeben.
+search-file = Datei-Hash
+search-file-hint = Ein SHA-256-Hash (64 Hexadezimalzeichen). Findet exakte Kopien.
+search-excerpt = Text in einer Datei
+search-excerpt-hint = Durchsucht Dateiinhalte nach einer Wortfolge. Das dauert länger.
+search-who = Auftragnehmer oder Empfänger
+search-who-hint = Geben Sie Name, E-Mail-Adresse oder Schlüssel-ID ein und lassen Sie Suchbegriffe und Datei-Hash leer.
+search-any = Jeder Status
 search-from = Eingereicht am oder nach dem
 search-until = Eingereicht am oder vor dem
 search-go = Suchen
 
 # Holds
 
-holds-title = Aufbewahrung
-holds-lead = Was aufbewahrt werden muss, wird nicht vernichtet, was auch immer sonst entschieden wird.
-holds-empty = Nichts muss aufbewahrt werden.
-holds-none-for-you = Sie sind in keiner Aufbewahrung genannt.
-hold-place = Aufbewahrung anordnen
-hold-title = Aufbewahrung
-hold-in-place = Gilt
-hold-released = Beendet
-hold-means = Niemand darf vernichten, was davon betroffen ist, bis eine zuständige Person sie beendet. Bis dahin können es nur die Zuständigen lesen, und niemand darf es nutzen.
+holds-title = Legal Holds
+holds-lead = Inhalte unter Legal Hold können nicht gelöscht werden, unabhängig von jeder anderen Entscheidung.
+holds-empty = Es gibt keine Legal Holds.
+holds-none-for-you = Sie sind in keinem Legal Hold als Verwahrer benannt.
+hold-place = Legal Hold anordnen
+hold-title = Legal Hold
+hold-in-place = Aktiv
+hold-released = Aufgehoben
+hold-means = Die erfassten Inhalte müssen erhalten bleiben, bis ein Rechtsbeauftragter den Legal Hold aufhebt. Bis dahin können nur Rechtsbeauftragte sie lesen, und sie dürfen nicht genutzt werden.
 hold-matter = Angelegenheit
-hold-matter-hint = Der Streit oder die Bitte, in einer Zeile.
+hold-matter-hint = Der Rechtsstreit oder das Ersuchen, in einer Zeile.
 hold-authority = Grundlage
 hold-authority-hint = Wer es verlangt und wo das steht.
-hold-covers = Was ist betroffen?
+hold-covers = Umfang
 hold-covers-submissions = Einzelne Einreichungen
-hold-covers-contractor = Alle Arbeit einer Person, jetzt und später
-hold-covers-release = Alles in einer Ausgabe
-hold-covers-found = Alles, was eine Suche jetzt findet
-hold-words = Gesuchte Wörter
+hold-covers-contractor = Alle jetzigen und künftigen Einreichungen eines Auftragnehmers
+hold-covers-release = Alle Einreichungen eines Release
+hold-covers-found = Alle aktuellen Treffer einer Suche
+hold-words = Suchbegriffe
 hold-words-hint = Alle müssen in den Erklärungen oder in Dateinamen vorkommen. Was später kommt, ist nicht betroffen. Dass Sie gesucht haben, wird festgehalten.
-hold-covers-kept = Alles, was eine Person jetzt hat
-hold-keeper = Wer es hat
-hold-keeper-hint = Was diese Person eingereicht oder mit Ausgaben mitgenommen hat. Was später kommt, ist nicht betroffen. Kreuzen Sie den Namen auch unten an, damit sie es erfährt.
+hold-covers-kept = Alles, was ein Verwahrer derzeit besitzt
+hold-keeper = Verwahrer
+hold-keeper-hint = Erfasst seine Einreichungen und die heruntergeladenen Releases, aber nichts Späteres. Wählen Sie ihn auch unten als Verwahrer, damit er benachrichtigt wird.
 hold-covers-program = Das ganze Programm, jetzt und später
-hold-covers-erased = Der Wortlaut dieser Aufbewahrung wurde gelöscht.
-hold-numbers = Ihre Nummern
-hold-whose = Wessen Arbeit
-hold-key-ended = Schlüssel beendet
-hold-more-members = Name, E-Mail-Adresse oder Nummer des Schlüssels.
-hold-more-custodians = Namen, E-Mail-Adressen oder Nummern von Schlüsseln, je eine Zeile
-hold-version = Name der Ausgabe
+hold-covers-erased = Die Angaben zu diesem Legal Hold wurden gelöscht.
+hold-numbers = Einreichungs-IDs
+hold-whose = Auftragnehmer
+hold-key-ended = Schlüssel widerrufen
+hold-more-members = Geben Sie Name, E-Mail-Adresse oder Schlüssel-ID ein.
+hold-more-custodians = Namen, E-Mail-Adressen oder Schlüssel-IDs, je eine Zeile
+hold-version = Name des Release
 hold-placed = Angeordnet
-hold-custodians = Wer seine Kopien behalten muss
-hold-custodians-hint = Jede dieser Personen bekommt einen Brief und soll bestätigen.
-hold-acknowledge = Bitte bestätigen Sie, dass Sie behalten, was Sie haben
+hold-custodians = Verwahrer
+hold-custodians-hint = Jeder Verwahrer wird per E-Mail benachrichtigt und um Bestätigung gebeten.
+hold-acknowledge = Bestätigen Sie diesen Legal Hold
 hold-acknowledge-hint = Löschen und ändern Sie nichts, was betroffen ist. Das Bestätigen dauert eine Minute.
 hold-note = Was haben Sie, und wer könnte noch etwas haben?
-hold-release = Diese Aufbewahrung beenden
-hold-reason = Warum muss nichts mehr aufbewahrt werden?
-reached-no-address = Nicht benachrichtigt: Keine Adresse ist bekannt.
-reached-no-letter = Nicht benachrichtigt: Dafür gibt es keinen Brief.
-reached-waiting = Noch nicht benachrichtigt: Ein Brief wartet.
-reached-not-delivered = Nicht benachrichtigt: Kein Brief war zustellbar.
+hold-release = Diesen Legal Hold aufheben
+hold-reason = Grund für die Aufhebung des Legal Hold
+reached-no-address = Nicht benachrichtigt: Keine E-Mail-Adresse ist bekannt.
+reached-no-letter = Nicht benachrichtigt: Es ist keine E-Mail-Vorlage eingerichtet.
+reached-waiting = Benachrichtigung ausstehend.
+reached-not-delivered = Nicht benachrichtigt: Die E-Mail war nicht zustellbar.
 reached-told = Benachrichtigt und noch nicht bestätigt.
-reached-unanswered = Mehrmals benachrichtigt, nie bestätigt.
+reached-unanswered = Keine Antwort trotz Erinnerungen.
 reached-acknowledged = Bestätigt
 
 # A certificate for a court
 
-certificate-title = Bescheinigung für ein Gericht
-certificate-lead = Das meiste in dieser Bescheinigung kommt aus der Akte. Ergänzen Sie, was nur Sie sagen können, und lassen Sie weg, was Sie nicht wissen. Dann drucken, lesen und unterschreiben Sie sie von Hand.
+certificate-title = Bescheinigung über die Aufzeichnungen
+certificate-lead = Das meiste in dieser Bescheinigung kommt aus der Akte. Ergänzen Sie, was nur Sie sagen können, und lassen Sie weg, was Sie nicht wissen. Dann drucken, lesen und signieren Sie sie von Hand.
 certificate-counsel = Sie folgt Regeln der Vereinigten Staaten (Federal Rules of Evidence 902). Ob sie für Ihren Fall passt, muss ein Anwalt sagen.
-certificate-take = Nehmen Sie beides mit
-certificate-take-hint = Bescheinigung und Prüfpaket gelten für denselben Stand des Registers, mit { $size } Einträgen. Bewahren Sie beide zusammen auf.
+certificate-take = Beide Dokumente herunterladen
+certificate-take-hint = Bescheinigung und Prüfpaket beziehen sich auf denselben Checkpoint mit { $size } Einträgen. Bewahren Sie beide zusammen auf.
 certificate-go = Bescheinigung erstellen (PDF)

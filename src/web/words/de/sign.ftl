@@ -1,36 +1,36 @@
 
 # Signing
 
-sign-title = Lesen, dann unterschreiben
-sign-lead = Genau diese Erklärungen unterschreibt Ihr Schlüssel. Danach stehen sie für immer im Register.
+sign-title = Prüfen und signieren
+sign-lead = Genau diese Erklärungen signieren Sie. Danach stehen sie dauerhaft im Log.
 sign-change = Etwas ändern
-sign-text = Der Text, den sie nennt:
+sign-text = Klauseltext:
 sign-bytes = Die genauen Bytes
-sign-consumers = Was Abnehmer erhalten
-sign-consumers-get = Wird diese Arbeit freigegeben, erhalten Abnehmer beide Dateisätze mit den Dateinamen, Ihren öffentlichen Schlüssel mit den Zeitpunkten Ihrer Unterschriften, den erlaubten Zweck und diese Angaben. Sie unterschreiben auch diese Angaben.
-sign-consumers-never = Abnehmer erhalten weder Ihren Namen noch Ihre E-Mail-Adresse noch eine andere Antwort, also auch keinen Text, den Sie eingegeben haben.
-sign-go = Unterschreiben
-sign-busy = Unterschreibt und prüft die Quittungen …
+sign-consumers = Was Datennutzer erhalten
+sign-consumers-get = Wird diese Arbeit freigegeben und in ein Release aufgenommen, erhalten Datennutzer beide Dateisätze mit den Dateinamen, Ihren öffentlichen Schlüssel mit den Zeitpunkten Ihrer Signaturen, den erlaubten Zweck und diese Angaben. Sie signieren auch diese Angaben.
+sign-consumers-never = Datennutzer erhalten weder Ihren Namen noch Ihre E-Mail-Adresse noch eine andere Antwort, also auch keinen Text, den Sie eingegeben haben.
+sign-go = Signieren
+sign-busy = Signiert und prüft die Quittungen …
 sign-other-key = Das ist ein anderer Schlüssel als der, mit dem Sie angemeldet sind. Wählen Sie jenen.
 sign-changed = Diese Seite wurde nach dem Laden verändert. Laden Sie sie neu.
-sign-done = Unterschrieben
-sign-over = Sie sind nicht mehr angemeldet. Wählen Sie zum Unterschreiben Ihre Schlüsseldatei.
-sign-done-hint = Ihr Browser hat jede Quittung bis zur Wurzel verfolgt, die das Register unterschrieben hat.
+sign-done = Signiert
+sign-over = Ihre Sitzung ist abgelaufen. Wählen Sie zum Signieren Ihre Schlüsseldatei.
+sign-done-hint = Ihr Browser hat jede Quittung bis zur Wurzel verfolgt, die das Log signiert hat.
 
 # Taking consent back
 
-withdraw = Einwilligung zurücknehmen
-withdraw-lead = Sobald Sie unterschreiben, darf niemand mehr Ihre Arbeit für das nutzen, was Sie zurücknehmen. Das lässt sich nicht rückgängig machen.
-withdraw-scope = Was nehmen Sie zurück?
-withdraw-everything = Alles
-withdraw-only = Nur die Nutzung für:
-withdraw-why = Warum?
-withdraw-note = Mehr dazu
-withdraw-erase = Auch um Löschung der Dateien bitten
-withdraw-erase-hint = Darüber wird entschieden, und zwei müssen zustimmen. Es bleibt nur, dass hier etwas war.
+withdraw = Einwilligung widerrufen
+withdraw-lead = Sobald Sie signieren, darf Ihre Arbeit für die gewählten Zwecke nicht mehr genutzt werden. Das lässt sich nicht rückgängig machen.
+withdraw-scope = Einwilligung widerrufen für
+withdraw-everything = Alle Zwecke
+withdraw-only = Nur diese Zwecke:
+withdraw-why = Grund
+withdraw-note = Details
+withdraw-erase = Auch die Löschung der Dateien beantragen
+withdraw-erase-hint = Die Löschung müssen zwei Rechtsbeauftragte genehmigen. Danach bleiben nur die Log-Einträge.
 reason-changed-mind = Ich habe es mir anders überlegt
-reason-third-party-claim = Jemand anderes beansprucht sie
-reason-confidential-content = Sie enthält etwas Vertrauliches
-reason-personal-data = Sie sagt etwas über eine Person
-reason-wrong-statement = Etwas, das ich unterschrieben habe, ist falsch
-reason-other = Etwas anderes
+reason-third-party-claim = Dritte beanspruchen Rechte an der Arbeit
+reason-confidential-content = Die Arbeit enthält vertrauliche Informationen
+reason-personal-data = Die Arbeit enthält personenbezogene Daten
+reason-wrong-statement = Eine von mir signierte Erklärung ist falsch
+reason-other = Sonstiges

@@ -245,7 +245,7 @@ reached-acknowledged = Acknowledged
 
 # A certificate for a court
 
-certificate-title = Certificate of authenticity
+certificate-title = Certificate of records
 certificate-lead = Most of the certificate is completed from the record. Add the facts within your personal knowledge and leave the rest blank. Then print it, review it and sign it by hand.
 certificate-counsel = The certificate follows Rule 902 of the US Federal Rules of Evidence. Ask counsel whether it suits your matter.
 certificate-take = Download both documents
