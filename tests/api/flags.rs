@@ -265,12 +265,11 @@ async fn pages_show_flags_first_and_never_call_refused_or_held_work_good() {
     assert!(!review.contains(r#"id="waive""#));
     assert!(office.page(first, format!("/review/{}", work.id)).await.contains(r#"id="waive""#));
     for path in ["/submissions".to_owned(), format!("/submissions/{}", work.id)] {
-        assert!(office.page(owner, path).await.contains("Reviewed, not cleared"));
+        assert!(office.page(owner, path).await.contains(">Reviewed<"));
     }
     let own = office.page(owner, format!("/submissions/{}", work.id)).await;
     assert!(
-        own.contains("Permission to submit was not obtained")
-            && own.contains("refused by these rules")
+        own.contains("Permission to submit was not obtained") && own.contains("<p>Not cleared:")
     );
 
     let held = Work::attested(server, owner).await;

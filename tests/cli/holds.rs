@@ -51,7 +51,10 @@ fn whoever_a_hold_names_is_written_to_and_answers() {
     scene.run("lena", &end).exits(DONE);
     the_chain_of_a_hold_is_told(&scene, hold);
     let letter = post.message();
-    assert!(letter["headers"]["subject"].as_str().unwrap().contains("any more"), "{letter}");
+    assert!(
+        letter["headers"]["subject"].as_str().unwrap().contains("Legal hold released"),
+        "{letter}"
+    );
 }
 
 #[test]

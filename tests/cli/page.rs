@@ -162,7 +162,7 @@ impl Said {
     #[track_caller]
     fn lacks(&self, what: &str) {
         assert_eq!(self.verdict, "unconfirmed", "{what}: {self:?}");
-        assert!(self.words.starts_with("Not complete") && self.words.contains(what), "{self:?}");
+        assert!(self.words.starts_with("Incomplete") && self.words.contains(what), "{self:?}");
     }
 
     #[track_caller]
@@ -196,9 +196,9 @@ fn packs_are_verified_from_disk_without_a_network() {
     page.trust(&trust);
     page.said("1.zip").verified();
     let said = page.judge(&whole).verified();
-    said.shows("The files are in the pack and are those of the list.");
+    said.shows("The files are in the pack and match the manifest.");
     said.shows("No payload was withheld or erased.");
-    said.shows("Clearance decisions were not made again");
+    said.shows("Clearance decisions were not replayed");
     let drawn = "return document.querySelectorAll('#found svg.custody .mark').length";
     let events = of("custody.json")["events"].as_array().unwrap().len();
     assert_eq!(page.browser.run(drawn), json!(events));
@@ -234,7 +234,7 @@ fn packs_are_verified_from_disk_without_a_network() {
     page.paste(key);
     page.judge(&whole).verified();
     page.paste("log nonsense");
-    page.judge(&whole).refused("cannot be used");
+    page.judge(&whole).refused("trust file or key is not valid");
     page.was_quiet();
 }
 
@@ -258,7 +258,7 @@ fn a_file_is_held_against_its_opening() {
 
     let page = Page::open();
     page.trust(&scene.at("trust.policy"));
-    page.given("mail.txt", file).lacks("the opening of the file");
+    page.given("mail.txt", file).lacks("the opening (the list of files)");
     page.given("request.json", &inside["openings/request.json"]).lacks("…-manifest.cose");
     page.given("list.cose", statement).lacks(payload);
     let said = page.given("words.json", words).verified();
@@ -287,7 +287,7 @@ fn a_file_is_held_against_its_opening() {
     page.trust(&scene.at("trust.policy"));
     let mut bare = TransparentStatement::parse(statement).unwrap();
     bare.log_proof = None;
-    page.given("bare.cose", &bare.encode().unwrap()).lacks("the file checkpoint");
+    page.given("bare.cose", &bare.encode().unwrap()).lacks("the checkpoint file");
     page.given("first", &inside["first.checkpoint"]).refused("and the statement was proven at");
     page.given("newest", &inside["checkpoint"]).verified();
     page.was_quiet();

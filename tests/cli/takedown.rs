@@ -127,8 +127,8 @@ fn what_was_withdrawn_is_destroyed_by_two_officers_and_stays_so_after_kill_9() {
     scene.run("lena", &["export", &id, "--natives", "--out", &packs[1]]).exits(DONE);
     // In a browser as well.
     let said = crate::page::judged(&packs[1], &trust);
-    said.shows("erased: nobody can read it any more");
-    said.shows("it was left out for this reader, or erased");
+    said.shows("erased: no longer readable");
+    said.shows("it was withheld from this reader or erased");
     let packs = packs.map(|pack| {
         let verify = ["--json", "verify", &pack, "--trust", &trust];
         attestry(&verify).exits(DONE).json()["packs"][0].clone()

@@ -132,7 +132,7 @@ fn people_are_told(scene: &Scene, inside: &Files) {
     fs::write(&report, &inside["report.pdf"]).unwrap();
     let text = std::process::Command::new("pdftotext").args([&report, "-"]).output().unwrap();
     let text = String::from_utf8(text.stdout).unwrap();
-    assert!(text.contains("By when it existed") && text.contains("CN=stamper"), "{text}");
+    assert!(text.contains("Trusted timestamps") && text.contains("CN=stamper"), "{text}");
 }
 
 /// `openssl ts -verify` takes checkpoint and token as they are in a pack.

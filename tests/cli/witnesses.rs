@@ -128,7 +128,7 @@ fn what_witnesses_signed_meets_a_policy_that_demands_them() {
     let report = attestry(&["--json", "verify", &made, "--trust", &trust]).exits(DONE).json();
     assert_eq!(report["packs"][0]["verdict"], "verified", "{report}");
     attestry(&["verify", &made, "--trust", &other]).exits(REFUSED);
-    page::judged(&made, &trust).shows("was seen by the witnesses that you demand");
+    page::judged(&made, &trust).shows("cosigned by your required witnesses");
     let again = export(&scene, &id, "again.zip", &["--at", &size]);
     assert_eq!(fs::read(&again).unwrap(), fs::read(&made).unwrap());
 

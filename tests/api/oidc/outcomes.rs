@@ -124,7 +124,7 @@ async fn first_an_invitation_for_the_roles_given_then_a_session_for_the_key() {
     form().send().await.refused(KEY_NEEDED);
     let page = form().header("accept", "text/html,application/xhtml+xml").send().await.status(403);
     let page = String::from_utf8(page.body).unwrap();
-    assert!(page.contains("This needs your key") && page.contains("/sign-in?anew=yes"), "{page}");
+    assert!(page.contains("Your key is required") && page.contains("/sign-in?anew=yes"), "{page}");
     // Signing out works as from any other session.
     let end = browser.call(server, Method::DELETE, "/api/v1/sessions/current");
     end.send().await.status(204);

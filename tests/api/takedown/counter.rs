@@ -253,7 +253,7 @@ async fn whoever_submitted_is_written_to_at_every_turn() {
     let body = |letter: &Value| letter["body"].as_str().unwrap().to_owned();
     let told = letters(&desk, &mut post, 1).await;
     assert_eq!(told[0].0, "ada@example.org");
-    assert!(subject(&told[0].1).contains("disabled"), "{told:?}");
+    assert!(subject(&told[0].1).contains("quarantined"), "{told:?}");
     assert!(body(&told[0].1).contains(&work.id.to_string()), "{told:?}");
     assert!(!body(&told[0].1).contains(&other.id.to_string()), "theirs alone: {told:?}");
     desk.upholds(case).await;

@@ -158,7 +158,7 @@ async fn whoever_a_hold_names_is_told_reminded_and_told_of_its_end() {
     let release = hold_release(&office.server, &office.officer, id);
     office.server.send(&release, &office.officer).await.status(201);
     let letters = office.delivered(&["editor@example.org", "owner@example.org"]).await;
-    assert!(letters.values().all(|it| subject(it).contains("any more")), "{letters:?}");
+    assert!(letters.values().all(|it| subject(it).contains("Legal hold released")), "{letters:?}");
     office.after(400).await;
     office.delivered(&[]).await;
     office.post.stop().await;

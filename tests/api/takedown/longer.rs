@@ -55,11 +55,8 @@ async fn an_officer_takes_more_time_once_and_the_sender_is_told_why() {
         post.next().await;
         let letter = post.next().await;
         let body = letter["body"].as_str().unwrap();
-        if letter["headers"]["subject"].as_str().unwrap().contains("takes longer") {
-            assert!(
-                body.contains(WHY) && body.contains("You will hear from us before 20"),
-                "{body}"
-            );
+        if letter["headers"]["subject"].as_str().unwrap().contains("Deadline extended") {
+            assert!(body.contains(WHY) && body.contains("We will respond before 20"), "{body}");
             told += 1;
         }
     }

@@ -106,7 +106,7 @@ async fn whoever_sent_a_notice_is_told_what_becomes_of_it() {
     assert!(body.contains(&link) && body.contains(&case.to_string()), "{body}");
     let asks = Step::new("needs-info", "identity-unclear").because(QUESTION);
     server.step(officer, case, &asks).await;
-    let body = written("question").await;
+    let body = written("more information").await;
     assert!(body.contains(QUESTION) && body.contains(&link), "{body}");
     let answered = Step::new("acknowledged", "information-received").because("They wrote.");
     server.step(officer, case, &answered).await;

@@ -115,7 +115,7 @@ fn a_trust_policy_is_read_however_it_was_saved() {
         for part in parts.iter().chain([&file]) {
             page.browser.choose("#pack-file", part);
         }
-        page.browser.wait("return document.body.innerText.includes('The contractor signed that the statement commits')");
+        page.browser.wait("return document.body.innerText.includes('The contractor attested that the statement commits')");
         assert!(
             page.browser
                 .text("return document.getElementById('verdict').innerText")

@@ -25,7 +25,7 @@ fn a_program_is_opened_and_its_administrator_invited() {
     let browser = &site.browser;
     site.sign_in("/program", &scene.key("admin"));
     site.shows("Members");
-    site.press("main a[href='/program/new']", "Open a program");
+    site.press("main a[href='/program/new']", "Create a program");
     site.is_sound("program-new");
     browser.write("#name", "No Name");
     browser.write("#title", HOSTILE);
@@ -37,7 +37,7 @@ fn a_program_is_opened_and_its_administrator_invited() {
     site.refused(400, "/program/new");
     assert_eq!(browser.text("return document.getElementById('title').value"), HOSTILE);
     browser.run("document.getElementById('name').value = 'pilot'");
-    site.press("main form button", "Invite somebody");
+    site.press("main form button", "Invite a member");
     assert_eq!(browser.text("return document.getElementById('program').value"), "pilot");
     assert_eq!(browser.run("return document.getElementById('admin').checked"), json!(true));
     browser.write("#name", HOSTILE);
@@ -45,7 +45,7 @@ fn a_program_is_opened_and_its_administrator_invited() {
     site.is_sound("invite");
     nothing_typed_is_lost(&site, &scene);
     site.keys("main form button", ENTER);
-    site.shows("The invitation is ready");
+    site.shows("Invitation created");
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     site.is_sound("invited");
     let link = browser.text("return document.getElementById('link').textContent");
@@ -55,7 +55,7 @@ fn a_program_is_opened_and_its_administrator_invited() {
     assert!(opened.contains("pilot"), "{opened}");
     site.is_sound("programs");
     scene.enroll("eve", &link);
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
 
     site.sign_in("/program", &scene.key("eve"));
     site.shows("Members");
@@ -78,7 +78,7 @@ fn nothing_typed_is_lost(site: &Site, scene: &Scene) {
     site.press("main a.button[href='/sign-in']", "Sign in");
     browser.wait("return document.getElementById('sign-in').dataset.ready === 'yes'");
     browser.choose("#key-file", Path::new(&scene.key("admin")));
-    site.shows("Invite somebody");
+    site.shows("Invite a member");
     let typed = "return ['name', 'email', 'program'].map(id => document.getElementById(id).value)";
     assert_eq!(browser.run(typed), json!([HOSTILE, "eve@example.org", "pilot"]));
 }
@@ -98,7 +98,7 @@ fn terms_invitations_and_keys_are_looked_after() {
     site.go("/program");
     site.is_sound("program-invited");
     browser.click("form[action^='/program/invitations/'] button");
-    browser.wait("return document.body.innerText.includes('Nobody is invited at the moment')");
+    browser.wait("return document.body.innerText.includes('There are no pending invitations')");
     let key = scene.key("rick");
     attestry(&["key", "new", "--out", &key]).exits(DONE);
     assert_ne!(attestry(&["enroll", &link, "--key", &key]).code, DONE);
@@ -111,13 +111,13 @@ fn terms_invitations_and_keys_are_looked_after() {
     site.is_sound("program-member");
     browser.click("#left-program");
     site.press("main form button", "Members");
-    assert!(site.words().contains("Ended"), "{}", site.words());
+    assert!(site.words().contains("Revoked"), "{}", site.words());
     let shown = scene.get_json(&format!("/api/v1/keys/{carl}"));
     assert!(shown["revoked_index"].is_u64(), "{shown}");
 
     // Whoever is invited again is known, and no address names them.
     site.go(&format!("/program/members/{carl}"));
-    site.press("main a[href^='/program/invite?again=']", "Invite somebody");
+    site.press("main a[href^='/program/invite?again=']", "Invite a member");
     assert_eq!(browser.text("return document.getElementById('email').value"), "carl@example.org");
     a_name_is_erased(&site, &carl);
     site.go("/program");
@@ -128,7 +128,7 @@ fn terms_invitations_and_keys_are_looked_after() {
     );
     browser.run("document.getElementById('days').value = '45'");
     browser.click("form[action='/program/retention'] button");
-    site.shows("This is not for you");
+    site.shows("You do not have access");
     site.refused(403, "/program/retention");
     site.press("#typed a", "Members");
     assert_eq!(browser.text("return document.getElementById('days').value"), "45");
@@ -140,7 +140,7 @@ fn a_name_is_erased(site: &Site, key: &str) {
     let browser = &site.browser;
     let member = format!("/program/members/{key}");
     site.go(&member);
-    site.press("main a[href$='/forget']", "Erase their name");
+    site.press("main a[href$='/forget']", "Erase personal details");
     site.is_sound("program-forget");
     browser.run("document.getElementById('sure').required = false");
     browser.click("main form button");
@@ -148,9 +148,9 @@ fn a_name_is_erased(site: &Site, key: &str) {
     site.refused(400, &format!("{member}/forget"));
     site.go(&member);
     site.shows("carl");
-    site.press("main a[href$='/forget']", "Erase their name");
+    site.press("main a[href$='/forget']", "Erase personal details");
     browser.click("#sure");
-    site.press("main form button", "Name not known");
+    site.press("main form button", "Name unknown");
     assert!(!site.words().contains("carl@example.org"), "{}", site.words());
     assert_eq!(browser.run("return document.querySelector('a[href$=\"/forget\"]')"), json!(null));
     site.keeps_out(404, &format!("{member}/forget"));
@@ -166,11 +166,11 @@ fn what_comes_due_is_for_officers(released: &Released, site: &Site) {
     site.keeps_out(403, "/program/retention");
     assert_eq!(site.browser.run("return sessionStorage.getItem('typed')"), json!(null));
     site.go("/program");
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
     scene.join("pilot", "legal", "lena");
     site.sign_in("/holds", &scene.key("lena"));
-    site.shows("Holds");
-    site.press("main a[href='/program/retention']", "What need not be kept much longer");
+    site.shows("Legal holds");
+    site.press("main a[href='/program/retention']", "Content due for disposal");
     let words = site.words();
     assert!(released.ids.iter().all(|id| words.contains(id.as_str())), "{words}");
     site.is_sound("program-due");
@@ -188,7 +188,7 @@ fn a_release_is_made_of_what_is_cleared() {
     let (scene, site) = (&released.scene, Site::of(&released.scene));
     let browser = &site.browser;
     site.sign_in("/program/release", &scene.key("eve"));
-    site.shows("Make a release");
+    site.shows("Create a release");
     browser.write("#version", "1.0");
     browser.click("#evaluation");
     browser.write("#name", HOSTILE);
@@ -206,10 +206,10 @@ fn a_release_is_made_of_what_is_cleared() {
         (&made["releases"][0]["count"], &made["releases"][0]["name"]),
         (&json!(2), &json!(HOSTILE))
     );
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
 
     site.sign_in("/program", &scene.key("lab"));
-    site.shows("This is not for you");
+    site.shows("You do not have access");
     site.refused(403, "/program");
     for path in ["/program/release", "/program/invite", "/program/agreement", "/program/new"] {
         site.keeps_out(403, path);
@@ -230,7 +230,7 @@ fn rules_are_read_compared_and_asked() {
     let site = Site::of(&scene);
     let browser = &site.browser;
     site.go("/rules");
-    site.shows("Rules and texts");
+    site.shows("Policies and clauses");
     site.is_sound("rules");
     let read = "const all = [...document.querySelectorAll('details a')];\
                 return fetch(all.find(it => it.textContent === 'access.cedar').href).then(it => it.text())";
@@ -248,21 +248,21 @@ fn rules_are_read_compared_and_asked() {
     site.keeps_out(404, "/rules/changes/1");
 
     site.sign_in("/rules/explain", &scene.key("admin"));
-    site.shows("Why is something allowed, or not?");
+    site.shows("Explain an access decision");
     browser.write("#who", &scene.thumbprint("admin"));
     browser.run("document.getElementById('action').value = 'invite'");
-    site.press("main form button", "Why is something allowed, or not?");
+    site.press("main form button", "Explain an access decision");
     browser.wait("return document.getElementById('answer') !== null");
     let answer = browser.text("return document.getElementById('answer').innerText");
-    assert!(answer.contains("Not allowed") && answer.contains(HOSTILE), "{answer}");
+    assert!(answer.contains("Denied") && answer.contains(HOSTILE), "{answer}");
     site.is_sound("explain");
     browser.write("#who", "x");
     browser.click("main form button");
     browser.wait("return document.querySelector('.summary') !== null");
     site.refused(400, &browser.text("return location.pathname + location.search"));
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
     site.sign_in("/rules/explain", &scene.key("me"));
-    site.shows("This is not for you");
+    site.shows("You do not have access");
     site.refused(403, "/rules/explain");
 }
 
@@ -275,10 +275,13 @@ fn the_log_tells_how_it_is() {
     let scene = Scene::with(&["--witnesses", text(&file)]).restarted_after(checked);
     let site = Site::of(&scene);
     site.go("/log");
-    site.press("a[href='/log/health']", "How the log is");
+    site.press("a[href='/log/health']", "Log health");
     let words = site.words();
     assert!(words.contains("Running") && !words.contains("New entries"), "{words}");
-    assert!(words.contains("w.example") && words.contains("Has not signed anything"), "{words}");
+    assert!(
+        words.contains("w.example") && words.contains("Has not cosigned a checkpoint"),
+        "{words}"
+    );
     site.is_sound("log-health");
     site.sign_in("/submissions", &scene.key("me"));
     site.shows("My submissions");
@@ -287,24 +290,24 @@ fn the_log_tells_how_it_is() {
     assert_eq!(site.browser.run(today), json!(scene.entries()));
     let fullest = "return document.querySelectorAll('.bar rect[width=\"100\"]').length > 0";
     assert_eq!(site.browser.run(fullest), json!(true));
-    assert!(!site.words().contains("Left on the disk"), "{}", site.words());
+    assert!(!site.words().contains("Free disk space"), "{}", site.words());
     site.is_sound("log-health-growth");
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
     // Whoever oversees a program sees how the last check ended, and nothing of the disk.
     scene.join("operations", "auditor", "ada");
     site.sign_in("/holds", &scene.key("ada"));
-    site.shows("Holds");
+    site.shows("Legal holds");
     site.is_sound("holds");
     site.go("/log/health");
     let words = site.words();
-    assert!(words.contains("December 2025") && words.contains("2 things are wrong"), "{words}");
-    assert!(!words.contains("Left on the disk") && !words.contains("needs a hand"), "{words}");
+    assert!(words.contains("December 2025") && words.contains("2 problems"), "{words}");
+    assert!(!words.contains("Free disk space") && !words.contains("Action required"), "{words}");
     // So they see keys with their roles, and nobody's name.
     site.press(".top a[href='/program']", "Members");
     let words = site.words();
     assert!(words.contains(&scene.thumbprint("ada")) && !words.contains("ada@"), "{words}");
     site.is_sound("program-unnamed");
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
     until("the word of the witness", || scene.get_json("/health").get("warning").cloned());
     // Whoever runs the service sees what it needs.
     site.sign_in("/program", &scene.key("admin"));
@@ -312,11 +315,11 @@ fn the_log_tells_how_it_is() {
     site.go("/log/health");
     let words = site.words();
     for word in [
-        "Left on the disk",
-        "This needs a hand",
-        "2 things are wrong",
+        "Free disk space",
+        "Action required",
+        "2 problems",
         "December 2025",
-        "Contradicts this log",
+        "Inconsistent with this log",
     ] {
         assert!(words.contains(word), "{word}: {words}");
     }
@@ -336,19 +339,19 @@ fn checked(data: &Path) {
 /// Sets the agreement for everybody, and another for one user.
 fn set_terms(site: &Site, scene: &Scene) {
     let browser = &site.browser;
-    site.press("main a[href='/program/agreement']", "Agreement for users");
+    site.press("main a[href='/program/agreement']", "Data use agreement");
     let terms = format!("Use it well.\n</textarea>{HOSTILE}");
     browser.write("#text", &terms);
-    site.press("main form button", "Agreement for users");
+    site.press("main form button", "Data use agreement");
     browser.wait("return document.body.innerText.includes('Version 1 is in force.')");
     site.is_sound("program-agreement");
     let agreed = scene.run("lab", &["program", "agreement", "pilot"]).exits(DONE).json();
     assert_eq!(agreed["text"], terms);
 
     site.go(&format!("/program/members/{}", scene.thumbprint("lab")));
-    site.press("main a[href^='/program/agreement?']", "Agreement for one user");
+    site.press("main a[href^='/program/agreement?']", "Individual data use agreement");
     browser.write("#text", " And name us.");
-    site.press("main form button", "Agreement for one user");
+    site.press("main form button", "Individual data use agreement");
     browser.wait(
         "return document.body.innerText.includes('2 is in force. It is for this user alone.')",
     );

@@ -34,7 +34,7 @@ fn whoever_came_last_is_listed_held_and_named() {
     says(&site, "person-101@example.org");
 
     change_to(&site, &scene, "lena", "/holds/new");
-    site.shows("Place a hold");
+    site.shows("Place a legal hold");
     site.is_sound("hold-new-crowded");
     browser.write("#matter", "A v. B");
     browser.write("#authority", "A letter.");
@@ -42,7 +42,7 @@ fn whoever_came_last_is_listed_held_and_named() {
     browser.write("#contractor", "Person-101");
     browser.write("#custodian", "person-100@example.org\ncara");
     browser.click("main form button");
-    sign(&site, "Hold");
+    sign(&site, "Legal hold");
     for name in ["person-101", "person-100", "cara"] {
         says(&site, name);
     }

@@ -24,7 +24,7 @@ fn what_is_written_outlives_a_search() {
     let site = Site::of(&scene);
     let browser = &site.browser;
     site.sign_in(&format!("/cases/{case}/steps/triaged"), &scene.key("lena"));
-    site.shows("Being looked at");
+    site.shows("Triage");
     site.fill_in("reason", "content-identified");
     site.fill_in("text", "It is their memo.");
     site.fill_in("evidence", "none");
@@ -41,8 +41,8 @@ fn what_is_written_outlives_a_search() {
     site.fill_in("concerned", &id);
     site.is_sound("search-in-case");
     site.keys("#words", &format!("nowhere{ENTER}"));
-    says(&site, "Nothing found");
-    site.enter("button[value=triaged]", "Being looked at");
+    says(&site, "No submissions found");
+    site.enter("button[value=triaged]", "Triage");
     let typed = "return ['text', 'concerned'].map(id => document.getElementById(id).value)";
     assert_eq!(browser.run(typed), json!(["It is their memo.", id]));
 
@@ -54,7 +54,7 @@ fn what_is_written_outlives_a_search() {
     site.keys("#mend", ENTER);
     browser.wait("return document.activeElement.id === 'evidence'");
     browser.run("document.activeElement.value = ''");
-    site.enter("main form button", "Read, then sign");
+    site.enter("main form button", "Review and sign");
     browser.wait("return !document.getElementById('sign').disabled");
     // Whoever finds the page open after the session signs nothing without the key file.
     site.end_session();

@@ -24,11 +24,11 @@ fn an_officer_waives_a_flag_and_the_pack_verifies_in_a_browser() {
     let site = Site::of(&scene);
     site.sign_in(&format!("/review/{id}"), &scene.key("lena"));
     site.shows("Review");
-    assert!(site.words().contains("Reviewed, not cleared"), "{}", site.words());
+    assert!(site.words().contains("Reviewed"), "{}", site.words());
     site.browser.write("#waive-agreement-restricts", "The employer consented.");
     site.browser.click("#waive button");
     sign(&site, "Review");
-    for words in ["Waived", "The employer consented.", "May be used"] {
+    for words in ["Waived", "The employer consented.", "Cleared"] {
         assert!(site.words().contains(words), "{words}: {}", site.words());
     }
 

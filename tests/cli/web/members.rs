@@ -42,7 +42,7 @@ fn make_key(site: &Site, link: &str, file: &Path) {
     make("too short", "too short");
     says("at least 12");
     make(PASSPHRASE, "three late words");
-    says("two different");
+    says("do not match");
     make(PASSPHRASE, PASSPHRASE);
     browser.wait("return !document.getElementById('kept').disabled");
     let words = browser.text("return document.getElementById('made').textContent");
@@ -113,14 +113,14 @@ fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     make_key(&site, &link, &backup);
     browser.click("#kept");
     site.press("#join", "My submissions");
-    assert!(site.words().contains("You have handed in nothing yet"), "{}", site.words());
+    assert!(site.words().contains("You have no submissions yet"), "{}", site.words());
     site.is_sound("submissions-empty");
     the_key_cannot_be_taken_out(&site);
     open(&site, &link);
     site.refused(403, "/enroll");
-    assert!(site.words().contains("This invitation is unknown, was used"), "{}", site.words());
+    assert!(site.words().contains("This invitation is invalid, has been used"), "{}", site.words());
     let words = site.words();
-    assert!(!words.contains("Make a key") && words.contains("Sign in"), "{words}");
+    assert!(!words.contains("Create a key") && words.contains("Sign in"), "{words}");
 
     is_read_by_others(&scene, &scene.at("backup.pem"));
     let (url, known) = (scene.url(), scene.at("dora.pem.log"));
@@ -133,14 +133,14 @@ fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     site.is_sound("submissions");
     site.press(&format!("a[href='/submissions/{id}']"), "Your submission");
     let words = site.words();
-    for word in ["May be used", "Whose work it is", "Review", "Decision about use"] {
+    for word in ["Cleared", "Own-work attestation", "Review", "Clearance decision"] {
         assert!(words.contains(word), "{word}: {words}");
     }
     site.is_sound("submission");
     own_files_can_be_opened(&site, &id);
     it_can_be_kept_on_paper(&site, &scene);
 
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
     browser.back();
     site.shows("Sign in");
 
@@ -174,7 +174,7 @@ fn own_files_can_be_opened(site: &Site, id: &str) {
     site.browser.click("section[aria-labelledby='files'] summary");
     let name = site.browser.text(&format!("return document.querySelector(\"{file}\").textContent"));
     site.press(file, name.rsplit('/').next().unwrap());
-    assert!(!site.words().contains("is kept in its record"), "{}", site.words());
+    assert!(!site.words().contains("are logged in the chain of custody"), "{}", site.words());
     site.press(&format!(".back a[href='/submissions/{id}']"), "Your submission");
 }
 
@@ -186,10 +186,10 @@ fn it_can_be_kept_on_paper(site: &Site, scene: &Scene) {
     fs::write(&file, STANDARD.decode(printed["data"].as_str().unwrap()).unwrap()).unwrap();
     let read = Command::new("pdftotext").args([file.as_str(), "-"]).output().unwrap();
     let text = String::from_utf8(read.stdout).unwrap();
-    for said in ["May be used", "Whose work it is", "Governing law"] {
+    for said in ["Cleared", "Own-work attestation", "Governing law"] {
         assert!(text.contains(said), "{said}: {text}");
     }
-    for pressed in ["Sign out", "Take consent back"] {
+    for pressed in ["Sign out", "Withdraw consent"] {
         assert!(!text.contains(pressed), "{pressed}: {text}");
     }
 }
@@ -237,9 +237,9 @@ fn the_key_cannot_be_taken_out(site: &Site) {
 fn consent_is_taken_back(site: &Site, id: &str) {
     let browser = &site.browser;
     site.press(&format!("a[href='/submissions/{id}']"), "Your submission");
-    assert!(site.words().contains("training of models"), "{}", site.words());
+    assert!(site.words().contains("model training"), "{}", site.words());
     let place = format!("/submissions/{id}/withdraw");
-    site.press(&format!("a[href='{place}']"), "Take consent back");
+    site.press(&format!("a[href='{place}']"), "Withdraw consent");
     site.is_sound("withdraw");
     browser.click("#everything");
     browser.click("#training");
@@ -250,7 +250,7 @@ fn consent_is_taken_back(site: &Site, id: &str) {
     site.is_sound("withdraw-unclear");
     assert_eq!(browser.text("return document.getElementById('note').value"), HOSTILE);
     browser.click("#purposes");
-    site.press("main form button", "Read, then sign");
+    site.press("main form button", "Review and sign");
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     nothing_is_signed_without_a_receipt(site);
     let letters = |text: &str| text.replace(|it: char| !it.is_alphanumeric(), "");
@@ -268,8 +268,8 @@ fn consent_is_taken_back(site: &Site, id: &str) {
     let digest = json!(Hash::of(shown.as_bytes()).to_hex());
     assert!(logged.as_array().unwrap().contains(&digest), "what was signed is not what was shown");
     let words = site.words();
-    assert!(words.contains("evaluation of models"), "{words}");
-    assert!(!words.contains("training of models"), "{words}");
+    assert!(words.contains("model evaluation"), "{words}");
+    assert!(!words.contains("model training"), "{words}");
 }
 
 /// The log answers with a receipt that somebody changed: then the page does not say that it is done.
@@ -314,7 +314,7 @@ fn a_lost_key_is_replaced(scene: &Scene, site: &Site) {
     browser.click("#kept");
     browser.click("#join");
     browser.wait(
-        "return document.getElementById('enroll-problem').textContent.includes('two officers')",
+        "return document.getElementById('enroll-problem').textContent.includes('Two officers')",
     );
     site.refused(403, &format!("/api/v1/keys/{lost}/replacement"));
     site.refused(401, "/api/v1/sessions");

@@ -93,13 +93,13 @@ fn nothing_is_signed_but_what_was_answered_last() {
     browser.beside(|| {
         site.go(NEW);
         begins(&site);
-        says(&site, "What you handed in last broke off");
+        says(&site, "Your last submission was interrupted");
     });
     go_to(&site, "use");
     answer(browser, ("own-work/consent/training", "refused"));
     read(&site, r#""training":"refused""#);
     let id = finish(&site);
-    says(&site, "Waiting for review");
+    says(&site, "Attested");
     their_own_proof_holds(&site, &scene, &id);
 }
 
@@ -144,7 +144,7 @@ fn their_own_proof_holds(site: &Site, scene: &Scene, id: &str) {
     scene.trust();
     attestry(&["verify", &scene.at("kept"), "--trust", &scene.at("trust.policy")]).exits(DONE);
 
-    site.press("main a[href='/verify']", "Check a proof");
+    site.press("main a[href='/verify']", "Verify a proof");
     browser.wait("return document.documentElement.dataset.ready === 'yes'");
     browser.click("#own-key");
     judged(site, &statements, "unconfirmed");
@@ -186,13 +186,13 @@ fn what_a_report_hid_is_for_the_reviewer_to_accept() {
 
     // By the keyboard alone, with a look at the file in between.
     change_to(&site, &scene, "rosa", "/review");
-    site.shows("To review");
+    site.shows("Review queue");
     site.enter(&format!("a[href='/review/{id}']"), "Review");
     site.keys("[name=because]", HOSTILE);
     site.is_sound("review-finding");
     site.enter(&format!("a[href$='/files/{after}']"), "memo.txt");
     site.enter(".back a", "Review");
-    site.enter("#accept button", "Read, then sign");
+    site.enter("#accept button", "Review and sign");
     says(&site, HOSTILE);
     browser.wait("return !document.getElementById('sign').disabled");
     site.keys("#sign", ENTER);

@@ -52,7 +52,7 @@ const WEIGH: &str = "
 const PATIENCE: Duration = Duration::from_secs(20);
 
 /// Title of the first page.
-const START: &str = "A record of who said what about their work";
+const START: &str = "Verifiable provenance for AI work samples";
 
 /// A browser at a service.
 pub struct Site {
@@ -107,7 +107,7 @@ impl Site {
     pub fn sign_out_beside(&self) {
         self.browser.beside(|| {
             self.go("/holds");
-            self.shows("Holds");
+            self.shows("Legal holds");
             self.press(".top form[action='/sign-out'] button", START);
         });
     }
@@ -150,7 +150,7 @@ impl Site {
     #[track_caller]
     pub fn keeps_out(&self, status: u16, path: &str) {
         self.go(path);
-        self.shows(if status == 404 { "There is nothing here" } else { "This is not for you" });
+        self.shows(if status == 404 { "Page not found" } else { "You do not have access" });
         self.refused(status, path);
     }
 

@@ -13,12 +13,12 @@ const SPACE: char = '\u{e00d}';
 /// What would run if anything typed became markup.
 const HOSTILE: &str = "\"><img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>{{7*7}}'";
 
-const WHAT: &str = "What do you object to?";
-const WHY: &str = "Why should it not be here?";
-const FIND: &str = "What helps to find it?";
-const WHO: &str = "Who are you?";
-const CONTACT: &str = "How can we reach you?";
-const SIGN: &str = "Please confirm";
+const WHAT: &str = "Which content is affected?";
+const WHY: &str = "Why should it be removed?";
+const FIND: &str = "Help us find the content";
+const WHO: &str = "Your details";
+const CONTACT: &str = "How can we contact you?";
+const SIGN: &str = "Declarations";
 
 /// Goes on to the next question.
 fn go_on(site: &Site, question: &str, next: &str) {
@@ -29,7 +29,7 @@ fn go_on(site: &Site, question: &str, next: &str) {
 fn fill_in(site: &Site) {
     let browser = &site.browser;
     site.go("/");
-    site.press("main a[href='/notices/new']", "Object to something that was handed in");
+    site.press("main a[href='/notices/new']", "Request a takedown or erasure");
     site.press("a[href='/notices/new/dsa-notice']", WHAT);
     browser.write("#material", HOSTILE);
     go_on(site, "what", WHY);
@@ -40,7 +40,7 @@ fn fill_in(site: &Site) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml");
     browser.choose("#find input[type=file]", &file);
     browser.wait("return document.querySelector('#find p.fault[role=alert]').textContent !== ''");
-    assert!(!site.words().contains("Working …"), "{}", site.words());
+    assert!(!site.words().contains("Computing hashes …"), "{}", site.words());
     browser.run("delete File.prototype.arrayBuffer");
     for field in ["employer", "work-title", "excerpt", "submission", "attachment"] {
         browser.write(&format!("#{field}"), HOSTILE);
@@ -56,9 +56,9 @@ fn fill_in(site: &Site) {
 /// The case page of a notice that is filled in.
 fn send(site: &Site) -> String {
     site.press("button[value=check]", "Check your answers");
-    site.press("button[value=send]", "We have your objection");
+    site.press("button[value=send]", "Your notice has been received");
     let link = site.browser.text("return document.getElementById('link').href");
-    site.press("main a.button", "Your objection");
+    site.press("main a.button", "Your case");
     link
 }
 
@@ -88,8 +88,8 @@ fn whoever_objects_is_led_to_the_page_of_their_case() {
     // The service confirms it within a second or two, and nothing changes by itself from then on.
     until("a confirmation", || {
         browser.open(&link);
-        site.shows("Your objection");
-        site.words().contains("Confirmed").then_some(())
+        site.shows("Your case");
+        site.words().contains("Acknowledged").then_some(())
     });
     site.is_sound("case");
     assert!(link.starts_with(&format!("{}/notices/", scene.url())), "{link}");
@@ -100,18 +100,18 @@ fn whoever_objects_is_led_to_the_page_of_their_case() {
 
     // The same again is refused, and what was typed stays.
     site.go("/register");
-    site.shows("Objections");
+    site.shows("Takedown register");
     assert!(site.words().contains("Illegal content"), "{}", site.words());
     assert!(!site.words().contains("Ann Example"));
     site.is_sound("register-cases");
     site.proves("main .cards a[href^='/log/']");
 
     browser.open(&link);
-    site.shows("Your objection");
+    site.shows("Your case");
     browser.run("document.querySelector('details:last-of-type').open = true");
-    site.press("button.warn", "Your objection");
+    site.press("button.warn", "Your case");
     browser.wait("return document.getElementById('said') !== null");
-    assert!(site.words().contains("You took your objection back"), "{}", site.words());
+    assert!(site.words().contains("You withdrew your notice"), "{}", site.words());
     site.is_sound("case-withdrawn");
 }
 
@@ -125,7 +125,7 @@ fn a_question_is_left_only_when_it_is_answered_and_the_service_says_so_too() {
     browser.click("#what > a.button");
     browser.wait("return document.activeElement.matches('.summary')");
     site.shows(WHAT);
-    assert!(site.words().contains("Fill in: The work that is infringed"), "{}", site.words());
+    assert!(site.words().contains("Complete this field: The copyrighted work"), "{}", site.words());
     site.is_sound("notice-missing");
 
     // Without scripts the answers are judged when they are sent.
@@ -213,7 +213,7 @@ fn the_keyboard_is_enough() {
     site.shows("Check your answers");
     until("send");
     browser.press(&ENTER.to_string());
-    site.shows("We have your objection");
+    site.shows("Your notice has been received");
     site.is_sound("notice-received");
 }
 
@@ -235,14 +235,14 @@ fn an_officer_asks_and_is_answered_on_the_page() {
     let said = scene.run("olga", &[&command[..], &[asked]].concat());
     said.exits(DONE);
     site.browser.open(&link);
-    site.shows("Your objection");
+    site.shows("Your case");
     assert!(site.words().contains(asked), "{}", site.words());
     site.is_sound("case-asked");
-    site.press(".ask button", "Your objection");
+    site.press(".ask button", "Your case");
     site.browser.wait("return document.querySelector('.summary') !== null");
     site.refused(400, link.strip_prefix(&scene.url()).unwrap());
     site.browser.write("#text", HOSTILE);
-    site.press(".ask button", "Your objection");
+    site.press(".ask button", "Your case");
     site.browser.wait("return document.getElementById('said') !== null");
     assert!(site.words().contains("You answered"), "{}", site.words());
     site.is_quiet("case-answered");
@@ -250,8 +250,8 @@ fn an_officer_asks_and_is_answered_on_the_page() {
     site.browser.click("summary");
     site.browser.choose("#file", &scene.path("letter.html"));
     site.is_sound("case-attach");
-    site.press("form[enctype] button", "Your objection");
-    site.browser.wait("return document.body.innerText.includes('You sent a file')");
+    site.press("form[enctype] button", "Your case");
+    site.browser.wait("return document.body.innerText.includes('You uploaded a file')");
     officers_read_it(&scene, &site, &case);
     what_was_told_by_telephone_is_entered(&site);
 }
@@ -277,7 +277,7 @@ fn what_was_told_by_telephone_is_entered(site: &Site) {
     let browser = &site.browser;
     site.go("/cases");
     site.shows("Cases");
-    site.press("a[href='/cases/new']", "Enter an objection that came another way");
+    site.press("a[href='/cases/new']", "Record a notice received by other means");
     site.is_sound("enter-grounds");
     site.press("a[href='/cases/new/gdpr-erasure']", "Personal data: erasure under the GDPR");
     browser.write("#claimant", HOSTILE);
@@ -288,7 +288,7 @@ fn what_was_told_by_telephone_is_entered(site: &Site) {
     site.is_sound("enter-faulty");
     browser.run("document.getElementById('contact-email').value = ''");
     browser.click("main form button");
-    browser.wait("return document.body.innerText.includes('Choose how it came')");
+    browser.wait("return document.body.innerText.includes('Select how the notice was received')");
     site.refused(422, "/cases/new/gdpr-erasure");
     assert_eq!(browser.text("return document.getElementById('claimant').value"), HOSTILE);
     browser.click("#came-telephone");
@@ -297,11 +297,11 @@ fn what_was_told_by_telephone_is_entered(site: &Site) {
     browser.click("main form button");
     browser.wait("return document.getElementById('link') !== null");
     let words = site.words();
-    for said in ["By telephone", "2026-01-02", "olga", HOSTILE, "Why the data must be erased"] {
+    for said in ["By telephone", "2026-01-02", "olga", HOSTILE, "Ground for erasure"] {
         assert!(words.contains(said), "{said}: {words}");
     }
     site.is_sound("office-case-entered");
     browser.open(&browser.text("return document.getElementById('link').textContent"));
-    site.shows("Your objection");
+    site.shows("Your case");
     assert_ne!(browser.text("return document.title"), "owned");
 }

@@ -15,11 +15,11 @@ use crate::{
 
 /// What would run if anything typed became markup.
 const HOSTILE: &str = "<img src=x onerror=\"document.title='owned'\">\"'&{{7*7}}";
-const WITHDRAWAL: &str = "The contractor takes consent back";
+const WITHDRAWAL: &str = "Consent withdrawal by the contractor";
 
 /// Reads what there is to sign, signs it with the key of the session, and goes on to `next`.
 pub fn sign(site: &Site, next: &str) {
-    site.shows("Read, then sign");
+    site.shows("Review and sign");
     site.browser.wait("return document.getElementById('to-sign').dataset.ready === 'yes'");
     site.browser.click("#sign");
     site.browser.wait("return !document.getElementById('done').hidden");
@@ -63,12 +63,12 @@ fn more_time_is_taken_once(site: &Site, scene: &Scene) {
     site.shows(ERASURE);
     site.browser.click("details.more > summary");
     // A letter without an address: nobody but the officer can tell them.
-    assert!(site.words().contains("Tell them your reason yourself"), "{}", site.words());
+    assert!(site.words().contains("Notify them of your reason yourself"), "{}", site.words());
     site.browser.write("#longer-answer", HOSTILE);
     site.is_sound("office-longer");
     site.browser.click("form[action$='/extension'] button");
     sign(site, ERASURE);
-    assert!(site.words().contains("More time taken"), "{}", site.words());
+    assert!(site.words().contains("Deadline extended"), "{}", site.words());
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     let again = ["case", "extend", case, "--because", "More.", "--yes"];
     scene.run("lena", &again).exits(REFUSED);
@@ -79,7 +79,7 @@ fn more_time_is_taken_once(site: &Site, scene: &Scene) {
 fn nothing_typed_is_lost(site: &Site, scene: &Scene) {
     let browser = &site.browser;
     let is_there = || {
-        site.shows("Agreed");
+        site.shows("Upheld");
         let typed = "return [document.getElementById('text').value, document.querySelector('[name=reason]').checked]";
         assert_eq!(browser.run(typed), json!([HOSTILE, true]));
     };
@@ -87,13 +87,13 @@ fn nothing_typed_is_lost(site: &Site, scene: &Scene) {
         leave(site);
         browser.click("main form button");
         site.shows("Sign in");
-        assert!(site.words().contains("What you typed is not lost"), "{}", site.words());
+        assert!(site.words().contains("Your entries have been saved"), "{}", site.words());
         browser.wait("return document.getElementById('sign-in').dataset.ready === 'yes'");
         browser.choose("#key-file", Path::new(&scene.key("lena")));
         is_there();
     }
-    site.press("main form button", "Read, then sign");
-    site.press("#change", "Agreed");
+    site.press("main form button", "Review and sign");
+    site.press("#change", "Upheld");
     is_there();
     browser.click("main form button");
 }
@@ -110,14 +110,14 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     site.shows("Cases");
     site.press(&format!("tbody a[href='/cases/{case}']"), WITHDRAWAL);
     site.is_sound("office-case");
-    step(&site, "triaged", "Being looked at");
+    step(&site, "triaged", "Triage");
     assert!(site.browser.text("return document.getElementById('concerned').value").contains(&id));
     site.is_sound("office-step");
     site.browser.click("main form button");
     site.is_sound("office-sign");
     sign(&site, WITHDRAWAL);
     // Somebody else is faster: what was written is still there.
-    step(&site, "quarantined", "Content locked");
+    step(&site, "quarantined", "Quarantined");
     site.browser.write("#text", HOSTILE);
     let faster = ["case", "step", &case, "quarantined", "--reason", "content-locked", "--yes"];
     scene.run("leo", &faster).exits(DONE);
@@ -126,17 +126,17 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     site.refused(404, &format!("/cases/{case}/steps/quarantined"));
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     site.is_sound("office-overtaken");
-    step(&site, "reviewing", "Being decided");
+    step(&site, "reviewing", "Under review");
     site.browser.click("main form button");
     sign(&site, WITHDRAWAL);
-    step(&site, "upheld", "Agreed");
+    step(&site, "upheld", "Upheld");
     site.browser.write("#text", HOSTILE);
     nothing_typed_is_lost(&site, &scene);
     sign(&site, WITHDRAWAL);
     assert!(site.words().contains(HOSTILE), "{}", site.words());
 
     // Whoever decided cannot destroy alone, and what was typed stays.
-    step(&site, "remediating", "Being carried out");
+    step(&site, "remediating", "Erasing");
     site.browser.write("#text", HOSTILE);
     site.browser.click("main form button");
     site.browser.wait("return document.querySelector('.summary') !== null");
@@ -146,18 +146,18 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     site.is_sound("office-step-refused");
     site.go(&format!("/cases/{case}"));
     site.shows(WITHDRAWAL);
-    assert!(!site.words().contains("Do you agree"), "{}", site.words());
+    assert!(!site.words().contains("Your approval is needed"), "{}", site.words());
 
     change_to(&site, &scene, "leo", &format!("/cases/{case}"));
     site.shows(WITHDRAWAL);
-    assert!(site.words().contains("Do you agree"), "{}", site.words());
+    assert!(site.words().contains("Your approval is needed"), "{}", site.words());
     site.browser.write("#note", HOSTILE);
     site.is_sound("office-approve");
     site.keys("form[action$='/approval'] button", ENTER);
     another_language_leads_back(&site);
     sign(&site, WITHDRAWAL);
-    assert!(site.words().contains("You have agreed."), "{}", site.words());
-    step(&site, "remediating", "Being carried out");
+    assert!(site.words().contains("You have approved erasure."), "{}", site.words());
+    step(&site, "remediating", "Erasing");
     site.browser.click("main form button");
     sign(&site, WITHDRAWAL);
     until("erased", || {
@@ -170,7 +170,7 @@ fn two_officers_decide_a_case_and_nobody_alone() {
 
 /// The page to sign came by a form, and so another language leads to the case, where it is sent again.
 fn another_language_leads_back(site: &Site) {
-    site.shows("Read, then sign");
+    site.shows("Review and sign");
     for language in ["de", "en"] {
         site.browser.click(&format!("button[value={language}]"));
         site.browser.wait(&format!("return document.documentElement.lang === '{language}'"));
@@ -199,7 +199,7 @@ fn pages_of_officers_are_for_nobody_else() {
     site.go("/search");
     site.shows("Sign in");
     site.sign_in("/search", &scene.key("cara"));
-    site.shows("This is not for you");
+    site.shows("You do not have access");
     site.refused(403, "/search");
     for path in ["/cases", "/holds/new", "/review"] {
         site.keeps_out(403, path);
@@ -207,7 +207,7 @@ fn pages_of_officers_are_for_nobody_else() {
     let links = "return document.querySelectorAll('.top a[href=\"/cases\"], .top a[href=\"/review\"]').length";
     assert_eq!(site.browser.run(links), json!(0));
     change_to(&site, &scene, "rosa", "/review");
-    site.shows("To review");
+    site.shows("Review queue");
     site.keeps_out(403, "/search");
     // A form that another page sends does nothing.
     change_to(&site, &scene, "lena", "/search");
@@ -220,7 +220,7 @@ fn pages_of_officers_are_for_nobody_else() {
     site.browser.write("#words", HOSTILE);
     site.browser.click("main form button");
     site.browser.wait("return document.getElementById('found') !== null");
-    site.press(".top a[href='/holds']", "Holds");
+    site.press(".top a[href='/holds']", "Legal holds");
     site.browser.back();
     site.shows("Search");
     assert_eq!(site.browser.text("return document.getElementById('words').value"), HOSTILE);
@@ -253,8 +253,8 @@ fn whoever_submitted_it_objects_in_the_browser() {
 
     site.sign_in(&format!("/submissions/{id}"), &scene.key("cara"));
     site.shows("Your submission");
-    assert!(site.words().contains("Your files are locked"), "{}", site.words());
-    site.press("main a[href*='/cases/']", "Say why this objection is wrong");
+    assert!(site.words().contains("Your files are restricted"), "{}", site.words());
+    site.press("main a[href*='/cases/']", "File a counter-notice");
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     site.is_sound("object");
     site.browser.click("main form button");
@@ -287,7 +287,7 @@ fn a_hold_can_be_on_the_work_of_somebody_who_left() {
     let cara = scene.thumbprint("cara");
     scene.run("cara", &["key", "revoke", &cara, "--reason", "left-program"]).exits(DONE);
     site.sign_in("/holds/new", &scene.key("lena"));
-    site.shows("Place a hold");
+    site.shows("Place a legal hold");
     let offered = format!(
         "const of = name => document.querySelectorAll(`${{name}}[value='{cara}']`).length;\
          return [of('#contractor option'), of('input')]"
@@ -299,12 +299,12 @@ fn a_hold_can_be_on_the_work_of_somebody_who_left() {
     // By name, as in a program that has too many members for a list.
     browser.run("document.getElementById('contractor').selectedOptions[0].value = 'Cara'");
     browser.click("main form button");
-    sign(&site, "Hold");
+    sign(&site, "Legal hold");
     assert!(site.words().contains("cara"), "{}", site.words());
     // Their name is not erased until it ends.
     let forget = format!("/program/members/{cara}/forget");
     site.go(&forget);
-    site.shows("Erase their name");
+    site.shows("Erase personal details");
     browser.click("#sure");
     browser.click("main form button");
     browser.wait("return document.querySelector('.summary') !== null");
@@ -313,9 +313,9 @@ fn a_hold_can_be_on_the_work_of_somebody_who_left() {
 
     // Whoever is in no office finds the holds that name them, too.
     change_to(&site, &scene, "rosa", "/review");
-    site.shows("To review");
-    site.press(".top a[href='/holds']", "Holds");
-    assert!(site.words().contains("No hold names you"), "{}", site.words());
+    site.shows("Review queue");
+    site.press(".top a[href='/holds']", "Legal holds");
+    assert!(site.words().contains("You are not a custodian of any legal hold"), "{}", site.words());
 }
 
 /// Where work stands, and the days on which it came, are enough to find it. Ends where it is found.
@@ -336,8 +336,8 @@ fn it_is_found_by_state_and_day(site: &Site, id: &str) {
         site.browser.wait("return document.getElementById('found') !== null");
         let words = site.words();
         assert_eq!(words.contains(id), is_found, "{state} {from} {until}: {words}");
-        assert_eq!(words.contains("Nothing found"), !is_found, "{words}");
-        assert!(words.contains("Other programs than pilot."), "{words}");
+        assert_eq!(words.contains("No submissions found"), !is_found, "{words}");
+        assert!(words.contains("Programs other than pilot."), "{words}");
     }
     site.is_sound("search-found");
 }
@@ -351,7 +351,7 @@ fn it_is_found_by_person_file_and_number(site: &Site, id: &str) {
     browser.click("main form button");
     browser.wait("return document.querySelector('.summary') !== null");
     site.refused(400, "/search");
-    assert!(site.words().contains("Nobody in this program has this name"), "{}", site.words());
+    assert!(site.words().contains("No member of this program has this name"), "{}", site.words());
     let typed = "return ['who', 'file'].map(it => document.getElementById(it).value)";
     assert_eq!(browser.run(typed), json!(["nobody", HOSTILE]));
     // What was refused is there to be mended.
@@ -371,14 +371,14 @@ fn it_is_found_by_person_file_and_number(site: &Site, id: &str) {
     assert!(site.words().contains(id), "{}", site.words());
     site.go("/search");
     browser.write("#words", id);
-    site.press("main form button", "Why do you open this record?");
+    site.press("main form button", "State your purpose of access");
 }
 
 /// From the record to the files and back, without a list that is for reviewers.
 fn its_files_are_looked_at(site: &Site, id: &str) {
     site.press(&format!("main a[href='/review/{id}']"), "Review");
     assert!(site.words().contains("src/main.rs"), "{}", site.words());
-    site.press(".back a", "Record of a submission");
+    site.press(".back a", "Submission record");
 }
 
 /// Whoever needs the record elsewhere takes a pack along, and a certificate with what only they can say.
@@ -387,7 +387,7 @@ fn is_taken_along(site: &Site, scene: &Scene) {
     let pack = "return fetch(document.querySelector('a[download][href*=\"/pack?\"]').href)\
                 .then(it => [it.status, it.headers.get('content-type')])";
     assert_eq!(browser.run(pack), json!([200, "application/zip"]));
-    site.press("main a[href$='/certificate']", "Certificate for a court");
+    site.press("main a[href$='/certificate']", "Certificate of records");
     assert_eq!(browser.run(pack), json!([200, "application/zip"]));
     let blanks =
         browser.run("return [...document.querySelectorAll('main [type=text]')].map(it => it.id)");
@@ -416,7 +416,7 @@ fn hostile_words_find_nothing(site: &Site) {
     browser.write("#excerpt", HOSTILE);
     browser.click("main form button");
     browser.wait("return document.getElementById('found') !== null");
-    assert!(site.words().contains("Nothing found"), "{}", site.words());
+    assert!(site.words().contains("No submissions found"), "{}", site.words());
     assert_eq!(browser.text("return document.getElementById('excerpt').value"), HOSTILE);
 }
 
@@ -438,10 +438,10 @@ fn what_is_found_is_opened_for_a_purpose_taken_along_and_held() {
     });
     it_is_found_by_person_file_and_number(&site, &id);
     it_is_found_by_state_and_day(&site, &id);
-    site.press(&format!("a[href='/submissions/{id}']"), "Why do you open this record?");
+    site.press(&format!("a[href='/submissions/{id}']"), "State your purpose of access");
     site.is_sound("purpose");
     browser.write("#note", HOSTILE);
-    site.press("main form button", "Record of a submission");
+    site.press("main form button", "Submission record");
     site.is_sound("record");
     its_files_are_looked_at(&site, &id);
     is_taken_along(&site, &scene);
@@ -449,8 +449,8 @@ fn what_is_found_is_opened_for_a_purpose_taken_along_and_held() {
     assert!(custody.to_string().contains("onerror"), "the note is no part of the record");
 
     site.go("/holds");
-    site.shows("Holds");
-    site.press("a[href='/holds/new']", "Place a hold");
+    site.shows("Legal holds");
+    site.press("a[href='/holds/new']", "Place a legal hold");
     site.is_sound("hold-new");
     browser.write("#matter", HOSTILE);
     browser.write("#authority", HOSTILE);
@@ -462,27 +462,27 @@ fn what_is_found_is_opened_for_a_purpose_taken_along_and_held() {
     browser.write("#submissions", &id);
     browser.click(&format!("input[value='{}']", scene.thumbprint("cara")));
     browser.click("main form button");
-    sign(&site, "Hold");
+    sign(&site, "Legal hold");
     site.is_sound("hold");
     let hold = site.path();
     assert!(site.words().contains(HOSTILE) && site.words().contains("cara"), "{}", site.words());
 
     change_to(&site, &scene, "cara", "/holds");
-    site.shows("Holds");
-    site.press("main .cards a", "Hold");
+    site.shows("Legal holds");
+    site.press("main .cards a", "Legal hold");
     site.is_sound("hold-named");
     browser.write("#note", HOSTILE);
     browser.click("button[value=acknowledge]");
-    sign(&site, "Hold");
-    assert!(site.words().contains("Confirmed"), "{}", site.words());
+    sign(&site, "Legal hold");
+    assert!(site.words().contains("Acknowledged"), "{}", site.words());
     assert_eq!(browser.run("return document.getElementById('reason')"), json!(null));
     a_hold_takes_nobodys_right_away(&site, &id);
     change_to(&site, &scene, "lena", &hold);
-    site.shows("Hold");
+    site.shows("Legal hold");
     browser.write("#reason", "It is settled.");
     browser.click("button[value=release]");
-    sign(&site, "Hold");
-    assert!(site.words().contains("Ended"), "{}", site.words());
+    sign(&site, "Legal hold");
+    assert!(site.words().contains("Released"), "{}", site.words());
     let release = ["hold", "release", hold.rsplit('/').next().unwrap(), "--reason", "x", "--yes"];
     scene.run("lena", &release).exits(REFUSED);
     what_is_found_is_held(&site, &id);
@@ -491,9 +491,9 @@ fn what_is_found_is_opened_for_a_purpose_taken_along_and_held() {
 /// What is on hold is kept, and whoever handed it in can take consent back all the same.
 fn a_hold_takes_nobodys_right_away(site: &Site, id: &str) {
     site.go(&format!("/submissions/{id}/withdraw"));
-    site.shows("Take consent back");
+    site.shows("Withdraw consent");
     site.browser.click("#everything");
-    site.press("main form button", "Read, then sign");
+    site.press("main form button", "Review and sign");
 }
 
 /// On the form for a hold, which then covers single submissions again.
@@ -515,7 +515,7 @@ fn what_is_found_is_held(site: &Site, id: &str) {
     site.browser.click("#covers-found");
     site.browser.write("#words", "mail.txt");
     site.browser.click("main form button");
-    sign(site, "Hold");
+    sign(site, "Legal hold");
     let words = site.words();
     assert!(words.contains(id) && words.contains("mail.txt"), "{words}");
     assert_ne!(site.browser.text("return document.title"), "owned");

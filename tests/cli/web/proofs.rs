@@ -53,10 +53,10 @@ fn packs_and_statements_are_checked_in_the_page() {
     assert!(said.contains("the proof is for another statement"), "{said}");
 
     let said = judged(&site, Path::new(&pack), "verified");
-    assert!(said.contains("The index is signed by the log's service"), "{said}");
+    assert!(said.contains("The index is signed by the log’s service"), "{said}");
     for (file, said) in [
         (scene.path("request/mail.txt"), "the same, byte for byte, as request/request/mail.txt"),
-        (changed, "none of these files"),
+        (changed, "does not match any of these files"),
     ] {
         browser.choose("#own-file", &file);
         let compared = "document.getElementById('compared').textContent";
@@ -65,11 +65,10 @@ fn packs_and_statements_are_checked_in_the_page() {
     site.is_sound("verify-pack");
     a_file_is_held_against_its_opening(&site, &scene, &statement);
 
-    site.press("button[value=de]", "Einen Beweis prüfen");
+    site.press("button[value=de]", "Nachweis prüfen");
     browser.wait("return document.documentElement.dataset.ready === 'yes'");
     let said = judged(&site, Path::new(&pack), "unconfirmed");
-    for words in
-        ["Stimmig, Register nicht bestätigt", "Die Verwahrkette ist lückenlos", " Einträge\n"]
+    for words in ["Stimmig, Log nicht bestätigt", "Die Beweiskette ist lückenlos", " Einträge\n"]
     {
         assert!(said.contains(words), "{words}: {said}");
     }
@@ -85,7 +84,7 @@ fn a_file_is_held_against_its_opening(site: &Site, scene: &Scene, statement: &Pa
     judged(site, &scene.path("request/mail.txt"), "unconfirmed");
     judged(site, &scene.path("cara/openings/request.json"), "unconfirmed");
     let said = judged(site, statement, "unconfirmed");
-    let (_, wanted) = said.split_once("the file payloads/").unwrap();
+    let (_, wanted) = said.split_once("payload, payloads/").unwrap();
     let (payload, _) = wanted.split_once(".json").unwrap();
     judged(site, &scene.path(&format!("cara/payloads/{payload}.json")), "verified");
     site.is_sound("verify-file");

@@ -19,7 +19,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// Signs what the page shows with the key that the browser keeps, and goes on to the next page, by the keyboard
 /// alone.
 fn sign(site: &Site, name: &str, title: &str) {
-    site.shows("Read, then sign");
+    site.shows("Review and sign");
     let browser = &site.browser;
     browser.wait("return document.getElementById('to-sign').dataset.ready === 'yes'");
     site.is_sound(name);
@@ -66,14 +66,15 @@ fn a_release_is_taken_along_and_verified_and_its_use_is_stated() {
     accept(&site);
     site.press("a[href='/releases/1.0']", "Release 1.0");
     let words = site.words();
-    for word in ["2 submissions, for evaluation of models", "Nothing that is known so far."] {
+    for word in ["2 submissions, for evaluation of models", "There are no recalls or suspensions."]
+    {
         assert!(words.contains(word), "{word}: {words}");
     }
     site.is_sound("release");
     verify(&released, &take_along(&site, released.scene.directory.path()));
     state_use(&site);
     site.go(&format!("/lineage?of={}", released.ids[0]));
-    site.shows("Where work went");
+    site.shows("Lineage");
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     is_drawn(&site);
     site.is_sound("lineage");
@@ -84,7 +85,7 @@ fn a_release_is_taken_along_and_verified_and_its_use_is_stated() {
     site.go("/lineage");
     site.browser.write("#of", "nothing");
     site.browser.click("main .jump button");
-    let none = "return document.body.innerText.includes('Nobody has stated a run of this name')";
+    let none = "return document.body.innerText.includes('There is no run with this name')";
     site.browser.wait(none);
     assert_eq!(site.browser.text("return location.pathname + location.search"), "/lineage");
     assert_eq!(site.browser.text("return document.title"), "Where work went – Attestry");
@@ -109,7 +110,7 @@ fn is_drawn(site: &Site) {
 /// Reads the agreement and signs that it is accepted. Whoever goes back then is not asked to send it again.
 fn accept(site: &Site) {
     site.keys("main a.button[href='/agreement']", ENTER);
-    site.shows("Agreement");
+    site.shows("Data use agreement");
     let text = site.browser.text("return document.getElementById('text').textContent");
     assert_eq!(text, format!("Use it well.\n{HOSTILE}\n"));
     site.is_sound("agreement");
@@ -147,7 +148,7 @@ fn verify(released: &Released, directory: &Path) {
 
 /// States a run whose name is hostile, after a mistake, and is told when it is stated again.
 fn state_use(site: &Site) {
-    let (browser, title) = (&site.browser, "State what you used it for");
+    let (browser, title) = (&site.browser, "Record a use");
     let is_refused = || site.refused(422, "/releases/1.0/use");
     let fill_in = |results: &str| {
         site.press("a[href='/releases/1.0/use']", title);
@@ -170,13 +171,13 @@ fn state_use(site: &Site) {
     is_refused();
     assert!(site.words().contains("not in this release"), "{}", site.words());
     browser.run("document.getElementById('only').value = ''");
-    site.press("main form button", "Read, then sign");
+    site.press("main form button", "Review and sign");
     sign(site, "use-sign", "Release 1.0");
     assert_eq!(site.words().matches(HOSTILE).count(), 2, "{}", site.words());
     fill_in("");
     browser.wait("return document.querySelector('.summary a')?.hash === '#run'");
     is_refused();
-    assert!(site.words().contains("You stated this run"), "{}", site.words());
+    assert!(site.words().contains("You have already recorded this run"), "{}", site.words());
 }
 
 #[test]
@@ -186,16 +187,16 @@ fn whoever_took_a_release_along_sees_what_to_remove_and_how() {
     scene.run("lab", &["release", "accept", "pilot", "--yes"]).exits(DONE);
     assert_eq!(released.export("1.0", "pilot-1.0").0, DONE);
     site.sign_in("/removals", &scene.key("lab"));
-    site.shows("What you have to remove");
-    assert!(site.words().contains("Nobody asks you to remove anything"), "{}", site.words());
+    site.shows("Deletion requests");
+    assert!(site.words().contains("You have no deletion requests"), "{}", site.words());
     let gone = &released.ids[1];
     is_told_as_it_happens(&site, gone, || released.withdraw(gone));
     until(&site, "/removals", gone);
     site.is_sound("removals");
     let command = site.browser.text("return document.querySelector('main pre code').textContent");
-    site.press("main form button", "What you have to remove");
+    site.press("main form button", "Deletion requests");
     site.browser.wait("return document.querySelector('main form') === null");
-    assert!(site.words().contains("You are on it"), "{}", site.words());
+    assert!(site.words().contains("Acknowledged"), "{}", site.words());
     until(&site, "/releases/1.0", gone);
     let tag = "return document.querySelector('main .tag').textContent";
     assert_eq!(site.browser.text(tag), "Recalled");
@@ -212,25 +213,25 @@ fn whoever_took_a_release_along_sees_what_to_remove_and_how() {
     let left = ["--copies", "gone", "--backups", "none", "--derived", "none", "--yes"];
     scene.run("lab", &[&words[1..], &left].concat()).exits(DONE);
     site.go(&case);
-    assert!(site.words().contains("No copy left"), "{}", site.words());
+    assert!(site.words().contains("Deletion confirmed"), "{}", site.words());
     assert_eq!(site.browser.run("return document.getElementById('wrote-to')"), json!(null));
     change_to(&site, scene, "lab", "/removals");
-    site.shows("What you have to remove");
-    assert!(site.words().contains("You confirmed that no copy is left"), "{}", site.words());
+    site.shows("Deletion requests");
+    assert!(site.words().contains("You confirmed that no copies remain"), "{}", site.words());
 }
 
 /// What is taken back appears on the open page, as it stands there when the page is loaded again.
 fn is_told_as_it_happens(site: &Site, gone: &str, withdraw: impl FnOnce()) {
     let browser = &site.browser;
     site.go("/releases");
-    site.press("main a[href='/withdrawals']", "Taken back from releases");
-    assert!(site.words().contains("Nothing that is known so far."), "{}", site.words());
+    site.press("main a[href='/withdrawals']", "Recalls and suspensions");
+    assert!(site.words().contains("There are no recalls or suspensions."), "{}", site.words());
     browser.wait("return !document.getElementById('heard').hidden");
     withdraw();
     browser.wait(&format!(
         "return document.querySelector('#taken-back li:last-child code')?.textContent === '{gone}'"
     ));
-    assert!(!site.words().contains("Nothing that is known so far."), "{}", site.words());
+    assert!(!site.words().contains("There are no recalls or suspensions."), "{}", site.words());
     site.is_sound("withdrawals");
     let row = "const row = document.querySelector('#taken-back li:last-child');\
                return [...row.querySelectorAll('p:not(.small), .proof')].map(it => it.innerText.trim()).join(' | ')";
@@ -254,9 +255,9 @@ fn an_officer_sees_to_it(released: &Released, site: &Site) -> String {
     let listed = scene.run("lena", &["case", "list"]).exits(DONE).json();
     let case = format!("/cases/{}", listed["cases"][0]["id"].as_str().unwrap());
     change_to(site, scene, "lena", &case);
-    site.shows("The contractor takes consent back");
+    site.shows("Consent withdrawal by the contractor");
     let words = site.words();
-    for word in ["Who has a copy", "lab@example.org", "pilot 1.0", "Has read it"] {
+    for word in ["Recipients", "lab@example.org", "pilot 1.0", "Acknowledged"] {
         assert!(words.contains(word), "{word}: {words}");
     }
     let note = "form[action$='/recipients'] button";
@@ -273,7 +274,7 @@ fn an_officer_sees_to_it(released: &Released, site: &Site) -> String {
     browser.wait("return document.querySelector('blockquote') !== null");
     let words = site.words();
     assert_eq!(words.matches(HOSTILE).count(), 2, "{words}");
-    assert!(words.contains("With an officer") && words.contains("2026-01-02"), "{words}");
+    assert!(words.contains("Escalated") && words.contains("2026-01-02"), "{words}");
     site.is_sound("office-case-copies");
     case
 }
@@ -282,7 +283,7 @@ fn an_officer_sees_to_it(released: &Released, site: &Site) -> String {
 fn releases_are_for_those_who_use_or_make_them() {
     let (released, site) = released();
     site.sign_in("/releases", &released.scene.key("cara"));
-    site.shows("This is not for you");
+    site.shows("You do not have access");
     site.refused(403, "/releases");
     site.is_quiet("releases-refused");
     let offered = "return document.querySelector(\"nav a[href='/releases']\")";
@@ -290,7 +291,7 @@ fn releases_are_for_those_who_use_or_make_them() {
     for path in ["/releases/1.0", "/releases/1.0/use", "/agreement", "/withdrawals", "/lineage"] {
         site.keeps_out(403, path);
     }
-    site.press(".top form button", "A record of who said what about their work");
+    site.press(".top form button", "Verifiable provenance for AI work samples");
     // Whoever makes them takes none along, and states no use.
     site.sign_in("/releases/1.0", &released.scene.key("eve"));
     site.shows("Release 1.0");

@@ -53,19 +53,17 @@ fn a_reviewer_reads_both_sides_sends_back_and_then_accepts() {
     let site = Site::of(&scene);
     let browser = &site.browser;
     site.sign_in("/review", &scene.key("rosa"));
-    site.shows("To review");
+    site.shows("Review queue");
     site.is_sound("review-list");
     site.press(&format!("a[href='/review/{id}']"), "Review");
     let words = site.words();
-    for word in
-        ["What was asked for", "What was handed in", HOSTILE, "src/main.rs", "Whose work it is"]
-    {
+    for word in ["Task request", "Deliverable", HOSTILE, "src/main.rs", "Own-work attestation"] {
         assert!(words.contains(word), "{word}: {words}");
     }
     site.is_sound("review");
     // Where the lists go on, nothing is said of what stands before, and nobody accepts without having it at hand.
     site.go(&format!("/review/{id}?from=200"));
-    assert!(!site.words().contains("Nothing was found"), "{}", site.words());
+    assert!(!site.words().contains("The scan found nothing"), "{}", site.words());
     assert_eq!(browser.run("return document.getElementById('accept')"), json!(null));
     site.go(&format!("/review/{id}"));
     two_files_are_compared(&site);
@@ -81,25 +79,25 @@ fn a_reviewer_reads_both_sides_sends_back_and_then_accepts() {
     site.is_sound("review-picture");
     site.press(".back a", "Review");
     open(&site, "large.bin");
-    assert!(site.words().contains("This cannot be shown here"), "{}", site.words());
+    assert!(site.words().contains("No preview is available"), "{}", site.words());
 
     site.press(".back a", "Review");
     browser.write("#text-0", HOSTILE);
     browser.click("#send-back button");
     site.is_sound("review-sign");
-    sign(&site, "To review");
+    sign(&site, "Review queue");
     assert_eq!(state(&scene, &id), "sent-back");
     // Whoever handed it in reads why, as it was written.
     let owner = Site::of(&scene);
     owner.sign_in(&format!("/submissions/{id}"), &scene.key("cara"));
     owner.shows("Your submission");
     let words = owner.words();
-    assert!(words.contains(HOSTILE) && words.contains("What to do now"), "{words}");
+    assert!(words.contains(HOSTILE) && words.contains("Next steps"), "{words}");
     owner.is_sound("submission-sent-back");
-    site.press("a[href='/review?show=sent-back']", "To review");
+    site.press("a[href='/review?show=sent-back']", "Review queue");
     site.press(&format!("a[href='/review/{id}']"), "Review");
     browser.click("#accept button");
-    sign(&site, "To review");
+    sign(&site, "Review queue");
     assert_eq!(state(&scene, &id), "cleared");
     assert_ne!(browser.text("return document.title"), "owned");
 }
@@ -111,7 +109,7 @@ fn a_review_is_of_what_was_read_and_by_somebody_else() {
     let browser = &site.browser;
     site.sign_in(&format!("/review/{id}"), &scene.key("rosa"));
     site.shows("Review");
-    assert!(site.words().contains("The service has not searched these files"), "{}", site.words());
+    assert!(site.words().contains("These files have not been scanned"), "{}", site.words());
     // The contractor states everything anew while the page is open.
     scene.amend("cara", &id, "anew").exits(DONE);
     browser.click("#accept button");
@@ -120,18 +118,15 @@ fn a_review_is_of_what_was_read_and_by_somebody_else() {
     site.is_sound("review-overtaken");
     assert_eq!(state(&scene, &id), "attested");
     site.keys("#accept button", ENTER);
-    sign(&site, "To review");
+    sign(&site, "Review queue");
     assert_eq!(state(&scene, &id), "cleared");
 
     what_changed_is_told_file_by_file(&scene, &site, &id);
 
-    site.press(
-        ".top form[action='/sign-out'] button",
-        "A record of who said what about their work",
-    );
+    site.press(".top form[action='/sign-out'] button", "Verifiable provenance for AI work samples");
     site.sign_in(&format!("/review/{id}"), &scene.key("cara"));
     site.shows("Review");
-    assert!(site.words().contains("but not decide about it"), "{}", site.words());
+    assert!(site.words().contains("You have read-only access"), "{}", site.words());
     assert_eq!(browser.run("return document.querySelector('main form[method=post]')"), json!(null));
 }
 
@@ -172,7 +167,7 @@ fn what_changed_is_told_file_by_file(scene: &Scene, site: &Site, id: &str) {
         events.filter(|event| event["kind"] == "access").count()
     };
     let before = accesses();
-    site.press(".inset a[href$='/changes']", "What changed, file by file");
+    site.press(".inset a[href$='/changes']", "Changes by file");
     assert_eq!(accesses(), before + 2);
     let rows = site.browser.run(
         "const said = (cell) => cell.textContent.replace(/\\s+/g, ' ').trim();\
@@ -211,7 +206,7 @@ fn open(site: &Site, name: &str) {
 /// From a file to all that is known of the submission, which is opened for a purpose.
 fn leads_to_the_record(site: &Site, id: &str) {
     site.press(".back a", "Review");
-    site.press(&format!("main a[href='/submissions/{id}']"), "Why do you open this record?");
+    site.press(&format!("main a[href='/submissions/{id}']"), "State your purpose of access");
 }
 
 /// Whoever asks for this picture is refused it.

@@ -163,7 +163,7 @@ pub const TOPICS: [(&str, &str, Answers); 13] = [
     ),
     (
         "time",
-        "Read, then sign",
+        "Review and sign",
         &[
             ("effort/minutes", "6.25"),
             ("effort/basis", "calendar"),
@@ -249,9 +249,9 @@ fn work_is_handed_in_without_leaving_the_browser() {
     let memo = format!("A memo.\n\n{SECRET}{}", "The sums are right.\n".repeat(3_500));
     choose_files(&site, &scene, ("memo.txt", &memo));
     site.is_sound("submit-files");
-    site.press("#files > a.button", "Look for confidential things");
+    site.press("#files > a.button", "Scan for sensitive information");
     browser.click("#search > a.button");
-    assert!(site.words().contains("Have your files searched first"), "{}", site.words());
+    assert!(site.words().contains("Scan your files first"), "{}", site.words());
 
     // What was found stays in the way until there is a reason for it.
     browser.click("#consent");
@@ -259,7 +259,7 @@ fn work_is_handed_in_without_leaving_the_browser() {
     browser.wait("return !document.getElementById('found').hidden");
     site.is_sound("submit-found");
     browser.click("#search > a.button");
-    assert!(site.words().contains("Say why this can stay"), "{}", site.words());
+    assert!(site.words().contains("Give a reason for keeping this content"), "{}", site.words());
     let open = "return document.querySelectorAll('#found textarea').length";
     for number in 0..browser.run(open).as_u64().unwrap() {
         site.keys(&format!("#reason-{number}"), HOSTILE);
@@ -289,7 +289,7 @@ fn work_is_handed_in_without_leaving_the_browser() {
     sign_on_a_bad_line(&site);
     site.is_sound("submit-done");
     site.enter("#next", "Your submission");
-    assert!(site.words().contains("Waiting for review"), "{}", site.words());
+    assert!(site.words().contains("Attested"), "{}", site.words());
 
     let path = site.path();
     let id = path.rsplit('/').next().unwrap();
@@ -307,13 +307,13 @@ fn work_is_handed_in_without_leaving_the_browser() {
 /// Whoever signed out in another tab, and signs in anew there, goes on in this one, and what they typed is kept again.
 fn goes_on_in_a_new_session(site: &Site, scene: &Scene) {
     let browser = &site.browser;
-    says(site, "Your session is over");
+    says(site, "Your session has expired");
     browser.beside(|| {
         site.sign_in("/submissions", &scene.key("cara"));
         site.shows("My submissions");
     });
     site.enter("#read > .back a", "How long did it take?");
-    site.enter("#time > a.button", "Read, then sign");
+    site.enter("#time > a.button", "Review and sign");
     browser.wait("return document.querySelectorAll('#ask .statement').length === 7 && !document.getElementById('ask').hidden");
     browser.wait("return !document.getElementById('kept').hidden");
     assert!(!site.words().contains(SIGNED_OUT), "{}", site.words());
@@ -379,13 +379,13 @@ fn is_corrected(site: &Site, scene: &Scene, id: &str) {
     begins(site);
     says(site, "The key has to go.");
     says(site, "Choose again: memo.txt");
-    says(site, "Reviewers and auditors can still read what you handed in before");
+    says(site, "Reviewers and auditors can still read the earlier version");
     let take_back = format!("#files a[href='/submissions/{id}/withdraw']");
     browser.wait(&format!("return document.querySelector(\"{take_back}\") !== null"));
     site.is_sound("submit-again");
     choose_files(site, scene, ("memo.txt", "A memo.\n"));
     says(site, "Not the same as before: memo.txt");
-    site.press("#files > a.button", "Look for confidential things");
+    site.press("#files > a.button", "Scan for sensitive information");
     browser.click("#consent");
     browser.click("#search-here");
     browser.wait("return document.getElementById('consent').validity.valid");
@@ -397,23 +397,23 @@ fn is_corrected(site: &Site, scene: &Scene, id: &str) {
     let (topic, _, answers) = TOPICS[5];
     answers.iter().for_each(|one| answer(browser, *one));
     agree_to_clauses(browser, topic);
-    site.press("#to-open", "Read, then sign");
+    site.press("#to-open", "Review and sign");
     browser.wait("return document.querySelectorAll('#ask .statement').length === 7 && !document.getElementById('ask').hidden");
     let released = browser.text("return document.getElementById('for-consumers').innerText");
     assert!(released.contains("Minutes spent") && !released.contains(HOSTILE), "{released}");
     browser.click("#sign");
     browser.wait("return !document.getElementById('done').hidden");
     site.press("#next", "Your submission");
-    says(site, "Waiting for review");
+    says(site, "Attested");
     is_stated_anew(scene, id);
     accept(scene, "rosa", id);
     site.go(&format!("/submissions/{id}"));
-    says(site, "Reviewed, not cleared");
+    says(site, "Reviewed");
     scene.join("pilot", "legal", "lena");
     let (unread, unlicensed) = ("agreement-not-read=I read it.", "no-license=The client agreed.");
     scene.run("lena", &["waive", id, "--flag", unread, "--flag", unlicensed, "--yes"]).exits(DONE);
     site.go(&format!("/submissions/{id}"));
-    says(site, "May be used");
+    says(site, "Cleared");
     facts_are_signed(scene);
 }
 
@@ -441,7 +441,7 @@ fn nobody_says_that_nothing_is_where_something_was_found() {
     let cell = json!({ "cell_type": "code", "source": "6 * 7", "outputs": [{ "text": "42" }] });
     let notebook = json!({ "cells": [cell], "nbformat": 4 }).to_string();
     choose_files(&site, &scene, ("sums.ipynb", &notebook));
-    site.press("#files > a.button", "Look for confidential things");
+    site.press("#files > a.button", "Scan for sensitive information");
     browser.click("#consent");
     browser.click("#search-here");
     browser.wait("return document.getElementById('consent').validity.valid");
@@ -454,7 +454,7 @@ fn nobody_says_that_nothing_is_where_something_was_found() {
     let chosen = "return document.querySelectorAll('#hidden [data-channels] :checked').length";
     assert_eq!(browser.run(chosen), json!(0), "nothing is answered for anybody");
     site.is_sound("submit-hidden-found");
-    let denied = "Say that it can stay";
+    let denied = "Confirm that it can remain";
     answer(browser, (outputs, "clean"));
     browser.click("#hidden > a.button");
     assert!(site.words().contains(denied), "{}", site.words());
@@ -482,7 +482,7 @@ fn outlives_the_page(site: &Site, scene: &Scene, notebook: &str) {
     );
     site.go(NEW);
     begins(site);
-    says(site, "Your answers are still here");
+    says(site, "Your answers have been restored");
     says(site, "Choose again: sums.ipynb");
     site.is_sound("submit-restored");
     choose_files(site, scene, ("sums.ipynb", "{}"));
@@ -494,7 +494,7 @@ fn outlives_the_page(site: &Site, scene: &Scene, notebook: &str) {
     choose_files(site, scene, ("sums.ipynb", notebook));
     // The same files need no second search.
     browser.wait("return document.getElementById('consent').validity.valid");
-    assert!(!site.words().contains("Not the same as before"), "{}", site.words());
+    assert!(!site.words().contains("Changed:"), "{}", site.words());
     let chosen = "return document.querySelector('[name$=\"/notebook-outputs\"]:checked').value";
     assert_eq!(browser.run(chosen), json!("accepted"));
 
@@ -503,7 +503,7 @@ fn outlives_the_page(site: &Site, scene: &Scene, notebook: &str) {
     site.press(".top form[action='/sign-out'] button", START);
     site.sign_in(NEW, &scene.key("cara"));
     begins(site);
-    assert!(!site.words().contains("Your answers are still here"), "{}", site.words());
+    assert!(!site.words().contains("Your answers have been restored"), "{}", site.words());
     a_folder_is_dropped_and_searched_by_the_program(site, scene);
 }
 
@@ -517,13 +517,13 @@ fn a_folder_is_dropped_and_searched_by_the_program(site: &Site, scene: &Scene) {
     browser.run(DROP_FOLDER);
     says(site, "plan/in/two.txt");
     browser.wait(FILES_ARE_READ);
-    site.press("#files > a.button", "Look for confidential things");
+    site.press("#files > a.button", "Scan for sensitive information");
     browser.click("#by-tool summary");
 
     let (mail, plan) = (scene.at("request/mail.txt"), scene.at("dropped/plan"));
     attestry(&["scrub", &plan, "--report", &scene.at("part.json")]).exits(DONE);
     browser.choose("#report", &scene.path("part.json"));
-    says(site, "This is not a report about the files as you chose them");
+    says(site, "This report does not match the files that you selected");
     attestry(&["scrub", &mail, &plan, "--report", &scene.at("whole.json")]).exits(DONE);
     browser.choose("#report", &scene.path("whole.json"));
     browser.wait("return document.getElementById('consent').validity.valid");
@@ -534,14 +534,14 @@ fn only_contractors_hand_in_work_and_correct_their_own() {
     let scene = reviewed_program();
     let site = Site::of(&scene);
     site.sign_in(NEW, &scene.key("rosa"));
-    site.shows("This is not for you");
+    site.shows("You do not have access");
     site.refused(403, NEW);
     let amend = format!("/submissions/{}/amend", scene.submission_of("cara"));
     site.keeps_out(403, &amend);
     scene.join("pilot", "contractor", "carl");
     site.press(".top form[action='/sign-out'] button", START);
     site.sign_in(&amend, &scene.key("carl"));
-    site.shows("There is nothing here");
+    site.shows("Page not found");
     site.refused(404, &amend);
 }
 

@@ -10,14 +10,14 @@ fn every_public_page_is_open_to_all() {
     let scene = Scene::new();
     let site = Site::of(&scene);
     for (path, name, title) in [
-        ("/", "start", "A record of who said what about their work"),
-        ("/log", "log", "The log"),
+        ("/", "start", "Verifiable provenance for AI work samples"),
+        ("/log", "log", "Transparency log"),
         ("/log/0", "entry", "Entry 0"),
-        ("/register", "register", "Objections"),
-        ("/verify", "verify", "Check a proof"),
-        ("/notices/new", "grounds", "Object to something that was handed in"),
+        ("/register", "register", "Takedown register"),
+        ("/verify", "verify", "Verify a proof"),
+        ("/notices/new", "grounds", "Request a takedown or erasure"),
         ("/sign-in", "sign-in", "Sign in"),
-        ("/enroll", "enroll", "Join with your own key"),
+        ("/enroll", "enroll", "Enroll with your own key"),
         ("/styleguide", "styleguide", "Style guide"),
     ] {
         site.go(path);
@@ -48,7 +48,7 @@ fn the_tree_leads_to_its_entries(site: &Site) {
     site.browser.click("main form.jump button");
     site.browser.wait("return document.querySelector('tbody').rows.length === 1");
     site.go("/log");
-    site.press("main a[href^='/log/tiles/']", "A part of the tree");
+    site.press("main a[href^='/log/tiles/']", "Merkle tree tile");
     site.is_sound("tile");
     let leaf = site.browser.text(digest);
     site.press("tbody a[href='/log/0']", "Entry 0");
@@ -104,18 +104,18 @@ fn every_ground_has_a_form_that_explains_itself(site: &Site) {
 
 fn languages_change(site: &Site) {
     site.go("/register");
-    site.press("button[value=de]", "Einwände");
+    site.press("button[value=de]", "Melderegister");
     assert_eq!(site.browser.run("return document.documentElement.lang"), json!("de"));
     assert_eq!(site.path(), "/register");
     for (path, title) in [
-        ("/", "Ein Register, wer was über seine Arbeit gesagt hat"),
-        ("/verify", "Einen Beweis prüfen"),
-        ("/notices/new/gdpr-erasure", "Wogegen haben Sie etwas?"),
+        ("/", "Nachprüfbare Herkunft von Arbeitsproben für KI"),
+        ("/verify", "Nachweis prüfen"),
+        ("/notices/new/gdpr-erasure", "Welcher Inhalt ist betroffen?"),
     ] {
         site.go(path);
         site.shows(title);
         site.is_sound(&format!("de{}", path.replace('/', "-")));
     }
     site.go("/log");
-    site.press("button[value=en]", "The log");
+    site.press("button[value=en]", "Transparency log");
 }
