@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::support::{Answer, Member, Refusal, Server};
 
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
-const ENROLLED: Refusal = (409, "key-enrolled", "Key enrolled already");
+const ENROLLED: Refusal = (409, "key-enrolled", "Key already enrolled");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const PUBLIC_KEY: Refusal = (400, "public-key", "Invalid public key");

@@ -337,11 +337,11 @@ const CHANGES: [(&str, &str); 9] = [
         "UPDATE release_purges SET submission = randomblob(16)",
         "does not match the recipients' deletion confirmations",
     ),
-    ("DELETE FROM case_recipients", "somebody who has a copy is not asked"),
-    ("UPDATE case_recipients SET recipient = randomblob(32)", "never took the release along"),
+    ("DELETE FROM case_recipients", "a recipient has no deletion request"),
+    ("UPDATE case_recipients SET recipient = randomblob(32)", "never downloaded the release"),
     (
         "UPDATE case_recipients SET state = 'purge-confirmed', confirmed = 99999 WHERE confirmed IS NULL",
-        "is said to have confirmed, and did not",
+        "a confirmation is not in the log",
     ),
 ];
 

@@ -11,7 +11,7 @@ use crate::{
 };
 
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
-const ENROLLED: Refusal = (409, "key-enrolled", "Key enrolled already");
+const ENROLLED: Refusal = (409, "key-enrolled", "Key already enrolled");
 const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
 const REVOKED: Refusal = (403, "revoked-key", "Key revoked");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");

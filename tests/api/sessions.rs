@@ -9,7 +9,7 @@ use crate::{
 };
 
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
-const ELSEWHERE: Refusal = (403, "csrf", "Request from elsewhere");
+const ELSEWHERE: Refusal = (403, "csrf", "Cross-site request rejected");
 const CSRF: Refusal = (403, "csrf", "CSRF token missing or wrong");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");

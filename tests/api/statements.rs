@@ -12,7 +12,7 @@ use crate::support::{Draft, Member, Message, Refusal, Server, cbor};
 const MALFORMED: Refusal = (400, "malformed-statement", "Malformed statement");
 const SIGNATURE: Refusal = (403, "signature-invalid", "Signature does not verify");
 const TOO_LARGE: Refusal = (413, "too-large", "Too large");
-const DIGEST: Refusal = (400, "digest-mismatch", "Digest does not match");
+const DIGEST: Refusal = (400, "digest-mismatch", "Digest mismatch");
 const ALGORITHM: Refusal = (400, "signature-algorithm", "Bad Signature Algorithm");
 
 /// Order of the group that Ed25519 signs in, little-endian (RFC 8032 §5.1).

@@ -10,7 +10,7 @@ const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const MISSING: Refusal = (400, "payload-missing", "Payload Missing");
-const DIGEST: Refusal = (400, "digest-mismatch", "Digest does not match");
+const DIGEST: Refusal = (400, "digest-mismatch", "Digest mismatch");
 const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
 const TOO_LARGE: Refusal = (413, "too-large", "Too large");
 

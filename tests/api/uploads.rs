@@ -11,10 +11,10 @@ use uuid::Uuid;
 use crate::support::{Answer, Call, Member, Refusal, Server, Token, cbor, random};
 
 const OFFSET: Refusal = (409, "upload-offset", "Upload offset does not match");
-const DIGEST: Refusal = (400, "digest-mismatch", "Digest does not match");
+const DIGEST: Refusal = (400, "digest-mismatch", "Digest mismatch");
 const TOO_LARGE: Refusal = (413, "too-large", "Too large");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
-const SIZE: Refusal = (409, "size-differs", "File size differs");
+const SIZE: Refusal = (409, "size-differs", "File size mismatch");
 const NOT_FOUND: Refusal = (404, "not-found", "No such upload");
 const FILE_BYTES_MAX: u64 = 64 << 30;
 
@@ -120,7 +120,7 @@ async fn a_file_in_parts_continues_where_it_stopped() {
         assert!(problem["detail"].as_str().unwrap().contains("100000"), "{problem}");
     }
     let early = scene.patch(name, 100_000, b"", true).header("upload-length", 250_000);
-    early.send().await.refused((400, "incomplete", "Bytes missing"));
+    early.send().await.refused((400, "incomplete", "Upload incomplete"));
     assert_eq!(scene.offset(name).await, (100_000, false));
     let longer = scene.patch(name, 100_000, b"x", false).header("upload-length", 250_001);
     longer.send().await.refused(SIZE);
@@ -156,7 +156,7 @@ async fn more_bytes_than_announced_are_not_taken() {
     let scene = Scene::new().await;
     let (name, content) = file(1000);
     let call = scene.patch(name, 0, &content, true).header("upload-length", 999);
-    call.send().await.refused((400, "past-end", "More bytes than announced"));
+    call.send().await.refused((400, "past-end", "More bytes than declared"));
     assert!(!scene.is_stored(name).await);
     let (name, _) = file(10);
     let call = scene.patch(name, 0, b"x", false).header("upload-length", FILE_BYTES_MAX + 1);

@@ -49,7 +49,7 @@ fn people_read_where_it_serves_and_how_to_begin() {
     child.wait().unwrap();
     let said = lines.join("\n");
     for words in
-        ["attestry serves attestry.localhost/log at http://127.0.0.1:", "fingerprint", "/docs"]
+        ["attestry is serving attestry.localhost/log at http://127.0.0.1:", "fingerprint", "/docs"]
     {
         assert!(said.contains(words), "{words} is not in\n{said}");
     }

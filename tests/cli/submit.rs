@@ -261,7 +261,7 @@ fn litter_and_ignored_files_are_left_out_and_named() {
         scene.submit(&scene.url(), "work/out", &more).exits(DONE).says("typo.txt matches none");
     for line in [
         "left out (matches --exclude): work/draft.txt",
-        "left out (ignored by git; --include-ignored takes it): work/node_modules/",
+        "left out (ignored by git; --include-ignored includes it): work/node_modules/",
         "left out (macOS Finder metadata): work/.DS_Store, work/Icon\\r",
         "left out (Office lock or temporary file): work/~$memo.docx",
         "personal.phone",

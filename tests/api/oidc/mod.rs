@@ -14,7 +14,7 @@ use attestry::http::oidc::settings::OidcSettings;
 
 use crate::support::Refusal;
 
-const REFUSED: Refusal = (403, "sign-in-refused", "Sign-in not acceptable");
+const REFUSED: Refusal = (403, "sign-in-refused", "Sign-in rejected");
 const UNAVAILABLE: Refusal = (503, "provider-unavailable", "Identity provider unavailable");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 

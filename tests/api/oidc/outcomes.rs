@@ -16,7 +16,7 @@ const UNCLEAR: Refusal = (409, "program-unclear", "Several programs");
 const TAKEN: Refusal = (409, "identity-taken", "Identity belongs to another member");
 const ADDRESS: Refusal = (409, "address-known", "E-mail address already registered");
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
-const KEY_NEEDED: Refusal = (403, "key-needed", "Key needed");
+const KEY_NEEDED: Refusal = (403, "key-needed", "Key required");
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 

@@ -21,7 +21,7 @@ pub async fn execute(storage: &Storage, sql: &str) {
 
 /// A change, and a part of the line that tells it.
 const CHANGES: [(&str, &str); 43] = [
-    ("UPDATE cases SET state = 'closed'", "cases CASE: state is not"),
+    ("UPDATE cases SET state = 'closed'", "cases CASE: state does not match"),
     ("UPDATE cases SET step_leaf = zeroblob(32)", "cases CASE: step_leaf"),
     ("UPDATE cases SET step_index = step_index - 1", "cases CASE: step_index"),
     ("UPDATE cases SET opened_index = opened_index - 1", "cases CASE: opened_index"),
@@ -35,11 +35,14 @@ const CHANGES: [(&str, &str); 43] = [
     ("UPDATE case_submissions SET locked = 0", "submissions WORK: quarantined differs"),
     ("UPDATE erasures SET erased_index = NULL", "submissions GONE: erased_index differs"),
     ("DELETE FROM erasures", "submissions GONE: ordered_index, erased_index differs"),
-    ("DELETE FROM case_submissions WHERE locked = 1", "case_submissions CASE: WORK is not there"),
+    (
+        "DELETE FROM case_submissions WHERE locked = 1",
+        "case_submissions CASE: WORK is not recorded",
+    ),
     ("UPDATE case_submissions SET submission = randomblob(16)", "is not in the list of the case"),
     (
         "UPDATE case_submissions SET files = zeroblob(32)",
-        "case_submissions CASE: WORK is not there",
+        "case_submissions CASE: WORK is not recorded",
     ),
     ("DELETE FROM erasures", "is missing, but the log entry at that position ordered it"),
     ("UPDATE erasures SET order_leaf = zeroblob(32)", "order_leaf does not match its statements"),
@@ -55,14 +58,14 @@ const CHANGES: [(&str, &str); 43] = [
     ("DELETE FROM held_submissions", "holds HOLD: held_submissions"),
     ("DELETE FROM holds", "holds HOLD: it was opened by a statement"),
     ("UPDATE holds SET id = randomblob(16)", ": no statement opened it"),
-    ("UPDATE case_spans SET from_index = from_index - 1", "cases CASE: case_spans is not"),
-    ("UPDATE case_spans SET until_index = 9", "cases CASE: case_spans is not"),
-    ("UPDATE case_answers SET at = at - 3600", ": case_answers is not"),
-    ("UPDATE counter_notices SET owner = zeroblob(32)", ": counter_notices is not"),
-    ("UPDATE case_extensions SET deadline = 'erase'", ": case_extensions is not"),
-    ("DELETE FROM case_duplicates", ": case_duplicates is not"),
-    ("UPDATE case_duplicates SET same_as = case_id", ": case_duplicates is not"),
-    ("UPDATE cases SET pending_index = 9", "cases CASE: pending_index is not"),
+    ("UPDATE case_spans SET from_index = from_index - 1", "cases CASE: case_spans does not match"),
+    ("UPDATE case_spans SET until_index = 9", "cases CASE: case_spans does not match"),
+    ("UPDATE case_answers SET at = at - 3600", ": case_answers does not match"),
+    ("UPDATE counter_notices SET owner = zeroblob(32)", ": counter_notices does not match"),
+    ("UPDATE case_extensions SET deadline = 'erase'", ": case_extensions does not match"),
+    ("DELETE FROM case_duplicates", ": case_duplicates does not match"),
+    ("UPDATE case_duplicates SET same_as = case_id", ": case_duplicates does not match"),
+    ("UPDATE cases SET pending_index = 9", "cases CASE: pending_index does not match"),
     ("DELETE FROM hold_custodians", "holds HOLD: hold_custodians"),
     ("UPDATE hold_custodians SET holder = zeroblob(32)", "holds HOLD: hold_custodians"),
     (
@@ -70,8 +73,11 @@ const CHANGES: [(&str, &str); 43] = [
         "holds HOLD: hold_custodians",
     ),
     ("UPDATE submissions SET kept_from = 1", "submissions WORK: kept_from differs"),
-    ("UPDATE programs SET retention_days = 1 WHERE name = 'pilot'", ": retention_days is not what"),
-    ("UPDATE programs SET retention_days = NULL", ": retention_days is not what"),
+    (
+        "UPDATE programs SET retention_days = 1 WHERE name = 'pilot'",
+        ": retention_days does not match",
+    ),
+    ("UPDATE programs SET retention_days = NULL", ": retention_days does not match"),
     (
         "UPDATE programs SET retention_days = 9 WHERE name = 'main'",
         ": no statement sets its retention period",
@@ -179,5 +185,5 @@ async fn cases_from_before_their_lists_were_dated_are_sound() {
     assert_eq!(findings(&storage).await, [""; 0]);
     execute(&storage, "UPDATE cases SET spans_unknown = 0").await;
     let found = findings(&storage).await;
-    assert!(found.iter().any(|line| line.contains("case_spans is not")), "{found:#?}");
+    assert!(found.iter().any(|line| line.contains("case_spans does not match")), "{found:#?}");
 }

@@ -74,7 +74,7 @@ fn nobody_says_what_is_not_theirs_to_say() {
         fails(&report, index, "role-missing");
     }
     let text = report.to_text(false);
-    let sentence = "a review is made by a key with the role reviewer, and the issuer's key was \
+    let sentence = "a review must be signed by a key with the role reviewer, but the issuer's key was \
                     enrolled at entry 2 as contractor";
     assert!(text.contains(sentence), "{text}");
 }

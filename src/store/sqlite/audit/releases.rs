@@ -90,14 +90,14 @@ impl ReleasesAudit for SqliteLedgerAudit {
     }
 
     fn recipients_apart(&self, limit: u32) -> Rows<'_, (Vec<u8>, String)> {
-        const SQL: &str = "SELECT case_id, 'somebody is asked who never took the release along'
+        const SQL: &str = "SELECT case_id, 'a recipient never downloaded the release'
              FROM case_recipients AS row WHERE NOT EXISTS (SELECT 1 FROM release_downloads AS taken
                  WHERE taken.release = row.release AND taken.recipient = row.recipient)
-             UNION SELECT case_id, 'somebody is said to have confirmed, and did not'
+             UNION SELECT case_id, 'a confirmation is not in the log'
              FROM case_recipients AS row WHERE confirmed IS NOT NULL AND NOT EXISTS
                  (SELECT 1 FROM release_purges AS purge WHERE purge.release = row.release
                       AND purge.recipient = row.recipient AND purge.leaf_index >= confirmed)
-             UNION SELECT case_id, 'somebody who has a copy is not asked' FROM cases
+             UNION SELECT case_id, 'a recipient has no deletion request' FROM cases
              CROSS JOIN case_spans ON case_id = cases.id AND until_index IS NULL
              CROSS JOIN release_members AS member ON member.submission = case_spans.submission
              CROSS JOIN release_downloads AS taken ON taken.release = member.release
