@@ -56,8 +56,8 @@ pub(crate) struct Obstacles {
     pub raised: Vec<Raised>,
     /// Adverse answers that the contractor has since replaced.
     pub corrected: Vec<Flag>,
-    /// What the rules say that refused the last decision, if it was refused and is about the current review.
-    pub refused_by: Vec<String>,
+    /// ID and description of each rule that refused the last decision about the current review.
+    pub refused_by: Vec<(String, String)>,
 }
 
 impl Obstacles {
@@ -144,7 +144,8 @@ impl Service {
         let is_refused =
             record.cleared.is_empty() && record.current_review().is_some_and(|it| it.accepted);
         let refusal = about.last_refusal().filter(|_| is_refused).unwrap_or_default();
-        let refused_by = refusal.iter().map(|id| says(id.as_str())).collect();
+        let refused_by =
+            refusal.iter().map(|id| (id.as_str().to_owned(), says(id.as_str()))).collect();
         Ok(Obstacles { raised, corrected, refused_by })
     }
 

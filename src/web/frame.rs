@@ -12,11 +12,13 @@ use axum::{
 use flate2::Compression;
 
 use super::{
-    asset, packed,
-    words::{Language, Time},
+    asset,
+    fault::{self, Explanation},
+    packed,
+    words::{Language, Marked, Time},
 };
 use crate::{
-    http::{AppState, auth::Caller, session},
+    http::{AppState, auth::Caller, problem::Problem, session},
     store::ledger::Role,
 };
 
@@ -190,6 +192,68 @@ impl Frame {
     #[must_use]
     pub fn word(&self, group: &str, word: impl Display) -> String {
         self.language.say(&format!("{group}-{word}"))
+    }
+
+    /// The title of a clause text; its identifier if only the policy knows it.
+    #[must_use]
+    pub fn clause_title(&self, set: &str) -> String {
+        let title = self.language.find("clauses", set).or_else(|| self.language.find("kind", set));
+        title.unwrap_or_else(|| set.to_owned())
+    }
+
+    /// The name of a clearance policy; its identifier if only the policy knows it.
+    #[must_use]
+    pub fn clearance_policy(&self, name: &str) -> Marked {
+        self.language.find("clearance", name).map_or_else(|| Marked::new(name), Marked::from)
+    }
+
+    /// Why the clearance rule with this ID refuses, if it is one of the default policy.
+    #[must_use]
+    pub fn uncleared_by(&self, rule: &str) -> Option<String> {
+        let missing = match rule {
+            "not-withdrawn" => "withdrawn",
+            "no-clause-refused" => "refused-clause",
+            "declared-risk-within-limit" => "declared-risk",
+            "risk-within-limit" => "risk",
+            "no-adverse-answer" | "no-duplicate-content" => "flag",
+            "reviewed-by-another-person" => "independent-review",
+            "review-accepts" => "acceptance",
+            "no-hold" => "hold",
+            "no-open-case" => "open-case",
+            other => other.strip_prefix("needs-")?,
+        };
+        self.language.find("uncleared", missing)
+    }
+
+    /// A value in the summary of a statement.
+    #[must_use]
+    pub fn stated(&self, label: &str, value: &str) -> Marked {
+        Marked::stated(label, value)
+    }
+
+    /// English text from a statement, with its identifiers set as code.
+    #[must_use]
+    pub fn marked(&self, text: &str) -> Marked {
+        Marked::new(text)
+    }
+
+    /// What a rule says about itself, as a sentence.
+    #[must_use]
+    pub fn sentence(&self, clause: &str) -> Marked {
+        Marked::sentence(clause)
+    }
+
+    /// A problem as the reader is told it.
+    #[must_use]
+    pub fn explain(&self, problem: &Problem) -> Explanation {
+        fault::explain(self.language, problem)
+    }
+
+    /// The messages that scripts show for problems of the API, as a JSON object by problem type.
+    #[must_use]
+    pub fn script_problems(&self) -> String {
+        let entry = |kind: &&'static str| (*kind, self.word("problem", kind));
+        fault::FOR_SCRIPTS.iter().map(entry).collect::<serde_json::Value>().to_string()
     }
 
     /// A moment, in Unix seconds.

@@ -21,7 +21,10 @@ use axum::{http::StatusCode, response::Response};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use serde::Serialize;
 
-use super::frame::{Frame, Kept};
+use super::{
+    frame::{Frame, Kept},
+    words::Marked,
+};
 use crate::{
     entropy::{OsEntropy, random_bytes},
     http::{AppState, problem::Problem},
@@ -51,7 +54,7 @@ pub(super) struct Shown {
     pub title: String,
     pub subject: String,
     pub texts: Vec<Text>,
-    pub lines: Vec<(&'static str, String)>,
+    pub lines: Vec<(&'static str, Marked)>,
     /// Its answers that block clearance, in the reader's language.
     pub warnings: Vec<String>,
     pub sha256: String,
@@ -59,13 +62,13 @@ pub(super) struct Shown {
     /// What consumers get of it, as it is signed; empty if they get nothing.
     pub facts: String,
     /// The same as labels and values.
-    pub fact_lines: Vec<(&'static str, String)>,
+    pub fact_lines: Vec<(&'static str, Marked)>,
 }
 
 impl Shown {
     /// One without words, for pages that fill them in.
     pub fn blank() -> Self {
-        let text = Text { name: String::new(), content: String::new() };
+        let text = Text { name: String::new(), title: String::new(), content: String::new() };
         Self { texts: vec![text], ..Self::default() }
     }
 }
@@ -74,6 +77,8 @@ impl Shown {
 #[derive(Serialize)]
 pub(super) struct Text {
     pub name: String,
+    /// What it is called, in the reader's language.
+    pub title: String,
     pub content: String,
 }
 
@@ -126,13 +131,14 @@ fn shown_one(
         seen.push(text_sha256.0);
         let text = policies.clauses().get(set.as_str(), version.as_str(), locale.as_str());
         let text = text.ok_or_else(|| Problem::not_found(format!("there is no text {set}")))?;
-        texts.push(Text { name: set.to_string(), content: text.content().to_owned() });
+        let title = f.clause_title(set.as_str());
+        texts.push(Text { name: set.to_string(), title, content: text.content().to_owned() });
     }
     let (bytes, facts) = (payload.to_bytes(), Facts::of(payload));
     Ok(Shown {
         facts: String::from_utf8(facts.iter().flat_map(Facts::to_bytes).collect())
             .unwrap_or_default(),
-        fact_lines: facts.iter().flat_map(Facts::summary).collect(),
+        fact_lines: facts.iter().flat_map(Facts::summary).map(stated).collect(),
         title: match payload.waiver() {
             Some(_) => f.say("waiver-title"),
             None => f.word("kind", title_of(payload)),
@@ -145,10 +151,15 @@ fn shown_one(
             .collect(),
         subject: payload.subject().map(|subject| subject.uri()).unwrap_or_default(),
         texts,
-        lines: payload.summary(),
+        lines: payload.summary().into_iter().map(stated).collect(),
         sha256: Hash::of(&bytes).to_hex(),
         bytes: String::from_utf8(bytes).unwrap_or_default(),
     })
+}
+
+/// A line of a summary, ready to be shown.
+fn stated((label, value): (&'static str, String)) -> (&'static str, Marked) {
+    (label, Marked::stated(label, &value))
 }
 
 /// What a statement is called; lists of files are told apart.

@@ -22,7 +22,7 @@ use super::{
     review::{LISTED, Part},
     session::{other_work, to_sign_in},
     submit::may_submit,
-    words::Time,
+    words::{Language, Marked, Time},
 };
 use crate::{
     export::timeline::is_waiver,
@@ -40,8 +40,7 @@ use crate::{
 /// Submissions on one page.
 const SUBMISSIONS: u32 = 25;
 /// Lines of statements that the page has already, or that tell people nothing.
-const NOT_TOLD: [&str; 7] =
-    ["Statement", "Submission", "Act", "Object", "Accessed at", "Salt", "Schema"];
+const NOT_TOLD: [&str; 6] = ["Statement", "Submission", "Action", "Accessed at", "Salt", "Schema"];
 /// Why others than the owner open a record, the most frequent first.
 const PURPOSES: [AccessPurpose; 5] = [
     AccessPurpose::Legal,
@@ -209,7 +208,10 @@ struct Event {
     /// Who acted, as a class of the style sheet.
     actor: &'static str,
     at: Time,
-    note: Option<String>,
+    /// What it came to, in the reader's language.
+    outcome: Option<String>,
+    /// The recorded note, in English, where there is no outcome.
+    note: Option<Marked>,
     payload: &'static str,
     /// What it says, where that is for the reader.
     lines: Vec<(&'static str, String)>,
@@ -360,6 +362,15 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
         Some(Speaker::Consumer) => "consumer",
         Some(Speaker::Service) => "service",
     };
+    let note = event.note.as_deref();
+    let outcome = kind.zip(note).and_then(|(kind, note)| outcome(f.language(), kind, note));
+    let outcome = match (outcome, kind, event.purpose.as_deref()) {
+        // There is one decision for each purpose.
+        (Some(outcome), Some(StatementKind::Clearance), Some(purpose)) => {
+            Some(format!("{} – {outcome}", f.word("decided", purpose)))
+        }
+        (outcome, ..) => outcome,
+    };
     Event {
         index: event.index,
         kind: match (kind, event.payload) {
@@ -370,7 +381,8 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
         },
         actor,
         at: f.time(event.logged_at.unix_seconds()),
-        note: event.note.clone(),
+        note: note.filter(|_| outcome.is_none()).map(Marked::new),
+        outcome,
         payload: match event.payload {
             PayloadState::Readable => "readable",
             PayloadState::Withheld => "withheld",
@@ -388,6 +400,34 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
     }
 }
 
+/// Translates the note of an event. Audit packs record notes verbatim, so their form is fixed.
+fn outcome(language: Language, kind: StatementKind, note: &str) -> Option<String> {
+    use StatementKind as Kind;
+    let (head, rest) = note.split_once(": ").unwrap_or((note, ""));
+    let last = note.rsplit(": ").next()?;
+    let reasons = || {
+        let reason =
+            |word: &str| language.find("uncleared", word).or_else(|| language.find("flag", word));
+        Some(rest.split(", ").map(reason).collect::<Option<Vec<_>>>()?.join(" "))
+    };
+    match kind {
+        Kind::Manifest => language.find("side", head),
+        Kind::RedactionCheck | Kind::Scan => {
+            Some(language.say_with("event-risk", "risk", language.find("risk", last)?))
+        }
+        Kind::Withdrawal => language.find("reason", last),
+        Kind::Review if head == "waived" => reasons(),
+        Kind::Review => language.find("verdict", note),
+        Kind::Clearance if head == "not cleared" => {
+            Some(format!("{} {}", language.say("flags-refused"), reasons()?))
+        }
+        Kind::Clearance | Kind::Status => language.find("work", note),
+        Kind::Access => language.find("act", head),
+        Kind::CaseStep | Kind::CaseMoved => language.find("case", head.split_once(" to ")?.1),
+        _ => None,
+    }
+}
+
 /// Bytes in the largest unit of which there is one.
 pub(super) fn size(bytes: u64) -> String {
     const UNITS: [(&str, u64); 3] = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000)];
@@ -400,6 +440,23 @@ pub(super) fn size(bytes: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn recorded_notes_are_translated_or_left_as_they_are() {
+        use StatementKind as Kind;
+        let english = |kind, note: &str| outcome(Language::English, kind, note);
+        let refused = english(Kind::Clearance, "not cleared: risk, duplicate").unwrap();
+        assert!(refused.starts_with("Not cleared: The scan found sensitive"), "{refused}");
+        assert!(refused.ends_with("submitted the same deliverable."), "{refused}");
+        assert_eq!(english(Kind::Status, "uncleared").unwrap(), "Not cleared");
+        let step = "reviewing to partly-upheld: erasure-due";
+        assert_eq!(english(Kind::CaseStep, step).unwrap(), "Partly upheld");
+        assert_eq!(
+            outcome(Language::German, Kind::Review, "sent-back").unwrap(),
+            "Zurückgeschickt"
+        );
+        assert_eq!(english(Kind::Clearance, "not cleared: unknown-word"), None);
+    }
 
     #[test]
     fn sizes_are_short() {

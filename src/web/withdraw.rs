@@ -110,9 +110,8 @@ async fn statement(
 fn withdrawal(typed: &Typed) -> Result<Withdrawal, Problem> {
     let reason = WithdrawalReason::parse(typed.get("reason"))
         .ok_or_else(|| mend("reason", "mend-reason"))?;
-    let note = typed.filled("note").map(Passage::new).transpose();
-    let note =
-        note.map_err(|error| Problem::malformed(format!("note: {error}")).in_field("note", None))?;
+    let note = typed.filled("note").map(|text| super::office::read::<Passage>("note", text));
+    let note = note.transpose()?;
     let erasure = match typed.is("erase", "yes") {
         true => Erasure::Requested,
         false => Erasure::NotRequested,

@@ -5,6 +5,7 @@ use std::{fmt::Display, sync::LazyLock};
 use axum::http::{HeaderMap, header};
 use chrono::{DateTime, Datelike as _, Timelike as _};
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue, concurrent::FluentBundle};
+use serde::Serialize;
 
 use crate::http::session::cookie;
 
@@ -29,6 +30,19 @@ macro_rules! catalogue {
 pub const LANGUAGE_COOKIE: &str = "__Host-language";
 /// Longest number that is written with separators; longer ones are no counts.
 const DIGITS_MAX: usize = 15;
+/// Hyphenated words that are ordinary English, although they are also wire values.
+const COMPOUNDS: [&str; 2] = ["e-mail", "counter-notice"];
+/// Labels in a statement's summary whose value is a wire value, with the messages that name it.
+const NAMED_VALUES: [(&str, &str); 8] = [
+    ("Statement", "kind"),
+    ("Status", "work"),
+    ("Status filter", "work"),
+    ("From", "case"),
+    ("To", "case"),
+    ("Verdict", "verdict"),
+    ("Residual risk", "risk"),
+    ("Fact, maximum residual risk", "risk"),
+];
 
 /// A language that pages speak.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,6 +99,13 @@ impl Language {
     #[must_use]
     pub fn say(self, id: &str) -> String {
         self.fill(id, &FluentArgs::new())
+    }
+
+    /// The message `group-word`, if the catalogue has one. Policies can define words of their own.
+    #[must_use]
+    pub fn find(self, group: &str, word: &str) -> Option<String> {
+        let id = format!("{group}-{word}");
+        self.bundle().has_message(&id).then(|| self.say(&id))
     }
 
     /// A message with one blank.
@@ -175,6 +196,99 @@ impl Display for Time {
 // Both are made here, from numbers and from words of the catalogues.
 impl askama::filters::HtmlSafe for Time {}
 
+/// Text from a statement, a policy or the service, with its identifiers set as code.
+///
+/// The parts alternate between prose and code, starting with prose. Joined, they are the text.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Marked(Vec<String>);
+
+impl Marked {
+    /// Finds identifiers such as `not-reviewed`. Only one that ends a value or precedes a version
+    /// counts, which leaves most hyphenated words in a sentence alone.
+    #[must_use]
+    pub fn new(text: &str) -> Self {
+        let is_in_token = |it: char| it.is_alphanumeric() || matches!(it, '-' | '_' | '.');
+        let mut parts: Vec<String> = Vec::new();
+        let (mut prose, mut rest) = (String::new(), text);
+        while let Some(start) = rest.find(is_in_token) {
+            let (before, from) = rest.split_at(start);
+            let end = from.find(|it: char| !is_in_token(it)).unwrap_or(from.len());
+            let (token, after) = from.split_at(end);
+            prose.push_str(before);
+            if is_identifier(token) && ends_value(after) {
+                parts.extend([std::mem::take(&mut prose), token.to_owned()]);
+            } else {
+                prose.push_str(token);
+            }
+            rest = after;
+        }
+        prose.push_str(rest);
+        parts.push(prose);
+        Self(parts)
+    }
+
+    /// The same for a lower-case clause, which gets a capital letter and a period.
+    #[must_use]
+    pub fn sentence(clause: &str) -> Self {
+        let Self(mut parts) = Self::new(clause);
+        if let Some(first) = parts.first_mut().and_then(|prose| prose.get_mut(..1)) {
+            first.make_ascii_uppercase();
+        }
+        if let Some(last) = parts.last_mut().filter(|prose| !prose.ends_with('.')) {
+            last.push('.');
+        }
+        Self(parts)
+    }
+
+    /// A value in the summary of a statement. Summaries are in English.
+    #[must_use]
+    pub fn stated(label: &str, value: &str) -> Self {
+        let group = NAMED_VALUES.iter().find(|(known, _)| *known == label);
+        match group.and_then(|(_, group)| Language::English.find(group, value)) {
+            Some(name) => Self(vec![name]),
+            None => Self::new(value),
+        }
+    }
+}
+
+impl From<String> for Marked {
+    /// Prose without identifiers, such as a message of the catalogues.
+    fn from(prose: String) -> Self {
+        Self(vec![prose])
+    }
+}
+
+impl Display for Marked {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        use askama::filters::{Escaper as _, Html};
+        for (part, is_code) in self.0.iter().zip([false, true].into_iter().cycle()) {
+            let (open, close) = if is_code { ("<code>", "</code>") } else { ("", "") };
+            f.write_str(open)?;
+            Html.write_escaped_str(&mut *f, part)?;
+            f.write_str(close)?;
+        }
+        Ok(())
+    }
+}
+
+// Every part is escaped as it is written.
+impl askama::filters::HtmlSafe for Marked {}
+
+fn is_identifier(token: &str) -> bool {
+    token.starts_with(|it: char| it.is_ascii_lowercase())
+        && token.ends_with(|it: char| it.is_ascii_alphanumeric())
+        && token.contains(['-', '_'])
+        && !token.contains(char::is_uppercase)
+        && !COMPOUNDS.contains(&token)
+}
+
+fn ends_value(after: &str) -> bool {
+    match after.strip_prefix(' ') {
+        Some(next) => next.starts_with(|it: char| it == '(' || it.is_ascii_digit()),
+        None => after.is_empty() || after.starts_with([':', ',', ';', ')', '"']),
+    }
+}
+
 /// Digits are a number, which has a plural and separators; anything else stays what it is.
 fn blank(value: &str) -> FluentValue<'_> {
     let is_number = !value.is_empty()
@@ -211,7 +325,7 @@ fn preferred(accepted: &str) -> Option<Language> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use attestry_policy::{clearance::AttestationKind, takedown, words};
+    use attestry_policy::{access::Action, clearance::AttestationKind, takedown, words};
     use attestry_proof::payload::{
         StatementKind,
         case::{AnswerSays, Means},
@@ -289,6 +403,21 @@ mod tests {
         add("file-kind", KINDS.iter().map(|(word, _)| *word).collect());
         add("clearance", vec!["standard", "reviewed"]);
         add("explain-outcome", vec!["applies", "does-not-apply", "failed", "not-asked"]);
+        add("explain-effect", vec!["permit", "forbid"]);
+        add("action", Action::ALL.iter().map(|it| it.as_str()).collect());
+        add("step-to", takedown::State::ALL.iter().map(|it| it.as_str()).collect());
+        add("step-does", takedown::State::ALL.iter().map(|it| it.as_str()).collect());
+        add("unmet", takedown::Need::ALL.iter().map(|it| it.as_str()).collect());
+        add("problem", super::super::fault::EXPLAINED.to_vec());
+        add(
+            "uncleared",
+            attestry_policy::clearance::Missing::ALL.iter().map(|it| it.as_str()).collect(),
+        );
+        add("uncleared", vec!["flag"]);
+        add("decided", words::Purpose::ALL.iter().map(|it| it.as_str()).collect());
+        add("verdict", words::Verdict::ALL.iter().map(|it| it.as_str()).collect());
+        add("act", vec!["view", "download", "export"]);
+        add("clauses", vec!["waiver", "e-sign", "dtsa-notice"]);
         ids.extend(crate::web::submit::messages());
         ids.extend((1..=12).map(|month| format!("month-{month}")));
         ids
@@ -325,6 +454,57 @@ mod tests {
         }
         used.insert("moment".to_owned());
         assert_eq!(used, ids(Language::English));
+    }
+
+    #[test]
+    fn english_messages_use_standard_terms() {
+        let paraphrases = "hand in|handed in|hands in|handing in|take along|took along|take back|\
+            taken back|take it back|whoever|somebody|anybody|everybody|nobody|objection|object to|\
+            sealed|locked|confidential things|where it stands|for good|good until|signed state|\
+            house rule|small letters|anew|picture|agreement for users|pass on|needs a hand";
+        // The submission form's questions are not checked.
+        let is_question = |line: &&str| line.starts_with("ask-") || line.starts_with("say-");
+        let lines = Language::English.source().lines();
+        for line in lines.filter(|line| !line.starts_with('#') && !is_question(line)) {
+            let text = line.split_once(" = ").map_or(line, |(_, text)| text).to_lowercase();
+            let words: Vec<&str> = text.split(|it: char| !it.is_alphabetic()).collect();
+            let text = format!(" {} ", words.join(" "));
+            for paraphrase in paraphrases.split('|') {
+                assert!(!text.contains(&format!(" {paraphrase} ")), "{paraphrase:?} in: {line}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_state_has_one_name_and_a_step_is_not_named_after_it() {
+        for language in Language::ALL {
+            let say = |group: &str, word: &str| language.say(&format!("{group}-{word}"));
+            for state in words::State::ALL {
+                assert_eq!(say("state", state.as_str()), say("work", state.as_str()));
+            }
+            for state in RecipientState::ALL {
+                assert_eq!(say("copy", state.as_str()), say("removal", state.as_str()));
+            }
+            for state in takedown::State::ALL {
+                assert_ne!(say("step-to", state.as_str()), say("case", state.as_str()));
+            }
+        }
+    }
+
+    #[test]
+    fn identifiers_are_code_and_all_other_text_is_escaped() {
+        let shown = |text: &str| Marked::new(text).to_string();
+        assert_eq!(shown("nda: not-reviewed"), "nda: <code>not-reviewed</code>");
+        assert_eq!(shown("nda-check 1.0 (en)"), "<code>nda-check</code> 1.0 (en)");
+        for prose in ["", "a well-known café", "by e-mail", "US-CA", "2026-01-02"] {
+            assert_eq!(shown(prose), prose);
+        }
+        let hostile = "<b>a-b\"&";
+        assert_eq!(Marked::new(hostile).0.concat(), hostile);
+        assert_eq!(shown(hostile), "&#60;b&#62;<code>a-b</code>&#34;&#38;");
+        assert_eq!(Marked::sentence("it is empty").to_string(), "It is empty.");
+        assert_eq!(Marked::stated("Status", "uncleared").to_string(), "Not cleared");
+        assert_eq!(Marked::stated("Note", "uncleared").to_string(), "uncleared");
     }
 
     #[test]

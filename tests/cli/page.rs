@@ -227,7 +227,7 @@ fn packs_are_verified_from_disk_without_a_network() {
         .shows("The files themselves are not in the pack.");
     let redacted = export(&scene, &id, "public.zip", &["--redact-for", "public"]);
     let redacted = page.judge(&fs::read(redacted).unwrap()).verified();
-    redacted.shows("withheld: the pack was made for public");
+    redacted.shows("withheld because the pack was exported for public");
     page.pictures("redacted");
     let key = fs::read_to_string(&trust).unwrap();
     let key = key.split_whitespace().nth(1).unwrap();
@@ -280,7 +280,7 @@ fn a_file_is_held_against_its_opening() {
          for (const name of ['one.txt', 'two.txt']) dropped.items.add(new File([name], name));\
          document.dispatchEvent(new DragEvent('drop', { dataTransfer: dropped }));",
     );
-    page.said("two.txt").refused("one.txt and two.txt cannot be checked together");
+    page.said("two.txt").refused("one.txt and two.txt cannot be verified together");
 
     // As in releases, a receipt and the checkpoint beside it are a proof.
     page.load();

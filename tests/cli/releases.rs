@@ -111,7 +111,7 @@ fn misfits(path: &Path) -> String {
 fn require_card(directory: &Path) {
     let card = fs::read_to_string(directory.join("README.md")).unwrap();
     for row in [
-        "| submissions here | 2 |",
+        "| submissions in this copy | 2 |",
         "| 11-3071.00 Management | 2 | 42 |",
         "| 16 to 40 | 2 |",
         "| text and code | 4 | 72 |",

@@ -115,7 +115,7 @@ fn a_pack_says_by_when_it_existed_and_anybody_can_check_it_offline() {
     let custody = scene.run("cara", &["custody", &id, "--html", &drawn]).exits(DONE).json();
     assert_eq!(custody["events"][0]["time"]["existed_by"], by, "{custody}");
     let drawn = fs::read_to_string(drawn).unwrap();
-    assert!(drawn.contains(&format!("{by}, says the time-stamping authority CN=stamper")));
+    assert!(drawn.contains(&format!("{by}, according to the timestamp authority CN=stamper")));
 
     // What is stamped later is for later positions.
     let at = serde_json::from_slice::<Value>(&inside["pack.json"]).unwrap()["size"].to_string();

@@ -112,7 +112,7 @@ impl Document {
             self.sheets.draw(Some(part), Ink::Words { x: x + 8.0, y: y + 2.8, line });
             x += width + 24.0;
         }
-        let rest = "hollow: not shown to this reader; struck through: erased";
+        let rest = "hollow: withheld from this reader; struck through: erased";
         let line = Line::cut(&self.fonts, rest, FAINT, RIGHT - x);
         self.sheets.draw(Some(part), Ink::Words { x, y: y + 2.8, line });
         self.sheets.y += 18.0;
@@ -167,7 +167,7 @@ impl Document {
         let figure = self.sheets.part(Sheets::ROOT, Role::Figure(description(lanes, &rows)));
         self.joins(figure, &rows, ends, first, goes_on.then_some(bottom));
         self.marks(figure, lanes, &rows, first);
-        let summary = "Timeline: when, what and by whom".to_owned();
+        let summary = "Timeline: time, event and signer".to_owned();
         let table = self.sheets.part(Sheets::ROOT, Role::Table(summary));
         let within = self.sheets.part(table, Role::Head);
         let roles = [Role::ColumnHead, Role::ColumnHead, Role::ColumnHead];
@@ -284,7 +284,7 @@ fn description(lanes: &[((Shape, Color), &'static str)], rows: &[(Set, TrackRow)
     });
     let each: Vec<String> = each.collect();
     format!(
-        "Line of time with {} events from top to bottom, in lanes by who signed: {}.",
+        "Timeline of {} events from top to bottom, with one lane for each signer role: {}.",
         rows.len(),
         each.join("; ")
     )

@@ -90,7 +90,8 @@ pub fn standing(document: &mut Document, dossier: &Dossier, facts: &Facts) {
     let status = events.iter().rfind(|event| event.event == "status");
     let status = match status {
         Some(event) => {
-            let note = event.note.clone().unwrap_or_default();
+            let note = event.note.as_deref().unwrap_or_default();
+            let note = if note == "uncleared" { "not cleared" } else { note };
             let purposes = event.purpose.as_ref();
             let purposes = purposes.map(|it| format!(", for {it}")).unwrap_or_default();
             let (index, since) = (event.index, utc(event.logged_at));

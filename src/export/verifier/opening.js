@@ -119,7 +119,7 @@ async function committedBy(lists, { statement: bytes, payload: beside }) {
       continue;
     }
     const isSaid = sameBytes(await sha256(said), statement.digest);
-    require(isSaid, "the words attached to the statement are not those that it commits to");
+    require(isSaid, "the attached payload is not the one that the statement commits to");
     statement.payload = parsePayload(said, statement);
     const list = lists.find((it) => isCommittedTo(it, [statement]));
     if (list !== undefined) return { bytes: one, list, kind: statement.payload.kind };

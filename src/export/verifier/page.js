@@ -70,12 +70,12 @@ function eventItem(event, statement) {
   const gutter = svg("svg", attributes, eventMark(10, 10, event.payload));
   const said = { readable: "", withheld: say("event-withheld"), erased: say("event-erased") }[event.payload];
   const lines = [
-    html("h3", {}, event.event === "unreadable" ? say("event-unreadable") : event.event),
+    html("h3", {}, event.event === "unreadable" ? say("event-unreadable") : code(event.event)),
     html("p", { class: "meta" }, say("event-entry", { index: event.index }), " · ", times(event.logged_at)),
     html("p", {}, nameOfKey(statement)),
   ];
   if (said !== "") lines.push(html("p", { class: `state ${event.payload}` }, said));
-  if (event.note) lines.push(html("p", {}, event.note));
+  if (event.note) lines.push(html("p", {}, code(event.note)));
   if (event.purpose) lines.push(html("p", {}, say("event-purpose", { purpose: event.purpose })));
   if (event.authority) lines.push(html("p", {}, say("event-ground", { ground: event.authority })));
   const previous = event.previous ? say("event-follows", { leaf: event.previous.slice(0, 12) }) : say("event-first");

@@ -70,7 +70,7 @@ function checkSpeakers(statements, identity) {
   for (const statement of statements) {
     const { what, kid, index, payload, type } = statement;
     const change = history.before(kid, index);
-    require(!change?.ended, `${what} is signed by a key that ended at entry ${change?.index}`);
+    require(!change?.ended, `${what} is signed by a key that was revoked or rotated in entry ${change?.index}`);
     const bySpeaker = payload === null ? (type === SEALED_TYPE ? null : "service") : payload.speaker;
     const byService = kid === service;
     require(bySpeaker !== "service" || byService, `${what} says what only the service says, with another key`);
@@ -99,7 +99,7 @@ function checkHolder({ what, kid, index, payload }, spoken, history) {
   const first = history.firstKey(kid, index);
   if (payload.speaker === "reviewer") {
     const own = spoken.find((said) => history.firstKey(said.kid, said.index) === first);
-    require(own === undefined, `${what} is a review by whoever submitted the work`);
+    require(own === undefined, `${what} is a review by the contractor who submitted the work`);
   }
   if (payload.kind === "key-approval") {
     const lost = payload.body.lost;

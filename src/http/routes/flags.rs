@@ -75,6 +75,7 @@ impl From<Obstacles> for FlagsInfo {
             others: Vec::from_iter(it.others),
         };
         let corrected = corrected.iter().map(ToString::to_string).collect();
+        let refused_by = refused_by.into_iter().map(|(_id, says)| says).collect();
         Self { flags: raised.into_iter().map(info).collect(), corrected, refused_by }
     }
 }

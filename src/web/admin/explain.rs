@@ -28,8 +28,8 @@ use crate::{
 struct ExplainPage<'a> {
     f: &'a Frame,
     asked: &'a Asked,
-    /// What can be asked about: its word, and the same for people.
-    actions: Vec<(&'static str, String)>,
+    /// The actions that can be evaluated.
+    actions: Vec<&'static str>,
     answer: Option<ExplainAnswer>,
     /// What the rules say that decided, and those that would have allowed it.
     deciding: Vec<String>,
@@ -67,7 +67,7 @@ pub(super) async fn show(
             Err(problem) => (None, Some(to_mend(problem)?)),
         },
     };
-    let actions = Action::ALL.iter().map(|it| (it.as_str(), spaced(it.as_str()))).collect();
+    let actions = Action::ALL.iter().map(|it| it.as_str()).collect();
     let gists = |named: fn(&ExplainAnswer) -> &[String]| {
         answer.as_ref().map(|answer| gists(answer, named(answer))).unwrap_or_default()
     };
@@ -115,26 +115,16 @@ fn or(typed: &str, otherwise: &str) -> String {
     if typed.is_empty() { otherwise.to_owned() } else { typed.to_owned() }
 }
 
-/// `readContent` as people write it.
-fn spaced(word: &str) -> String {
-    let mut spaced = String::with_capacity(word.len() + 4);
-    for letter in word.chars() {
-        if letter.is_ascii_uppercase() {
-            spaced.push(' ');
-        }
-        spaced.push(letter.to_ascii_lowercase());
-    }
-    spaced
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::web::words::Language;
 
     #[test]
-    fn words_of_rules_are_read_as_people_write() {
-        assert_eq!(spaced("readContent"), "read content");
-        assert_eq!(spaced("listOwnSubmissions"), "list own submissions");
+    fn actions_have_names_and_empty_answers_have_defaults() {
+        let name = |action: &str| Language::English.find("action", action).unwrap();
+        assert_eq!(name("readContent"), "Read a submission’s content");
+        assert_eq!(name("listOwnSubmissions"), "List own submissions");
         assert_eq!((or(" a ", "b"), or(" ", "b")), ("a".into(), "b".into()));
     }
 }

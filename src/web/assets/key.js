@@ -26,7 +26,7 @@ async function post(path, { body, authorization } = {}) {
   const answer = await fetch(path, { method: "POST", headers, body }).catch(() => null);
   require(answer !== null, (signInPlace ?? joinPlace).dataset.offline);
   const said = await answer.json().catch(() => ({}));
-  if (!answer.ok) throw Object.assign(new Fault(said.detail ?? `${answer.status}`), { type: said.type });
+  if (!answer.ok) throw Object.assign(new Fault(problemText(said) ?? `${answer.status}`), { type: said.type });
   return said;
 }
 

@@ -72,3 +72,13 @@ function keepKey(key) {
 function keptKey(thumbprint) {
   return inStore("keys", "readonly", (keys) => keys.get(thumbprint));
 }
+
+/**
+ * A problem of the API in the language of the page, or its English detail if the page has no message for its type.
+ * @param {{type?: string, detail?: string} | null | undefined} problem
+ * @returns {string | undefined}
+ */
+function problemText(problem) {
+  const messages = JSON.parse(document.getElementById("locked")?.dataset.problems ?? "{}");
+  return messages[problem?.type?.split(":").pop() ?? ""] ?? problem?.detail;
+}

@@ -57,7 +57,7 @@ async function register(statement, { audience, receiptKey, offline }) {
   const answer = await fetch("/api/v1/statements", { method: "POST", headers, body: statement }).catch(() => null);
   require(answer !== null, offline);
   const said = await answer.json().catch(() => ({}));
-  if (!answer.ok) throw Object.assign(new Fault(said.detail ?? `${answer.status}`), { type: said.type });
+  if (!answer.ok) throw Object.assign(new Fault(problemText(said) ?? `${answer.status}`), { type: said.type });
   const parsed = await parseStatement(statement, "the statement");
   const key = await keyOf(hashOfBase64url(receiptKey), "the key of receipts");
   const place = await verifyReceipt(bytesOfBase64(said.receipt), parsed, key, audience);

@@ -11,12 +11,12 @@ pub(super) mod longer;
 pub(super) mod search;
 pub(super) mod step;
 
-use std::{collections::BTreeMap, fmt::Display, str::FromStr};
+use std::{any::Any, collections::BTreeMap, fmt::Display, str::FromStr};
 
 use askama::Template;
 use attestry_proof::{
     hash::Hash,
-    payload::{Official, OfficialBody, Payload, case::AnswerSays},
+    payload::{Official, OfficialBody, Payload, case::AnswerSays, text::ValueError},
     size::LeafIndex,
 };
 use axum::{
@@ -67,9 +67,23 @@ where
 }
 
 /// Reads what was typed in a field, or says what is wrong with it.
-pub(super) fn read<T: FromStr<Err: Display>>(field: &str, text: &str) -> Result<T, Problem> {
-    text.parse()
-        .map_err(|error| Problem::malformed(format!("{field}: {error}")).in_field(field, None))
+pub(super) fn read<T>(field: &str, text: &str) -> Result<T, Problem>
+where
+    T: FromStr<Err: Display + 'static>,
+{
+    text.parse::<T>().map_err(|error| {
+        let cause: &dyn Any = &error;
+        let message = match (cause.downcast_ref::<ValueError>(), field) {
+            _ if text.is_empty() => "mend-required",
+            (Some(ValueError::TooLong { .. }), _) => "mend-too-long",
+            (Some(ValueError::Untrimmed | ValueError::Unprintable), _) => "mend-characters",
+            (_, "evidence") => "fault-files",
+            (_, "submissions") => "mend-submissions",
+            (_, "arrived" | "wrote-on") => "fault-date",
+            _ => "mend-answer",
+        };
+        Problem::malformed(format!("{field}: {error}")).in_field(field, Some(message))
+    })
 }
 
 /// The id of a case or hold in an address.

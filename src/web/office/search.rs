@@ -196,7 +196,7 @@ pub(super) async fn whose(
         [key] => Ok(key),
         _ => {
             let numbers = keys.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-            let detail = format!("{who:?} has several keys; enter the number of one: {numbers}");
+            let detail = format!("{who:?} has several keys; enter one of these key IDs: {numbers}");
             Err(Problem::malformed(detail).in_field(field, None))
         }
     }

@@ -25,10 +25,12 @@ use crate::{
     service::cases::{CaseTold, NextStep},
     store::{ledger::KeyRecord, legal::ConcernedSubmission},
     web::{
+        fault::STEP_GONE,
         frame::{Frame, Kept},
         session::to_sign_in,
         sign,
         typed::{Typed, mend},
+        words::Time,
     },
 };
 
@@ -68,6 +70,8 @@ struct StepPage<'a> {
     must_prove: bool,
     evidence: &'a str,
     conditions: Vec<&'static str>,
+    /// When the waiting period ends, if the step has one.
+    earliest: Option<Time>,
     trouble: Option<Problem>,
 }
 
@@ -82,8 +86,7 @@ impl Asked {
         let told = app.service.case(key, id).await?;
         let steps = app.service.next_steps(key, id).await?;
         let step = steps.into_iter().find(|step| step.to.as_str() == to);
-        let step =
-            step.ok_or_else(|| Problem::not_found("this step cannot be taken from here any more"))?;
+        let step = step.ok_or_else(|| Problem::not_found(STEP_GONE))?;
         Ok(Self { told, step })
     }
 
@@ -96,6 +99,9 @@ impl Asked {
         let known = self.told.concerned.iter().flat_map(ConcernedSubmission::lines);
         let proofs = [Need::Evidence, Need::Acknowledgement, Need::CounterNotice];
         let writes = WRITTEN.iter().find(|(need, _)| self.needs(*need));
+        let running = self.told.clocks.iter().filter(|clock| clock.met.is_none());
+        let earliest = running.filter_map(|clock| clock.due_earliest).max();
+        let earliest = earliest.filter(|_| self.needs(Need::WaitingTimeOver));
         // A search adds lines; the form itself has all of them.
         let mut lines: Vec<String> =
             typed.all("concerned").flat_map(str::lines).map(str::to_owned).collect();
@@ -123,6 +129,7 @@ impl Asked {
                 .filter(|(need, _)| self.needs(*need))
                 .map(|(_, message)| *message)
                 .collect(),
+            earliest: earliest.map(|at| f.time(at.timestamp())),
             trouble: None,
         }
     }

@@ -10,11 +10,14 @@ let drafted = null;
 let drafts = 0;
 
 /**
- * @param {string[][]} lines labels and values
+ * @param {[string, string[]][]} lines labels and values; the parts of a value alternate between prose and code
  * @returns {HTMLElement[]}
  */
 function definitionsOf(lines) {
-  return lines.flatMap(([label, value]) => [element("dt", {}, label), element("dd", { dir: "auto" }, value)]);
+  return lines.flatMap(([label, value]) => {
+    const parts = value.map((part, index) => (index % 2 === 1 ? element("code", {}, part) : part));
+    return [element("dt", {}, label), element("dd", { dir: "auto" }, ...parts)];
+  });
 }
 
 // The texts that a statement names come before what it says.
@@ -23,10 +26,10 @@ function articleOf({ title: heading, subject, texts, lines, sha256: digest, byte
   Object.assign(article.dataset, { subject, sha256: digest, facts });
   article.querySelector("h2").textContent = heading;
   const text = article.querySelector("details");
-  for (const { name: set, content } of texts) {
+  for (const { name: set, title: called, content } of texts) {
     const shown = text.cloneNode(true);
     shown.open = NOTICES.includes(set);
-    shown.querySelector("summary span").textContent = set;
+    shown.querySelector("summary span").textContent = called;
     shown.querySelector("pre").textContent = content;
     typeset(shown.querySelector("pre"));
     text.before(shown);

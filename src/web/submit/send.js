@@ -94,7 +94,7 @@ async function sendLarge(digest, file, told) {
     } else if (answer !== null) {
       // The service will not have the file.
       const said = await answer.json().catch(() => ({}));
-      fail(said.detail ?? offline);
+      fail(problemText(said) ?? offline);
     }
     told((next ?? file.size) - offset);
     offset = next;

@@ -58,7 +58,7 @@ async function ask(path, { method = "POST", headers = {}, body, outcomes = [], a
     } else {
       const said = await answer?.json().catch(() => null);
       const told = { place: said?.place, type: said?.type, status: answer?.status, isForLater: isForLater(answer) };
-      const words = said?.detail ?? (told.status === TOO_LARGE ? form.dataset.tooLarge : offline);
+      const words = problemText(said) ?? (told.status === TOO_LARGE ? form.dataset.tooLarge : offline);
       throw Object.assign(new Fault(words), told);
     }
   }

@@ -92,7 +92,7 @@ fn terms_invitations_and_keys_are_looked_after() {
     site.shows("Members");
     browser.write("#days", "30");
     browser.click("form[action='/program/retention'] button");
-    browser.wait("return document.body.innerText.includes('Content is kept for 30 days.')");
+    browser.wait("return document.body.innerText.includes('Content is retained for 30 days.')");
 
     let link = scene.invite_person("pilot", "reviewer", "rick");
     site.go("/program");
@@ -242,7 +242,7 @@ fn rules_are_read_compared_and_asked() {
     assert_eq!(browser.run("return document.querySelectorAll('main img').length"), json!(0));
     site.is_sound("rules-changes");
     site.go("/rules/texts/effort");
-    site.shows("effort");
+    site.shows("Effort attestation");
     assert!(site.words().contains("+ ## 5. Breaks {#breaks}"), "{}", site.words());
     site.is_sound("rules-text");
     site.keeps_out(404, "/rules/changes/1");
@@ -353,7 +353,7 @@ fn set_terms(site: &Site, scene: &Scene) {
     browser.write("#text", " And name us.");
     site.press("main form button", "Individual data use agreement");
     browser.wait(
-        "return document.body.innerText.includes('2 is in force. It is for this user alone.')",
+        "return document.body.innerText.includes('2 is in force. It applies only to this consumer.')",
     );
     site.is_sound("program-agreement-own");
     let text_of = |name| scene.run(name, &["program", "agreement", "pilot"]).exits(DONE).json();

@@ -24,7 +24,7 @@ fn what_is_written_outlives_a_search() {
     let site = Site::of(&scene);
     let browser = &site.browser;
     site.sign_in(&format!("/cases/{case}/steps/triaged"), &scene.key("lena"));
-    site.shows("Triage");
+    site.shows("Start triage");
     site.fill_in("reason", "content-identified");
     site.fill_in("text", "It is their memo.");
     site.fill_in("evidence", "none");
@@ -42,13 +42,13 @@ fn what_is_written_outlives_a_search() {
     site.is_sound("search-in-case");
     site.keys("#words", &format!("nowhere{ENTER}"));
     says(&site, "No submissions found");
-    site.enter("button[value=triaged]", "Triage");
+    site.enter("button[value=triaged]", "Start triage");
     let typed = "return ['text', 'concerned'].map(id => document.getElementById(id).value)";
     assert_eq!(browser.run(typed), json!(["It is their memo.", id]));
 
     // What cannot be used is one key away.
     site.keys("main form button", ENTER);
-    says(&site, "Check this answer");
+    says(&site, "Enter one SHA-256 hash per line");
     site.refused(400, &format!("/cases/{case}/steps/triaged"));
     site.is_sound("office-step-faulty");
     site.keys("#mend", ENTER);

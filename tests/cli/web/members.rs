@@ -105,7 +105,7 @@ fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     let browser = &site.browser;
     let link = scene.invite_person("pilot", "contractor", "dora");
     open(&site, &link);
-    for word in ["An administrator of this", "pilot", "Contractor: hands in work"] {
+    for word in ["An administrator of this", "pilot", "Contractor: submits work"] {
         assert!(site.words().contains(word), "{word}: {}", site.words());
     }
     site.is_sound("enroll-invited");

@@ -25,6 +25,8 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_policy::{access::Action, takedown};
+use attestry_proof::payload::{StatementKind, flags::Flag};
 use serde_json::json;
 
 use crate::{browser::Browser, scene::Scene};
@@ -48,11 +50,43 @@ const WEIGH: &str = "
     const [came] = performance.getEntriesByType('navigation');
     if (document.querySelector('.shown') === null) return [came.encodedBodySize, files];
     return new Response(packed).blob().then(it => [it.size, files])";
+/// The visible text of the open page, without code, exact texts, files, and what the verifier quotes from a pack.
+const PROSE: &str = "
+    const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    const texts = [];
+    while (walker.nextNode()) {
+        const { parentElement: parent, data } = walker.currentNode;
+        const isQuoted = parent.closest('code, pre, textarea, .clause, .shown, #result') !== null;
+        if (!isQuoted && parent.checkVisibility()) texts.push(data);
+    }
+    return texts.join(' ')";
 /// Longest time until the browser complains.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 /// Title of the first page.
 const START: &str = "Verifiable provenance for AI work samples";
+
+/// The identifiers of the default policies and the wire format that are not also English words.
+fn identifiers() -> BTreeSet<String> {
+    let mut all = BTreeSet::from(["default-deny".to_owned()]);
+    let starts = ["@id(\"", "@missing(\"", "id = \"", "code = \"", "name = \""];
+    for file in ["access.cedar", "clearance.cedar", "takedown.toml"] {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("policies").join(file);
+        for line in fs::read_to_string(path).unwrap().lines() {
+            let rest = starts.iter().find_map(|start| line.trim_start().strip_prefix(*start));
+            all.extend(rest.and_then(|rest| rest.split('"').next()).map(str::to_owned));
+        }
+    }
+    all.extend(Action::ALL.iter().map(|it| it.as_str().to_owned()));
+    all.extend(takedown::State::ALL.iter().map(|it| it.as_str().to_owned()));
+    all.extend(takedown::Need::ALL.iter().map(|it| it.as_str().to_owned()));
+    all.extend(StatementKind::ALL.iter().map(|it| it.as_str().to_owned()));
+    all.extend(Flag::ALL.iter().map(|it| it.as_str().to_owned()));
+    let english = ["counter-notice", "own-work", "good-faith"];
+    all.retain(|it| it.contains(|it: char| it == '-' || it.is_uppercase()));
+    all.retain(|it| !english.contains(&it.as_str()));
+    all
+}
 
 /// A browser at a service.
 pub struct Site {
@@ -186,7 +220,17 @@ impl Site {
         self.pictures(name);
         pictures::compare(&self.browser, name);
         self.browser.show(1024, false);
+        self.shows_no_identifiers(name);
         self.is_quiet(name);
+    }
+
+    /// Rule IDs, actions and other wire values appear only as code.
+    #[track_caller]
+    fn shows_no_identifiers(&self, name: &str) {
+        let (prose, known) = (self.browser.text(PROSE), identifiers());
+        let words = prose.split(|it: char| !it.is_alphanumeric() && it != '-');
+        let shown: BTreeSet<&str> = words.filter(|word| known.contains(*word)).collect();
+        assert!(shown.is_empty(), "{name} shows {shown:?} as prose: {prose}");
     }
 
     #[track_caller]

@@ -79,7 +79,7 @@ fn more_time_is_taken_once(site: &Site, scene: &Scene) {
 fn nothing_typed_is_lost(site: &Site, scene: &Scene) {
     let browser = &site.browser;
     let is_there = || {
-        site.shows("Upheld");
+        site.shows("Uphold");
         let typed = "return [document.getElementById('text').value, document.querySelector('[name=reason]').checked]";
         assert_eq!(browser.run(typed), json!([HOSTILE, true]));
     };
@@ -93,7 +93,7 @@ fn nothing_typed_is_lost(site: &Site, scene: &Scene) {
         is_there();
     }
     site.press("main form button", "Review and sign");
-    site.press("#change", "Upheld");
+    site.press("#change", "Uphold");
     is_there();
     browser.click("main form button");
 }
@@ -110,14 +110,14 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     site.shows("Cases");
     site.press(&format!("tbody a[href='/cases/{case}']"), WITHDRAWAL);
     site.is_sound("office-case");
-    step(&site, "triaged", "Triage");
+    step(&site, "triaged", "Start triage");
     assert!(site.browser.text("return document.getElementById('concerned').value").contains(&id));
     site.is_sound("office-step");
     site.browser.click("main form button");
     site.is_sound("office-sign");
     sign(&site, WITHDRAWAL);
     // Somebody else is faster: what was written is still there.
-    step(&site, "quarantined", "Quarantined");
+    step(&site, "quarantined", "Quarantine content");
     site.browser.write("#text", HOSTILE);
     let faster = ["case", "step", &case, "quarantined", "--reason", "content-locked", "--yes"];
     scene.run("leo", &faster).exits(DONE);
@@ -126,22 +126,22 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     site.refused(404, &format!("/cases/{case}/steps/quarantined"));
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     site.is_sound("office-overtaken");
-    step(&site, "reviewing", "Under review");
+    step(&site, "reviewing", "Start review");
     site.browser.click("main form button");
     sign(&site, WITHDRAWAL);
-    step(&site, "upheld", "Upheld");
+    step(&site, "upheld", "Uphold");
     site.browser.write("#text", HOSTILE);
     nothing_typed_is_lost(&site, &scene);
     sign(&site, WITHDRAWAL);
     assert!(site.words().contains(HOSTILE), "{}", site.words());
 
     // Whoever decided cannot destroy alone, and what was typed stays.
-    step(&site, "remediating", "Erasing");
+    step(&site, "remediating", "Erase content");
     site.browser.write("#text", HOSTILE);
     site.browser.click("main form button");
     site.browser.wait("return document.querySelector('.summary') !== null");
     site.refused(409, &format!("/cases/{case}/steps/remediating"));
-    assert!(site.words().contains("second-officer"), "{}", site.words());
+    assert!(site.words().contains("A second legal officer must approve"), "{}", site.words());
     assert_eq!(site.browser.text("return document.getElementById('text').value"), HOSTILE);
     site.is_sound("office-step-refused");
     site.go(&format!("/cases/{case}"));
@@ -157,7 +157,7 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     another_language_leads_back(&site);
     sign(&site, WITHDRAWAL);
     assert!(site.words().contains("You have approved erasure."), "{}", site.words());
-    step(&site, "remediating", "Erasing");
+    step(&site, "remediating", "Erase content");
     site.browser.click("main form button");
     sign(&site, WITHDRAWAL);
     until("erased", || {
@@ -501,7 +501,7 @@ fn nothing_found_is_not_held(site: &Site) {
     site.browser.click("#covers-found");
     site.browser.write("#words", HOSTILE);
     site.browser.click("main form button");
-    let told = "document.querySelector('.summary')?.textContent.includes('nothing was found')";
+    let told = "document.querySelector('.summary')?.textContent.includes('No submissions match')";
     site.browser.wait(&format!("return {told} === true"));
     site.refused(400, "/holds/new");
     site.browser.click("#covers-submissions");

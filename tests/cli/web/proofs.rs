@@ -55,7 +55,7 @@ fn packs_and_statements_are_checked_in_the_page() {
     let said = judged(&site, Path::new(&pack), "verified");
     assert!(said.contains("The index is signed by the log’s service"), "{said}");
     for (file, said) in [
-        (scene.path("request/mail.txt"), "the same, byte for byte, as request/request/mail.txt"),
+        (scene.path("request/mail.txt"), "is identical to request/request/mail.txt"),
         (changed, "does not match any of these files"),
     ] {
         browser.choose("#own-file", &file);

@@ -66,8 +66,7 @@ fn a_release_is_taken_along_and_verified_and_its_use_is_stated() {
     accept(&site);
     site.press("a[href='/releases/1.0']", "Release 1.0");
     let words = site.words();
-    for word in ["2 submissions, for evaluation of models", "There are no recalls or suspensions."]
-    {
+    for word in ["2 submissions, for model evaluation", "There are no recalls or suspensions."] {
         assert!(words.contains(word), "{word}: {words}");
     }
     site.is_sound("release");
@@ -88,7 +87,7 @@ fn a_release_is_taken_along_and_verified_and_its_use_is_stated() {
     let none = "return document.body.innerText.includes('There is no run with this name')";
     site.browser.wait(none);
     assert_eq!(site.browser.text("return location.pathname + location.search"), "/lineage");
-    assert_eq!(site.browser.text("return document.title"), "Where work went – Attestry");
+    assert_eq!(site.browser.text("return document.title"), "Lineage – Attestry");
     site.go("/lineage");
     site.browser.write("#of", HOSTILE);
     site.browser.click("main .jump button");

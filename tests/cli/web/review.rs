@@ -175,7 +175,7 @@ fn what_changed_is_told_file_by_file(scene: &Scene, site: &Site, id: &str) {
     );
     let expected = [
         // Since the review, on each side.
-        ["request/letter.txt It was called request/mail.txt", "Renamed", "–"],
+        ["request/letter.txt Previously request/mail.txt", "Renamed", "–"],
         ["request/src/main.rs", "Added", "+1 −0"],
         ["work/src/main.rs", "Changed", "+3 −1"],
         // From one side to the other.

@@ -384,7 +384,7 @@ fn is_corrected(site: &Site, scene: &Scene, id: &str) {
     browser.wait(&format!("return document.querySelector(\"{take_back}\") !== null"));
     site.is_sound("submit-again");
     choose_files(site, scene, ("memo.txt", "A memo.\n"));
-    says(site, "Not the same as before: memo.txt");
+    says(site, "Changed: memo.txt");
     site.press("#files > a.button", "Scan for sensitive information");
     browser.click("#consent");
     browser.click("#search-here");
@@ -486,7 +486,7 @@ fn outlives_the_page(site: &Site, scene: &Scene, notebook: &str) {
     says(site, "Choose again: sums.ipynb");
     site.is_sound("submit-restored");
     choose_files(site, scene, ("sums.ipynb", "{}"));
-    says(site, "Not the same as before: sums.ipynb");
+    says(site, "Changed: sums.ipynb");
     assert_eq!(
         browser.run("return document.getElementById('consent').validity.valid"),
         json!(false)

@@ -26,6 +26,7 @@ step-conditions = Dieser Schritt setzt voraus, dass:
 step-second-officer = ein zweiter Rechtsbeauftragter ihn genehmigt hat
 step-no-hold = keiner der Inhalte unter Legal Hold steht
 step-waiting-time = die Wartefrist abgelaufen ist
+step-earliest = Die Wartefrist endet am
 step-recipients = jeder Empfänger die Löschung bestätigt hat oder eskaliert wurde
 step-reason = Grund
 step-question = Frage an den Antragsteller
@@ -251,3 +252,57 @@ certificate-counsel = Sie folgt Regeln der Vereinigten Staaten (Federal Rules of
 certificate-take = Beide Dokumente herunterladen
 certificate-take-hint = Bescheinigung und Prüfpaket beziehen sich auf denselben Checkpoint mit { $size } Einträgen. Bewahren Sie beide zusammen auf.
 certificate-go = Bescheinigung erstellen (PDF)
+
+# Case steps: the button, and what the step does
+
+step-to-received = Fall eröffnen
+step-does-received = Eröffnet den Fall und setzt die Fristen in Gang.
+step-to-acknowledged = Eingang bestätigen
+step-does-acknowledged = Vermerkt den Eingang der Meldung oder der angeforderten Angaben.
+step-to-needs-info = Angaben anfordern
+step-does-needs-info = Bittet den Antragsteller um fehlende Angaben.
+step-to-triaged = Vorprüfung beginnen
+step-does-triaged = Benennt die betroffenen Inhalte und den Rechtsgrund.
+step-to-quarantined = Inhalt in Quarantäne nehmen
+step-does-quarantined = Sperrt den Zugriff auf den Inhalt für die Dauer der Untersuchung.
+step-to-reviewing = Prüfung beginnen
+step-does-reviewing = Beginnt die Prüfung der Argumente beider Seiten.
+step-to-upheld = Stattgeben
+step-does-upheld = Entscheidet zugunsten des Antragstellers. Dieser Schritt löscht noch nichts.
+step-to-partly-upheld = Teilweise stattgeben
+step-does-partly-upheld = Entscheidet für einen Teil des Inhalts zugunsten des Antragstellers.
+step-to-rejected = Ablehnen
+step-does-rejected = Lehnt den Antrag ab. Der Antragsteller erhält Ihre Begründung.
+step-to-remediating = Inhalt löschen
+step-does-remediating = Löscht die betroffenen Inhalte endgültig. Das lässt sich nicht rückgängig machen.
+step-to-propagating = Sperren und Empfänger benachrichtigen
+step-does-propagating = Belässt den Inhalt in Quarantäne, statt ihn zu löschen, und benachrichtigt die Empfänger.
+step-to-countered = Gegendarstellung erfassen
+step-does-countered = Erfasst eine Gegendarstellung, die der Auftragnehmer anderweitig gesendet hat.
+step-to-restored = Inhalt wiederherstellen
+step-does-restored = Hebt die Quarantäne dieses Falls auf.
+step-to-reopened = Fall wiedereröffnen
+step-does-reopened = Eröffnet den Fall zur erneuten Prüfung und setzt die Fristen neu in Gang.
+step-to-closed = Fall abschließen
+step-does-closed = Vermerkt, dass alle erforderlichen Maßnahmen abgeschlossen sind.
+
+# Conditions of a step that are not met
+
+unmet = Dieser Schritt ist noch nicht möglich.
+unmet-reason-code = Wählen Sie einen Grund.
+unmet-ground = Der Fall hat keinen Rechtsgrund.
+unmet-notice = Die Meldung ist unvollständig. Fordern Sie die fehlenden Angaben beim Antragsteller an.
+unmet-acknowledgement = Ergänzen Sie den Hash der Eingangsbestätigung als Beleg.
+unmet-question = Geben Sie eine Frage an den Antragsteller ein.
+unmet-answer = Geben Sie die Antwort des Antragstellers ein.
+unmet-concerned = Benennen Sie die betroffenen Inhalte.
+unmet-locked = Die betroffenen Inhalte müssen zuerst in Quarantäne.
+unmet-evidence = Ergänzen Sie den Hash mindestens eines Belegs.
+unmet-statement-of-reasons = Geben Sie eine Begründung ein.
+unmet-second-officer = Ein zweiter Rechtsbeauftragter muss die Löschung genehmigen.
+unmet-no-hold = Der Inhalt steht unter Legal Hold. Dieser muss zuerst aufgehoben werden.
+unmet-waiting-time-over = Die Wartefrist ist noch nicht abgelaufen.
+unmet-erased = Die Löschung ist noch nicht abgeschlossen.
+unmet-content-kept = Der Inhalt wurde bereits gelöscht.
+unmet-recipients-settled = Einige Empfänger haben die Löschung nicht bestätigt. Warten Sie darauf oder eskalieren Sie sie auf der Fallseite.
+unmet-counter-notice = Geben Sie die Gegendarstellung ein und ergänzen Sie ihren Hash als Beleg.

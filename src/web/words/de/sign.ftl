@@ -34,3 +34,9 @@ reason-confidential-content = Die Arbeit enthält vertrauliche Informationen
 reason-personal-data = Die Arbeit enthält personenbezogene Daten
 reason-wrong-statement = Eine von mir signierte Erklärung ist falsch
 reason-other = Sonstiges
+
+# Clause texts that are not named after a statement
+
+clauses-waiver = Ausnahme
+clauses-e-sign = Hinweis zur elektronischen Signatur
+clauses-dtsa-notice = Hinweis zum Schutz von Hinweisgebern (DTSA)

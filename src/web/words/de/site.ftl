@@ -525,3 +525,84 @@ office-counter = Gegendarstellung
 office-files = SHA-256-Hashes von Dateien:
 office-concerned = Betroffene Inhalte
 office-alike = Mögliche Duplikate
+
+# Errors of the service, by problem type
+
+problem-malformed-request = Einige Angaben sind ungültig. Berichtigen Sie sie und versuchen Sie es erneut.
+problem-payload-schema = Einige Angaben fehlen oder widersprechen sich. Prüfen Sie sie und versuchen Sie es erneut.
+problem-too-large = Die Anfrage ist zu groß. Kürzen Sie den Text oder wählen Sie eine kleinere Datei.
+problem-forbidden = Dazu sind Sie nicht berechtigt. Wenden Sie sich an den Administrator Ihres Programms.
+problem-no-role = Ihr Schlüssel hat nicht die Rolle, die zum Signieren erforderlich ist.
+problem-not-yours = Diese Einreichung gehört zu einem anderen Schlüssel.
+problem-unknown-key = Dieser Schlüssel ist nicht registriert. Wählen Sie eine andere Schlüsseldatei oder bitten Sie um eine Einladung.
+problem-revoked-key = Dieser Schlüssel wurde widerrufen. Verwenden Sie den Ersatzschlüssel oder bitten Sie um eine neue Einladung.
+problem-has-key = Diese Person hat bereits einen aktiven Schlüssel im Programm. Ersetzen Sie stattdessen diesen Schlüssel.
+problem-last-admin = Das ist der einzige Administratorschlüssel. Registrieren Sie vor dem Widerruf einen weiteren Administrator.
+problem-withdrawn = Diese Einreichung wurde widerrufen. Beginnen Sie eine neue Einreichung.
+problem-locked = Diese Einreichung ist in Quarantäne und kann nicht geändert werden.
+problem-erased = Dieser Inhalt ist gelöscht oder wird gerade gelöscht.
+problem-on-hold = Die Arbeit steht unter Legal Hold. Ein Rechtsbeauftragter muss ihn zuerst aufheben.
+problem-case-step = Das ist in diesem Stadium des Falls nicht möglich.
+problem-case-moved-on = Der Status des Falls hat sich geändert. Laden Sie den Fall neu und wählen Sie den nächsten Schritt.
+problem-concerned-list = Die Liste der betroffenen Inhalte ist ungültig. Berichtigen Sie sie und versuchen Sie es erneut.
+problem-notice-repeated = Eine identische Meldung ist bereits eingegangen. Nutzen Sie den Link, den Sie erhalten haben, oder ergänzen Sie neue Angaben.
+problem-too-many-answers = Dieser Fall nimmt keine weiteren Antworten an. Wenden Sie sich direkt an die Rechtsbeauftragten.
+problem-review-outdated = Die Einreichung hat sich inzwischen geändert. Laden Sie sie neu und prüfen Sie sie erneut.
+problem-text-superseded = Der Klauseltext wurde aktualisiert. Laden Sie die Seite neu und lesen Sie die neue Fassung.
+problem-purpose-missing = Geben Sie den Zweck Ihres Zugriffs an, bevor Sie diese Akte öffnen.
+problem-version-taken = Ein anderes Release hat bereits diese Version. Wählen Sie eine andere.
+problem-nothing-to-release = Keine passende Einreichung ist für diesen Zweck freigegeben und frei von Legal Holds und offenen Fällen.
+problem-agreement-not-accepted = Nehmen Sie die Datennutzungsvereinbarung an, bevor Sie ein Release herunterladen.
+problem-link-expired = Dieser Link ist abgelaufen. Bitten Sie den Absender um einen neuen.
+problem-stale = Gleichzeitig wurde eine andere Änderung vorgenommen. Laden Sie die Seite neu und versuchen Sie es erneut.
+problem-busy = Der Dienst ist ausgelastet. Versuchen Sie es gleich noch einmal.
+denied = Für diese Aktion sind Sie nicht berechtigt: { $action }.
+mend-required = Füllen Sie dieses Feld aus.
+mend-too-long = Dieser Text ist zu lang. Kürzen Sie ihn.
+mend-characters = Entfernen Sie unsichtbare Zeichen sowie Leerzeichen am Anfang und Ende.
+mend-submissions = Geben Sie pro Zeile eine gültige Einreichungs-ID ein.
+mend-excerpt = Geben Sie für die Suche in Dateiinhalten mindestens 12 Buchstaben oder Ziffern ein.
+mend-search-empty = Geben Sie einen Suchbegriff mit mindestens zwei Buchstaben, einen Datei-Hash, eine Wortfolge, ein Datum oder einen Status ein.
+mend-search-dates = Das Anfangsdatum darf nicht nach dem Enddatum liegen.
+mend-search-program = Geben Sie ein Programm an. Eine Suche ohne Suchbegriffe oder Datei-Hash umfasst nur ein Programm.
+mend-hold-empty = Keine Einreichung passt, daher gibt es nichts, was unter Legal Hold gestellt werden kann.
+mend-hold-many = Für einen Legal Hold passen zu viele Einreichungen. Grenzen Sie die Suche ein oder wählen Sie einen Auftragnehmer, ein Release oder das ganze Programm.
+mend-received = Prüfen Sie das Eingangsdatum. Es liegt in der Zukunft oder zu weit zurück.
+mend-party = Sie sind an diesem Fall beteiligt, daher muss ein anderer Rechtsbeauftragter handeln.
+
+# Why a submission is not cleared
+
+uncleared-request-manifest = Ein aktuelles Manifest des Auftrags ist erforderlich.
+uncleared-deliverable-manifest = Ein aktuelles Manifest des Arbeitsergebnisses ist erforderlich.
+uncleared-own-work = Eine aktuelle Erklärung zur Urheberschaft ist erforderlich.
+uncleared-nda-check = Eine aktuelle NDA-Prüfung ist erforderlich.
+uncleared-redaction-check = Eine aktuelle Schwärzungsprüfung ist erforderlich.
+uncleared-task-authority = Eine aktuelle Erklärung zum Auftrag ist erforderlich.
+uncleared-effort = Eine aktuelle Erklärung zum Aufwand ist erforderlich.
+uncleared-consent = Der Auftragnehmer hat in diesen Zweck nicht eingewilligt.
+uncleared-withdrawn = Der Auftragnehmer hat die Einwilligung widerrufen.
+uncleared-refused-clause = Eine Klausel wurde mit „Nein“ beantwortet. Die Antwort muss berichtigt werden.
+uncleared-declared-risk = Das angegebene Restrisiko übersteigt das Maximum des Programms. Schwärzen Sie die Dateien und reichen Sie erneut ein.
+uncleared-scan = Die Dateien wurden noch nicht gescannt.
+uncleared-risk = Der Scan hat sensible Informationen gefunden, die das maximale Restrisiko des Programms übersteigen. Schwärzen Sie die Dateien und reichen Sie erneut ein.
+uncleared-review = Die aktuellen Erklärungen wurden noch nicht geprüft.
+uncleared-independent-review = Prüfer und Auftragnehmer müssen verschiedene Personen sein.
+uncleared-acceptance = Kein Prüfer hat die Einreichung angenommen.
+uncleared-hold = Die Einreichung steht unter Legal Hold.
+uncleared-open-case = Zur Einreichung ist ein Fall offen.
+uncleared-flag = Ein Warnhinweis erfordert eine Berichtigung durch den Auftragnehmer oder eine Ausnahme durch einen Rechtsbeauftragten.
+uncleared-clearance-policy = Keine Regel der Freigaberichtlinie des Programms erlaubt diese Nutzung.
+uncleared-evaluation = Eine Regel der Freigaberichtlinie konnte nicht ausgewertet werden. Wenden Sie sich an den Betreiber.
+uncleared-other = Eine weitere Voraussetzung der Freigaberichtlinie ist nicht erfüllt.
+
+# Events in a chain of custody
+
+event-risk = Restrisiko: { $risk }
+decided-training = Training
+decided-evaluation = Evaluierung
+decided-redistribution = Weitergabe
+verdict-accepted = Angenommen
+verdict-sent-back = Zurückgeschickt
+act-view = Angesehen
+act-download = Heruntergeladen
+act-export = Exportiert

@@ -26,6 +26,7 @@ step-conditions = This step requires that:
 step-second-officer = a second legal officer has approved it
 step-no-hold = none of the content is under legal hold
 step-waiting-time = the waiting period has ended
+step-earliest = The waiting period ends on
 step-recipients = every recipient has confirmed deletion or been escalated
 step-reason = Reason
 step-question = Question for the claimant
@@ -251,3 +252,57 @@ certificate-counsel = The certificate follows Rule 902 of the US Federal Rules o
 certificate-take = Download both documents
 certificate-take-hint = The certificate and the audit pack refer to the same checkpoint of { $size } entries. Keep them together.
 certificate-go = Create certificate (PDF)
+
+# Case steps: the button, and what the step does
+
+step-to-received = Open case
+step-does-received = Opens the case and starts its deadlines.
+step-to-acknowledged = Acknowledge receipt
+step-does-acknowledged = Records that the notice, or the requested information, has been received.
+step-to-needs-info = Request information
+step-does-needs-info = Asks the claimant for missing information.
+step-to-triaged = Start triage
+step-does-triaged = Identifies the affected content and the legal ground.
+step-to-quarantined = Quarantine content
+step-does-quarantined = Restricts access to the content while the case is investigated.
+step-to-reviewing = Start review
+step-does-reviewing = Starts the review of both parties’ arguments.
+step-to-upheld = Uphold
+step-does-upheld = Decides in favor of the claimant. This step does not erase anything.
+step-to-partly-upheld = Uphold in part
+step-does-partly-upheld = Decides in favor of the claimant for part of the content.
+step-to-rejected = Reject
+step-does-rejected = Rejects the claim. The claimant receives your reasons.
+step-to-remediating = Erase content
+step-does-remediating = Permanently erases the affected content. You cannot undo this.
+step-to-propagating = Restrict and notify recipients
+step-does-propagating = Keeps the content quarantined instead of erasing it, and notifies its recipients.
+step-to-countered = Record counter-notice
+step-does-countered = Records a counter-notice that the contractor sent by other means.
+step-to-restored = Restore content
+step-does-restored = Lifts this case’s quarantine of the content.
+step-to-reopened = Reopen case
+step-does-reopened = Reopens the case for another review and restarts its deadlines.
+step-to-closed = Close case
+step-does-closed = Records that all required actions are complete.
+
+# Conditions of a step that are not met
+
+unmet = You cannot take this step yet.
+unmet-reason-code = Select a reason.
+unmet-ground = The case has no legal ground.
+unmet-notice = The notice is incomplete. Request the missing information from the claimant.
+unmet-acknowledgement = Add the hash of the acknowledgment as a supporting document.
+unmet-question = Enter a question for the claimant.
+unmet-answer = Enter the claimant’s response.
+unmet-concerned = Identify the affected content.
+unmet-locked = The affected content must be quarantined first.
+unmet-evidence = Add the hash of at least one supporting document.
+unmet-statement-of-reasons = Enter a statement of reasons.
+unmet-second-officer = A second legal officer must approve the erasure.
+unmet-no-hold = The content is under legal hold. The hold must be released first.
+unmet-waiting-time-over = The waiting period has not ended.
+unmet-erased = The erasure is not complete yet.
+unmet-content-kept = The content has already been erased.
+unmet-recipients-settled = Some recipients have not confirmed deletion. Wait for them, or escalate them on the case page.
+unmet-counter-notice = Enter the counter-notice and add its hash as a supporting document.

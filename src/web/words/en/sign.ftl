@@ -34,3 +34,9 @@ reason-confidential-content = The work contains confidential information
 reason-personal-data = The work contains personal data
 reason-wrong-statement = An attestation that I signed is incorrect
 reason-other = Other
+
+# Clause texts that are not named after a statement
+
+clauses-waiver = Waiver
+clauses-e-sign = Electronic signature disclosure
+clauses-dtsa-notice = Whistleblower immunity notice (DTSA)

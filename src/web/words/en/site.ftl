@@ -525,3 +525,84 @@ office-counter = Counter-notice
 office-files = SHA-256 hashes of files:
 office-concerned = Affected content
 office-alike = Possible duplicate cases
+
+# Errors of the service, by problem type
+
+problem-malformed-request = Some of the information is not valid. Correct it and try again.
+problem-payload-schema = Some of the information is missing or inconsistent. Check your answers and try again.
+problem-too-large = The request is too large. Shorten the text or choose a smaller file.
+problem-forbidden = You do not have permission to do this. Contact your program’s administrator.
+problem-no-role = Your key does not have the role that is required to sign this.
+problem-not-yours = This submission belongs to another key.
+problem-unknown-key = This key is not enrolled. Choose another key file, or ask for an invitation.
+problem-revoked-key = This key has been revoked. Use its replacement, or ask for a new invitation.
+problem-has-key = This person already has an active key in the program. Replace that key instead.
+problem-last-admin = This is the only administrator key. Enroll another administrator before you revoke it.
+problem-withdrawn = This submission has been withdrawn. Start a new submission.
+problem-locked = This submission is quarantined and cannot be changed.
+problem-erased = This content has been erased or is being erased.
+problem-on-hold = The work is on legal hold. A legal officer must release the hold first.
+problem-case-step = This is not possible at this stage of the case.
+problem-case-moved-on = The status of the case has changed. Reload the case and choose the next step.
+problem-concerned-list = The list of affected content is not valid. Correct it and try again.
+problem-notice-repeated = We have already received an identical notice. Use the link that you were given, or add new information.
+problem-too-many-answers = This case cannot accept more responses. Contact the legal officers directly.
+problem-review-outdated = The submission has changed since you opened it. Reload it and review it again.
+problem-text-superseded = The clause text has been updated. Reload the page and read the new version.
+problem-purpose-missing = State the purpose of your access before you open this record.
+problem-version-taken = A different release already has this version. Choose another version.
+problem-nothing-to-release = No matching submission is cleared for this purpose and free of legal holds and open cases.
+problem-agreement-not-accepted = Accept the data use agreement before you download a release.
+problem-link-expired = This link has expired. Ask its sender for a new one.
+problem-stale = Another change was made at the same time. Reload the page and try again.
+problem-busy = The service is busy. Try again in a moment.
+denied = You do not have permission for this action: { $action }.
+mend-required = Complete this field.
+mend-too-long = This text is too long. Shorten it.
+mend-characters = Remove invisible characters, and any spaces at the start or end.
+mend-submissions = Enter one valid submission ID per line.
+mend-excerpt = Enter at least 12 letters or digits to search file contents.
+mend-search-empty = Enter a keyword of at least two letters, a file hash, a phrase, a date or a status.
+mend-search-dates = The start date must not be after the end date.
+mend-search-program = Enter a program. A search without keywords or a file hash covers one program.
+mend-hold-empty = No submissions match, so there is nothing to place on legal hold.
+mend-hold-many = Too many submissions match for one legal hold. Narrow the search, or choose a contractor, a release or the whole program.
+mend-received = Check the date received. It is in the future or too far in the past.
+mend-party = You are a party to this case, so another legal officer must act on it.
+
+# Why a submission is not cleared
+
+uncleared-request-manifest = A current task request manifest is required.
+uncleared-deliverable-manifest = A current deliverable manifest is required.
+uncleared-own-work = A current own-work attestation is required.
+uncleared-nda-check = A current NDA check is required.
+uncleared-redaction-check = A current redaction check is required.
+uncleared-task-authority = A current task authority attestation is required.
+uncleared-effort = A current effort attestation is required.
+uncleared-consent = The contractor has not consented to this purpose.
+uncleared-withdrawn = The contractor has withdrawn consent.
+uncleared-refused-clause = A clause was answered “No”. The answer must be corrected.
+uncleared-declared-risk = The declared residual risk exceeds the program’s maximum. Redact the files and resubmit.
+uncleared-scan = The files have not been scanned yet.
+uncleared-risk = The scan found sensitive information that exceeds the program’s maximum residual risk. Redact the files and resubmit.
+uncleared-review = The current attestations have not been reviewed yet.
+uncleared-independent-review = The reviewer must be a different person from the contractor.
+uncleared-acceptance = No reviewer has accepted the submission.
+uncleared-hold = The submission is on legal hold.
+uncleared-open-case = A takedown case about the submission is open.
+uncleared-flag = A flag must be corrected by the contractor or waived by a legal officer.
+uncleared-clearance-policy = No rule of the program’s clearance policy permits this use.
+uncleared-evaluation = A rule of the clearance policy could not be evaluated. Contact the operator.
+uncleared-other = Another requirement of the clearance policy is not met.
+
+# Events in a chain of custody
+
+event-risk = residual risk: { $risk }
+decided-training = Training
+decided-evaluation = Evaluation
+decided-redistribution = Redistribution
+verdict-accepted = Accepted
+verdict-sent-back = Sent back
+act-view = Viewed
+act-download = Downloaded
+act-export = Exported

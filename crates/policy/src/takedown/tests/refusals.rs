@@ -115,10 +115,14 @@ fn fields_are_asked_for_with_a_text_and_chosen_from_a_list() {
     let erasure = "id = \"erasure-ground\"";
     let error = changed_below(erasure, "title", "choices = []\ntitle").map(|_| ()).unwrap_err();
     assert!(matches!(error, RulesError::Toml { .. }), "{error}");
-    let listed = "asks = \"Type your full name. It stands for your signature.\"";
+    let listed = "asks = \"Type your full name as your electronic signature.\"";
     let chosen = format!("{listed}\nchoices = [{{ id = \"x\", means = \"y\" }}]");
     assert!(matches!(changed(listed, &chosen), Err(RulesError::Choices { .. })));
-    let untitled = SHIPPED.replacen("[[field]]\nid = \"submission\"\ntitle = \"Submission number\"\nasks = \"If you have one.\"\n", "", 1);
+    let untitled = SHIPPED.replacen(
+        "[[field]]\nid = \"submission\"\ntitle = \"Submission ID\"\nasks = \"If known.\"\n",
+        "",
+        1,
+    );
     let error = Rules::parse(&untitled).map(|_| ()).unwrap_err();
     assert!(matches!(error, RulesError::FieldUntitled { .. }), "{error}");
 }
