@@ -9,49 +9,55 @@ use std::{
     time::Duration,
 };
 
-use attestry_proof::size::TreeSize;
-use tokio::task::JoinHandle;
-
-use crate::{
-    assets,
-    clock::{Clock, SystemClock},
-    config::{DEFAULT_ORIGIN, Identity, Listen, Storage},
-    disk::Disk,
-    entropy::{Entropy, OsEntropy},
-    http::{
-        self, AppState, EntriesAccess,
-        limits::Limits,
-        oidc::{Oidc, OidcSetupError, settings::SettingsError},
-        server::{ListenError, Listener},
-    },
-    keys::{LogSigners, file::KeyFileError},
-    log::{
-        Open, OpenError,
-        guard::{self, FileGuard, Guard as _, GuardError, lock_directory},
-    },
+use attestry_connectors::{
     mail::{Courier, MailSetupError, settings::MailSettingsError},
     ocr,
     raster::{OfficeError, OfficeProgram, PageDrawer},
-    service::{
-        Service, ServiceError, enroll::Invited, genesis, outbox::keep_sending, policies::Policies,
-        scan::keep_scanning, search::keep_finding, status::keep_up, timestamps::keep_stamping,
-        webhooks::keep_calling, witnesses::keep_cosigning,
-    },
-    store::{
-        files::Files,
-        keyring::KeyringError,
-        ledger::{Ledger, StoreError},
-        sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
-    },
     timestamp::{Authority, settings::TimestampSettingsError},
-    vault::{FileKek, KekError, KeysError, Vault, VaultParts, local_objects, remove_unfinished},
-    web,
     webhook::Caller,
     witness::{Witness, settings::WitnessSettingsError},
 };
+use attestry_http::{
+    self as http, AppState, EntriesAccess,
+    limits::Limits,
+    oidc::{Oidc, OidcSetupError, settings::SettingsError},
+    server::{ListenError, Listener},
+};
+use attestry_log::{
+    Open, OpenError,
+    guard::{self, FileGuard, Guard as _, GuardError, lock_directory},
+};
+use attestry_platform::{
+    clock::{Clock, SystemClock},
+    disk::Disk,
+    entropy::{Entropy, OsEntropy},
+    keys::{LogSigners, file::KeyFileError},
+};
+use attestry_proof::size::TreeSize;
+use attestry_service::{
+    Service, ServiceError,
+    identity::enroll::Invited,
+    jobs::{Job, Runner, Tick},
+    kernel::{genesis, policies::Policies},
+};
+use attestry_store::{
+    files::Files,
+    keyring::KeyringError,
+    ledger::{Ledger, StoreError},
+    sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
+};
+use attestry_vault::{
+    FileKek, KekError, KeysError, Vault, VaultParts, local_objects, remove_unfinished,
+};
+use attestry_web as web;
 
-/// Time that rounds have to end once the service closes.
-const ROUNDS_END_WITHIN: Duration = Duration::from_secs(10);
+use crate::{
+    assets,
+    config::{DEFAULT_ORIGIN, Identity, Listen, Storage},
+};
+
+/// Time that running jobs have to finish once the service closes.
+const JOBS_END_WITHIN: Duration = Duration::from_secs(10);
 
 /// Why the service does not start.
 #[derive(Debug, thiserror::Error)]
@@ -172,8 +178,18 @@ pub async fn start(
     identity: Identity,
     listen: &Listen,
 ) -> Result<Listening, StartError> {
+    start_with_tick(storage, identity, listen, Tick::default()).await
+}
+
+/// As [`start`], with the tick that drives background jobs.
+pub(crate) async fn start_with_tick(
+    storage: &Storage,
+    identity: Identity,
+    listen: &Listen,
+    tick: Tick,
+) -> Result<Listening, StartError> {
     let listener = bind(listen).await?;
-    Application::open(storage, identity).await?.on(listener, listen)
+    Application::open_with_tick(storage, identity, tick).await?.on(listener, listen)
 }
 
 async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
@@ -193,8 +209,7 @@ pub struct Application {
     ledger: Arc<SqliteLedger>,
     keyring: Arc<SqliteKeyring>,
     identity: Identity,
-    /// What the service does by itself.
-    rounds: Vec<JoinHandle<()>>,
+    jobs: Runner,
     /// Held so that no second process uses the data directory.
     _lock: std::fs::File,
 }
@@ -205,6 +220,18 @@ impl Application {
     /// # Errors
     /// See [`StartError`].
     pub async fn open(storage: &Storage, identity: Identity) -> Result<Self, StartError> {
+        Self::open_with_tick(storage, identity, Tick::default()).await
+    }
+
+    /// As [`Application::open`], with the tick that drives background jobs.
+    ///
+    /// # Errors
+    /// See [`StartError`].
+    pub async fn open_with_tick(
+        storage: &Storage,
+        identity: Identity,
+        tick: Tick,
+    ) -> Result<Self, StartError> {
         refuse_lost_ledger(storage, identity.origin.as_deref())?;
         make_private(&storage.data)?;
         let lock = lock_directory(&storage.data)?;
@@ -213,7 +240,8 @@ impl Application {
         let office =
             office.map(|program| OfficeProgram::open(program, &storage.data)).transpose()?;
         let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await?);
-        let opened = Self::open_on(storage, identity, &ledger, (policies, office), lock).await;
+        let opened =
+            Self::open_on(storage, identity, &ledger, (policies, office), lock, tick).await;
         if opened.is_err() {
             // Closing removes the write-ahead log, which would mask a ledger that is copied here afterwards.
             ledger.close().await;
@@ -227,6 +255,7 @@ impl Application {
         ledger: &Arc<SqliteLedger>,
         (policies, office): (Arc<Policies>, Option<OfficeProgram>),
         lock: std::fs::File,
+        tick: Tick,
     ) -> Result<Self, StartError> {
         let ledger = Arc::clone(ledger);
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
@@ -262,8 +291,8 @@ impl Application {
         let service = service.with_picture_reader(ocr::engine()).with_disk(Disk::of(&storage.data));
         let service = service.with_page_drawer(PageDrawer::of_this_program());
         let service = Arc::new(service.with_office_program(office));
-        let rounds = Vec::new();
-        Self { service, ledger, keyring, identity, rounds, _lock: lock }.prepared().await
+        let jobs = Runner::new(tick);
+        Self { service, ledger, keyring, identity, jobs, _lock: lock }.prepared().await
     }
 
     /// Does what comes before anything is served; if it cannot be done, closes every file, so that the
@@ -273,10 +302,10 @@ impl Application {
             self.close().await;
             return Err(error.into());
         }
-        self.rounds.push(tokio::spawn(keep_up(Arc::downgrade(&self.service))));
-        self.rounds.push(tokio::spawn(keep_finding(Arc::downgrade(&self.service))));
+        self.jobs.start(&self.service, Job::catch_up());
+        self.jobs.start(&self.service, Job::index());
         if self.identity.scan {
-            self.rounds.push(tokio::spawn(keep_scanning(Arc::downgrade(&self.service))));
+            self.jobs.start(&self.service, Job::scan());
         }
         Ok(self)
     }
@@ -302,20 +331,18 @@ impl Application {
             None => listener.base_url().into(),
         };
         let courier = listen.mail.clone().map(Courier::new).transpose()?;
-        self.rounds.push(tokio::spawn(keep_sending(Arc::downgrade(&self.service), courier)));
+        self.jobs.start(&self.service, Job::mail(courier));
         let caller = Caller::new(listen.webhooks).map_err(StartError::Webhooks)?;
-        self.rounds.push(tokio::spawn(keep_calling(Arc::downgrade(&self.service), caller)));
+        self.jobs.start(&self.service, Job::webhooks(caller));
         let metrics = http::metrics::install()?;
         if let Some(settings) = listen.timestamp.clone() {
             let authority = Authority::new(settings).map_err(StartError::Timestamp)?;
-            let stamping = keep_stamping(Arc::downgrade(&self.service), authority);
-            self.rounds.push(tokio::spawn(stamping));
+            self.jobs.start(&self.service, Job::timestamps(authority));
         }
         if let Some(settings) = listen.witnesses.clone() {
             let witnesses = Witness::all(settings).map_err(StartError::Witnesses)?;
             for witness in self.service.with_witnesses(witnesses) {
-                let cosigning = keep_cosigning(Arc::downgrade(&self.service), Arc::clone(witness));
-                self.rounds.push(tokio::spawn(cosigning));
+                self.jobs.start(&self.service, Job::cosign(Arc::clone(witness)));
             }
         }
         let oidc =
@@ -339,25 +366,14 @@ impl Application {
 
     /// Finishes what is queued and closes every file.
     pub async fn close(self) {
-        let Self { service, ledger, keyring, rounds, .. } = self;
-        end(&service, rounds).await;
+        let Self { service, ledger, keyring, jobs, .. } = self;
+        service.end_rounds();
+        jobs.join_within(JOBS_END_WITHIN).await;
         if let Ok(service) = Arc::try_unwrap(service) {
             service.close().await;
         }
         keyring.close().await;
         ledger.close().await;
-    }
-}
-
-/// Lets what the service does by itself come to its end; what takes too long is cut off, as a crash would.
-async fn end(service: &Service, rounds: Vec<JoinHandle<()>>) {
-    service.end_rounds();
-    let deadline = tokio::time::Instant::now() + ROUNDS_END_WITHIN;
-    for mut round in rounds {
-        if tokio::time::timeout_at(deadline, &mut round).await.is_err() {
-            round.abort();
-            let _ended = round.await;
-        }
     }
 }
 
@@ -408,7 +424,10 @@ impl Listening {
     pub async fn first_invitation(&self) -> Result<Option<(Invited, String)>, StartError> {
         let invited = self.service().invite_first_admin().await?;
         Ok(invited.map(|invited| {
-            let link = http::routes::keys::enrolment_link(&self.base_url, &invited.code);
+            let link = attestry_http::routes::identity::keys::enrolment_link(
+                &self.base_url,
+                &invited.code,
+            );
             (invited, link)
         }))
     }

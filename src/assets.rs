@@ -1,10 +1,6 @@
 //! Files built into the program, so that one binary is enough.
 
-use std::{
-    io,
-    path::{Path, PathBuf},
-};
-
+pub use attestry_platform::disk::{NamedFile, read_folder};
 use rust_embed::RustEmbed;
 
 /// The policies and clause texts in `policies/`.
@@ -15,12 +11,10 @@ struct Policies;
 /// The sample submissions in `docs/samples/`.
 #[derive(RustEmbed)]
 #[folder = "docs/samples/"]
-#[exclude = "*.py"]
+#[exclude = "make.py"]
+#[exclude = "maker/*"]
 #[exclude = "*.pyc"]
 struct Samples;
-
-/// A file by its path with `/` between names, and its bytes.
-pub type NamedFile = (String, Vec<u8>);
 
 /// The built-in policies, sorted by path.
 #[must_use]
@@ -42,26 +36,19 @@ fn files<E: RustEmbed>() -> Vec<NamedFile> {
     files
 }
 
-/// The files below a folder, sorted by path.
-///
-/// # Errors
-/// Whatever the system reports, or a name that is not UTF-8.
-pub fn read_folder(folder: &Path) -> io::Result<Vec<NamedFile>> {
-    let mut files = Vec::new();
-    for entry in walkdir::WalkDir::new(folder) {
-        let entry = entry?;
-        if entry.file_type().is_file() {
-            files.push((relative(folder, entry.path())?, std::fs::read(entry.path())?));
-        }
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_file_of_a_sample_is_embedded_and_the_generator_is_not() {
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/samples");
+        let mut on_disk = super::read_folder(folder.as_ref()).unwrap();
+        on_disk.retain(|(path, _)| {
+            path != "make.py" && !path.starts_with("maker/") && !path.ends_with(".pyc")
+        });
+        let names =
+            |files: Vec<super::NamedFile>| Vec::from_iter(files.into_iter().map(|(path, _)| path));
+        let embedded = names(super::samples());
+        assert!(embedded.contains(&"05-rate-limiter/deliverable/sluice/bucket.py".to_owned()));
+        assert_eq!(embedded, names(on_disk));
     }
-    files.sort_by(|left, right| left.0.cmp(&right.0));
-    Ok(files)
-}
-
-fn relative(folder: &Path, path: &Path) -> io::Result<String> {
-    let below: PathBuf = path.strip_prefix(folder).map_err(io::Error::other)?.into();
-    let names: Option<Vec<&str>> = below.iter().map(|name| name.to_str()).collect();
-    names
-        .map(|names| names.join("/"))
-        .ok_or_else(|| io::Error::other(format!("{below:?} is not UTF-8")))
 }

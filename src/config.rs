@@ -2,13 +2,11 @@
 
 use std::{net::SocketAddr, path::PathBuf};
 
-use crate::{
-    http::{EntriesAccess, oidc::settings::OidcSettings, server::TlsFiles},
-    mail::settings::MailSettings,
-    timestamp::settings::TimestampSettings,
-    webhook::Reach,
+use attestry_connectors::{
+    mail::settings::MailSettings, timestamp::settings::TimestampSettings, webhook::Reach,
     witness::settings::WitnessSettings,
 };
+use attestry_http::{EntriesAccess, oidc::settings::OidcSettings, server::TlsFiles};
 
 /// Where things are kept.
 #[derive(Clone, Debug)]

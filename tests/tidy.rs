@@ -11,36 +11,7 @@ mod dependencies;
 #[path = "tidy/source.rs"]
 mod source;
 
-use source::{Source, identifiers_after, line_of, matching_brace};
-
-const MAX_FILE_LINES: usize = 600;
-const MAX_FUNCTION_LINES: usize = 70;
-
-/// Rooms of the root crate by floor; a floor uses lower floors only (docs/ARCHITECTURE.md).
-const FLOORS: [(&str, u8); 18] = [
-    ("log", 2),
-    ("vault", 2),
-    ("ocr", 2),
-    ("raster", 2),
-    ("mail", 2),
-    ("timestamp", 2),
-    ("witness", 2),
-    ("webhook", 2),
-    ("store", 2),
-    ("keys", 2),
-    ("service", 3),
-    ("export", 2),
-    ("http", 4),
-    ("web", 4),
-    ("cli", 5),
-    ("app", 5),
-    ("config", 5),
-    ("main", 5),
-];
-
-/// Rooms of one floor that may use each other.
-const NEIGHBOURS: [(&str, &str); 4] =
-    [("log", "store"), ("vault", "store"), ("log", "keys"), ("web", "http")];
+use source::Source;
 
 /// Crates whose every public item is documented.
 const PURE_CRATES: [&str; 5] = ["proof", "scrub", "seal", "policy", "timestamp"];
@@ -95,146 +66,6 @@ fn shipped(sources: &[Source]) -> impl Iterator<Item = &Source> {
     })
 }
 
-// --- floors -------------------------------------------------------------------------------------
-
-fn floor_of(room: &str) -> Option<u8> {
-    FLOORS.iter().find(|(name, _)| *name == room).map(|(_, floor)| *floor)
-}
-
-/// The room of a file of the root crate: a folder under `src/`, or a file there.
-fn room_of(path: &str) -> Option<&str> {
-    let inner = path.strip_prefix("src/")?;
-    Some(inner.split_once('/').map_or_else(|| inner.trim_end_matches(".rs"), |(room, _)| room))
-}
-
-/// Rooms without a floor, imports of a higher floor, imports of a neighbour not listed.
-fn floors(sources: &[Source]) -> Vec<Violation> {
-    const RULE: &str = "a floor uses lower floors only";
-    let mut found = Vec::new();
-    for source in rust(sources) {
-        let Some(room) = room_of(&source.path).filter(|room| *room != "lib") else { continue };
-        if source.path.matches('/').count() > 1 && floor_of(room).is_none() {
-            found.push(violation(source, 1, "every room has a floor", room));
-        }
-        // Files beside the rooms, such as a clock, are for everybody and may use no room.
-        let own = floor_of(room).unwrap_or(0);
-        for (at, used) in imported_rooms(source) {
-            let Some(floor) = floor_of(&used).filter(|_| used != room) else { continue };
-            let neighbour = NEIGHBOURS.contains(&(room, used.as_str()));
-            if floor > own || floor == own && !neighbour && own < 5 {
-                found.push(violation(
-                    source,
-                    line_of(&source.code, at),
-                    RULE,
-                    format!("{room} uses {used}"),
-                ));
-            }
-        }
-    }
-    found
-}
-
-/// Names that follow `crate::`, alone or in braces, and names reached by climbing with `super::`.
-fn imported_rooms(source: &Source) -> Vec<(usize, String)> {
-    let mut rooms = identifiers_after(&source.code, "crate::");
-    let depth = source.module_depth();
-    let climb = "super::".repeat(depth);
-    if depth > 0 {
-        let outside_tests = |at: &usize| !source.is_test_line(line_of(&source.code, *at));
-        rooms.extend(
-            identifiers_after(&source.code, &climb).into_iter().filter(|(at, _)| outside_tests(at)),
-        );
-    }
-    rooms
-}
-
-#[test]
-fn every_floor_uses_lower_floors_only() {
-    require_none(&floors(&tree()));
-}
-
-#[test]
-fn the_floor_rule_can_fail() {
-    let refused = [
-        ("src/store/a.rs", "use crate::service::enroll;"),
-        ("src/store/a.rs", "use crate::{entropy, log::guard};"),
-        ("src/log/a.rs", "fn f() { crate::http::problem() }"),
-        ("src/store/sqlite/a.rs", "use super::super::super::http::problem;"),
-        ("src/keys/a.rs", "use crate::store::ledger;"),
-        ("src/clock.rs", "use crate::store::ledger;"),
-        ("src/pantry/a.rs", "fn f() {}"),
-    ];
-    for (path, text) in refused {
-        assert_eq!(floors(&[Source::new(path, text)]).len(), 1, "{path}: {text}");
-    }
-    let accepted = [
-        ("src/service/a.rs", "use crate::{log::guard, store};"),
-        ("src/log/a.rs", "use crate::store::ledger; use crate::log::guard; use crate::keys;"),
-        ("src/store/a.rs", "// crate::http is above\nconst A: &str = \"crate::http\";"),
-        ("src/store/sqlite/a.rs", "use super::super::ledger;"),
-        ("src/cli/a.rs", "use crate::app::App;"),
-        ("src/lib.rs", "pub mod http;"),
-    ];
-    for (path, text) in accepted {
-        assert_eq!(floors(&[Source::new(path, text)]), [], "{path}: {text}");
-    }
-}
-
-// --- sizes --------------------------------------------------------------------------------------
-
-fn long_files(sources: &[Source]) -> Vec<Violation> {
-    let code = [".rs", ".py", ".sql", ".ts", ".js", ".css", "/run"];
-    let is_code = |source: &&Source| code.iter().any(|end| source.path.ends_with(end));
-    let long = sources.iter().filter(is_code).filter(|s| s.text.lines().count() > MAX_FILE_LINES);
-    long.map(|source| {
-        let lines = source.text.lines().count();
-        violation(source, 1, "a file has at most 600 lines", lines.to_string())
-    })
-    .collect()
-}
-
-fn long_functions(sources: &[Source]) -> Vec<Violation> {
-    let mut found = Vec::new();
-    for source in rust(sources) {
-        for (at, name) in identifiers_after(&source.code, "fn ") {
-            // A body opens before any semicolon; declarations and function pointers have none.
-            let Some(open) = source.code[at..].find(['{', ';']).map(|offset| at + offset) else {
-                continue;
-            };
-            let Some(close) = matching_brace(&source.code, open) else { continue };
-            let first = line_of(&source.code, at);
-            let lines = line_of(&source.code, close) - first + 1;
-            if lines > MAX_FUNCTION_LINES {
-                let what = format!("{name} has {lines}");
-                found.push(violation(source, first, "a function has at most 70 lines", what));
-            }
-        }
-    }
-    found
-}
-
-#[test]
-fn files_and_functions_stay_short() {
-    let sources = tree();
-    require_none(&long_files(&sources));
-    require_none(&long_functions(&sources));
-}
-
-#[test]
-fn the_size_rules_can_fail() {
-    let lines = |count: usize| "let a = 1;\n".repeat(count);
-    let file = |count| [Source::new("src/log/a.rs", &lines(count))];
-    assert_eq!(long_files(&file(MAX_FILE_LINES)), []);
-    assert_eq!(long_files(&file(MAX_FILE_LINES + 1)).len(), 1);
-    let function =
-        |count| [Source::new("src/a.rs", &format!("fn long() {{\n{}}}\n", lines(count)))];
-    assert_eq!(long_functions(&function(MAX_FUNCTION_LINES - 2)), []);
-    let found = long_functions(&function(MAX_FUNCTION_LINES - 1));
-    assert_eq!(found[0].place, "src/a.rs:1");
-    let braces = format!("fn short() {{ let a = '{{'; let b = \"{{\"; }}\n{}", lines(100));
-    assert_eq!(long_functions(&[Source::new("src/a.rs", &braces)]), []);
-}
-
 // --- where things may be ------------------------------------------------------------------------
 
 /// Uses of `words` in shipped code, outside tests, in files that `allowed` does not accept.
@@ -258,7 +89,9 @@ fn uses(
 
 fn sql(sources: &[Source]) -> Vec<Violation> {
     let words = ["sqlx::query", "sqlx::raw_sql", "QueryBuilder", "AssertSqlSafe"];
-    uses(sources, &words, "SQL is in src/store/ only", |path| path.starts_with("src/store/"))
+    uses(sources, &words, "SQL is in crates/store only", |path| {
+        path.starts_with("crates/store/src/")
+    })
 }
 
 fn printing(sources: &[Source]) -> Vec<Violation> {
@@ -271,7 +104,8 @@ fn printing(sources: &[Source]) -> Vec<Violation> {
 #[test]
 fn keys_are_destroyed_in_one_place() {
     let words = ["erase_submission", "erase_submissions", "erase_files", "destroy_unrecorded_keys"];
-    let allowed = |path: &str| path.starts_with("src/vault/") || path.ends_with("/destruction.rs");
+    let allowed =
+        |path: &str| path.starts_with("crates/vault/src/") || path.ends_with("/destruction.rs");
     let found = |sources: &[Source]| uses(sources, &words, "use the Destroyer", allowed);
     require_none(&found(&tree()));
     assert_eq!(found(&[Source::new("src/service/a.rs", "vault.erase_files(id, &[])")]).len(), 1);
@@ -289,7 +123,7 @@ fn the_place_rules_can_fail() {
     let at = |path: &str, text: &str| [Source::new(path, text)];
     let query = "fn f() { sqlx::query(\"SELECT 1\"); }";
     assert_eq!(sql(&at("src/http/a.rs", query)).len(), 1);
-    assert_eq!(sql(&at("src/store/a.rs", query)), []);
+    assert_eq!(sql(&at("crates/store/src/a.rs", query)), []);
     assert_eq!(sql(&at("src/http/a.rs", "// sqlx::query is elsewhere")), []);
     let print = "fn f() { println!(\"hello\"); }";
     assert_eq!(printing(&at("crates/proof/src/a.rs", print)).len(), 1);

@@ -5,29 +5,29 @@ use std::{
     sync::Arc,
 };
 
-use attestry_proof::cose::SignedStatement;
-use object_store::{ObjectStore, memory::InMemory};
-
-use crate::{
-    config::Storage,
+use attestry_log::{
+    fsck::{Findings, extent},
+    guard::{FileGuard, Guard as _, GuardError, lock_directory},
+};
+use attestry_platform::{
     entropy::OsEntropy,
     keys::{Signer as _, file},
-    log::{
-        fsck::{Findings, extent},
-        guard::{FileGuard, Guard as _, GuardError, lock_directory},
-    },
-    service::fsck::{Checked, LogKeys, Progress, Subject, check},
-    store::{
-        audit::{KeyringAudit as _, LedgerAudit as _, Place},
-        ledger::{Head, StoreError},
-        sqlite::{
-            audit::{AuditError, SqliteKeyringAudit, SqliteLedgerAudit},
-            files::SqliteFiles,
-            keyring::SqliteKeyring,
-        },
-    },
-    vault::{FileKek, Vault, VaultParts, local_objects},
 };
+use attestry_proof::cose::SignedStatement;
+use attestry_service::audit::fsck::{Checked, LogKeys, Progress, Subject, check};
+use attestry_store::{
+    audit::{KeyringAudit as _, LedgerAudit as _, Place},
+    ledger::{Head, StoreError},
+    sqlite::{
+        audit::{AuditError, SqliteKeyringAudit, SqliteLedgerAudit},
+        files::SqliteFiles,
+        keyring::SqliteKeyring,
+    },
+};
+use attestry_vault::{FileKek, Vault, VaultParts, local_objects};
+use object_store::{ObjectStore, memory::InMemory};
+
+use crate::config::Storage;
 
 /// Entries that may tell the log's name, should the first be damaged.
 const ORIGIN_ENTRIES: i64 = 16;

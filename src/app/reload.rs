@@ -3,12 +3,10 @@
 use std::sync::{Arc, Weak};
 
 use attestry_proof::hash::Hash;
+use attestry_service::{Service, ServiceError};
 
 use super::{Listening, StartError, load_policies};
-use crate::{
-    config::Identity,
-    service::{Service, ServiceError},
-};
+use crate::config::Identity;
 
 /// Reads the folder of policies that the service was started with again. It does not keep the
 /// service alive.

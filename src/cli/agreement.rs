@@ -7,27 +7,25 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_api::releases::agreements::AgreementInfo;
+use attestry_client::write;
 use attestry_proof::{
     hash::Hash,
-    key::Thumbprint,
     payload::{
         agreement::AgreementAccepted,
         fields::{Digest, SubmissionId},
         text::is_shown_as_written,
     },
 };
-use reqwest::Method;
 
 use super::{
     block_on,
-    client::{Client, write},
     key_changes::thumbprint,
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
     takedown::{read, state},
 };
-use crate::http::routes::agreements::{AgreementInfo, AgreementRequest, AgreementSet};
 
 /// Which program, and what has to be accepted there.
 #[derive(clap::Args)]
@@ -164,34 +162,4 @@ pub(super) fn accepted(agreement: &AgreementInfo) -> Result<AgreementAccepted, F
         version: agreement.version,
         text: Digest(Hash::of(agreement.text.as_bytes())),
     })
-}
-
-impl Client {
-    /// What this key, or another `recipient`, accepts in a program.
-    ///
-    /// # Errors
-    /// A [`Failure`] if it is nothing, or this key may not see it.
-    pub async fn agreement(
-        &self,
-        program: &str,
-        recipient: Option<Thumbprint>,
-    ) -> Result<AgreementInfo, Failure> {
-        let whose = recipient.map(|key| format!("?recipient={key}")).unwrap_or_default();
-        self.get_signed(&format!("/api/v1/programs/{program}/agreement{whose}")).await
-    }
-
-    /// Sets what all consumers accept, or one.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not, or the text cannot be one.
-    pub async fn set_agreement(
-        &self,
-        program: &str,
-        recipient: Option<Thumbprint>,
-        text: Option<String>,
-    ) -> Result<AgreementSet, Failure> {
-        let path = format!("/api/v1/programs/{program}/agreement");
-        let recipient = recipient.map(|key| key.to_string());
-        self.send_json(Method::PUT, &path, &AgreementRequest { text, recipient }).await
-    }
 }

@@ -9,7 +9,7 @@ use toml::{
 };
 
 use super::output::Failure;
-pub use crate::service::interview::Answers;
+pub use attestry_service::registration::interview::Answers;
 
 /// Most bytes of an answers file.
 pub const MAX_ANSWERS_BYTES: usize = 1 << 20;

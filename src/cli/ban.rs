@@ -2,22 +2,19 @@
 
 use std::{path::Path, process::ExitCode};
 
+use attestry_api::clearance::flags::{BannedAnswer, BannedQuestion, LiftRequest, Lifted};
+use attestry_client::Client;
+use attestry_http::routes::clearance::flags::{FILES_ASKED_MAX, ban_message};
 use attestry_proof::{hash::Hash, manifest::FileRecord};
+use attestry_service::intake::common::is_common;
 use reqwest::Method;
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
 use super::{
     block_on,
-    client::Client,
     output::{Failure, Output},
     pin::Caller,
-};
-use crate::{
-    http::routes::flags::{
-        BannedAnswer, BannedQuestion, FILES_ASKED_MAX, LiftRequest, Lifted, ban_message,
-    },
-    service::duplicates::is_common,
 };
 
 /// Banned files that a refusal names.

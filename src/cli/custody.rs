@@ -2,26 +2,24 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
+use attestry_api::{
+    intake::submissions::{CustodyInfo, SubmissionInfo},
+    transparency::timestamps::TimeStampInfo,
+};
+use attestry_client::write;
+use attestry_export::{TimeBound, page::custody_page, timeline::timeline_file};
 use attestry_proof::{
     cose::Subject,
     custody::{CustodyEvent, CustodyRecord, to_csv},
     payload::StatementKind,
 };
+use attestry_service::kernel::own_ids::is_own_id;
 use uuid::Uuid;
 
 use super::{
     block_on,
-    client::write,
     output::{Failure, Output},
     pin::Caller,
-};
-use crate::{
-    export::{TimeBound, page::custody_page, timeline::timeline_file},
-    http::routes::{
-        submissions::{CustodyInfo, SubmissionInfo},
-        timestamps::TimeStampInfo,
-    },
-    service::own_ids::is_own_id,
 };
 
 /// About what.
@@ -129,7 +127,7 @@ fn matter(events: &[CustodyInfo]) -> &'static str {
 
 /// The chain as a record.
 fn recorded(subject: Uuid, events: &[CustodyInfo]) -> CustodyRecord {
-    let events: Vec<CustodyEvent> = events.iter().map(CustodyInfo::event).collect();
+    let events: Vec<CustodyEvent> = events.iter().map(event).collect();
     let size = events.last().map_or(0, |event| event.index + 1);
     CustodyRecord::new(Subject::Submission(subject).uri(), size, events)
 }
@@ -163,10 +161,8 @@ fn time_bounds(events: &[CustodyInfo]) -> Vec<TimeBound> {
     bounds
 }
 
-impl CustodyInfo {
-    /// The event of a chain. What is not shown is still called by its kind.
-    fn event(&self) -> CustodyEvent {
-        let event = self.kind.clone().unwrap_or_else(|| self.record.event.clone());
-        CustodyEvent { event, ..self.record.clone() }
-    }
+/// The event of a chain. What is not shown is still called by its kind.
+fn event(info: &CustodyInfo) -> CustodyEvent {
+    let event = info.kind.clone().unwrap_or_else(|| info.record.event.clone());
+    CustodyEvent { event, ..info.record.clone() }
 }

@@ -1,13 +1,14 @@
 //! `attestry draw-page`: a page of the PDF file at standard input as PNG, or the sizes of all its pages.
-//! The service asks this of itself (`src/raster/`); it is no command for people.
+//! The service asks this of itself (`crates/connectors/src/raster/`); it is no command for people.
 
 use std::{
     io::{Read as _, Write as _, stdin, stdout},
     process::ExitCode,
 };
 
+use attestry_connectors::raster::{answer, confine};
+
 use super::output::Failure;
-use crate::raster::{answer, confine};
 
 #[derive(clap::Args)]
 pub struct Arguments {

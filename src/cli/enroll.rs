@@ -2,15 +2,16 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
+use attestry_api::identity::keys::{EnrollAnswer, PersonRequest};
+use attestry_client::Client;
+
 use super::{
     block_on,
-    client::Client,
     output::{Failure, Output},
     passphrase::Unlocking,
     pin::{Caller, Pin, path_beside},
     trust::fingerprint,
 };
-use crate::http::routes::keys::{EnrollAnswer, PersonRequest};
 
 /// Which key to enrol, and with what.
 #[derive(clap::Args)]

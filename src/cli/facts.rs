@@ -1,5 +1,6 @@
 //! What consumers get of a contractor's attestations: shown before signing, and signed with each of them.
 
+use attestry_platform::keys::Signer;
 use attestry_proof::{
     cose::{Attachments, SignedStatement},
     payload::Payload,
@@ -7,7 +8,6 @@ use attestry_proof::{
 };
 
 use super::output::Failure;
-use crate::keys::Signer;
 
 const HEADING: &str = "what consumers receive";
 const EXPLANATION: &str = "\

@@ -2,6 +2,9 @@
 
 use std::{collections::BTreeSet, process::ExitCode};
 
+use attestry_api::clearance::flags::{DuplicateInfo, FlagsInfo};
+use attestry_client::Client;
+use attestry_platform::entropy::{OsEntropy, random_bytes};
 use attestry_proof::{
     cose::Subject,
     payload::{
@@ -17,7 +20,6 @@ use uuid::Uuid;
 
 use super::{
     block_on,
-    client::Client,
     newest::newest_about,
     office::Signing,
     output::{Failure, Output},
@@ -25,10 +27,6 @@ use super::{
     register::say,
     submit,
     takedown::case::plain,
-};
-use crate::{
-    entropy::{OsEntropy, random_bytes},
-    http::routes::flags::{DuplicateInfo, FlagsInfo},
 };
 
 /// Which flags to waive.
@@ -182,13 +180,5 @@ pub(super) fn tell_duplicates(duplicates: &[DuplicateInfo], output: &Output) {
             "  Erasure keeps duplicates out of releases. Erase them in a case too, or unblock \
              them with `attestry waive`.",
         );
-    }
-}
-
-impl Client {
-    /// The flags on a submission.
-    pub(super) async fn flags(&self, id: Uuid) -> Result<FlagsInfo, Failure> {
-        let purpose = self.stated_purpose('?');
-        self.get_signed(&format!("/api/v1/submissions/{id}/flags{purpose}")).await
     }
 }

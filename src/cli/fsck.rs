@@ -4,6 +4,12 @@
 
 use std::{io::IsTerminal as _, path::PathBuf, process::ExitCode};
 
+use attestry_log::fsck::Finding;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    disk::{Disk, LastCheck},
+};
+use attestry_service::audit::fsck::Progress;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
@@ -13,11 +19,7 @@ use super::{
 };
 use crate::{
     app::fsck::{Report, fsck},
-    clock::{Clock as _, SystemClock},
     config::Storage,
-    disk::{Disk, LastCheck},
-    log::fsck::Finding,
-    service::fsck::Progress,
 };
 
 /// What to check.

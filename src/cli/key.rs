@@ -6,20 +6,19 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_client::write;
+use attestry_platform::{
+    entropy::OsEntropy,
+    keys::{LocalSigner, Signer as _, file},
+};
 use attestry_proof::key::Thumbprint;
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 
 use super::{
-    block_on,
-    client::write,
-    key_changes,
+    block_on, key_changes,
     output::{Failure, Output},
     passphrase::{self, Unlocking},
     pin::{Caller, path_beside},
-};
-use crate::{
-    entropy::OsEntropy,
-    keys::{LocalSigner, Signer as _, file},
 };
 
 /// What to do with a key.

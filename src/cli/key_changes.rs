@@ -2,6 +2,12 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
+use attestry_client::Client;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    entropy::{OsEntropy, random_bytes},
+    keys::Signer as _,
+};
 use attestry_proof::{
     cose::Subject,
     key::Thumbprint,
@@ -13,28 +19,15 @@ use attestry_proof::{
         text::{Line, Name},
     },
 };
-use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use reqwest::Method;
 
 use super::{
     block_on,
-    client::Client,
     office::Signing,
     output::{Failure, Output},
     passphrase::{Unlocking, read_next},
     pin::{Caller, Pin, path_beside},
     register::say,
     submit,
-};
-use crate::{
-    clock::{Clock as _, SystemClock},
-    entropy::{OsEntropy, random_bytes},
-    http::routes::{
-        key_changes::{ReplaceRequest, RotateRequest},
-        keys::EnrollAnswer,
-    },
-    keys::{LocalSigner, Signer as _},
-    service::rotate::possession_message,
 };
 
 /// The key that takes over.
@@ -203,32 +196,4 @@ pub(super) fn thumbprint(text: &str) -> Result<Thumbprint, Failure> {
     Thumbprint::from_base64url(text).ok_or_else(|| {
         Failure::usage("a key ID has 43 characters; print it with: attestry key show")
     })
-}
-
-impl Client {
-    /// Replaces this client's key by another one.
-    ///
-    /// # Errors
-    /// A [`Failure`] if the service refuses.
-    pub async fn rotate(&self, new: &LocalSigner, reason: &str) -> Result<EnrollAnswer, Failure> {
-        let (from, key) = (self.signer()?.public_key().thumbprint(), new.public_key());
-        let message = possession_message(self.origin(), from, key.thumbprint());
-        let signature = new.sign(&message).map_err(Failure::usage)?;
-        let request = RotateRequest {
-            public_key: URL_SAFE_NO_PAD.encode(key.as_bytes()),
-            possession: URL_SAFE_NO_PAD.encode(signature),
-            reason: reason.to_owned(),
-        };
-        self.send_json(Method::POST, &format!("/api/v1/keys/{from}/rotation"), &request).await
-    }
-
-    /// Lets this client's key take the place of a lost one.
-    ///
-    /// # Errors
-    /// A [`Failure`] unless two officers approved.
-    pub async fn replace(&self, lost: Thumbprint) -> Result<EnrollAnswer, Failure> {
-        let public_key = URL_SAFE_NO_PAD.encode(self.signer()?.public_key().as_bytes());
-        let path = format!("/api/v1/keys/{lost}/replacement");
-        self.send_json(Method::POST, &path, &ReplaceRequest { public_key }).await
-    }
 }

@@ -2,19 +2,16 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
+use attestry_api::releases::uses::{LineageInfo, ReleaseLineage, ReleaseName, UseInfo};
+use attestry_client::{Client, write};
+use attestry_export::lineage::{Lineage, Place, TITLES, lineage_file};
 use uuid::Uuid;
 
 use super::{
     block_on,
-    client::{Client, write},
     output::{Failure, Output},
     pin::Caller,
     takedown::case::plain,
-};
-use crate::{
-    export::lineage::{Lineage, Place, TITLES, lineage_file},
-    http::routes::uses::{LineageInfo, ReleaseLineage, ReleaseName, UseInfo},
-    service::uses::USES_MAX,
 };
 
 /// Submissions shown of each release.
@@ -47,7 +44,7 @@ pub(super) struct Touched {
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let drawn = match (&arguments.run, arguments.submission) {
         (Some(run), _) => {
-            let found = block_on(async { arguments.caller.connect().await?.run(run).await })?;
+            let found = block_on(async { used_by(&arguments.caller.connect().await?, run).await })?;
             tell_run(run, &found, output);
             output.json(&serde_json::json!({ "run": run, "uses": found }));
             Drawn::run(&found)
@@ -65,53 +62,6 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         write(file, lineage_file(&drawn, TITLES).as_bytes())?;
     }
     Ok(ExitCode::SUCCESS)
-}
-
-impl Client {
-    /// Where a submission went, with every run.
-    ///
-    /// # Errors
-    /// A [`Failure`] if there is none, or it is not for this key.
-    pub async fn lineage(&self, submission: Uuid) -> Result<LineageInfo, Failure> {
-        let path = format!("/api/v1/submissions/{submission}/lineage");
-        let mut found: LineageInfo = self.get_signed(&path).await?;
-        let mut last = found.uses.last().map(|used| used.index);
-        // Most pieces of work have one page of them.
-        while let Some(before) = last.filter(|_| found.uses.len() >= USES_MAX as usize) {
-            let older: LineageInfo = self.get_signed(&format!("{path}?before={before}")).await?;
-            // A service that goes back, or in a circle, is not followed.
-            last = older.uses.last().map(|used| used.index).filter(|index| *index < before);
-            found.uses.extend(older.uses.into_iter().filter(|used| used.index < before));
-        }
-        Ok(found)
-    }
-
-    /// What a run used.
-    ///
-    /// # Errors
-    /// A [`Failure`] if nobody stated such a run, or it is not for this key.
-    async fn run(&self, run: &str) -> Result<Vec<Touched>, Failure> {
-        let mut touched = Vec::new();
-        for used in self.uses(run).await? {
-            let mut submissions = used.only.clone().unwrap_or_default();
-            if used.only.is_none() {
-                let release = self.release(&used.release.program, &used.release.version).await?;
-                let listed = self.release_members(&release, |line| {
-                    let member = attestry_proof::release::Member::parse_line(line);
-                    submissions.push(member.map_err(Failure::service)?.submission);
-                    Ok(())
-                });
-                listed.await?;
-            }
-            touched.push(Touched { used, submissions });
-        }
-        match touched.is_empty() {
-            true => Err(Failure::refused(format!(
-                "the run {run:?} is not recorded, or you do not have access to it"
-            ))),
-            false => Ok(touched),
-        }
-    }
 }
 
 /// A submission with its releases and runs, in lines.
@@ -228,5 +178,32 @@ impl Drawn {
             places.push(Place { label: id.to_string(), detail: "submission".into() });
             places.len() - 1
         })
+    }
+}
+
+/// What a run used.
+///
+/// # Errors
+/// A [`Failure`] if nobody stated such a run, or it is not for this key.
+async fn used_by(client: &Client, run: &str) -> Result<Vec<Touched>, Failure> {
+    let mut touched = Vec::new();
+    for used in client.uses(run).await? {
+        let mut submissions = used.only.clone().unwrap_or_default();
+        if used.only.is_none() {
+            let release = client.release(&used.release.program, &used.release.version).await?;
+            let listed = client.release_members(&release, |line| {
+                let member = attestry_proof::release::Member::parse_line(line);
+                submissions.push(member.map_err(Failure::service)?.submission);
+                Ok(())
+            });
+            listed.await?;
+        }
+        touched.push(Touched { used, submissions });
+    }
+    match touched.is_empty() {
+        true => Err(Failure::refused(format!(
+            "the run {run:?} is not recorded, or you do not have access to it"
+        ))),
+        false => Ok(touched),
     }
 }

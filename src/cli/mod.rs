@@ -7,7 +7,6 @@ mod agreement;
 pub mod answers;
 mod ban;
 mod bench;
-pub mod client;
 mod custody;
 mod demo;
 mod draw;
@@ -42,7 +41,9 @@ mod uses;
 mod verify;
 mod webhook;
 mod withdraw;
-mod witnessed;
+
+/// The client of the HTTP API.
+pub use attestry_client as client;
 
 use std::process::ExitCode;
 

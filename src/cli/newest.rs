@@ -1,10 +1,12 @@
 //! What a submission's contractor stated last, as the service tells it.
 
+use attestry_api::intake::submissions::CustodyInfo;
+use attestry_client::Client;
 use attestry_proof::{hash::Hash, manifest::Role, payload::StatementKind};
+use attestry_service::registration::interview::earlier::Newest;
 use uuid::Uuid;
 
-use super::{client::Client, output::Failure};
-use crate::{http::routes::submissions::CustodyInfo, service::interview::earlier::Newest};
+use super::output::Failure;
 
 /// Label of the line that says which side a manifest is of.
 const SIDE: &str = "Side of the submission";

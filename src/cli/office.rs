@@ -1,15 +1,13 @@
 //! What reviewers and officers sign besides what they have to say: role, clause text, answers.
 
+use attestry_platform::clock::{Clock as _, SystemClock};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::payload::{
     fields::Timestamp, key_event::MemberRole, office::OfficialEnvelope, text::Passage,
 };
+use attestry_service::registration::envelopes::{EnvelopeError, Office};
 
 use super::{output::Failure, submit};
-use crate::{
-    clock::{Clock as _, SystemClock},
-    service::envelopes::{EnvelopeError, Office},
-};
 
 /// How whoever speaks in an office signs.
 #[derive(clap::Args)]

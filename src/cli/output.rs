@@ -7,56 +7,9 @@ use std::{
     process::ExitCode,
 };
 
-use reqwest::StatusCode;
 use serde::Serialize;
 
-/// Refused, or not verified.
-pub const REFUSED: u8 = 1;
-/// Unusable input or usage.
-pub const USAGE: u8 = 2;
-/// The service cannot be reached, or failed.
-pub const SERVICE: u8 = 3;
-
-/// A command's failure.
-#[derive(Debug, thiserror::Error)]
-#[error("{message}")]
-pub struct Failure {
-    code: u8,
-    message: String,
-    /// The HTTP status, if this is the answer to a request.
-    status: Option<StatusCode>,
-}
-
-impl Failure {
-    /// Something was refused or did not verify.
-    pub fn refused(message: impl Display) -> Self {
-        Self { code: REFUSED, message: message.to_string(), status: None }
-    }
-
-    /// The input cannot be used.
-    pub fn usage(message: impl Display) -> Self {
-        Self { code: USAGE, message: message.to_string(), status: None }
-    }
-
-    /// The service cannot be reached or failed.
-    pub fn service(message: impl Display) -> Self {
-        Self { code: SERVICE, message: message.to_string(), status: None }
-    }
-
-    /// The exit code.
-    #[must_use]
-    pub const fn code(&self) -> u8 {
-        self.code
-    }
-
-    pub(crate) fn with_status(self, status: StatusCode) -> Self {
-        Self { status: Some(status), ..self }
-    }
-
-    pub(crate) const fn status(&self) -> Option<StatusCode> {
-        self.status
-    }
-}
+pub use attestry_client::failure::{Failure, REFUSED, SERVICE, USAGE};
 
 /// Where a command prints.
 #[derive(Clone, Copy, Debug)]
@@ -131,13 +84,13 @@ impl Output {
     pub fn fail(&self, failure: &Failure) -> ExitCode {
         if self.json {
             self.json(
-                &serde_json::json!({ "error": failure.to_string(), "exit_code": failure.code }),
+                &serde_json::json!({ "error": failure.to_string(), "exit_code": failure.code() }),
             );
         } else {
             let mut stderr = std::io::stderr().lock();
             let _gone = writeln!(stderr, "error: {failure}");
         }
-        ExitCode::from(failure.code)
+        ExitCode::from(failure.code())
     }
 }
 

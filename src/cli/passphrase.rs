@@ -3,16 +3,16 @@
 
 use std::path::{Path, PathBuf};
 
-use console::Term;
-use zeroize::Zeroizing;
-
-use super::output::Failure;
-use crate::keys::{
+use attestry_platform::keys::{
     LocalSigner,
     file::{self, KeyFileError},
     passphrase::{PASSPHRASE_CHARACTERS_MIN, Passphrase},
     protected::ProtectionError,
 };
+use console::Term;
+use zeroize::Zeroizing;
+
+use super::output::Failure;
 
 /// How often somebody may type it.
 const TRIES: u32 = 3;

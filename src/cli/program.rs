@@ -1,21 +1,15 @@
 //! `attestry program`: data collections, their members, and the work that waits in them.
 
-use std::{collections::HashSet, process::ExitCode};
+use std::process::ExitCode;
 
+use attestry_api::identity::programs::{MemberInfo, OpenRequest};
 use attestry_proof::key::Thumbprint;
 use reqwest::Method;
-use uuid::Uuid;
 
 use super::{
     agreement, block_on,
-    client::Client,
     output::{Failure, Output},
     pin::Caller,
-};
-use crate::http::routes::{
-    programs::{MemberInfo, OpenRequest, ProgramInfo},
-    retention::{RetentionInfo, RetentionRequest, RetentionSet},
-    submissions::SubmissionInfo,
 };
 
 /// What to do with programs.
@@ -250,74 +244,4 @@ fn work(arguments: &WorkArguments, output: &Output) -> Result<ExitCode, Failure>
     }
     output.json(&serde_json::json!({ "program": arguments.name, "submissions": work }));
     Ok(ExitCode::SUCCESS)
-}
-
-impl Client {
-    /// Opens a program.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not, or the name is taken.
-    pub async fn open_program(&self, request: &OpenRequest) -> Result<ProgramInfo, Failure> {
-        self.send_json(Method::POST, "/api/v1/programs", request).await
-    }
-
-    /// Programs that this key may see.
-    ///
-    /// # Errors
-    /// A [`Failure`].
-    pub async fn programs(&self) -> Result<Vec<ProgramInfo>, Failure> {
-        self.get_signed("/api/v1/programs").await
-    }
-
-    /// Members of a program, from a position of enrolment on.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not.
-    pub async fn members(&self, program: &str, from: u64) -> Result<Vec<MemberInfo>, Failure> {
-        self.get_signed(&format!("/api/v1/programs/{program}/members?from={from}")).await
-    }
-
-    /// Sets for how many days a program keeps content.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not, or the days are none or too many.
-    pub async fn set_retention(
-        &self,
-        program: &str,
-        days: Option<u32>,
-    ) -> Result<RetentionSet, Failure> {
-        let path = format!("/api/v1/programs/{program}/retention");
-        self.send_json(Method::PUT, &path, &RetentionRequest { days }).await
-    }
-
-    /// What a program need not keep much longer, all of it.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not.
-    pub async fn coming_due(&self, program: &str) -> Result<RetentionInfo, Failure> {
-        let path = format!("/api/v1/programs/{program}/retention");
-        let mut told: RetentionInfo = self.get_signed(&path).await?;
-        let mut seen: HashSet<Uuid> = told.due.iter().map(|due| due.submission).collect();
-        while let Some(last) = told.due.last().map(|due| due.submission) {
-            let next: RetentionInfo = self.get_signed(&format!("{path}?after={last}")).await?;
-            // A service that goes in a circle is not followed.
-            if next.due.is_empty() || !next.due.iter().all(|due| seen.insert(due.submission)) {
-                break;
-            }
-            told.due.extend(next.due);
-        }
-        Ok(told)
-    }
-
-    /// What a program received.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not.
-    pub async fn work_list(
-        &self,
-        program: &str,
-        show: &str,
-    ) -> Result<Vec<SubmissionInfo>, Failure> {
-        self.get_signed(&format!("/api/v1/programs/{program}/submissions?show={show}")).await
-    }
 }

@@ -2,6 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use attestry_api::registration::statements::Registered;
+use attestry_client::{Client, write};
+use attestry_platform::clock::{Clock as _, SystemClock};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::{Attachments, Subject},
@@ -11,14 +14,9 @@ use attestry_proof::{
 };
 
 use super::{
-    client::{Client, write},
     held::require_verified,
     output::{Failure, Output, REFUSED},
     submit::{self, Reading},
-};
-use crate::{
-    clock::{Clock as _, SystemClock},
-    http::routes::statements::Registered,
 };
 
 /// Where a payload is kept.

@@ -2,6 +2,9 @@
 
 use std::process::ExitCode;
 
+use attestry_api::clearance::ClearAnswer;
+use attestry_client::Client;
+use attestry_platform::entropy::{OsEntropy, random_bytes};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::Subject,
@@ -18,19 +21,13 @@ use attestry_proof::{
 use uuid::Uuid;
 
 use super::{
-    block_on,
-    client::Client,
-    flags,
+    block_on, flags,
     newest::newest_about,
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
     register::say,
     submit,
-};
-use crate::{
-    entropy::{OsEntropy, random_bytes},
-    http::routes::clearance::ClearAnswer,
 };
 
 /// What to review, and what it came to.

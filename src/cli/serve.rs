@@ -2,6 +2,18 @@
 
 use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf, process::ExitCode, time::Duration};
 
+use attestry_connectors::{
+    mail::settings::MailSettings, timestamp::settings::TimestampSettings, webhook::Reach,
+    witness::settings::WitnessSettings,
+};
+use attestry_http::{
+    EntriesAccess,
+    oidc::settings::OidcSettings,
+    server::{ListenError, TlsFiles},
+};
+use attestry_log::OpenError;
+use attestry_service::{ServiceError, jobs::Tick};
+
 use super::{
     block_on,
     output::{Failure, Output},
@@ -12,17 +24,6 @@ use crate::{
         reload::{Reloaded, Reloader},
     },
     config::{Identity, Listen, Storage},
-    http::{
-        EntriesAccess,
-        oidc::settings::OidcSettings,
-        server::{ListenError, TlsFiles},
-    },
-    log::OpenError,
-    mail::settings::MailSettings,
-    service::ServiceError,
-    timestamp::settings::TimestampSettings,
-    webhook::Reach,
-    witness::settings::WitnessSettings,
 };
 
 /// Settings of the service.
@@ -75,6 +76,9 @@ pub struct Arguments {
     /// TOML file that configures the mail server. Without it, no e-mail is sent.
     #[arg(long, value_name = "FILE")]
     mail: Option<PathBuf>,
+    /// Milliseconds between runs of the background jobs (scans, clearance decisions, e-mail, erasure).
+    #[arg(long, value_name = "MS", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(10..=60_000))]
+    job_interval: u64,
     /// Allow webhooks on this machine, including plain http. For testing and development only.
     #[arg(long)]
     webhooks_to_loopback: bool,
@@ -141,7 +145,8 @@ async fn open(arguments: Arguments) -> Result<Listening, StartError> {
         timestamp: authority.transpose()?,
         witnesses: witnesses.transpose()?,
     };
-    let listening = app::start(&storage, identity, &listen).await?;
+    let tick = Tick::every(Duration::from_millis(arguments.job_interval));
+    let listening = app::start_with_tick(&storage, identity, &listen, tick).await?;
     Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }
 
@@ -272,11 +277,54 @@ fn allow_more_files() {
 /// The operator's log goes to standard error; `RUST_LOG` sets its detail.
 fn trace() {
     use std::io::IsTerminal as _;
-    let filter = tracing_subscriber::EnvFilter::try_from_default_env()
-        .unwrap_or_else(|_| tracing_subscriber::EnvFilter::new("warn,attestry=info"));
+    let filter = std::env::var("RUST_LOG")
+        .ok()
+        .and_then(|asked| tracing_subscriber::EnvFilter::try_new(with_crate_targets(&asked)).ok())
+        .unwrap_or_else(|| tracing_subscriber::EnvFilter::new("warn,attestry=info"));
     let _already_set = tracing_subscriber::fmt()
         .with_env_filter(filter)
         .with_ansi(std::io::stderr().is_terminal())
         .with_writer(std::io::stderr)
         .try_init();
+}
+
+/// Lets a log filter name a module by its public path (`attestry::http`), although the code lives in another crate.
+fn with_crate_targets(filter: &str) -> String {
+    const CRATES: [(&str, &str); 9] = [
+        ("export", "export"),
+        ("http", "http"),
+        ("log", "log"),
+        ("service", "service"),
+        ("store", "store"),
+        ("vault", "vault"),
+        ("web", "web"),
+        ("mail ocr raster timestamp webhook witness", "connectors"),
+        ("clock disk entropy keys settings", "platform"),
+    ];
+    let directive = |directive: &str| {
+        let path = directive.strip_prefix("attestry::")?;
+        let module = path.split(|c: char| !c.is_ascii_alphabetic()).next()?;
+        let (_, name) =
+            CRATES.iter().find(|(modules, _)| modules.split(' ').any(|it| it == module))?;
+        Some(if *name == module {
+            format!("attestry_{path}")
+        } else {
+            format!("attestry_{name}::{path}")
+        })
+    };
+    let directives = filter.split(',').map(|it| directive(it).unwrap_or_else(|| it.to_owned()));
+    directives.collect::<Vec<_>>().join(",")
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn log_filters_accept_public_module_paths() {
+        assert_eq!(
+            super::with_crate_targets(
+                "warn,attestry::webhook=debug,attestry::web=trace,attestry::app=info,attestry=info"
+            ),
+            "warn,attestry_connectors::webhook=debug,attestry_web=trace,attestry::app=info,attestry=info"
+        );
+    }
 }

@@ -11,20 +11,21 @@ use std::{
     process::ExitCode,
 };
 
-use attestry_proof::log::tile::{EntryBundleId, parse_bundle};
-use attestry_proof::log::trust::TrustedCheckpoint;
-use attestry_proof::payload::{fields::Timestamp, recall::Disposition, withdrawal::Purpose};
+use attestry_client::Client;
+use attestry_platform::keys::file::create_private_directory;
+use attestry_proof::{
+    log::{tile::parse_bundle, trust::TrustedCheckpoint},
+    payload::{fields::Timestamp, recall::Disposition, withdrawal::Purpose},
+};
 use attestry_verify::follow::{FollowError, Follower, Published, Word};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use uuid::Uuid;
 
 use super::{
     block_on,
-    client::Client,
     output::{Failure, Output},
     pin::Caller,
 };
-use crate::keys::file::create_private_directory;
 
 /// Requests under way at once.
 const REQUESTS_AT_ONCE: usize = 8;
@@ -212,12 +213,6 @@ async fn read_to(
     }
     known.settle(note, client.pin()?.policy()).map_err(refused)?;
     Ok(known)
-}
-
-impl Client {
-    async fn entry_bundle(&self, id: EntryBundleId) -> Result<Vec<u8>, Failure> {
-        self.get_signed_bytes(&format!("/{}", id.path())).await
-    }
 }
 
 #[cfg(test)]

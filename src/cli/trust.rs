@@ -9,14 +9,15 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_client::Client;
 use attestry_proof::log::{note::VerifierKey, trust::TrustPolicy};
 
 use super::{
     block_on,
-    client::Client,
     output::{Failure, Output},
 };
-pub(super) use crate::log::fingerprint;
+
+pub(super) use attestry_platform::keys::fingerprint;
 
 /// Which log to trust.
 #[derive(clap::Args)]

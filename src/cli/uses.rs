@@ -5,6 +5,12 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_api::releases::{ReleaseInfo, uses::UseInfo};
+use attestry_client::Client;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    keys::Signer as _,
+};
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -12,24 +18,15 @@ use attestry_proof::{
         fields::{Digest, SubmissionId, Timestamp},
     },
 };
+use attestry_service::releases::uses::named_members;
 
 use super::{
     block_on,
-    client::Client,
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
     release::sha256_of,
     takedown::{read, state},
-};
-use crate::{
-    clock::{Clock as _, SystemClock},
-    http::routes::{
-        releases::ReleaseInfo,
-        uses::{RunQuestion, UseInfo},
-    },
-    keys::Signer as _,
-    service::uses::named_members,
 };
 
 /// Which run.
@@ -88,7 +85,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let client = arguments.caller.connect().await?;
         let release = client.release(&arguments.program, &arguments.version).await?;
         let body = run.with(&release)?;
-        if let Some(before) = client.stated(&body).await? {
+        if let Some(before) = already_stated(&client, &body).await? {
             output.good(format_args!("already recorded: entry {}", before.index));
             return Ok(serde_json::json!({ "kind": "use", "stated_before": before }));
         }
@@ -135,40 +132,18 @@ fn only(file: &Path) -> Result<UsedMembers, Failure> {
     named_members(&text).map_err(|error| unusable(&error))
 }
 
-impl Client {
-    /// Runs of this name that the caller may see, newest first.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key sees none at all.
-    pub async fn uses(&self, run: &str) -> Result<Vec<UseInfo>, Failure> {
-        let mut all: Vec<UseInfo> = Vec::new();
-        loop {
-            let before = all.last().map(|used| used.index);
-            let question = RunQuestion { run: run.to_owned(), before };
-            let page: Vec<UseInfo> =
-                self.send_json(reqwest::Method::POST, "/api/v1/uses", &question).await?;
-            // A service that goes back, or in a circle, is not followed.
-            let is_back = |used: &UseInfo| before.is_some_and(|before| used.index >= before);
-            if page.is_empty() || page.iter().any(is_back) {
-                return Ok(all);
-            }
-            all.extend(page);
-        }
-    }
-
-    /// The same use by this key, if it was stated before.
-    async fn stated(&self, body: &Use) -> Result<Option<UseInfo>, Failure> {
-        let own = self.signer()?.public_key().thumbprint().to_string();
-        let named = body.members.named();
-        let only = (!named.is_empty()).then(|| named.iter().map(|id| id.0).collect::<Vec<_>>());
-        let results = body.results.map(|digest| digest.to_string());
-        let same = |used: &UseInfo| {
-            used.key == own
-                && used.release.id == body.release.0
-                && used.kind == body.kind.as_str()
-                && used.model == body.model.as_str()
-                && (&used.results, &used.only) == (&results, &only)
-        };
-        Ok(self.uses(body.run.as_str()).await?.into_iter().find(same))
-    }
+/// The same use by this key, if it was stated before.
+async fn already_stated(client: &Client, body: &Use) -> Result<Option<UseInfo>, Failure> {
+    let own = client.signer()?.public_key().thumbprint().to_string();
+    let named = body.members.named();
+    let only = (!named.is_empty()).then(|| named.iter().map(|id| id.0).collect::<Vec<_>>());
+    let results = body.results.map(|digest| digest.to_string());
+    let same = |used: &UseInfo| {
+        used.key == own
+            && used.release.id == body.release.0
+            && used.kind == body.kind.as_str()
+            && used.model == body.model.as_str()
+            && (&used.results, &used.only) == (&results, &only)
+    };
+    Ok(client.uses(body.run.as_str()).await?.into_iter().find(same))
 }

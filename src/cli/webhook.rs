@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use attestry_api::notifications::webhooks::{WebhookInfo, WebhookRequest};
 use reqwest::Method;
 
 use super::{
@@ -9,7 +10,6 @@ use super::{
     output::{Failure, Output},
     pin::Caller,
 };
-use crate::http::routes::webhooks::{WebhookInfo, WebhookRequest};
 
 const PATH: &str = "/api/v1/webhooks";
 

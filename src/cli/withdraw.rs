@@ -2,6 +2,11 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
+use attestry_client::Client;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    entropy::{OsEntropy, random_bytes},
+};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::Subject,
@@ -18,15 +23,10 @@ use uuid::Uuid;
 
 use super::{
     block_on,
-    client::Client,
     output::{Failure, Output},
     pin::Caller,
     register::say,
     submit,
-};
-use crate::{
-    clock::{Clock as _, SystemClock},
-    entropy::{OsEntropy, random_bytes},
 };
 
 /// What to withdraw.

@@ -77,7 +77,7 @@ impl Scene {
         let deadline = Instant::now() + PUBLISHED_WITHIN;
         while self.word().await != word {
             assert!(Instant::now() < deadline, "{word:?} was not published");
-            tokio::time::sleep(Duration::from_millis(50)).await;
+            self.server.run_jobs().await;
         }
     }
 
@@ -392,7 +392,7 @@ async fn one_that_cannot_be_decided_keeps_no_other_from_it() {
     let deadline = Instant::now() + PUBLISHED_WITHIN;
     while server.shown(owner, other.id).await["state"] != "reviewed" {
         assert!(Instant::now() < deadline, "the second was not decided again");
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        server.run_jobs().await;
     }
 }
 

@@ -34,7 +34,7 @@ async fn trusted(server: &Server, policy: &TrustPolicy) -> (Vec<u8>, TrustedChec
             Ok(trusted) if trusted.checkpoint().size() == server.size() => return (note, trusted),
             judged => problem = format!("{judged:?}"),
         }
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        server.run_jobs().await;
     }
     panic!("the newest checkpoint is not trusted: {problem}");
 }
@@ -178,7 +178,7 @@ async fn measured(server: &Server, words: &[&str]) {
         if metrics.lines().any(|line| words.iter().all(|word| line.contains(word))) {
             return;
         }
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        server.run_jobs().await;
     }
     panic!("no such metric: {words:?}");
 }

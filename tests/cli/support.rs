@@ -97,6 +97,9 @@ fn wait(child: &mut Child) -> Option<i32> {
     None
 }
 
+/// Short, so that tests do not wait whole seconds for background jobs.
+pub const JOB_INTERVAL_MS: &str = "200";
+
 /// A service in a process of its own; killed when dropped.
 pub struct Service {
     child: Child,
@@ -116,6 +119,7 @@ impl Service {
         if !more.contains(&"--listen") {
             arguments.extend(["--listen", "127.0.0.1:0"]);
         }
+        arguments.extend(["--job-interval", JOB_INTERVAL_MS]);
         arguments.extend(more);
         Self::of(&arguments, data)
     }

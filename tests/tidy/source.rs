@@ -36,13 +36,6 @@ impl Source {
     pub fn is_test_line(&self, line: usize) -> bool {
         self.test_lines.contains(&line)
     }
-
-    /// How many times `super` leads from this file's module to the root of the crate.
-    pub fn module_depth(&self) -> usize {
-        let inner = self.path.trim_start_matches("src/").trim_end_matches(".rs");
-        let parts = inner.split('/').filter(|part| !matches!(*part, "mod" | "lib" | "main"));
-        parts.count()
-    }
 }
 
 fn walk(root: &Path, folder: &Path, found: &mut Vec<Source>) {

@@ -1,16 +1,18 @@
 //! What the shipped rules allow, enumerated.
 
-mod support;
+use crate::support;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::support::{
+    CALLER, SOMEBODY, Situation, engine, member, single_roles, situations, submission,
+};
 use attestry_policy::{
     access::{AccessRequest, Action, ContextFacts, MemberFacts, PrincipalFacts, ResourceFacts},
     engine::{Effect, Fault, PolicyEngine, PolicyId},
     explain::Outcome,
     words::{Role, RoleSet, State},
 };
-use support::{CALLER, SOMEBODY, Situation, engine, member, single_roles, situations, submission};
 
 const TABLE: &str = include_str!("access-table.txt");
 

@@ -1,9 +1,10 @@
 //! When the shipped rules clear a submission, and deciding again.
 
-mod support;
+use crate::support;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::support::{bundle, engine};
 use attestry_policy::{
     access::{KEY_ID_BYTES, KeyId},
     bundle::bundle_digest,
@@ -14,7 +15,6 @@ use attestry_policy::{
     engine::{PolicyId, engine_version},
     words::{Purpose, ResidualRisk, Verdict},
 };
-use support::{bundle, engine};
 
 /// Facts that nothing stands against.
 fn clear_facts() -> ClearanceFacts {

@@ -1,8 +1,9 @@
 //! Bundles that are refused, with the place; and arbitrary text, which is refused or decides, and
 //! never panics.
 
-mod support;
+use crate::support;
 
+use crate::support::{SCHEMA, bundle, member, situations};
 use attestry_policy::{
     access::{AccessRequest, Action, ContextFacts, PrincipalFacts, ResourceFacts},
     bundle::BundleError,
@@ -11,7 +12,6 @@ use attestry_policy::{
     words::Role,
 };
 use proptest::prelude::*;
-use support::{SCHEMA, bundle, member, situations};
 
 const OPEN: &str =
     "@id(\"open\")\npermit (principal, action == Attestry::Action::\"readLog\", resource);\n";

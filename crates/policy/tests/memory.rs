@@ -1,9 +1,8 @@
 //! Remembered decisions are those that the rules make.
 
-mod support;
-
 use std::sync::LazyLock;
 
+use crate::support::{bundle, engine, single_roles, situations};
 use attestry_policy::{
     access::{
         AccessRequest, Action, ContextFacts, KEY_ID_BYTES, KeyId, MemberFacts, PrincipalFacts,
@@ -13,7 +12,6 @@ use attestry_policy::{
     words::{Role, RoleSet, State},
 };
 use proptest::{prelude::*, sample::select, strategy::ValueTree as _};
-use support::{bundle, engine, single_roles, situations};
 
 /// Names that the requests choose from; some are mentioned by [`RULES`].
 const KEYS: [KeyId; 4] = [

@@ -1,5 +1,7 @@
 //! One thing that was found, where it stands, and what to do about it.
 
+use std::fmt::Write as _;
+
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
 
@@ -217,7 +219,7 @@ impl Location {
     /// The place within its file, in words; empty for the file as a whole.
     #[must_use]
     pub fn in_file(&self) -> String {
-        crate::page::place(self)
+        place(self)
     }
 }
 
@@ -336,6 +338,40 @@ pub(crate) fn mask(text: &str) -> String {
         masked.push('…');
     }
     masked
+}
+
+/// Where within a file, in words.
+pub(crate) fn place(location: &Location) -> String {
+    let text = |name: &str, value: &Option<String>| {
+        value.as_ref().map(|value| format!("{name} {value}").trim().to_owned())
+    };
+    let number = |name: &str, value: Option<u64>| value.map(|value| format!("{name} {value}"));
+    let parts = [
+        text("", &location.part),
+        text("commit", &location.commit),
+        text("sheet", &location.sheet),
+        text("cell", &location.cell),
+        number("slide", location.slide.map(u64::from)),
+        number("page", location.page.map(u64::from)),
+        number("line", location.line),
+        number("paragraph", location.paragraph.map(u64::from)),
+        text("field", &location.field),
+    ];
+    plain(&parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
+}
+
+/// A text in which characters that show nothing, or turn the direction of others, are spelled out.
+pub(crate) fn plain(text: &str) -> String {
+    let mut plain = String::with_capacity(text.len());
+    for c in text.chars() {
+        let hides = matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}');
+        if c.is_control() || hides {
+            let _ = write!(plain, "\\u{{{:x}}}", u32::from(c));
+        } else {
+            plain.push(c);
+        }
+    }
+    plain
 }
 
 #[cfg(test)]

@@ -43,6 +43,7 @@ mod detect;
 mod gather;
 mod listed;
 mod lookalike;
+mod mapped;
 mod page;
 mod picture;
 mod read;

@@ -7,7 +7,7 @@ use std::ops::Range;
 use unicode_normalization::UnicodeNormalization as _;
 use unicode_security::skeleton;
 
-use crate::read::mapped::Mapped;
+use crate::mapped::Mapped;
 
 /// Bytes on each side of a letter that are searched with it.
 const AROUND_BYTES: usize = 128;

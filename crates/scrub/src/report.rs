@@ -10,7 +10,6 @@ use crate::finding::{Category, Finding, Severity};
 use crate::kind::Kind;
 use crate::limits::Limits;
 use crate::listed;
-use crate::scan::Scanner;
 
 /// Name of the report's form.
 pub const SCHEMA: &str = "attestry-scrub-report/v1";
@@ -247,6 +246,14 @@ pub struct Report {
     pub counts: Counts,
 }
 
+/// What a report records about the scanner that made it.
+pub(crate) struct Setup {
+    pub(crate) rules_digest: String,
+    pub(crate) deny_list_digest: Option<String>,
+    pub(crate) ocr: Option<String>,
+    pub(crate) limits: Limits,
+}
+
 impl Report {
     /// The report as canonical JSON: members sorted by name, no white space, whole numbers only
     /// (a subset of RFC 8785).
@@ -261,9 +268,8 @@ impl Report {
         Sha256::digest(self.to_canonical_json()).into()
     }
 
-    /// Puts together what scans with one scanner said about different files, in any order.
-    #[must_use]
-    pub fn of(scanner: &Scanner, parts: Vec<Partial>) -> Self {
+    /// Puts together what scans under one setup said about different files, in any order.
+    pub(crate) fn assemble(setup: Setup, parts: Vec<Partial>) -> Self {
         let mut all = Partial::default();
         parts.into_iter().for_each(|part| all.add(part));
         let Partial { mut inputs, mut read, mut not_read, mut findings } = all;
@@ -292,10 +298,10 @@ impl Report {
             schema: SCHEMA,
             tool: TOOL,
             version: env!("CARGO_PKG_VERSION"),
-            rules_digest: hex::encode(scanner.rules.digest()),
-            deny_list_digest: scanner.deny_list.as_ref().map(|list| hex::encode(list.digest())),
-            ocr: scanner.ocr.as_ref().map(|ocr| ocr.name_and_version()),
-            limits: scanner.limits,
+            rules_digest: setup.rules_digest,
+            deny_list_digest: setup.deny_list_digest,
+            ocr: setup.ocr,
+            limits: setup.limits,
             inputs,
             read,
             not_read,

@@ -553,3 +553,17 @@ impl<'s> Scan<'s> {
         self.scanner
     }
 }
+
+impl Report {
+    /// Puts together what scans with one scanner said about different files, in any order.
+    #[must_use]
+    pub fn of(scanner: &Scanner, parts: Vec<Partial>) -> Self {
+        let setup = crate::report::Setup {
+            rules_digest: hex::encode(scanner.rules.digest()),
+            deny_list_digest: scanner.deny_list.as_ref().map(|list| hex::encode(list.digest())),
+            ocr: scanner.ocr.as_ref().map(|ocr| ocr.name_and_version()),
+            limits: scanner.limits,
+        };
+        Self::assemble(setup, parts)
+    }
+}

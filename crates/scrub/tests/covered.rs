@@ -1,16 +1,12 @@
 //! Whatever hides content in the original hides it in the fixed copy: the text is reported, the copy keeps the bar and
 //! loses the words. Pages are judged as Poppler renders them.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::io::{Cursor, Read as _, Write as _};
 use std::process::{Command, Stdio};
 
+use crate::support::{of, scanner, zipped};
 use attestry_scrub::{Limits, Severity, fix};
 use lopdf::Document;
-use support::{of, scanner, zipped};
 
 const PAGE: &str = "BT /F 12 Tf 20 70 Td (Dear reader) Tj 0 -30 Td (Globodyne pays) Tj ET";
 /// The place of the second line.

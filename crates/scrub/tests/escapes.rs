@@ -1,11 +1,7 @@
 //! Words and addresses that are written in escapes are found, each once and at its place.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::{of, scanner};
 use attestry_scrub::{DenyList, Report};
-use support::{of, scanner};
 
 fn scan(name: &str, text: &str) -> Report {
     let list = DenyList::new(["Globodyne", "Größe"]).expect("a sound list");

@@ -1,15 +1,11 @@
 //! Files of other kinds: text in several encodings, archives, messages, notebooks; bombs, broken and
 //! empty ones.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::io::Write as _;
 
+use crate::support::{of, rules_of, scanner, zipped};
 use attestry_scrub::report::{Encoding, Reason};
 use attestry_scrub::{Channel, Kind, Limits, Severity};
-use support::{of, rules_of, scanner, zipped};
 
 fn gzipped(content: &[u8]) -> Vec<u8> {
     let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::best());

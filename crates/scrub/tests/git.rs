@@ -1,16 +1,14 @@
 //! Git repositories in folders, archives and bundles: people, messages, what was taken back, and what
 //! is broken. The repositories are made by git itself: `files/git/make.sh`, and here.
 
-#![forbid(unsafe_code)]
-
-mod support;
+use crate::support;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::support::{of, rules_of, scanner, zipped};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, Finding, Kind, Limits, Report, Severity, fix, fix_files};
-use support::{of, rules_of, scanner, zipped};
 
 const EVERYTHING: &[u8] = include_bytes!("files/git/everything.tar");
 const SHA256: &[u8] = include_bytes!("files/git/sha256.tar");

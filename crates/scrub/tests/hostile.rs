@@ -1,14 +1,10 @@
 //! Bad input among texts and archives ends in a finding or in an entry of what was not read.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::io::Write as _;
 
+use crate::support::{of, rules_of, scanner, zipped};
 use attestry_scrub::report::{Encoding, Reason};
 use attestry_scrub::{DenyList, Limits, Report};
-use support::{of, rules_of, scanner, zipped};
 
 fn emails(report: &Report) -> usize {
     of(report, "personal.email").len()

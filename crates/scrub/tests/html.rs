@@ -1,12 +1,10 @@
 //! HTML pages: what shows once tags are left out is found, and what the page hides.
 
-#![forbid(unsafe_code)]
+use crate::support;
 
-mod support;
-
+use crate::support::{of, scanner};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, DenyList, Kind, Report};
-use support::{of, scanner};
 
 fn page(body: &str) -> Report {
     let list = DenyList::new(["Globodyne"]).expect("a sound list");

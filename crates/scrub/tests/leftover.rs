@@ -1,14 +1,10 @@
 //! Files that should not be handed over at all, databases, and text in files that no reader knows.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::process::Command;
 
+use crate::support::{of, rules_of, scanner};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, Kind};
-use support::{of, rules_of, scanner};
 
 const PEOPLE: &[u8] = include_bytes!("files/sqlite/people.sqlite");
 const WIDE: &[u8] = include_bytes!("files/sqlite/wide.sqlite");

@@ -1,13 +1,9 @@
 //! Older Office documents, OpenDocument, RTF and HTML, made by LibreOffice (`files/legacy/make.py`)
 //! or by hand: every hidden channel is found where it is, and plain documents have none.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::{of, scanner};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, Report, Severity};
-use support::{of, scanner};
 
 fn file(name: &str) -> Vec<u8> {
     let path = format!("{}/tests/files/legacy/{name}", env!("CARGO_MANIFEST_DIR"));

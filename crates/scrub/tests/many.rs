@@ -1,14 +1,12 @@
 //! One report over many files, whatever their order.
 
-#![forbid(unsafe_code)]
-
-mod support;
+use crate::support;
 
 use std::io::Cursor;
 
+use crate::support::{of, scanner, zipped};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{File, Report, Severity, units};
-use support::{of, scanner, zipped};
 
 fn files<'c>() -> Vec<File<'c>> {
     vec![

@@ -1,13 +1,11 @@
 //! Messages of Outlook, made by an independent writer (`files/msg/make.py`): every channel is found
 //! where it is, and a plain message has none.
 
-#![forbid(unsafe_code)]
+use crate::support;
 
-mod support;
-
+use crate::support::{of, scanner};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, Limits, Report};
-use support::{of, scanner};
 
 fn file(name: &str) -> Vec<u8> {
     let path = format!("{}/tests/files/msg/{name}", env!("CARGO_MANIFEST_DIR"));

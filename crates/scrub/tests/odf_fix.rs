@@ -1,15 +1,11 @@
 //! Fixed copies of OpenDocument files: what is hidden is gone, what is seen stays, and LibreOffice
 //! opens them.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::path::Path;
 use std::process::Command;
 
+use crate::support::{of, scanner, zipped};
 use attestry_scrub::{Channel, Fixed, Limits, Report, fix};
-use support::{of, scanner, zipped};
 
 const NAMES: [&str; 9] = [
     "text.odt",

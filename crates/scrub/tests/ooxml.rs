@@ -1,13 +1,9 @@
 //! Office documents made by hand: every hidden channel is found where it is, and a plain document
 //! has none.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::{of, rules_of, scanner, zipped};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, DenyList, Finding, Kind, Report};
-use support::{of, rules_of, scanner, zipped};
 
 const TYPES: (&str, &[u8]) = ("[Content_Types].xml", b"<Types/>");
 

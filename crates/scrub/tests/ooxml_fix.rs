@@ -1,15 +1,13 @@
 //! Office documents made by real software: what is hidden is found, a fixed copy has none of it, and
 //! LibreOffice and the usual libraries open the copy and show what was seen before.
 
-#![forbid(unsafe_code)]
-
-mod support;
+use crate::support;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::support::{of, rules_of, scanner};
 use attestry_scrub::{Channel, Fixed, Limits, Report, fix};
-use support::{of, rules_of, scanner};
 
 /// Rules that a fixed copy may still meet: a header is seen, and a name may be needed.
 const MAY_STAY: [&str; 3] = ["hidden.header-footer", "hidden.defined-name", "personal.name"];

@@ -1,12 +1,8 @@
 //! What nobody sees of a slide or page although it is there: text under shapes, in the colour of its
 //! ground, outside the slide or page, and the form of it that other programs show.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::{of, scanner, zipped};
 use attestry_scrub::{Channel, Finding, Report};
-use support::{of, scanner, zipped};
 
 fn scan(name: &str, parts: &[(&str, &str)]) -> Report {
     let types = [("[Content_Types].xml", b"<Types/>".as_slice())];

@@ -1,11 +1,7 @@
 //! The page of a report: self-contained, and safe whatever files are called.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::scanner;
 use attestry_scrub::{File, Report};
-use support::scanner;
 
 const HOSTILE: &str = "</script><script>alert(1)</script><img src=x onerror=alert(2)>\u{202e}.txt";
 

@@ -1,13 +1,9 @@
 //! PDF files made by real software: what a page hides is found where it is, and ordinary pages have
 //! nothing hidden.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::{of, scanner};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, Finding, Kind, Report, Severity};
-use support::{of, scanner};
 
 fn file(name: &str) -> Vec<u8> {
     let path = format!("{}/tests/files/pdf/{name}.pdf", env!("CARGO_MANIFEST_DIR"));

@@ -1,15 +1,11 @@
 //! Fixed PDF files: what was hidden or covered is really gone, the rest is still there, and other
 //! programs open them.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::support::scanner;
 use attestry_scrub::{Limits, Severity, fix};
-use support::scanner;
 
 const SECRET: &str = "globodyne";
 

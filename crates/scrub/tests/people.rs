@@ -1,11 +1,7 @@
 //! People, organisations, places and addresses, and signs of what is not public.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::{of, scanner};
 use attestry_scrub::{Category, Report};
-use support::{of, scanner};
 
 fn scan(text: &str) -> Report {
     scanner().scan("text.txt", text.as_bytes())

@@ -1,19 +1,15 @@
 //! Pictures made by real software: what is beside the pixels is found and can be dropped, text in
 //! the pixels is read by an engine, and what was not read is said.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 
+use crate::support::{of, rules_of, scanner, zipped};
 use attestry_scrub::ocr::{Gray, Line, Ocr, OcrError};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, DenyList, Kind, Limits, Report, Scanner, Severity, fix};
-use support::{of, rules_of, scanner, zipped};
 
 fn file(name: &str) -> Vec<u8> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/files/picture").join(name);

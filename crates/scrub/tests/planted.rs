@@ -1,18 +1,14 @@
 //! A word planted anywhere in a document is found: in every attribute, every text and every comment
 //! of every part, one place at a time, and once only.
 
-#![forbid(unsafe_code)]
-
-#[path = "planted/parts.rs"]
 mod parts;
-mod support;
 
 use std::collections::BTreeSet;
 use std::io::{Cursor, Read as _, Write as _};
 use std::ops::Range;
 
+use crate::support::{of, rule_files};
 use attestry_scrub::{DenyList, RuleSet, Scanner};
-use support::{of, rule_files};
 use zip::CompressionMethod;
 use zip::write::SimpleFileOptions;
 

@@ -1,14 +1,10 @@
 //! No bytes make a reader panic, and the same bytes always give the same report.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::sync::LazyLock;
 
+use crate::support::{scanner, zipped};
 use attestry_scrub::{DenyList, Limits, Scanner};
 use proptest::prelude::*;
-use support::{scanner, zipped};
 
 static SCANNER: LazyLock<Scanner> = LazyLock::new(|| {
     let limits = Limits { entry_bytes_max: 1 << 20, total_bytes_max: 1 << 22, ..Limits::default() };

@@ -1,14 +1,10 @@
 //! The report has the form that its schema says, and its digest depends on what it should.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::collections::BTreeSet;
 
+use crate::support::{scanner, zipped};
 use attestry_scrub::{DenyList, Report};
 use serde_json::Value;
-use support::{scanner, zipped};
 
 const SCHEMA: &str = include_str!("../../../docs/scrub-report.schema.json");
 

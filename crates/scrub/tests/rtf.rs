@@ -1,13 +1,11 @@
 //! RTF documents, made by LibreOffice (`files/legacy/make.py`) or written here: every hidden channel
 //! is found where it is, and a plain document has none.
 
-#![forbid(unsafe_code)]
+use crate::support;
 
-mod support;
-
+use crate::support::{of, scanner};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{Channel, DenyList, Kind, Limits, Report, Severity};
-use support::{of, scanner};
 
 fn file(name: &str) -> Vec<u8> {
     let path = format!("{}/tests/files/legacy/{name}", env!("CARGO_MANIFEST_DIR"));

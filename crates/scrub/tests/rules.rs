@@ -1,12 +1,8 @@
 //! Rules as data: those of the repository are sound, and bad ones are refused by name.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
+use crate::support::{rule_files, rules};
 use attestry_scrub::rules::{RuleError, Trouble};
 use attestry_scrub::{RuleSet, Scanner};
-use support::{rule_files, rules};
 
 /// Changes to a sound rule, and whether the trouble is the one to expect.
 type Case = (&'static [(&'static str, &'static str)], fn(&Trouble) -> bool);

@@ -1,14 +1,10 @@
 //! Secrets in lines of code and configuration: found in every syntax, and not where there are none.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::path::Path;
 
+use crate::support::{rules_of, scanner};
 use attestry_scrub::{Category, Finding, Scanner, Severity};
 use serde_json::Value;
-use support::{rules_of, scanner};
 
 /// Stands for nothing inside a secret of the evaluation set.
 const MARK: &str = "¦";

@@ -1,16 +1,12 @@
 //! A file from a source gives the same report as its bytes, however it is read; and large texts have
 //! each finding once.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::io::{Cursor, Read, Result, Seek, SeekFrom};
 
+use crate::support::{of, scanner, zipped};
 use attestry_scrub::report::Reason;
 use attestry_scrub::{DenyList, File, Limits, Report, Scanner};
 use proptest::prelude::*;
-use support::{of, scanner, zipped};
 
 const SMALL: Limits = Limits {
     whole_bytes_max: 64 << 10,

@@ -1,14 +1,10 @@
 //! Text that stands where no program looks: beside, between and behind what a format provides for.
 //! Each piece of it is found, or said to be not read.
 
-#![forbid(unsafe_code)]
-
-mod support;
-
 use std::io::Write as _;
 
+use crate::support::{of, scanner, zipped};
 use attestry_scrub::{DenyList, Report};
-use support::{of, scanner, zipped};
 
 const WORD: &str = "Globodyne";
 

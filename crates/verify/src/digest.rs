@@ -1,10 +1,10 @@
 //! SHA-256 of whole files, piece by piece.
 //!
-//! Reading a release is mostly this. On processors without SHA instructions `ring` is faster (docs/BENCHMARKS.md) than
+//! Reading a release is mostly this. On processors without SHA instructions `aws-lc-rs` is faster (docs/BENCHMARKS.md) than
 //! `sha2`, which hashes everything short.
 
 use attestry_proof::hash::{HASH_BYTES, Hash};
-use ring::digest::{Context, SHA256};
+use aws_lc_rs::digest::{Context, SHA256};
 
 /// The hash of a content that arrives in pieces.
 #[derive(Clone)]

@@ -9,6 +9,13 @@ use std::{
     time::Duration,
 };
 
+use attestry_api::transparency::log::About;
+use attestry_client::Client;
+use attestry_http::routes::registration::statements::BULK_STATEMENTS_MAX;
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes},
+    keys::LocalSigner,
+};
 use serde::Serialize;
 
 use super::{
@@ -18,15 +25,9 @@ use super::{
     receipts::{Receipts, Signatures},
     statements::{self, Batch, Prepared},
 };
-use crate::{
-    cli::{
-        block_on,
-        client::Client,
-        output::{Failure, Output},
-    },
-    entropy::{OsEntropy, random_bytes},
-    http::routes::{log::About, statements::BULK_STATEMENTS_MAX},
-    keys::LocalSigner,
+use crate::cli::{
+    block_on,
+    output::{Failure, Output},
 };
 
 /// Contractors who sign in turn.

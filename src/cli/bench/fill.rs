@@ -1,5 +1,7 @@
 //! A log filled with statements, each about a submission of its own.
 
+use attestry_client::Client;
+use attestry_platform::keys::LocalSigner;
 use attestry_proof::cose::{SignedStatement, Subject};
 use uuid::Uuid;
 
@@ -9,10 +11,7 @@ use super::{
     receipts::Signatures,
     statements::{self, Prepared},
 };
-use crate::{
-    cli::{client::Client, output::Failure},
-    keys::LocalSigner,
-};
+use crate::cli::output::Failure;
 
 /// Requests under way at once.
 pub const CONNECTIONS: usize = 8;

@@ -6,6 +6,7 @@ use std::{
     path::Path,
 };
 
+use attestry_platform::keys::{LocalSigner, LogSigners, Signer as _};
 use attestry_proof::{
     cose::SignedStatement,
     hash::Hash,
@@ -22,6 +23,8 @@ use attestry_proof::{
     release::{Facts, Member, MemberList, MemberOpenings, SignedFacts},
     size::LeafIndex,
 };
+use attestry_service::kernel::{genesis::genesis, state::state};
+use attestry_store::ledger::{Candidate, Role as MemberRole, StoredPayload};
 use attestry_verify::release::{
     ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements, TASKS, Task,
 };
@@ -32,13 +35,7 @@ use super::{
     offline::{MemoryLog, ORIGIN, clause_sets, local_signer, log_signers},
     statements::{MINUTES, OCCUPATION, Template, value},
 };
-use crate::{
-    assets,
-    cli::output::Failure,
-    keys::{LocalSigner, LogSigners, Signer as _},
-    service::{genesis::genesis, state::state},
-    store::ledger::{Candidate, Role as MemberRole, StoredPayload},
-};
+use crate::{assets, cli::output::Failure};
 
 /// When key and release say that they began.
 const BEGUN: &str = "2026-01-01T00:00:00Z";

@@ -10,6 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_api::registration::statements::BulkResult;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use bytes::{Bytes, BytesMut};
 use http::{Request, StatusCode, header};
@@ -19,7 +20,7 @@ use hyper_util::rt::TokioIo;
 use tokio::{net::TcpStream, task::JoinSet};
 
 use super::{latency::Latencies, receipts::Receipts, statements::Prepared};
-use crate::{cli::output::Failure, http::routes::statements::BulkResult};
+use crate::cli::output::Failure;
 
 /// How statements are sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,14 +8,14 @@ use std::{
     time::{Duration, Instant},
 };
 
-use attestry_proof::key::{PublicKey, SIGNATURE_BYTES};
-use serde::Serialize;
-
-use crate::{
-    cli::output::Failure,
+use attestry_platform::{
     entropy::{OsEntropy, random_bytes},
     keys::{LocalSigner, Signer as _},
 };
+use attestry_proof::key::{PublicKey, SIGNATURE_BYTES};
+use serde::Serialize;
+
+use crate::cli::output::Failure;
 
 /// Different messages verified in turn.
 const MESSAGES: usize = 256;

@@ -2,19 +2,16 @@
 
 use std::path::Path;
 
+use attestry_api::identity::keys::PersonRequest;
+use attestry_client::{Client, write};
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes},
+    keys::LocalSigner,
+};
 use attestry_proof::log::{note::VerifierKey, trust::TrustPolicy};
 
 use super::child::ServiceProcess;
-use crate::{
-    cli::{
-        client::{Client, write},
-        output::Failure,
-        pin::Pin,
-    },
-    entropy::{OsEntropy, random_bytes},
-    http::routes::keys::PersonRequest,
-    keys::LocalSigner,
-};
+use crate::cli::{output::Failure, pin::Pin};
 
 /// How members come in.
 pub struct Join<'a> {

@@ -2,6 +2,11 @@
 
 use std::sync::Arc;
 
+use attestry_api::transparency::log::ClauseSetInfo;
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes},
+    keys::{LocalSigner, LogSigners, Signer},
+};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::{
@@ -19,18 +24,12 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
+use attestry_service::kernel::genesis::genesis;
+use attestry_store::ledger::StoredPayload;
 use chrono::Utc;
 
 use super::statements::{self, Batch};
-use crate::{
-    assets,
-    cli::output::Failure,
-    entropy::{OsEntropy, random_bytes},
-    http::routes::log::ClauseSetInfo,
-    keys::{LocalSigner, LogSigners, Signer},
-    service::genesis::genesis,
-    store::ledger::StoredPayload,
-};
+use crate::{assets, cli::output::Failure};
 
 pub(super) const ORIGIN: &str = "bench.attestry.localhost/log";
 /// Entries of one batch: as many receipts carry the same signature.

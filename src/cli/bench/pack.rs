@@ -6,6 +6,8 @@ use std::{
     time::Instant,
 };
 
+use attestry_client::{Client, write};
+use attestry_platform::entropy::{OsEntropy, random_bytes};
 use serde::Serialize;
 
 use super::{
@@ -17,14 +19,12 @@ use crate::{
     assets,
     cli::{
         answers, block_on,
-        client::{Client, write},
         export::pack_path,
         newest::newest_about,
         output::{Failure, Output},
         submit::{self, SearchOptions, Submission},
         verify::judge,
     },
-    entropy::{OsEntropy, random_bytes},
 };
 
 /// Answers that fit any files.

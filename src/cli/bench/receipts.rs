@@ -88,6 +88,7 @@ impl Receipts {
 
 #[cfg(test)]
 mod tests {
+    use attestry_platform::keys::{LocalSigner, Signer as _};
     use attestry_proof::{
         cose::{ReceiptHeader, UnsignedReceipt, key::encode_key_set},
         hash::leaf_hash,
@@ -96,7 +97,6 @@ mod tests {
     };
 
     use super::*;
-    use crate::keys::{LocalSigner, Signer as _};
 
     const ORIGIN: &str = "log.example";
 

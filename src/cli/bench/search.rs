@@ -6,6 +6,8 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_api::legal::searches::SearchRequest;
+use attestry_client::Client;
 use attestry_proof::hash::Hash;
 use chrono::Utc;
 use serde::Serialize;
@@ -19,13 +21,9 @@ use super::{
     members::Join,
     pack::{self, submit_all},
 };
-use crate::{
-    cli::{
-        block_on,
-        client::Client,
-        output::{Failure, Output},
-    },
-    http::routes::searches::SearchRequest,
+use crate::cli::{
+    block_on,
+    output::{Failure, Output},
 };
 
 /// Submissions with files and everything stated, among all those with a single statement.

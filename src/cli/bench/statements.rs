@@ -1,5 +1,10 @@
 //! Distinct statements, made and signed before the clock starts.
 
+use attestry_api::transparency::log::ClauseSetInfo;
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes, random_uuid},
+    keys::{LocalSigner, Signer},
+};
 use attestry_proof::{
     cose::{Attachments, Header, UnsignedStatement, statement::Algorithm},
     hash::Hash,
@@ -21,12 +26,7 @@ use attestry_proof::{
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
 
-use crate::{
-    cli::output::Failure,
-    entropy::{OsEntropy, random_bytes, random_uuid},
-    http::routes::log::ClauseSetInfo,
-    keys::{LocalSigner, Signer},
-};
+use crate::cli::output::Failure;
 
 /// Statements that claim the same second: as many as are signed in a second where they are sent at
 /// once.

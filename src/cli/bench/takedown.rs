@@ -7,6 +7,8 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_api::legal::cases::OpenCaseRequest;
+use attestry_client::Client;
 use attestry_proof::{
     cose::Subject,
     hash::Hash,
@@ -25,20 +27,16 @@ use super::{
     machine::Machine,
     members::Join,
 };
-use crate::{
-    cli::{
-        block_on,
-        client::Client,
-        office::Signing,
-        output::{Failure, Output},
-        register::register,
-        submit,
-        takedown::{
-            case::{Next, agreement, next_step},
-            draft,
-        },
+use crate::cli::{
+    block_on,
+    office::Signing,
+    output::{Failure, Output},
+    register::register,
+    submit,
+    takedown::{
+        case::{Next, agreement, next_step},
+        draft,
     },
-    http::routes::cases::OpenCaseRequest,
 };
 
 /// Bytes of each submission's file.

@@ -18,20 +18,20 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_client::write;
+use attestry_connectors::webhook::Reach;
+use attestry_http::EntriesAccess;
+use attestry_service::identity::enroll::Invited;
 use tokio::{sync::oneshot, task::JoinHandle};
 
 use super::{
     block_on,
-    client::write,
     output::{Failure, Output},
     serve::{start_failure, stop_signal},
 };
 use crate::{
     app::{Application, StartError},
     config::{Identity, Listen, Storage},
-    http::EntriesAccess,
-    service::enroll::Invited,
-    webhook::Reach,
 };
 
 /// Where the demonstration runs.

@@ -3,12 +3,13 @@
 
 use std::path::{Path, PathBuf};
 
+use attestry_client::write;
+
 use super::{
     Running,
     steps::{Piece, client},
 };
 use crate::cli::{
-    client::write,
     export::pack_path,
     output::{Failure, Output},
     verify::judge,

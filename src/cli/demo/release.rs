@@ -2,6 +2,9 @@
 
 use std::path::Path;
 
+use attestry_api::releases::{ReleaseRequest, uses::LineageInfo};
+use attestry_client::{Client, write};
+use attestry_platform::clock::{Clock as _, SystemClock};
 use attestry_proof::{
     cose::Subject,
     hash::Hash,
@@ -17,22 +20,17 @@ use super::{
     Running,
     steps::{Piece, client},
 };
-use crate::{
-    cli::{
-        agreement::accepted,
-        client::{Client, write},
-        lineage,
-        office::Signing,
-        output::{Failure, Output},
-        register::register,
-        release::{export::take_along, received::received},
-        submit,
-        takedown::draft,
-        uses::Run,
-        verify::judge,
-    },
-    clock::{Clock as _, SystemClock},
-    http::routes::{releases::ReleaseRequest, uses::LineageInfo},
+use crate::cli::{
+    agreement::accepted,
+    lineage,
+    office::Signing,
+    output::{Failure, Output},
+    register::register,
+    release::{export::take_along, received::received},
+    submit,
+    takedown::draft,
+    uses::Run,
+    verify::judge,
 };
 
 /// Who releases in the demonstration.

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use attestry_client::{Client, write};
 use attestry_proof::{
     cose::Subject,
     payload::{
@@ -16,7 +17,6 @@ use super::{
     steps::{Piece, client},
 };
 use crate::cli::{
-    client::{Client, write},
     office::Signing,
     output::{Failure, Output},
     register::register,

@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use attestry_client::write;
+
 use crate::{
     assets,
     cli::{
         answers::{self, Answers},
-        client::write,
         output::Failure,
     },
 };

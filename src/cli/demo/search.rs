@@ -3,13 +3,14 @@
 
 use std::{path::Path, time::Duration};
 
+use attestry_client::write;
+
 use super::{
     Running,
     samples::Sample,
     steps::{Piece, client},
 };
 use crate::cli::{
-    client::write,
     output::{Failure, Output},
     submit::{self, SearchOptions, Submission},
 };

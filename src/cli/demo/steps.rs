@@ -3,6 +3,15 @@
 
 use std::path::{Path, PathBuf};
 
+use attestry_api::{
+    identity::{keys::PersonRequest, programs::OpenRequest},
+    releases::uses::LineageInfo,
+};
+use attestry_client::{Client, write};
+use attestry_platform::{
+    entropy::OsEntropy,
+    keys::{LocalSigner, Signer as _, file},
+};
 use attestry_proof::{
     cose::{SignedStatement, Subject, key::encode_key_set},
     hash::Hash,
@@ -29,18 +38,12 @@ use super::{
     search,
     takedown::{self, OFFICE, OFFICERS, Purged, TakenDown},
 };
-use crate::{
-    cli::{
-        client::{Client, write},
-        output::{Failure, Output},
-        pin::Pin,
-        register::register,
-        submit::{self, SearchOptions, Submission, Submitted},
-        withdraw,
-    },
-    entropy::OsEntropy,
-    http::routes::{keys::PersonRequest, programs::OpenRequest, uses::LineageInfo},
-    keys::{LocalSigner, Signer as _, file},
+use crate::cli::{
+    output::{Failure, Output},
+    pin::Pin,
+    register::register,
+    submit::{self, SearchOptions, Submission, Submitted},
+    withdraw,
 };
 
 /// What the demonstration found, for `--json`.

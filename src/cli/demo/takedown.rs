@@ -3,6 +3,9 @@
 
 use std::{collections::BTreeMap, path::Path, time::Duration};
 
+use attestry_api::legal::notices::{NoticeAnswer, NoticeRequest};
+use attestry_client::Client;
+use attestry_platform::keys::file::create_private_directory;
 use attestry_proof::{
     cose::Subject,
     hash::Hash,
@@ -18,7 +21,6 @@ use super::{
 };
 use crate::{
     cli::{
-        client::Client,
         office::Signing,
         output::{Failure, Output},
         purge::{Confirmation, purge},
@@ -30,8 +32,6 @@ use crate::{
         },
     },
     config::Storage,
-    http::routes::notices::{NoticeAnswer, NoticeRequest},
-    keys::file::create_private_directory,
 };
 
 /// Who decides in the demonstration: officers of the program that handles notices from outside.

@@ -19,14 +19,12 @@ use attestry_proof::{
         text::Line,
     },
 };
+use attestry_service::kernel::policies::load_scan_rules;
 use chrono::DateTime;
 use serde::Serialize;
 
 use super::{bundle::Bundle, fault::Fault};
-use crate::{
-    cli::output::{Failure, Output, REFUSED},
-    service::policies::load_scan_rules,
-};
+use crate::cli::output::{Failure, Output, REFUSED};
 
 /// Where rules of the scan are, in the bundle so that it is known by which ones was scanned.
 const SCAN_FOLDER: &str = "scrub/";
@@ -279,7 +277,7 @@ fn warnings(engine: &PolicyEngine, clauses: Option<&ClauseCatalogue>) -> Vec<Str
     let unpermitted = engine
         .unpermitted()
         .map(|action| format!("no rule permits {action}, so it is always denied"));
-    let gaps = clauses.map(|clauses| crate::service::policies::gaps(engine, clauses));
+    let gaps = clauses.map(|clauses| attestry_service::kernel::policies::gaps(engine, clauses));
     unasked.chain(unpermitted).chain(gaps.unwrap_or_default()).collect()
 }
 

@@ -6,25 +6,24 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_api::policies::{
+    ExplainRequest,
+    explained::{ExplainAnswer, HolderInfo, RequestInfo, RuleInfo, TargetInfo},
+};
 use attestry_policy::engine::PolicyEngine;
 use attestry_proof::hash::Hash;
+use attestry_service::kernel::explain::Situation;
 
 use super::{
     bundle::Bundle,
     fault::Fault,
     situation::{self, Facts},
 };
-use crate::{
-    cli::{
-        block_on,
-        output::{Failure, Output, REFUSED},
-        passphrase::Unlocking,
-        pin::Caller,
-    },
-    http::routes::policies::{
-        ExplainAnswer, ExplainRequest, HolderInfo, RequestInfo, RuleInfo, TargetInfo,
-    },
-    service::explain::Situation,
+use crate::cli::{
+    block_on,
+    output::{Failure, Output, REFUSED},
+    passphrase::Unlocking,
+    pin::Caller,
 };
 
 /// Widest column of sentences.

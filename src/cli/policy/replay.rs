@@ -8,6 +8,8 @@ mod pack;
 
 use std::process::ExitCode;
 
+use attestry_api::intake::submissions::CustodyInfo;
+use attestry_client::Client;
 use attestry_proof::{
     key::Thumbprint,
     payload::{Payload, StatementKind, clearance::Clearance},
@@ -15,20 +17,17 @@ use attestry_proof::{
 use serde::Serialize;
 use uuid::Uuid;
 
-pub use self::pack::replay_pack;
 use self::{
     compare::{Difference, Outcome, Record, judge},
     evidence::{Archive, Evidence},
 };
-use crate::{
-    cli::{
-        block_on,
-        client::Client,
-        output::{Failure, Output, REFUSED},
-        pin::Caller,
-    },
-    http::routes::submissions::CustodyInfo,
+use crate::cli::{
+    block_on,
+    output::{Failure, Output, REFUSED},
+    pin::Caller,
 };
+
+pub use self::pack::replay_pack;
 
 const CODES: &str = "Each decision agrees, differs or is not replayed. A decision is not replayed if its payload \
      was erased, a fact is redacted or its rules are not archived.\n\nExit codes: 0 every \

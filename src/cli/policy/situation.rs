@@ -6,11 +6,9 @@ use attestry_policy::{
     access::{Action, KEY_ID_BYTES, KeyId, ResourceKind},
     words::{Role, RoleSet, State},
 };
+use attestry_service::kernel::explain::{Holder, Situation, Target, Work};
 
-use crate::{
-    cli::output::Failure,
-    service::explain::{Holder, Situation, Target, Work},
-};
+use crate::cli::output::Failure;
 
 /// Program of whoever names none.
 const DEFAULT_PROGRAM: &str = "main";

@@ -1,5 +1,8 @@
 //! What a consumer signs once submissions are gone: that they are, and what is left elsewhere.
 
+use attestry_api::legal::recipients::RemovalInfo;
+use attestry_client::Client;
+use attestry_platform::clock::{Clock as _, SystemClock};
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -11,14 +14,9 @@ use serde_json::Value;
 use uuid::Uuid;
 
 use super::super::{
-    client::Client,
     office::Signing,
     output::{Failure, Output},
     takedown::state,
-};
-use crate::{
-    clock::{Clock as _, SystemClock},
-    http::routes::recipients::RemovalInfo,
 };
 
 /// What is left elsewhere. With these three it is signed that the rest is gone; without them nothing is.

@@ -17,6 +17,7 @@ use std::{
     time::Duration,
 };
 
+use attestry_client::{Client, write};
 use attestry_proof::{
     cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
     log::{
@@ -33,7 +34,6 @@ use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::Value;
 use uuid::Uuid;
 
-pub(super) use self::confirm::Confirmation;
 use self::{
     folder::Folder,
     spoken::{Spoken, TakenBack, ids},
@@ -41,13 +41,14 @@ use self::{
 };
 use super::{
     block_on,
-    client::{Client, write},
     output::{Failure, Output},
     pin::Caller,
     release::documents,
     sync,
     verify::judge_showing,
 };
+
+pub(super) use self::confirm::Confirmation;
 
 /// Statements fetched at once.
 const REQUESTS_AT_ONCE: usize = 8;
@@ -236,25 +237,13 @@ async fn keep_words(
             .is_ok_and(|bytes| SignedStatement::parse(&bytes).is_ok());
         (!is_whole).then_some((*it, path))
     });
-    let fetched = stream::iter(missing.collect::<Vec<_>>())
-        .map(|(it, path)| async move { Ok::<_, Failure>((client.word(it).await?, path)) })
-        .buffered(REQUESTS_AT_ONCE);
+    let fetched =
+        stream::iter(missing.collect::<Vec<_>>())
+            .map(|(it, path)| async move {
+                Ok::<_, Failure>((status_statement(client, it).await?, path))
+            })
+            .buffered(REQUESTS_AT_ONCE);
     fetched.try_for_each(|(word, path)| async move { write(&path, &word) }).await
-}
-
-impl Client {
-    /// The published word by which a member was taken back, with its payload and what proves it.
-    async fn word(&self, it: TakenBack) -> Result<Vec<u8>, Failure> {
-        let other =
-            || Failure::refused(format!("entry {} is no longer the same status entry", it.by));
-        let bytes = self.transparent_statement(it.by).await?;
-        let (statement, mut attachments) = SignedStatement::parse(&bytes).map_err(|_| other())?;
-        if statement.header().subject != Subject::Submission(it.submission) {
-            return Err(other());
-        }
-        attachments.payload = Some(self.public_payload(statement.payload_digest()).await?);
-        attachments.encode(&statement).map_err(|_| other())
-    }
 }
 
 /// Moves what was taken back out of the directory; answers with what was still there.
@@ -279,4 +268,16 @@ fn take_out(
     folder.unlist(&ids, staging)?;
     documents::write(folder.path()).map_err(|error| folder.unusable(&error))?;
     Ok(here)
+}
+
+/// The published word by which a member was taken back, with its payload and what proves it.
+async fn status_statement(client: &Client, it: TakenBack) -> Result<Vec<u8>, Failure> {
+    let other = || Failure::refused(format!("entry {} is no longer the same status entry", it.by));
+    let bytes = client.transparent_statement(it.by).await?;
+    let (statement, mut attachments) = SignedStatement::parse(&bytes).map_err(|_| other())?;
+    if statement.header().subject != Subject::Submission(it.submission) {
+        return Err(other());
+    }
+    attachments.payload = Some(client.public_payload(statement.payload_digest()).await?);
+    attachments.encode(&statement).map_err(|_| other())
 }

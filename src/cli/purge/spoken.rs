@@ -2,15 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use attestry_client::Client;
 use attestry_proof::{payload::recall::Disposition, size::LeafIndex};
 use attestry_verify::{Report, Verdict};
 use uuid::Uuid;
 
 use super::staging::Staging;
-use crate::cli::{
-    client::Client,
-    output::{Failure, Output},
-};
+use crate::cli::output::{Failure, Output};
 
 /// Findings about a member that is here and may not be used.
 const STILL_HERE: [&str; 5] = ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];

@@ -8,6 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_platform::keys::file::create_private_directory;
 use attestry_verify::{
     Report, Verdict,
     release::{ATTESTATIONS, OPENINGS, SUBMISSIONS},
@@ -15,7 +16,7 @@ use attestry_verify::{
 use uuid::Uuid;
 
 use super::folder::Lists;
-use crate::{cli::output::Failure, keys::file::create_private_directory};
+use crate::cli::output::Failure;
 
 /// What is added to the name of the release's directory.
 const SUFFIX: &str = ".purge";

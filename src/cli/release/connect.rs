@@ -3,16 +3,12 @@
 
 use std::{fs, io, path::Path};
 
-use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
-use attestry_proof::log::checkpoint::SignedCheckpoint;
-use attestry_verify::release::read_whole;
-use attestry_verify::release::{CHECKPOINT, STATEMENTS};
+use attestry_client::Client;
+use attestry_export::consistency_json;
+use attestry_proof::{cose::statement::MAX_STATEMENT_BYTES, log::checkpoint::SignedCheckpoint};
+use attestry_verify::release::{CHECKPOINT, STATEMENTS, read_whole};
 
-use super::{
-    super::{client::Client, output::Failure},
-    export::unusable,
-};
-use crate::export::consistency_json;
+use super::{super::output::Failure, export::unusable};
 
 /// Writes a proof for each earlier checkpoint of a directory.
 ///

@@ -6,21 +6,22 @@ use std::{
     path::Path,
 };
 
-use attestry_proof::{
-    cose::statement::MAX_STATEMENT_BYTES, hash::Hash, manifest::Manifest, release::MemberOpenings,
-};
-use attestry_verify::digest::ContentHasher;
-use attestry_verify::release::{
-    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
-    Statements, TASKS, Task, read_whole,
-};
-use uuid::Uuid;
-
-use crate::export::{
+use attestry_export::{
     card::Card,
     croissant::{Listing, croissant},
     provenance::provenance,
 };
+use attestry_proof::{
+    cose::statement::MAX_STATEMENT_BYTES, hash::Hash, manifest::Manifest, release::MemberOpenings,
+};
+use attestry_verify::{
+    digest::ContentHasher,
+    release::{
+        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
+        Statements, TASKS, Task, read_whole,
+    },
+};
+use uuid::Uuid;
 
 const README: &str = "README.md";
 const CROISSANT: &str = "croissant.json";

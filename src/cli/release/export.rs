@@ -9,6 +9,13 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_api::releases::ReleaseInfo;
+use attestry_client::{
+    Client,
+    releases::{broke_off, path},
+};
+use attestry_export::card::Card;
+use attestry_platform::keys::file::create_private_directory;
 use attestry_verify::{Arguments as Verification, release};
 use bytes::{Buf as _, Bytes};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -19,19 +26,14 @@ use uuid::Uuid;
 use super::{
     super::{
         block_on,
-        client::Client,
         output::{Failure, Output},
         pin::Caller,
         verify::judge_showing,
     },
     begun::{Begun, going_on},
-    broke_off,
     connect::connect,
-    documents, path,
+    documents,
     unpack::{Arriving, MEMBERS_ARRIVING},
-};
-use crate::{
-    export::card::Card, http::routes::releases::ReleaseInfo, keys::file::create_private_directory,
 };
 
 /// Which release, and where to.

@@ -5,20 +5,20 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_api::releases::links::{LinkInfo, LinkRequest};
+use attestry_client::{Client, releases::path};
+use attestry_http::routes::releases::links::DOWNLOADS;
 use reqwest::Method;
 
 use super::{
     super::{
         block_on,
-        client::Client,
         output::{Failure, Output},
         pin::Caller,
     },
     begun::going_on,
     export::{Arrived, make_room, receive, unusable},
-    path,
 };
-use crate::http::routes::links::{DOWNLOADS, LinkInfo, LinkRequest};
 
 /// Which release, and for how long.
 #[derive(clap::Args)]

@@ -13,18 +13,16 @@ mod unpack;
 
 use std::{collections::BTreeSet, process::ExitCode};
 
-use attestry_proof::release::{LINE_BYTES, MemberList};
-use reqwest::Method;
+use attestry_api::releases::ReleaseRequest;
 use uuid::Uuid;
 
-pub(super) use self::documents::sha256_of;
 use super::{
     agreement, block_on,
-    client::Client,
     output::{Failure, Output},
     pin::Caller,
 };
-use crate::http::routes::releases::{ReleaseInfo, ReleaseRequest};
+
+pub(super) use self::documents::sha256_of;
 
 /// What to do with releases.
 #[derive(clap::Subcommand)]
@@ -165,85 +163,4 @@ fn list(arguments: &ListArguments, output: &Output) -> Result<ExitCode, Failure>
 
 fn members(count: u64) -> String {
     if count == 1 { "1 submission".to_owned() } else { format!("{count} submissions") }
-}
-
-fn path(program: &str, version: &str) -> String {
-    format!("/api/v1/programs/{program}/releases/{version}")
-}
-
-impl Client {
-    /// Releases what is cleared.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not, or there is nothing.
-    pub async fn create_release(
-        &self,
-        program: &str,
-        request: &ReleaseRequest,
-    ) -> Result<ReleaseInfo, Failure> {
-        let path = format!("/api/v1/programs/{program}/releases");
-        self.send_json(Method::POST, &path, request).await
-    }
-
-    /// Every release of a program, newest first.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not.
-    pub async fn releases(&self, program: &str) -> Result<Vec<ReleaseInfo>, Failure> {
-        let mut releases: Vec<ReleaseInfo> = Vec::new();
-        loop {
-            let before = releases.last().map_or(u64::MAX, |release| release.index);
-            let path = format!("/api/v1/programs/{program}/releases?before={before}");
-            let page: Vec<ReleaseInfo> = self.get_signed(&path).await?;
-            if page.is_empty() {
-                return Ok(releases);
-            }
-            releases.extend(page);
-        }
-    }
-
-    /// One release.
-    ///
-    /// # Errors
-    /// A [`Failure`] if there is none, or this key may not.
-    pub async fn release(&self, program: &str, version: &str) -> Result<ReleaseInfo, Failure> {
-        self.get_signed(&path(program, version)).await
-    }
-
-    /// The lines of a release's members, one after the other; they are those that it commits to.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key may not, the answer breaks off, or `take` fails.
-    pub async fn release_members(
-        &self,
-        release: &ReleaseInfo,
-        mut take: impl FnMut(&[u8]) -> Result<(), Failure>,
-    ) -> Result<(), Failure> {
-        let path = format!("{}/members", path(&release.program, &release.version));
-        let mut answer = self.get_signed_answer(&path).await?;
-        let (mut list, mut rest) = (MemberList::default(), Vec::new());
-        let other = |reason: &dyn std::fmt::Display| {
-            Failure::refused(format!("the service returned the wrong members: {reason}"))
-        };
-        while let Some(piece) = answer.chunk().await.map_err(|error| broke_off(&error))? {
-            rest.extend_from_slice(&piece);
-            let whole = rest.len() - rest.len() % LINE_BYTES;
-            for line in rest[..whole].chunks(LINE_BYTES) {
-                list.push_line(line).map_err(|error| other(&error))?;
-                take(line)?;
-            }
-            rest.drain(..whole);
-        }
-        let commitment = list.commitment().map_err(|error| other(&error))?;
-        if !rest.is_empty() || commitment.to_hex() != release.commitment {
-            return Err(other(&"they do not match the release's commitment"));
-        }
-        Ok(())
-    }
-}
-
-fn broke_off(error: &dyn std::fmt::Display) -> Failure {
-    Failure::service(format!(
-        "the download was interrupted: {error}; run the same command to resume"
-    ))
 }

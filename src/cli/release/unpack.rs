@@ -8,6 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_platform::keys::file::create_private_directory;
 use attestry_proof::{
     cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
     hash::Hash,
@@ -15,10 +16,12 @@ use attestry_proof::{
     manifest::FileRecord,
     release::{LINE_BYTES, MAX_MEMBERS, MAX_OPENINGS_LINE_BYTES, MemberOpenings},
 };
-use attestry_verify::digest::ContentHasher;
-use attestry_verify::release::{
-    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
-    Statements, read_whole,
+use attestry_verify::{
+    digest::ContentHasher,
+    release::{
+        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
+        Statements, read_whole,
+    },
 };
 use uuid::Uuid;
 
@@ -27,7 +30,6 @@ use super::{
     export::is_same,
     returned,
 };
-use crate::keys::file::create_private_directory;
 
 /// The list of members, until it is there whole.
 pub(super) const MEMBERS_ARRIVING: &str = "members.jsonl.part";

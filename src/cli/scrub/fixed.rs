@@ -5,14 +5,12 @@ use std::{
     path::Path,
 };
 
+use attestry_client::write;
 use attestry_scrub::{Fixed, FixedFiles, Limits, Removed, Report, fix, fix_files, report::Reason};
 use serde::Serialize;
 
 use super::files::Found;
-use crate::cli::{
-    client::write,
-    output::{Failure, Output},
-};
+use crate::cli::output::{Failure, Output};
 
 /// What became of the files.
 #[derive(Debug, Default, Serialize)]

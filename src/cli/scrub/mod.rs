@@ -11,6 +11,7 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_client::write;
 use attestry_scrub::{Report, Scanner, Severity};
 
 use self::{
@@ -18,7 +19,6 @@ use self::{
     search::{Progress, deny_list, rules},
 };
 use super::{
-    client::write,
     output::{Failure, Output, REFUSED, USAGE},
     selection::{LeftOut, Selection},
 };

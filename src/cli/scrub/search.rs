@@ -2,14 +2,14 @@
 
 use std::{io::IsTerminal as _, path::Path};
 
+use attestry_connectors::ocr;
 use attestry_scrub::{DenyList, RuleSet, Scanner};
+use attestry_service::kernel::policies::load_scan_rules;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::{
     assets,
     cli::output::{Failure, Output},
-    ocr,
-    service::policies::load_scan_rules,
 };
 
 /// Most bytes of a file of words.

@@ -10,12 +10,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_platform::litter::Litter;
 use serde::Serialize;
 use unicode_normalization::UnicodeNormalization as _;
 
 use self::{ignore::Rules, pattern::Pattern};
 use super::output::{Failure, Output};
-use crate::litter::Litter;
 
 /// Paths that a message lists before it counts the rest.
 const NAMES_SHOWN: usize = 20;

@@ -7,6 +7,7 @@ use std::{
     sync::atomic::{AtomicUsize, Ordering},
 };
 
+use attestry_platform::entropy::Entropy;
 use attestry_proof::{
     hash::Hash,
     manifest::{FileRecord, Manifest, ManifestError, Role},
@@ -14,12 +15,9 @@ use attestry_proof::{
 use attestry_verify::digest::ContentHasher;
 use indicatif::ProgressBar;
 
-use crate::{
-    cli::{
-        output::Failure,
-        selection::{Entry, name_of, printable},
-    },
-    entropy::Entropy,
+use crate::cli::{
+    output::Failure,
+    selection::{Entry, name_of, printable},
 };
 
 const READ_BYTES: usize = 1 << 20;
@@ -200,11 +198,10 @@ fn unreadable(path: &Path, error: &io::Error) -> Failure {
 
 #[cfg(test)]
 mod tests {
+    use attestry_platform::entropy::OsEntropy;
+
     use super::*;
-    use crate::{
-        cli::selection::{LeftOut, Selection},
-        entropy::OsEntropy,
-    };
+    use crate::cli::selection::{LeftOut, Selection};
 
     fn find(paths: &[PathBuf]) -> Result<Vec<LocalFile>, Failure> {
         listable(

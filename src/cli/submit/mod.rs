@@ -18,13 +18,26 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_client::{Client, write};
+use attestry_platform::{entropy::OsEntropy, keys::Signer as _};
 use attestry_proof::{
     cose::{SignedStatement, key::encode_key_set},
     payload::Payload,
     size::LeafIndex,
 };
+use attestry_service::registration::interview::earlier::Newest;
 use indicatif::{ProgressBar, ProgressStyle};
 use uuid::Uuid;
+
+use super::{
+    answers::{self, Answers},
+    block_on,
+    held::require_verified,
+    newest::newest_about,
+    output::{Failure, Output},
+    pin::Caller,
+    selection::{LeftOut, Selection},
+};
 
 pub(super) use self::{
     prepare::tool,
@@ -34,17 +47,6 @@ pub use self::{
     prepare::{Prepared, sign},
     search::{SearchOptions, Searched},
 };
-use super::{
-    answers::{self, Answers},
-    block_on,
-    client::{Client, write},
-    held::require_verified,
-    newest::newest_about,
-    output::{Failure, Output},
-    pin::Caller,
-    selection::{LeftOut, Selection},
-};
-use crate::{entropy::OsEntropy, keys::Signer as _, service::interview::earlier::Newest};
 
 /// What to submit.
 #[derive(clap::Args)]
@@ -192,7 +194,7 @@ async fn prepare_selected(
     let issuer = client.signer()?.public_key().thumbprint();
     let earlier = Prepared::read(submission, issuer, client.origin())?;
     let catalogue = catalogue(client).await?;
-    let rules = client.scan_rules().await?;
+    let rules = crate::cli::submit::search::scan_rules(client).await?;
     let found = prepare::find(submission, selection, left_out)?;
     selection.show(left_out, output);
     if let Some((mut signed, manifests)) = earlier {
@@ -333,6 +335,6 @@ fn progress(output: &Output, what: &'static str) -> ProgressBar {
 }
 
 /// Id of a new submission: random, so that it says nothing.
-fn new_id(entropy: &dyn crate::entropy::Entropy) -> Uuid {
-    crate::entropy::random_uuid(entropy)
+fn new_id(entropy: &dyn attestry_platform::entropy::Entropy) -> Uuid {
+    attestry_platform::entropy::random_uuid(entropy)
 }

@@ -2,6 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use attestry_client::write;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    entropy::Entropy,
+    keys::{LocalSigner, Signer as _},
+};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::{
@@ -16,6 +22,7 @@ use attestry_proof::{
         fields::Timestamp,
     },
 };
+use attestry_service::registration::{envelopes, interview::Context};
 use indicatif::ProgressBar;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -25,16 +32,9 @@ use super::{
     search::{Searched, report_path},
     upload::Source,
 };
-use crate::{
-    cli::{
-        client::write,
-        output::Failure,
-        selection::{LeftOut, Selection},
-    },
-    clock::{Clock as _, SystemClock},
-    entropy::Entropy,
-    keys::{LocalSigner, Signer as _},
-    service::{envelopes, interview::Context},
+use crate::cli::{
+    output::Failure,
+    selection::{LeftOut, Selection},
 };
 
 /// A submission before it is signed.
@@ -147,7 +147,7 @@ impl Draft {
     /// Refuses files that were erased in a takedown.
     pub(super) async fn refuse_banned(
         &self,
-        client: &crate::cli::client::Client,
+        client: &attestry_client::Client,
     ) -> Result<(), Failure> {
         let files: Vec<_> = self.sides.iter().flat_map(|side| side.manifest.files()).collect();
         crate::cli::ban::refuse_banned(client, self.id, &files).await

@@ -7,20 +7,16 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_client::{Client, write};
 use attestry_policy::clauses::{ClauseCatalogue, ClauseText};
 use attestry_proof::{
     hash::Hash,
     payload::{Payload, envelope::ClauseReference, fields::Digest, text::is_shown_as_written},
 };
+use attestry_service::registration::envelopes::texts_named;
 use serde::Serialize;
 
-use crate::{
-    cli::{
-        client::{Client, write},
-        output::{Failure, Output},
-    },
-    service::envelopes::texts_named,
-};
+use crate::cli::output::{Failure, Output};
 
 /// Statements that are about to be signed, with the texts they name.
 pub struct Reading<'a> {
@@ -231,7 +227,9 @@ pub async fn catalogue(client: &Client) -> Result<ClauseCatalogue, Failure> {
 
 #[cfg(test)]
 mod tests {
+    use attestry_platform::entropy::OsEntropy;
     use attestry_proof::payload::redaction_check::Scan;
+    use indicatif::ProgressBar;
 
     use super::*;
     use crate::{
@@ -240,9 +238,7 @@ mod tests {
             answers,
             submit::{Searched, prepare},
         },
-        entropy::OsEntropy,
     };
-    use indicatif::ProgressBar;
 
     /// The payloads of a sample under the texts that are built in.
     fn sample(answers: &str) -> (Vec<Payload>, ClauseCatalogue) {

@@ -3,6 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use attestry_api::intake::submissions::CustodyInfo;
+use attestry_client::Client;
+use attestry_platform::entropy::{OsEntropy, random_bytes};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     hash::Hash,
@@ -11,22 +14,17 @@ use attestry_proof::{
         Payload, StatementKind, envelope::ManifestCommitment, redaction_check::AcceptedFinding,
     },
 };
+use attestry_service::registration::{
+    envelopes::texts_named,
+    interview::{Context, earlier::answers_of},
+};
 use reqwest::StatusCode;
 use serde_json::Value;
 
 use super::{Prepared, Submission, files::Side, reading::text_path};
-use crate::{
-    cli::{
-        client::Client,
-        output::Failure,
-        selection::{printable, some_of},
-    },
-    entropy::{OsEntropy, random_bytes},
-    http::routes::submissions::CustodyInfo,
-    service::{
-        envelopes::texts_named,
-        interview::{Context, earlier::answers_of},
-    },
+use crate::cli::{
+    output::Failure,
+    selection::{printable, some_of},
 };
 
 /// What an earlier run signed, and what the log has of it.

@@ -6,6 +6,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_api::policies::PolicyVersionInfo;
+use attestry_client::Client;
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -19,6 +21,11 @@ use attestry_proof::{
     },
 };
 use attestry_scrub::{Finding, Report, RuleSet, Scanner};
+use attestry_service::{
+    intake::scan::THRESHOLD,
+    kernel::policies::load_scan_rules,
+    registration::interview::report::{category_of, denied},
+};
 use serde::Deserialize;
 
 use super::{Submission, files::LocalFile};
@@ -26,7 +33,6 @@ use crate::{
     assets,
     cli::{
         answers,
-        client::Client,
         output::{Failure, Output},
         scrub::{
             self,
@@ -34,12 +40,6 @@ use crate::{
             search::{Progress, deny_list, with_pictures},
             show,
         },
-    },
-    http::routes::policies::PolicyVersionInfo,
-    service::{
-        interview::report::{category_of, denied},
-        policies::load_scan_rules,
-        scan::THRESHOLD,
     },
 };
 
@@ -280,36 +280,34 @@ fn contradictions(
     )))
 }
 
-impl Client {
-    /// The rules that the service searches by: those built in, where they are the same.
-    pub(super) async fn scan_rules(&self) -> Result<RuleSet, Failure> {
-        let versions: Vec<PolicyVersionInfo> = self.get("/api/v1/policies").await?;
-        let files = versions.into_iter().next().map(|newest| newest.files).unwrap_or_default();
-        let built_in = assets::policies();
-        let mut rules = Vec::new();
-        for file in files.into_iter().filter(|file| file.path.starts_with(SCAN_FOLDER)) {
-            let own = built_in.iter().find(|(path, bytes)| {
-                *path == file.path && Hash::of(bytes).to_hex() == file.sha256
-            });
-            let bytes = match own {
-                Some((_, bytes)) => bytes.clone(),
-                None => {
-                    let path = format!("/api/v1/policies/files/{}", file.sha256);
-                    self.get_bytes(&path).await?
-                }
-            };
-            if Hash::of(&bytes).to_hex() != file.sha256 {
-                let path = file.path;
-                return Err(Failure::service(format!(
-                    "the service's scanner rules {path} do not match their published hash; \
-                     nothing was signed"
-                )));
+/// The rules that the service searches by: those built in, where they are the same.
+pub(super) async fn scan_rules(client: &Client) -> Result<RuleSet, Failure> {
+    let versions: Vec<PolicyVersionInfo> = client.get("/api/v1/policies").await?;
+    let files = versions.into_iter().next().map(|newest| newest.files).unwrap_or_default();
+    let built_in = assets::policies();
+    let mut rules = Vec::new();
+    for file in files.into_iter().filter(|file| file.path.starts_with(SCAN_FOLDER)) {
+        let own = built_in
+            .iter()
+            .find(|(path, bytes)| *path == file.path && Hash::of(bytes).to_hex() == file.sha256);
+        let bytes = match own {
+            Some((_, bytes)) => bytes.clone(),
+            None => {
+                let path = format!("/api/v1/policies/files/{}", file.sha256);
+                client.get_bytes(&path).await?
             }
-            rules.push((file.path, bytes));
+        };
+        if Hash::of(&bytes).to_hex() != file.sha256 {
+            let path = file.path;
+            return Err(Failure::service(format!(
+                "the service's scanner rules {path} do not match their published hash; \
+                     nothing was signed"
+            )));
         }
-        let rules = if rules.is_empty() { built_in } else { rules };
-        load_scan_rules(&rules).map_err(|error| {
-            Failure::service(format!("the service's scanner rules cannot be used: {error}"))
-        })
+        rules.push((file.path, bytes));
     }
+    let rules = if rules.is_empty() { built_in } else { rules };
+    load_scan_rules(&rules).map_err(|error| {
+        Failure::service(format!("the service's scanner rules cannot be used: {error}"))
+    })
 }

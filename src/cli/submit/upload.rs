@@ -7,7 +7,11 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_client::{Client, Part};
 use attestry_proof::hash::Hash;
+use attestry_vault::{
+    PACK_BYTES_MAX, PACKED_FILE_BYTES_MAX, PACKED_FILES_MAX, PART_BYTES_MAX, PARTS_MAX,
+};
 use coset::cbor::Value;
 use indicatif::ProgressBar;
 use reqwest::{Body, StatusCode};
@@ -15,13 +19,7 @@ use tokio::io::{AsyncReadExt as _, AsyncSeekExt as _};
 use tokio_util::io::ReaderStream;
 use uuid::Uuid;
 
-use crate::{
-    cli::{
-        client::{Client, Part},
-        output::{Failure, SERVICE},
-    },
-    vault::{PACK_BYTES_MAX, PACKED_FILE_BYTES_MAX, PACKED_FILES_MAX, PART_BYTES_MAX, PARTS_MAX},
-};
+use crate::cli::output::{Failure, SERVICE};
 
 /// Digests in one question, and the bytes that each takes in it.
 const DIGESTS_PER_QUESTION: usize = 10_000;

@@ -3,6 +3,8 @@
 
 use std::{fmt::Write as _, path::PathBuf, process::ExitCode};
 
+use attestry_api::legal::cases::{CaseDetails, CaseInfo, ListInfo, OpenCaseRequest};
+use attestry_client::Client;
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -16,7 +18,6 @@ use uuid::Uuid;
 use super::{
     super::{
         block_on,
-        client::Client,
         lineage::used_in_words,
         office::Signing,
         output::{Failure, Output},
@@ -24,7 +25,6 @@ use super::{
     },
     attached, extend, messages, own, read, recipients, state,
 };
-use crate::http::routes::cases::{CaseDetails, CaseInfo, ListInfo, OpenCaseRequest};
 
 /// What to do with cases.
 #[derive(clap::Subcommand)]

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use attestry_api::legal::cases::{CaseDetails, ClockInfo};
 use attestry_proof::payload::{
     case::CaseExtension,
     fields::{SubmissionId, Timestamp},
@@ -19,7 +20,6 @@ use super::{
     case::digest,
     read, state,
 };
-use crate::http::routes::cases::{CaseDetails, ClockInfo};
 
 /// Which time of which case, and why.
 #[derive(clap::Args)]

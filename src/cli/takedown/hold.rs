@@ -2,32 +2,34 @@
 
 use std::{collections::BTreeSet, process::ExitCode};
 
+use attestry_api::{
+    identity::keys::KeyInfo,
+    legal::{
+        holds::{CustodianInfo, HoldInfo},
+        searches::SearchRequest,
+    },
+};
+use attestry_client::Client;
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes},
+    keys::Signer as _,
+};
 use attestry_proof::payload::{
     fields::{KeyId, SubmissionId},
     hold::{HeldByQuery, Hold, HoldAcknowledged, HoldRelease, HoldScope, MAX_HELD},
     key_event::MemberRole,
 };
+use attestry_service::legal::holds::what_somebody_has;
 use uuid::Uuid;
 
 use super::{
     super::{
         block_on,
-        client::Client,
         office::Signing,
         output::{Failure, Output},
         pin::Caller,
     },
     read, state, state_as,
-};
-use crate::{
-    entropy::{OsEntropy, random_bytes},
-    http::routes::{
-        holds::{CustodianInfo, HoldInfo},
-        keys::KeyInfo,
-        searches::SearchRequest,
-    },
-    keys::Signer as _,
-    service::holds::what_somebody_has,
 };
 
 /// What to do with holds.
@@ -260,7 +262,7 @@ async fn found(
 ) -> Result<HoldScope, Failure> {
     let (words, request) = sought(arguments)?;
     let query = read("--found-by", &words)?;
-    let (found, unsearched) = client.find(request, output).await?;
+    let (found, unsearched) = super::search::find(client, request, output).await?;
     if unsearched > 0 {
         return Err(Failure::refused(format!(
             "{unsearched} recent entries are not indexed yet, so the legal hold could miss a \

@@ -2,15 +2,14 @@
 
 use std::process::ExitCode;
 
+use attestry_api::notifications::messages::MessageInfo;
 use uuid::Uuid;
 
 use super::super::{
     block_on,
-    client::Client,
     output::{Failure, Output},
     pin::Caller,
 };
-use crate::http::routes::messages::MessageInfo;
 
 /// Which case.
 #[derive(clap::Args)]
@@ -19,16 +18,6 @@ pub struct Arguments {
     case: Uuid,
     #[command(flatten)]
     caller: Caller,
-}
-
-impl Client {
-    /// Messages about a case.
-    ///
-    /// # Errors
-    /// As [`Client::cases`].
-    pub async fn case_messages(&self, id: Uuid) -> Result<Vec<MessageInfo>, Failure> {
-        self.get_signed(&format!("/api/v1/cases/{id}/messages")).await
-    }
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {

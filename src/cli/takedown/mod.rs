@@ -3,7 +3,6 @@
 
 mod attached;
 pub mod case;
-mod client;
 mod extend;
 pub mod hold;
 mod messages;
@@ -13,6 +12,12 @@ pub mod own;
 pub mod recipients;
 pub mod search;
 
+use attestry_api::identity::keys::KeyInfo;
+use attestry_client::Client;
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes},
+    keys::Signer as _,
+};
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::Subject,
@@ -22,16 +27,10 @@ use serde_json::Value;
 use uuid::Uuid;
 
 use super::{
-    client::Client,
     office::Signing,
     output::{Failure, Output},
     register::say,
     submit,
-};
-use crate::{
-    entropy::{OsEntropy, random_bytes},
-    http::routes::keys::KeyInfo,
-    keys::Signer as _,
 };
 
 /// Reads a text of a payload, or says which option it is unusable in.

@@ -6,21 +6,21 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_api::legal::{
+    cases::ClockInfo,
+    notices::NoticeRequest,
+    parties::{AnswerRequest, AskedFieldInfo, FollowedCaseInfo, ReasonsInfo},
+};
+use attestry_client::Client;
 use attestry_proof::payload::case::AnswerSays;
 
 use super::{
     super::{
         block_on,
-        client::Client,
         output::{Failure, Output},
         release,
     },
     case::plain,
-};
-use crate::http::routes::{
-    cases::ClockInfo,
-    notices::NoticeRequest,
-    parties::{AnswerRequest, AskedFieldInfo, FollowedCaseInfo, ReasonsInfo},
 };
 
 /// What to do with notices.

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use attestry_api::legal::parties::OwnCaseInfo;
 use attestry_proof::payload::{
     case::{CounterNotice, FormField},
     fields::{Digest, SubmissionId},
@@ -11,7 +12,6 @@ use uuid::Uuid;
 use super::{
     super::{
         block_on,
-        client::Client,
         office::Signing,
         output::{Failure, Output},
         pin::Caller,
@@ -19,7 +19,6 @@ use super::{
     notice::{fields, tell_clocks, tell_fields, tell_reasons},
     read, state,
 };
-use crate::http::routes::parties::OwnCaseInfo;
 
 /// Which submission.
 #[derive(clap::Args)]
@@ -48,16 +47,6 @@ pub struct ObjectArguments {
     caller: Caller,
     #[command(flatten)]
     signing: Signing,
-}
-
-impl Client {
-    /// Takedown cases about a submission of the caller.
-    ///
-    /// # Errors
-    /// A [`Failure`] if it is somebody else's.
-    pub async fn cases_about(&self, submission: Uuid) -> Result<Vec<OwnCaseInfo>, Failure> {
-        self.get_signed(&format!("/api/v1/submissions/{submission}/cases")).await
-    }
 }
 
 pub fn about(arguments: &AboutArguments, output: &Output) -> Result<ExitCode, Failure> {

@@ -3,17 +3,15 @@
 
 use std::process::ExitCode;
 
+use attestry_api::legal::recipients::{RecipientInfo, RemovalInfo};
 use attestry_proof::key::Thumbprint;
-use reqwest::Method;
 use uuid::Uuid;
 
 use super::super::{
     block_on,
-    client::Client,
     output::{Failure, Output},
     pin::Caller,
 };
-use crate::http::routes::recipients::{EscalateRequest, RecipientInfo, RemovalInfo};
 
 /// What to do about releases that this key took along.
 #[derive(clap::Subcommand)]
@@ -46,32 +44,6 @@ pub struct EscalateArguments {
     because: String,
     #[command(flatten)]
     caller: Caller,
-}
-
-impl Client {
-    /// What cases ask this key to remove.
-    ///
-    /// # Errors
-    /// A [`Failure`] unless the key is enrolled.
-    pub async fn removals(&self) -> Result<Vec<RemovalInfo>, Failure> {
-        self.get_signed("/api/v1/removals").await
-    }
-
-    async fn acknowledge_removal(&self, case: Uuid) -> Result<Vec<RemovalInfo>, Failure> {
-        let path = format!("/api/v1/removals/{case}/acknowledgement");
-        self.send_json(Method::POST, &path, &serde_json::json!({})).await
-    }
-
-    async fn escalate(
-        &self,
-        case: Uuid,
-        recipient: Thumbprint,
-        reason: &str,
-    ) -> Result<Vec<RecipientInfo>, Failure> {
-        let path = format!("/api/v1/cases/{case}/recipients/{recipient}/escalation");
-        let request = EscalateRequest { reason: reason.to_owned() };
-        self.send_json(Method::POST, &path, &request).await
-    }
 }
 
 pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {

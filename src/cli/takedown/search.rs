@@ -2,19 +2,19 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
+use attestry_api::legal::searches::{FoundInfo, SearchRequest};
+use attestry_client::Client;
 use attestry_proof::hash::Hash;
 use uuid::Uuid;
 
 use super::{
     super::{
         block_on,
-        client::Client,
         output::{Failure, Output},
         pin::Caller,
     },
     notice::sha256_of,
 };
-use crate::http::routes::searches::{FoundInfo, SearchAnswer, SearchRequest};
 
 /// What is looked for; whatever is given has to fit.
 #[derive(clap::Args)]
@@ -77,7 +77,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     };
     let (found, _) = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
-        client.find(request, output).await
+        find(&client, request, output).await
     })?;
     if found.is_empty() {
         output.line("nothing was found");
@@ -89,47 +89,33 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-impl Client {
-    /// Everything that a search finds, page after page, and how many entries are not searched yet.
-    ///
-    /// # Errors
-    /// A [`Failure`] unless the caller is a legal officer.
-    pub(super) async fn find(
-        &self,
-        mut request: SearchRequest,
-        output: &Output,
-    ) -> Result<(Vec<FoundInfo>, u64), Failure> {
-        let (mut all, mut unsearched) = (Vec::new(), 0);
-        loop {
-            let answer = self.search(&request).await?;
-            all.extend(answer.found);
-            unsearched = answer.unsearched.max(unsearched);
-            if answer.unread > 0 {
-                output.line(format_args!(
-                    "  the files of {} submissions could not be read",
-                    answer.unread
-                ));
-            }
-            if unsearched > 0 && answer.next.is_none() {
-                output.line(format_args!("  {unsearched} recent entries are not indexed yet"));
-            }
-            // A service that does not go on is not asked for ever.
-            if answer.next.is_none() || answer.next == request.after {
-                return Ok((all, unsearched));
-            }
-            request.after = answer.next;
+/// Everything that a search finds, page after page, and how many entries are not searched yet.
+///
+/// # Errors
+/// A [`Failure`] unless the caller is a legal officer.
+pub(super) async fn find(
+    client: &Client,
+    mut request: SearchRequest,
+    output: &Output,
+) -> Result<(Vec<FoundInfo>, u64), Failure> {
+    let (mut all, mut unsearched) = (Vec::new(), 0);
+    loop {
+        let answer = client.search(&request).await?;
+        all.extend(answer.found);
+        unsearched = answer.unsearched.max(unsearched);
+        if answer.unread > 0 {
+            output.line(format_args!(
+                "  the files of {} submissions could not be read",
+                answer.unread
+            ));
         }
-    }
-
-    /// One page of a search.
-    ///
-    /// # Errors
-    /// A [`Failure`] unless the caller is a legal officer.
-    pub(in crate::cli) async fn search(
-        &self,
-        request: &SearchRequest,
-    ) -> Result<SearchAnswer, Failure> {
-        let path = format!("/api/v1/searches{}", self.stated_purpose('?'));
-        self.send_json(reqwest::Method::POST, &path, request).await
+        if unsearched > 0 && answer.next.is_none() {
+            output.line(format_args!("  {unsearched} recent entries are not indexed yet"));
+        }
+        // A service that does not go on is not asked for ever.
+        if answer.next.is_none() || answer.next == request.after {
+            return Ok((all, unsearched));
+        }
+        request.after = answer.next;
     }
 }

@@ -8,6 +8,7 @@ use attestry::{
     http::{EntriesAccess, oidc::settings::OidcSettings},
     log::guard::lock_directory,
     service::Service,
+    service::jobs::Tick,
     webhook::Reach,
     witness::settings::WitnessSettings,
 };
@@ -37,6 +38,8 @@ pub struct Server {
     pub directory: TempDir,
     /// Seconds that the service's clock is ahead of this machine's, in tests that move it.
     pub clock_ahead: Arc<std::sync::atomic::AtomicI64>,
+    /// Drives the background jobs.
+    pub tick: Tick,
     pub _stop: oneshot::Sender<()>,
 }
 
@@ -58,9 +61,9 @@ impl Server {
     /// The same, trusting the provider's addresses.
     pub async fn with_trusted_oidc(settings: OidcSettings) -> Self {
         let (directory, admin) = begun().await;
-        let application = open(directory.path(), EntriesAccess::Members).await;
+        let (application, tick) = open(directory.path(), EntriesAccess::Members).await;
         let listening = application.listen(&listen(Some(settings), None)).await.unwrap();
-        Self { admin, ..Self::on(listening.trusting_provider_addresses(), directory) }
+        Self { admin, tick, ..Self::on(listening.trusting_provider_addresses(), directory) }
     }
 
     /// The same with the witnesses of a trust policy, asked each second.
@@ -88,10 +91,10 @@ impl Server {
         oidc: Option<OidcSettings>,
         witnesses: Option<WitnessSettings>,
     ) -> (Self, Option<String>) {
-        let application = open(directory.path(), entries).await;
+        let (application, tick) = open(directory.path(), entries).await;
         let listening = application.listen(&listen(oidc, witnesses)).await.unwrap();
         let invited = listening.first_invitation().await.unwrap();
-        (Self::on(listening, directory), invited.map(|(invited, _)| invited.code))
+        (Self { tick, ..Self::on(listening, directory) }, invited.map(|(invited, _)| invited.code))
     }
 
     fn on(listening: Listening, directory: TempDir) -> Self {
@@ -115,7 +118,22 @@ impl Server {
             .build()
             .unwrap();
         let (admin, clock_ahead) = (Member::new(), Arc::default());
-        Self { url, admin, service, http, directory, clock_ahead, _stop: stop }
+        Self {
+            url,
+            admin,
+            service,
+            http,
+            directory,
+            clock_ahead,
+            tick: Tick::default(),
+            _stop: stop,
+        }
+    }
+
+    /// Starts a run of every background job, and gives it a moment. For loops that wait for what a job does.
+    pub async fn run_jobs(&self) {
+        self.tick.fire();
+        tokio::time::sleep(Duration::from_millis(50)).await;
     }
 
     /// The service's time, Unix seconds.
@@ -227,7 +245,7 @@ fn listen(oidc: Option<OidcSettings>, witnesses: Option<WitnessSettings>) -> Lis
     }
 }
 
-async fn open(directory: &Path, entries: EntriesAccess) -> Application {
+async fn open(directory: &Path, entries: EntriesAccess) -> (Application, Tick) {
     let storage = Storage::new(directory.join("data"), None);
     let identity = Identity {
         origin: Some(ORIGIN.to_owned()),
@@ -236,7 +254,8 @@ async fn open(directory: &Path, entries: EntriesAccess) -> Application {
         scan: false,
         office_program: None,
     };
-    Application::open(&storage, identity).await.unwrap()
+    let tick = Tick::default();
+    (Application::open_with_tick(&storage, identity, tick.clone()).await.unwrap(), tick)
 }
 
 /// Stops the service, checks everything it wrote, and requires that nothing is wrong.

@@ -104,7 +104,7 @@ impl Scene {
                 return found;
             }
             assert!(Instant::now() < deadline, "not in time: {what}");
-            tokio::time::sleep(Duration::from_millis(50)).await;
+            self.server.run_jobs().await;
         }
     }
 

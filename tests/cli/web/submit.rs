@@ -17,8 +17,8 @@ use crate::{
 };
 
 pub const NEW: &str = "/submissions/new";
-const SHA256: &str = include_str!("../../../src/web/submit/sha256.js");
-const LISTING: &str = include_str!("../../../src/web/submit/listing.js");
+const SHA256: &str = include_str!("../../../crates/web/src/intake/submit/sha256.js");
+const LISTING: &str = include_str!("../../../crates/web/src/intake/submit/listing.js");
 const SIGNED_OUT: &str = "You signed out in another tab";
 pub const HOSTILE: &str = "<img src=x onerror=alert(1)>\"'&";
 pub const SECRET: &str = "-----BEGIN PRIVATE KEY-----\n\

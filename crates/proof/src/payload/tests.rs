@@ -137,7 +137,7 @@ fn an_attestation_that_grew_too_large_cannot_be_made() {
         reason: examples::read(&text),
     };
     body.accepted_findings = vec![finding; 20];
-    let made = Attestation::new(Salt([0; 32]), examples::envelope(), body);
+    let made = Attestation::new(fields::Salt([0; 32]), examples::envelope(), body);
     assert!(matches!(made, Err(PayloadError::TooLarge { .. })));
 }
 

@@ -1,17 +1,22 @@
 //! Git repositories: the files stay, the history goes. A fresh repository has one commit of the fixed
 //! files, by nobody, at no particular time (gitrepository-layout(5), gitformat-index(5)).
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write as _;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io::Write as _,
+};
 
 use gix_hash::ObjectId;
 use gix_object::Kind;
 
 use super::Job;
-use crate::finding::Channel;
-use crate::limits::{Budget, Limits};
-use crate::read::git::{self, NOBODY, repository_of};
-use crate::report::Reason;
+use crate::{
+    finding::Channel,
+    input::repository_of,
+    limits::{Budget, Limits},
+    read::git::{self, NOBODY},
+    report::Reason,
+};
 
 /// Mode of a file that is no program.
 pub(super) const FILE: u32 = 0o100_644;

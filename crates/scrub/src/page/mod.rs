@@ -6,16 +6,16 @@
 //! Whatever comes from a file is either escaped or handed to the script as data, which makes text of
 //! it and never markup. The content security policy allows this one script and this one style only.
 
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::{collections::BTreeMap, fmt::Write as _};
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
+use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-use crate::finding::Location;
-use crate::report::Report;
+use crate::{
+    finding::{place, plain},
+    report::Report,
+};
 
 const STYLE: &str = include_str!("page.css");
 const SCRIPT: &str = include_str!("page.js");
@@ -190,40 +190,6 @@ fn file_of(path: &[String]) -> String {
     plain(&path.join(" › "))
 }
 
-/// Where within a file, in words.
-pub(crate) fn place(location: &Location) -> String {
-    let text = |name: &str, value: &Option<String>| {
-        value.as_ref().map(|value| format!("{name} {value}").trim().to_owned())
-    };
-    let number = |name: &str, value: Option<u64>| value.map(|value| format!("{name} {value}"));
-    let parts = [
-        text("", &location.part),
-        text("commit", &location.commit),
-        text("sheet", &location.sheet),
-        text("cell", &location.cell),
-        number("slide", location.slide.map(u64::from)),
-        number("page", location.page.map(u64::from)),
-        number("line", location.line),
-        number("paragraph", location.paragraph.map(u64::from)),
-        text("field", &location.field),
-    ];
-    plain(&parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
-}
-
-/// A text in which characters that show nothing, or turn the direction of others, are spelled out.
-fn plain(text: &str) -> String {
-    let mut plain = String::with_capacity(text.len());
-    for c in text.chars() {
-        let hides = matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}');
-        if c.is_control() || hides {
-            let _ = write!(plain, "\\u{{{:x}}}", u32::from(c));
-        } else {
-            plain.push(c);
-        }
-    }
-    plain
-}
-
 fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for c in plain(text).chars() {
@@ -247,6 +213,7 @@ fn in_script(json: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{Location, finding::place};
 
     #[test]
     fn what_a_file_says_cannot_become_markup() {

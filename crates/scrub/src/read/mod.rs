@@ -10,7 +10,6 @@ pub(crate) mod git;
 mod gzip;
 mod html;
 mod leftover;
-pub(crate) mod mapped;
 mod notebook;
 pub(crate) mod odf;
 mod ole;

@@ -18,10 +18,10 @@ use attestry_proof::{
         withdrawal::{Purpose, Scope},
     },
 };
+use attestry_service::clearance::clear::weighed;
 use serde::Serialize;
 
 use super::flags;
-use crate::service::clear::weighed;
 
 /// A statement about the submission, verified, with its payload.
 #[derive(Debug)]

@@ -7,6 +7,8 @@ use std::{
     path::PathBuf,
 };
 
+use attestry_api::identity::keys::KeyInfo;
+use attestry_client::{Client, write};
 use attestry_policy::bundle::bundle_digest;
 use attestry_proof::{
     cose::{SignedStatement, Subject},
@@ -19,13 +21,9 @@ use tempfile::TempDir;
 use uuid::Uuid;
 
 use super::compare::{Record, Rules, Told};
-use crate::{
-    cli::{
-        client::{Client, write},
-        held::require_verified,
-        output::{Failure, REFUSED},
-    },
-    http::routes::{keys::KeyInfo, policies::PolicyVersionInfo},
+use crate::cli::{
+    held::require_verified,
+    output::{Failure, REFUSED},
 };
 
 /// Statements that were fetched, to be verified together before anything is made of them.
@@ -231,27 +229,5 @@ impl Archive {
             Ok(found) if Hash(found) == bundle => Rules::Archived(files),
             _ => Rules::Contradicted,
         })
-    }
-}
-
-impl Client {
-    /// Policy bundles that were in force, newest first.
-    async fn policies(&self) -> Result<Vec<PolicyVersionInfo>, Failure> {
-        let mut versions: Vec<PolicyVersionInfo> = Vec::new();
-        loop {
-            let before = versions.last().map_or(u64::MAX, |version| version.version);
-            let page: Vec<PolicyVersionInfo> =
-                self.get(&format!("/api/v1/policies?before={before}")).await?;
-            // Older with each page, or a service could keep its callers for ever.
-            if page.first().is_none_or(|version| version.version >= before) {
-                return Ok(versions);
-            }
-            versions.extend(page);
-        }
-    }
-
-    /// A file of a bundle that was in force.
-    async fn policy_file(&self, sha256: Hash) -> Result<Vec<u8>, Failure> {
-        self.get_bytes(&format!("/api/v1/policies/files/{sha256}")).await
     }
 }

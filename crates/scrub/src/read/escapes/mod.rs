@@ -7,9 +7,7 @@ mod forms;
 use std::ops::Range;
 
 use self::forms::{Escape, Trust};
-use super::mapped::Mapped;
-use crate::scan::Scanner;
-use crate::search::Hit;
+use crate::{mapped::Mapped, scan::Scanner, search::Hit};
 
 /// Bytes on each side of an escape that are searched with it.
 const AROUND_BYTES: usize = 256;

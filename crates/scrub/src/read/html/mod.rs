@@ -8,18 +8,21 @@ mod look;
 mod page;
 pub(super) mod reference;
 
-use std::collections::HashMap;
-use std::ops::Range;
+use std::{collections::HashMap, ops::Range};
 
-use self::lex::Lexer;
-use self::page::{Builder, Page};
-use super::mapped::Mapped;
-use crate::finding::{ByteRange, Channel, Finding, Location};
-use crate::kind::Kind;
-use crate::report::{Encoding, Reason};
-use crate::rules::Notice;
-use crate::scan::{Scan, Site};
-use crate::search::What;
+use self::{
+    lex::Lexer,
+    page::{Builder, Page},
+};
+use crate::{
+    finding::{ByteRange, Channel, Finding, Location},
+    kind::Kind,
+    mapped::Mapped,
+    report::{Encoding, Reason},
+    rules::Notice,
+    scan::{Scan, Site},
+    search::What,
+};
 
 /// Findings before another that may hold it.
 const NEAR: usize = 8;

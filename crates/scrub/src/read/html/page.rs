@@ -1,15 +1,15 @@
 //! A page as it shows: its text without tags and with references resolved, each piece with its place
 //! in the source, and what does not show.
 
-use std::collections::HashMap;
-use std::ops::Range;
+use std::{collections::HashMap, ops::Range};
 
-use super::files::encoded;
-use super::lex::{Attribute, Token};
-use super::look::Look;
-use super::reference::reference;
-use crate::read::mapped::Mapped;
-use crate::rules::Notice;
+use super::{
+    files::encoded,
+    lex::{Attribute, Token},
+    look::Look,
+    reference::reference,
+};
+use crate::{mapped::Mapped, rules::Notice};
 
 /// Elements inside each other that are followed.
 const DEPTH_MAX: usize = 1 << 16;

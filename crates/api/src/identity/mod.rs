@@ -1,0 +1,7 @@
+//! People, keys, programs and sessions.
+
+pub mod key_changes;
+pub mod keys;
+pub mod oidc;
+pub mod programs;
+pub mod sessions;

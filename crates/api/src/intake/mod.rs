@@ -1,0 +1,4 @@
+//! Uploads, file lists and scans.
+
+pub mod files;
+pub mod submissions;

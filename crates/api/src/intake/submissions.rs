@@ -1,0 +1,83 @@
+//! Request and response bodies: submissions.
+
+use attestry_proof::custody::CustodyEvent as CustodyRecordEvent;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+use crate::transparency::timestamps::TimeStampInfo;
+
+/// A submission.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct SubmissionInfo {
+    /// Its ID.
+    pub id: Uuid,
+    /// Thumbprint of the key that created it.
+    pub owner: String,
+    /// Position of the first statement about it.
+    pub opened_index: u64,
+    /// Program it is for.
+    pub program: String,
+    /// Its status: `received`, `attested`, `reviewed`, `sent-back`, `cleared`, `withdrawn`.
+    pub state: String,
+    /// What it is cleared for.
+    pub cleared_for: Vec<String>,
+    /// The statement kinds that are still required for clearance.
+    pub missing: Vec<String>,
+    /// Whether all consent was withdrawn.
+    pub withdrawn: bool,
+    /// Its manifests whose files are stored.
+    pub manifests: Vec<ManifestInfo>,
+}
+
+/// A manifest whose files are stored.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct ManifestInfo {
+    /// Commitment, hex.
+    pub commitment: String,
+    /// `request` or `deliverable`.
+    pub role: String,
+    /// Number of files.
+    pub files: u64,
+    /// Their total size.
+    pub bytes: u64,
+    /// SHA-256 of the openings, stored as a file, hex.
+    pub openings: String,
+}
+
+/// One event of a chain of custody.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct CustodyInfo {
+    /// Position.
+    pub index: u64,
+    /// Leaf hash, hex.
+    pub leaf_hash: String,
+    /// Leaf hash of the event before it, about the same subject.
+    pub previous: Option<String>,
+    /// Thumbprint of the signer's key.
+    pub issuer: String,
+    /// When the signer says it was issued, RFC 3339.
+    pub issued_at: String,
+    /// When its batch was committed, by the service's clock, RFC 3339.
+    pub logged_at: String,
+    /// SHA-256 of the payload, hex.
+    pub payload_sha256: String,
+    /// Kind of statement; absent once the payload was erased.
+    pub kind: Option<String>,
+    /// Its contents, as labels and values; absent once the payload was erased.
+    pub summary: Option<Vec<(String, String)>>,
+    /// The event as a chain-of-custody record: actor, recipient, purpose, authority, tool, digests
+    /// before and after, legal holds and disposal.
+    #[schema(value_type = Object)]
+    pub record: CustodyRecordEvent,
+    /// The first timestamp that covers it, if any.
+    pub time: Option<TimeStampInfo>,
+}
+
+/// Identifies the openings of a manifest.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ManifestRequest {
+    /// SHA-256 hash of the openings, previously uploaded as a file, hex.
+    pub openings: String,
+}

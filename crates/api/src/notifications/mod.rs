@@ -1,0 +1,4 @@
+//! E-mail and webhooks.
+
+pub mod messages;
+pub mod webhooks;

@@ -1,0 +1,3 @@
+//! Preparing, validating and logging signed statements.
+
+pub mod statements;

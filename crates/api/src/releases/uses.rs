@@ -1,0 +1,83 @@
+//! Request and response bodies: uses.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// The identifiers of a release.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ReleaseName {
+    /// Its ID.
+    pub id: Uuid,
+    /// Its program.
+    pub program: String,
+    /// Its version.
+    pub version: String,
+    /// What members are cleared for.
+    pub purpose: String,
+    /// Leaf hash of its statement, hex. Statements about the release refer to it.
+    pub leaf: String,
+}
+
+/// A run that used a release.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct UseInfo {
+    /// Position of the statement.
+    pub index: u64,
+    /// The consumer's key.
+    pub key: String,
+    /// Which release.
+    pub release: ReleaseName,
+    /// The consumer's name for the run.
+    pub run: String,
+    /// `evaluation` or `training`.
+    pub kind: String,
+    /// The model that was evaluated or trained.
+    pub model: String,
+    /// When the release was used.
+    pub used_at: String,
+    /// SHA-256 of the file with its results, hex.
+    pub results: Option<String>,
+    /// The members that it used; absent if it used all.
+    pub only: Option<Vec<Uuid>>,
+}
+
+/// A consumer's confirmation that they received and verified a release.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ArrivalInfo {
+    /// Position of the statement.
+    pub index: u64,
+    /// The consumer's key.
+    pub key: String,
+}
+
+/// A release that lists a submission.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ReleaseLineage {
+    /// Which release.
+    pub release: ReleaseName,
+    /// The consumers' receipts for it.
+    pub arrivals: Vec<ArrivalInfo>,
+}
+
+/// The lineage of a submission.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct LineageInfo {
+    /// The submission.
+    pub submission: Uuid,
+    /// Releases that list it, newest first.
+    pub releases: Vec<ReleaseLineage>,
+    /// Runs that used it, newest first.
+    pub uses: Vec<UseInfo>,
+}
+
+/// The run to look up. Its name goes in the body because it may be confidential and URLs are often
+/// logged.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RunQuestion {
+    /// The consumer's name for the run.
+    pub run: String,
+    /// Return only records before this position.
+    pub before: Option<u64>,
+}

@@ -1,0 +1,5 @@
+//! People, keys, programs and sessions.
+
+mod keys;
+mod programs;
+mod sessions;

@@ -1,0 +1,27 @@
+//! Conversions between the service's records and API types: sessions.
+
+use attestry_service::identity::sessions::SessionSecret;
+use attestry_store::identity::sessions::SessionRecord;
+
+use crate::identity::sessions::{SessionAnswer, SessionInfo};
+
+impl From<&SessionRecord> for SessionInfo {
+    fn from(record: &SessionRecord) -> Self {
+        Self {
+            id: record.id,
+            thumbprint: record.thumbprint.to_string(),
+            method: record.method.as_str().to_owned(),
+            created_at: record.created_at,
+            last_used_at: record.last_used_at,
+            expires_at: record.expires_at,
+        }
+    }
+}
+
+impl SessionAnswer {
+    /// What a page has to know about its session.
+    #[doc(hidden)]
+    pub fn new(record: &SessionRecord, secret: &SessionSecret) -> Self {
+        Self { session: record.into(), csrf_token: secret.csrf_token() }
+    }
+}

@@ -1,0 +1,3 @@
+//! Uploads, file lists and scans.
+
+mod submissions;

@@ -1,0 +1,84 @@
+//! Conversions between the service's records and API types: searches.
+
+use attestry_proof::{hash::Hash, payload::fields::KeyId};
+use attestry_service::legal::search::{Found, LookedFor, Searched, findable_states};
+use chrono::{NaiveDate, NaiveTime};
+
+use crate::{
+    legal::{
+        cases::ListInfo,
+        searches::{FoundInfo, SearchAnswer, SearchRequest},
+    },
+    problem::Problem,
+};
+
+/// Seconds from the first to the last of a day.
+const DAY_S: i64 = 24 * 3_600 - 1;
+
+impl From<Searched> for SearchAnswer {
+    fn from(searched: Searched) -> Self {
+        let found = |Found(record): Found| FoundInfo {
+            submission: record.id,
+            state: record.state().as_str().to_owned(),
+            program: record.program,
+            opened_index: record.opened.0,
+        };
+        Self {
+            found: searched.found.into_iter().map(found).collect(),
+            read: searched.read,
+            unread: searched.unread,
+            next: searched.next.map(|place| place.to_string()),
+            unsearched: searched.unsearched,
+            list: searched
+                .list
+                .map(|list| ListInfo { count: list.count, sha256: list.sha256.0.to_hex() }),
+        }
+    }
+}
+
+impl SearchRequest {
+    /// Reads what was asked for, by a program or on a page.
+    ///
+    /// # Errors
+    /// A [`Problem`] that says what cannot be read.
+    #[doc(hidden)]
+    pub fn looked_for(self) -> Result<LookedFor, Problem> {
+        let digest = |hex: String| {
+            Hash::from_hex(&hex.to_lowercase()).ok_or_else(|| {
+                Problem::malformed("identify a file by its SHA-256 hash: 64 lowercase hex digits")
+            })
+        };
+        let holder = |key: String| {
+            let key = key.parse::<KeyId>().map(|key| key.0);
+            key.map_err(|error| Problem::malformed(format!("kept_by: {error}")))
+        };
+        let state = |word: String| {
+            findable_states().find(|state| state.as_str() == word).ok_or_else(|| {
+                let words: Vec<&str> = findable_states().map(|state| state.as_str()).collect();
+                Problem::malformed(format!("the state must be one of: {}", words.join(", ")))
+            })
+        };
+        Ok(LookedFor {
+            case: self.case,
+            program: self.program,
+            words: self.words,
+            file: self.file.map(digest).transpose()?,
+            kept_by: self.kept_by.map(holder).transpose()?,
+            excerpt: self.excerpt,
+            state: self.state.map(state).transpose()?,
+            begun: (
+                self.from.map(|day| first_second(&day)).transpose()?,
+                self.until.map(|day| first_second(&day)).transpose()?.map(|first| first + DAY_S),
+            ),
+            after: self.after.as_deref().map(str::parse).transpose()?,
+        })
+    }
+}
+
+/// When a day begins, in Unix seconds.
+fn first_second(day: &str) -> Result<i64, Problem> {
+    let read = day.parse::<NaiveDate>().map_err(|_| {
+        Problem::malformed(format!("{day:?} is not a date; use the format 2026-03-01"))
+    })?;
+    Ok(read.and_time(NaiveTime::MIN).and_utc().timestamp())
+}

@@ -1,0 +1,4 @@
+//! E-mail and webhooks.
+
+mod messages;
+mod webhooks;

@@ -1,0 +1,204 @@
+//! What is handed over: from statements that were gathered to files that a stranger reads.
+//!
+//! The same dossier gives the same bytes. Nothing here reads a store, a clock or a file.
+
+#![forbid(unsafe_code)]
+
+pub mod archive;
+pub mod card;
+pub mod certificate;
+pub mod croissant;
+pub mod lineage;
+pub mod page;
+mod pdf;
+pub mod provenance;
+mod readers;
+mod readme;
+mod report;
+#[cfg(test)]
+mod samples;
+pub mod timeline;
+pub mod verifier;
+
+use std::collections::BTreeMap;
+
+use attestry_proof::{
+    custody::{CustodyRecord, to_csv},
+    hash::Hash,
+    manifest::Manifest,
+    pack::{self, Evidence, PackFault, PackFile, PackIndex},
+    payload::fields::{Digest, Timestamp},
+    size::TreeSize,
+};
+
+pub use self::pdf::TypesetError;
+#[doc(hidden)]
+pub use self::readers::shows_payload;
+pub use self::readers::{shows, shows_file_lists};
+
+/// Everything that a pack is made of.
+#[derive(Debug)]
+pub struct Dossier {
+    /// Log, position, subject and reader; the files are filled in when they are written.
+    pub index: PackIndex,
+    /// When the last of the entries was logged, by the service's clock.
+    pub as_of: Timestamp,
+    /// The newest checkpoint, then that of the first statement.
+    pub checkpoints: [Vec<u8>; 2],
+    /// Proof that the newest one continues the first one.
+    pub consistency: Vec<Hash>,
+    /// Time stamps over earlier checkpoints, by size.
+    pub timestamps: Vec<TimeStamp>,
+    /// Transparent statements by position.
+    pub statements: BTreeMap<u64, Vec<u8>>,
+    /// Payloads by position, exactly as they were signed.
+    pub payloads: BTreeMap<u64, Vec<u8>>,
+    /// File lists, exactly as they were committed to.
+    pub openings: Vec<(Manifest, Vec<u8>)>,
+    /// Policy files by path under the bundle's digest.
+    pub policies: BTreeMap<String, Vec<u8>>,
+    /// The statements, read.
+    pub evidence: Evidence,
+    /// The events that they are.
+    pub custody: CustodyRecord,
+}
+
+/// By when entries existed, in the word of an authority.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TimeBound {
+    /// Which entries: those before this position.
+    pub size: u64,
+    /// The second by which they existed.
+    pub existed_by: Timestamp,
+    /// Subject of the certificate that says so.
+    pub authority: String,
+}
+
+/// What shows such a bound: a token over a checkpoint that the newest one continues.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TimeStamp {
+    /// What it comes to.
+    pub bound: TimeBound,
+    /// The checkpoint, exactly as it was stamped.
+    pub checkpoint: Vec<u8>,
+    /// The token (RFC 3161), DER.
+    pub token: Vec<u8>,
+    /// Proof that the newest checkpoint continues that one.
+    pub consistency: Vec<Hash>,
+}
+
+/// A file of a submission that goes into a pack.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Native {
+    /// Where it goes.
+    pub path: String,
+    /// Bytes.
+    pub size: u64,
+    /// SHA-256.
+    pub sha256: Hash,
+}
+
+impl Dossier {
+    /// The files of the submission, in the order of their paths; none unless the pack has them.
+    #[must_use]
+    pub fn natives(&self) -> Vec<Native> {
+        if !self.index.natives {
+            return Vec::new();
+        }
+        let mut natives: Vec<Native> = Vec::new();
+        for (manifest, _) in &self.openings {
+            let side = manifest.role().as_str();
+            let kept = |sha256| self.index.erased_files.binary_search(&Digest(sha256)).is_err();
+            let files = manifest.files().iter().filter(|file| kept(file.sha256));
+            natives.extend(files.map(|file| Native {
+                path: pack::native_path(side, &file.path),
+                size: file.size,
+                sha256: file.sha256,
+            }));
+        }
+        natives.sort_by(|a, b| a.path.cmp(&b.path));
+        natives
+    }
+
+    /// Every file but the natives, the load file, the index and its signature, by path.
+    ///
+    /// # Errors
+    /// [`TypesetError`].
+    pub fn files(&self) -> Result<BTreeMap<String, Vec<u8>>, TypesetError> {
+        let mut files = BTreeMap::new();
+        let mut add = |path: String, bytes: Vec<u8>| drop(files.insert(path, bytes));
+        let [newest, first] = &self.checkpoints;
+        add(pack::README.into(), readme::readme(self).into_bytes());
+        add(pack::VERIFIER.into(), verifier::page().as_bytes().to_vec());
+        add(pack::CHECKPOINT.into(), newest.clone());
+        add(pack::FIRST_CHECKPOINT.into(), first.clone());
+        let to = self.index.size;
+        let connects = consistency_json(self.index.first_size, to, &self.consistency);
+        add(pack::CONSISTENCY.into(), connects);
+        for TimeStamp { bound, checkpoint, token, consistency } in &self.timestamps {
+            let path = |part| pack::timestamp_path(bound.size, part);
+            add(path("checkpoint"), checkpoint.clone());
+            add(path("tst"), token.clone());
+            add(path("json"), consistency_json(bound.size, to, consistency));
+        }
+        add(pack::CUSTODY_JSON.into(), self.custody.to_json());
+        add(pack::CUSTODY_CSV.into(), to_csv(&self.custody));
+        add(pack::KEYS.into(), self.evidence.key_history().to_json());
+        for (index, statement) in &self.statements {
+            add(pack::statement_path(*index), statement.clone());
+        }
+        for payload in self.payloads.values() {
+            add(format!("{}{}.json", pack::PAYLOADS, Hash::of(payload)), payload.clone());
+        }
+        for (manifest, openings) in &self.openings {
+            let side = manifest.role().as_str();
+            add(format!("{}{side}.json", pack::OPENINGS), openings.clone());
+        }
+        for (path, bytes) in &self.policies {
+            add(format!("{}{path}", pack::POLICIES), bytes.clone());
+        }
+        add(pack::REPORT.into(), report::report(self)?);
+        add(pack::CERTIFICATE.into(), certificate::certificate(self)?);
+        Ok(files)
+    }
+
+    /// The load file, given the MD5 of each native.
+    #[must_use]
+    pub fn load_file(&mut self, md5: BTreeMap<Hash, [u8; 16]>) -> Vec<u8> {
+        self.evidence.md5 = md5;
+        self.evidence.load_file_of(&self.index, &self.custody)
+    }
+
+    /// Holds what is derived against the statements, as whoever receives the pack will.
+    ///
+    /// # Errors
+    /// The first [`PackFault`]: then nothing may be handed over.
+    pub fn check(&mut self) -> Result<(), PackFault> {
+        self.evidence.custody_json = self.custody.to_json();
+        self.evidence.custody_csv = to_csv(&self.custody);
+        self.evidence.keys_json = self.evidence.key_history().to_json();
+        // The files are not read yet, so what is said of them is not checked here.
+        let listed = |native: Native| PackFile {
+            path: native.path,
+            size: native.size,
+            sha256: Digest(native.sha256),
+        };
+        self.index.files = self.natives().into_iter().map(listed).collect();
+        self.evidence.load_file = self.evidence.load_file_of(&self.index, &self.custody);
+        self.evidence.check(&self.index).map(drop)
+    }
+
+    /// Number of entries looked through.
+    #[must_use]
+    pub const fn size(&self) -> TreeSize {
+        TreeSize(self.index.size)
+    }
+}
+
+/// Proof that the tree of size `to` continues that of size `from`.
+#[doc(hidden)]
+pub fn consistency_json(from: u64, to: u64, path: &[Hash]) -> Vec<u8> {
+    let path: Vec<String> = path.iter().map(|hash| hash.to_hex()).collect();
+    let proof = serde_json::json!({ "from": from, "to": to, "path": path });
+    format!("{proof:#}\n").into_bytes()
+}

@@ -1,0 +1,4 @@
+//! Chain of custody, audit packs and operational checks.
+
+pub mod operations;
+pub mod packs;

@@ -1,0 +1,111 @@
+//! Health and metrics, for whoever runs the service.
+
+use attestry_export::verifier;
+use axum::{
+    Json,
+    extract::State,
+    http::{StatusCode, header},
+    response::{IntoResponse, Response},
+    routing,
+};
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    App, AppState,
+    open::{Probes, ReadsLog},
+};
+
+const LOG_STOPPED: &str = "the log has stopped";
+const CONTRADICTED: &str = "a witness has seen a checkpoint that is inconsistent with this log";
+const DISK_FULL: &str = "the disk is full";
+const DATABASE_SILENT: &str = "the database is not responding";
+
+pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(health))
+        .routes(routes!(metrics))
+        .route("/verify.html", routing::get(verifier_page))
+}
+
+/// The page that checks packs, for whoever wants it from somewhere else than a pack.
+async fn verifier_page(_: ReadsLog) -> impl IntoResponse {
+    let policy = format!("{}; frame-ancestors 'none'", verifier::content_policy());
+    let headers = [
+        (header::CONTENT_TYPE, "text/html; charset=utf-8".to_owned()),
+        (header::CONTENT_SECURITY_POLICY, policy),
+        (header::REFERRER_POLICY, "no-referrer".to_owned()),
+    ];
+    (headers, verifier::page())
+}
+
+/// The health of the service.
+#[derive(Serialize, ToSchema)]
+struct Health {
+    /// `ok`, or `stopped` when no more entries are accepted.
+    status: &'static str,
+    /// Entries in the log.
+    entries: u64,
+    /// What is wrong. The service log has the details.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<&'static str>,
+    /// A problem that needs the operator's attention, although entries are still accepted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<&'static str>,
+}
+
+/// Check that the log accepts entries, the disk has space and the database responds.
+#[utoipa::path(
+    get, path = "/health", tag = "Operations",
+    responses(
+        (status = 200, body = Health, description = "Healthy"),
+        (status = 503, body = Health, description = "Unhealthy, with the reason"),
+    )
+)]
+async fn health(State(app): App, _: Probes) -> Response {
+    let entries = app.service.log().head().size.0;
+    let reason = ailment(&app).await;
+    let ok = reason.is_none();
+    // Whoever waited for a database that is silent does not wait for it again.
+    let answers = reason != Some(DATABASE_SILENT);
+    let warning = (answers && is_contradicted(&app).await).then_some(CONTRADICTED);
+    let health = Health { status: if ok { "ok" } else { "stopped" }, entries, reason, warning };
+    let status = if ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    (status, Json(health)).into_response()
+}
+
+/// Why nothing is accepted any more, if that is so. Anybody may ask, so the words are fixed.
+pub async fn ailment(app: &AppState) -> Option<&'static str> {
+    if let Some(reason) = app.service.log().stopped() {
+        tracing::warn!(%reason, "health check: the log has stopped");
+        return Some(LOG_STOPPED);
+    }
+    if app.service.is_disk_full(0).await {
+        tracing::error!("the disk of the data directory is full: nothing can be stored");
+        return Some(DISK_FULL);
+    }
+    let error = app.service.ledger().ping().await.err()?;
+    tracing::error!(%error, "health check: the database is not responding");
+    Some(DATABASE_SILENT)
+}
+
+/// A database that fails has a word of its own.
+async fn is_contradicted(app: &AppState) -> bool {
+    app.service.is_contradicted().await.unwrap_or_else(|error| {
+        tracing::warn!(%error, "could not check whether a witness contradicts the log");
+        false
+    })
+}
+
+/// Get metrics in the Prometheus text format.
+#[utoipa::path(
+    get, path = "/metrics", tag = "Operations",
+    responses(
+        (status = 200, body = String, content_type = "text/plain", description = "The metrics"),
+    )
+)]
+async fn metrics(State(app): App, _: Probes) -> Response {
+    let text = crate::metrics::render(&app);
+    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response()
+}

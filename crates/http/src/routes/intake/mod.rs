@@ -1,0 +1,5 @@
+//! Uploads, file lists and scans.
+
+pub mod beforehand;
+pub mod files;
+pub mod submissions;

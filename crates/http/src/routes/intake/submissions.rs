@@ -1,0 +1,253 @@
+//! Submissions: their custody, payloads sent ahead, and manifests.
+
+use attestry_api::{
+    intake::submissions::{CustodyInfo, ManifestInfo, ManifestRequest, SubmissionInfo},
+    problem::Problem,
+};
+use attestry_proof::size::LeafIndex;
+use attestry_service::{ServiceError, kernel::authorize::Action};
+use attestry_store::ledger::{ManifestRecord, SubmissionRecord};
+use axum::{
+    Json,
+    body::Body,
+    extract::{Path, Query, State},
+    http::StatusCode,
+};
+use serde::Deserialize;
+use utoipa::IntoParams;
+use utoipa_axum::{router::OpenApiRouter, routes};
+use uuid::Uuid;
+
+use crate::{
+    App, AppState,
+    auth::{Caller, SignedBody, read_body, require_digest},
+    purpose::PurposeQuery,
+    routes::{registration::statements::json_body, transparency::log::digest},
+};
+
+/// Submissions in one answer.
+const SUBMISSIONS_MAX: u32 = 200;
+/// Largest payload.
+const PAYLOAD_BYTES_MAX: usize = attestry_proof::payload::MAX_PAYLOAD_BYTES;
+
+pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(list))
+        .routes(routes!(show))
+        .routes(routes!(custody))
+        .routes(routes!(envelope))
+        .routes(routes!(stage_payload))
+        .routes(routes!(put_manifest))
+}
+
+pub(in crate::routes) fn info(
+    record: &SubmissionRecord,
+    manifests: &[ManifestRecord],
+) -> SubmissionInfo {
+    SubmissionInfo {
+        id: record.id,
+        owner: record.owner.to_string(),
+        opened_index: record.opened.0,
+        program: record.program.clone(),
+        state: record.state().as_str().to_owned(),
+        cleared_for: record.cleared.iter().map(|it| it.as_str().to_owned()).collect(),
+        missing: record.attested.missing().map(|it| it.as_str().to_owned()).collect(),
+        withdrawn: record.withdrawn,
+        manifests: manifests.iter().map(ManifestInfo::from).collect(),
+    }
+}
+
+#[derive(Deserialize, IntoParams)]
+struct Before {
+    /// Continue with submissions opened before this position.
+    before: Option<u64>,
+}
+
+/// List the caller's submissions, newest first.
+#[utoipa::path(
+    get, path = "/api/v1/submissions", operation_id = "list_submissions", tag = "Submissions", params(Before),
+    responses(
+        (status = 200, body = Vec<SubmissionInfo>, description = "At most 200, newest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+    ),
+    security(("request-token" = []))
+)]
+async fn list(
+    State(app): App,
+    Query(page): Query<Before>,
+    caller: Caller,
+) -> Result<Json<Vec<SubmissionInfo>>, Problem> {
+    let before = LeafIndex(page.before.unwrap_or(u64::MAX));
+    let records = app.service.own_submissions(&caller.key, before, SUBMISSIONS_MAX).await?;
+    let ledger = app.service.ledger();
+    let mut submissions = Vec::with_capacity(records.len());
+    for record in records {
+        let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
+        submissions.push(info(&record, &manifests));
+    }
+    Ok(Json(submissions))
+}
+
+/// Get a submission.
+#[utoipa::path(
+    get, path = "/api/v1/submissions/{id}", operation_id = "show_submission", tag = "Submissions",
+    params(("id" = Uuid, Path, description = "Submission")),
+    responses(
+        (status = 200, body = SubmissionInfo, description = "The submission"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+    ),
+    security(("request-token" = []))
+)]
+async fn show(
+    State(app): App,
+    Path(id): Path<String>,
+    caller: Caller,
+) -> Result<Json<SubmissionInfo>, Problem> {
+    let id = submission_id(&id)?;
+    let (record, _) = app.service.submission_for(&caller.key, Action::ReadSubmission, id).await?;
+    let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
+    Ok(Json(info(&record, &manifests)))
+}
+
+#[derive(Deserialize, IntoParams)]
+struct Start {
+    /// Continue at this position.
+    #[serde(default)]
+    from: u64,
+}
+
+/// Get the chain of custody: every statement about a submission, in order, linked by leaf hashes.
+/// Legal officers can also pass the ID of a case or legal hold.
+#[utoipa::path(
+    get, path = "/api/v1/submissions/{id}/custody", tag = "Submissions",
+    params(("id" = Uuid, Path, description = "Submission, case or legal hold"), Start, PurposeQuery),
+    responses(
+        (status = 200, body = Vec<CustodyInfo>, description = "At most 1,000 events, oldest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+    ),
+    security(("request-token" = []))
+)]
+async fn custody(
+    State(app): App,
+    Path(id): Path<String>,
+    Query(page): Query<Start>,
+    Query(purpose): Query<PurposeQuery>,
+    caller: Caller,
+) -> Result<Json<Vec<CustodyInfo>>, Problem> {
+    let stated = purpose.stated(&caller)?;
+    let events = app
+        .service
+        .custody(&caller.key, submission_id(&id)?, LeafIndex(page.from), &stated)
+        .await?;
+    Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
+}
+
+/// Get the envelope of the latest attestation without its answers, for drafting a withdrawal. It is
+/// available during a legal hold, and to a key that replaced the lost one.
+#[utoipa::path(
+    get, path = "/api/v1/submissions/{id}/envelope", operation_id = "submission_envelope", tag = "Submissions",
+    params(("id" = Uuid, Path, description = "Submission")),
+    responses(
+        (status = 200, body = Object, description = "Signer, governing law and manifests, as in a payload"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller may not withdraw it"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller, or it has no attestation"),
+    ),
+    security(("request-token" = []))
+)]
+async fn envelope(
+    State(app): App,
+    Path(id): Path<String>,
+    caller: Caller,
+) -> Result<Json<attestry_proof::payload::envelope::Envelope>, Problem> {
+    let signed = app.service.signed_last(&caller.key, submission_id(&id)?).await?;
+    let mut envelope =
+        signed.ok_or_else(|| Problem::not_found("this submission has no attestation"))?;
+    envelope.answers.clear();
+    Ok(Json(envelope))
+}
+
+/// Stage a payload before its statement, for tools that register plain COSE.
+#[utoipa::path(
+    put, path = "/api/v1/submissions/{id}/payloads/{sha256}", tag = "Submissions",
+    params(
+        ("id" = Uuid, Path, description = "Submission"),
+        ("sha256" = String, Path, description = "SHA-256 of the payload, hex"),
+    ),
+    request_body(content = String, content_type = "application/json"),
+    responses(
+        (status = 204, description = "Staged until its statement is registered"),
+        (status = 400, body = Problem, description = "The digest does not match the path"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+        (status = 410, body = Problem, description = "The submission expired without a statement"),
+        (status = 422, body = Problem, description = "Not the payload of a statement about this submission"),
+        (status = 429, body = Problem, description = "Too many unfinished submissions"),
+    ),
+    security(("request-token" = []))
+)]
+async fn stage_payload(
+    State(app): App,
+    Path((id, sha256)): Path<(String, String)>,
+    caller: Caller,
+    body: Body,
+) -> Result<StatusCode, Problem> {
+    let id = submission_id(&id)?;
+    app.service.writable_submission(&caller.key, Action::StagePayload, id).await?;
+    let bytes = read_body(body, PAYLOAD_BYTES_MAX).await?;
+    require_digest(caller.body, &bytes)?;
+    app.service.stage_payload(&caller.key, id, digest(&sha256)?, &bytes).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Record a manifest so that it can be attested to. Its openings and every file it lists must
+/// already be stored.
+#[utoipa::path(
+    put, path = "/api/v1/submissions/{id}/manifests/{commitment}", tag = "Submissions",
+    params(
+        ("id" = Uuid, Path, description = "Submission"),
+        ("commitment" = String, Path, description = "Commitment, hex"),
+    ),
+    request_body = ManifestRequest,
+    responses(
+        (status = 200, body = ManifestInfo, description = "Recorded"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+        (status = 409, body = Problem, description = "Files of the manifest are not stored"),
+        (status = 422, body = Problem, description = "The openings do not match the commitment"),
+    ),
+    security(("request-token" = []))
+)]
+async fn put_manifest(
+    State(app): App,
+    Path((id, commitment)): Path<(String, String)>,
+    body: SignedBody,
+) -> Result<Json<ManifestInfo>, Problem> {
+    let request: ManifestRequest = json_body(&body.bytes)?;
+    let (id, commitment) = (submission_id(&id)?, digest(&commitment)?);
+    let openings = digest(&request.openings)?;
+    let recorded = app.service.record_manifest(&body.key, id, commitment, openings).await;
+    if let Err(attestry_service::ServiceError::FileErased { sha256 }) = recorded
+        && let Some(path) = app.service.path_in(id, openings, sha256).await
+    {
+        let detail = crate::routes::clearance::flags::ban_message(&path, sha256);
+        return Err(Problem::new(
+            axum::http::StatusCode::CONFLICT,
+            "file-erased",
+            "File was erased",
+            detail,
+        ));
+    }
+    Ok(Json(ManifestInfo::from(&recorded?)))
+}
+
+/// Reads an id as it is written in paths.
+///
+/// # Errors
+/// A problem with status 400.
+pub fn submission_id(text: &str) -> Result<Uuid, Problem> {
+    let id = Uuid::try_parse(text).ok().filter(|id| id.hyphenated().to_string() == text);
+    id.ok_or_else(|| Problem::malformed("a submission ID must be a lowercase, hyphenated UUID"))
+}

@@ -1,0 +1,159 @@
+//! Takedown cases, for the officers who handle them.
+
+use attestry_api::{
+    legal::cases::{
+        CaseInfo, CaseOpenedInfo, CaseShown, ContractorInfo, ListInfo, OpenCaseRequest,
+    },
+    problem::Problem,
+};
+use attestry_proof::{
+    payload::{case::Means, fields::Date},
+    size::LeafIndex,
+};
+use axum::{
+    Json,
+    extract::{Path, Query, State},
+    http::StatusCode,
+};
+use serde::Deserialize;
+use utoipa::IntoParams;
+use utoipa_axum::{router::OpenApiRouter, routes};
+use uuid::Uuid;
+
+use crate::{
+    App, AppState,
+    auth::{Caller, SignedBody},
+    routes::registration::statements::json_body,
+};
+
+pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(list, open))
+        .routes(routes!(show))
+        .routes(routes!(keep_list))
+}
+
+/// Pagination for a list of cases or legal holds.
+#[derive(Deserialize, IntoParams)]
+pub(in crate::routes) struct Before {
+    /// Return only those created before this position.
+    before: Option<u64>,
+}
+
+impl Before {
+    pub(in crate::routes) fn index(&self) -> LeafIndex {
+        LeafIndex(self.before.unwrap_or(u64::MAX))
+    }
+}
+
+pub(in crate::routes) fn case_id(text: &str) -> Result<Uuid, Problem> {
+    text.parse().map_err(|_| Problem::malformed("a case or legal hold ID must be a UUID"))
+}
+
+/// List the cases that the caller handles, newest first (legal officers).
+#[utoipa::path(
+    get, path = "/api/v1/cases", operation_id = "list_cases", tag = "Takedown", params(Before),
+    responses(
+        (status = 200, body = Vec<CaseInfo>, description = "At most 50, newest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not a legal officer"),
+    ),
+    security(("request-token" = []))
+)]
+async fn list(
+    State(app): App,
+    Query(page): Query<Before>,
+    caller: Caller,
+) -> Result<Json<Vec<CaseInfo>>, Problem> {
+    let cases = app.service.cases(&caller.key, page.index()).await?;
+    Ok(Json(cases.iter().map(CaseInfo::from).collect()))
+}
+
+/// Open a case for a notice or order that arrived by e-mail, post or other means (legal officers).
+#[utoipa::path(
+    post, path = "/api/v1/cases", operation_id = "open_case", tag = "Takedown",
+    request_body = OpenCaseRequest,
+    responses(
+        (status = 201, body = CaseOpenedInfo, description = "A case in the caller's program"),
+        (status = 400, body = Problem, description = "Invalid ground, channel or date, or an empty notice"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not a legal officer"),
+    ),
+    security(("request-token" = []))
+)]
+async fn open(
+    State(app): App,
+    body: SignedBody,
+) -> Result<(StatusCode, Json<CaseOpenedInfo>), Problem> {
+    let OpenCaseRequest { ground, received, means, arrived_on } = json_body(&body.bytes)?;
+    let known = |word: String| {
+        Means::parse(&word).ok_or_else(|| {
+            let words: Vec<&str> = Means::ALL.iter().map(|means| means.as_str()).collect();
+            Problem::malformed(format!("the means must be one of: {}", words.join(", ")))
+        })
+    };
+    let day = |text: String| {
+        text.parse::<Date>().map_err(|error| Problem::malformed(format!("arrived_on: {error}")))
+    };
+    let came = (means.map(known).transpose()?, arrived_on.map(day).transpose()?);
+    let case = app.service.open_case_for(&body.key, &ground, &received, came).await?;
+    Ok((StatusCode::CREATED, Json(CaseOpenedInfo { case })))
+}
+
+/// Get a case with its notice, affected content, history, deadlines and available steps (legal
+/// officers). To take a step, register a statement: POST /api/v1/statements.
+#[utoipa::path(
+    get, path = "/api/v1/cases/{id}", operation_id = "show_case", tag = "Takedown",
+    params(("id" = Uuid, Path, description = "Case")),
+    responses(
+        (status = 200, body = CaseShown, description = "The case"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Case not found or not visible to the caller"),
+    ),
+    security(("request-token" = []))
+)]
+async fn show(
+    State(app): App,
+    Path(id): Path<String>,
+    caller: Caller,
+) -> Result<Json<CaseShown>, Problem> {
+    let id = case_id(&id)?;
+    let told = app.service.case(&caller.key, id).await?;
+    let duplicates = app.service.duplicates_in_case(&caller.key, id).await?;
+    let duplicate_submissions = duplicates.into_iter().map(Into::into).collect();
+    let without_address = app.service.without_address(&told.concerned).await?;
+    let contractors = app.service.contractors_in(&told.record).await?.into_iter();
+    let contractors = contractors
+        .map(|it| ContractorInfo { key: it.key.to_string(), identity: it.identity.as_str().into() })
+        .collect();
+    Ok(Json(CaseShown {
+        details: told.into(),
+        duplicate_submissions,
+        without_address,
+        contractors,
+    }))
+}
+
+/// Upload the list of content that a case affects, for a step to refer to (legal officers): one
+/// SUBMISSION or SUBMISSION SHA256 per line, sorted, each ending in a line feed.
+#[utoipa::path(
+    put, path = "/api/v1/cases/{id}/list", operation_id = "keep_case_list", tag = "Takedown",
+    request_body(content = String, content_type = "text/plain"),
+    params(("id" = Uuid, Path, description = "Case")),
+    responses(
+        (status = 201, body = ListInfo, description = "The reference to the list, for use in a case step"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Case or submission not found or not visible to the caller"),
+        (status = 422, body = Problem, description = "Invalid list format"),
+    ),
+    security(("request-token" = []))
+)]
+async fn keep_list(
+    State(app): App,
+    Path(id): Path<String>,
+    body: SignedBody,
+) -> Result<(StatusCode, Json<ListInfo>), Problem> {
+    let named = app.service.keep_list(&body.key, case_id(&id)?, body.bytes.to_vec()).await?;
+    let list = ListInfo { count: named.count, sha256: named.sha256.0.to_hex() };
+    Ok((StatusCode::CREATED, Json(list)))
+}

@@ -1,0 +1,68 @@
+//! Holds, for the officers who place them and for whoever they name.
+
+use attestry_api::{legal::holds::HoldInfo, problem::Problem};
+use attestry_service::legal::holds::Holds;
+use axum::{
+    Json,
+    extract::{Path, Query, State},
+};
+use serde::Deserialize;
+use utoipa::IntoParams;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use super::cases::{Before, case_id};
+use crate::{App, AppState, auth::Caller};
+
+pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(holds)).routes(routes!(hold))
+}
+
+/// Filter for the list of legal holds.
+#[derive(Deserialize, IntoParams)]
+struct Which {
+    /// Only those that name the caller as a custodian.
+    #[serde(default)]
+    mine: bool,
+}
+
+/// List legal holds, newest first. Legal officers see those of their program; other members see
+/// those that name them as custodians.
+#[utoipa::path(
+    get, path = "/api/v1/holds", operation_id = "list_holds", tag = "Takedown", params(Before, Which),
+    responses(
+        (status = 200, body = Vec<HoldInfo>, description = "At most 50, newest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The key is not enrolled"),
+    ),
+    security(("request-token" = []))
+)]
+async fn holds(
+    State(app): App,
+    Query(page): Query<Before>,
+    Query(which): Query<Which>,
+    caller: Caller,
+) -> Result<Json<Vec<HoldInfo>>, Problem> {
+    let which = if which.mine { Holds::NamingCaller } else { Holds::Visible };
+    let holds = app.service.holds(&caller.key, which, page.index()).await?;
+    Ok(Json(holds.into_iter().map(HoldInfo::from).collect()))
+}
+
+/// Get a legal hold (legal officers and its custodians). To acknowledge it, register a statement:
+/// POST /api/v1/statements.
+#[utoipa::path(
+    get, path = "/api/v1/holds/{id}", operation_id = "show_hold", tag = "Takedown",
+    params(("id" = Uuid, Path, description = "Legal hold")),
+    responses(
+        (status = 200, body = HoldInfo, description = "The legal hold"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Legal hold not found or not visible to the caller"),
+    ),
+    security(("request-token" = []))
+)]
+async fn hold(
+    State(app): App,
+    Path(id): Path<String>,
+    caller: Caller,
+) -> Result<Json<HoldInfo>, Problem> {
+    Ok(Json(app.service.hold(&caller.key, case_id(&id)?).await?.into()))
+}

@@ -1,0 +1,11 @@
+//! Takedown cases, legal holds, retention, search and erasure.
+
+pub mod attached;
+pub mod cases;
+pub mod holds;
+pub mod notices;
+pub mod parties;
+pub mod recipients;
+pub mod register;
+pub mod retention;
+pub mod searches;

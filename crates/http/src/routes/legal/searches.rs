@@ -1,0 +1,45 @@
+//! Finding submissions by what is sealed, for legal officers.
+
+use attestry_api::{
+    legal::searches::{SearchAnswer, SearchRequest},
+    problem::Problem,
+};
+use axum::{
+    Json,
+    extract::{Query, State},
+};
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    App, AppState, auth::SignedBody, purpose::PurposeQuery,
+    routes::registration::statements::json_body,
+};
+
+pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(search))
+}
+
+/// Search submissions by attestation keywords, file name, file hash, excerpt, recipient, status or
+/// submission date. An access record is logged for each result.
+#[utoipa::path(
+    post, path = "/api/v1/searches", operation_id = "search_sealed", tag = "Takedown",
+    params(PurposeQuery), request_body = SearchRequest,
+    responses(
+        (status = 200, body = SearchAnswer, description = "The search results"),
+        (status = 400, body = Problem, description = "No search criteria, or no purpose"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "No such case or program"),
+    ),
+    security(("request-token" = []))
+)]
+async fn search(
+    State(app): App,
+    Query(purpose): Query<PurposeQuery>,
+    body: SignedBody,
+) -> Result<Json<SearchAnswer>, Problem> {
+    let stated = purpose.stated_in(body.session.as_ref())?;
+    let looked_for = json_body::<SearchRequest>(&body.bytes)?.looked_for()?;
+    let searched = app.service.search_sealed(&body.key, &looked_for, &stated).await?;
+    Ok(Json(searched.into()))
+}

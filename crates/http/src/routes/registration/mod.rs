@@ -1,0 +1,4 @@
+//! Preparing, validating and logging signed statements.
+
+pub mod scrapi;
+pub mod statements;

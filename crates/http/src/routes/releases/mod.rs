@@ -1,0 +1,251 @@
+//! Releases: made by administrators, taken along by consumers.
+
+pub mod agreements;
+pub mod links;
+pub mod uses;
+pub mod withdrawals;
+
+use std::sync::Arc;
+
+use attestry_api::{
+    problem::Problem,
+    releases::{ReleaseInfo, ReleaseRequest},
+};
+use attestry_proof::{payload::withdrawal::Purpose, release::Member};
+use attestry_service::releases::{Begun, NewRelease, ReleaseTold};
+use attestry_store::ledger::KeyRecord;
+use axum::{
+    Json,
+    body::Body,
+    extract::{Path, Query, State},
+    http::{HeaderValue, StatusCode, header},
+    response::{IntoResponse, Response},
+};
+use bytes::Bytes;
+use serde::{Deserialize, Deserializer};
+use utoipa::IntoParams;
+use utoipa_axum::{router::OpenApiRouter, routes};
+use uuid::Uuid;
+
+use super::{legal::cases::Before, registration::statements::json_body};
+use crate::{
+    App, AppState,
+    auth::{Caller, SignedBody},
+    purpose::session_method,
+};
+
+pub(super) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(create, list))
+        .routes(routes!(show))
+        .routes(routes!(members))
+        .routes(routes!(content))
+}
+
+/// Create a release of all or some of the submissions that are cleared for a purpose
+/// (administrators). Idempotent: repeating a version returns the existing release.
+#[utoipa::path(
+    post, path = "/api/v1/programs/{name}/releases", operation_id = "create_release", tag = "Releases",
+    params(("name" = String, Path, description = "Program")), request_body = ReleaseRequest,
+    responses(
+        (status = 201, body = ReleaseInfo, description = "Created"),
+        (status = 200, body = ReleaseInfo, description = "Already exists"),
+        (status = 400, body = Problem, description = "Invalid purpose, selection or name"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not an administrator of the program"),
+        (status = 409, body = Problem, description = "Nothing to release, or the version exists with a different purpose or selection"),
+    ),
+    security(("request-token" = []))
+)]
+async fn create(
+    State(app): App,
+    Path(program): Path<String>,
+    body: SignedBody,
+) -> Result<(StatusCode, Json<ReleaseInfo>), Problem> {
+    let request: ReleaseRequest = json_body(&body.bytes)?;
+    let (release, is_new) = make(&app, body.key, program, request).await?;
+    let status = if is_new { StatusCode::CREATED } else { StatusCode::OK };
+    Ok((status, Json(ReleaseInfo::from(&release))))
+}
+
+/// Makes a release as it is asked for; answers whether it is a new one.
+///
+/// # Errors
+/// A problem with status 400 for words that mean nothing, and those of
+/// [`create_release`](attestry_service::Service::create_release).
+pub async fn make(
+    app: &AppState,
+    key: Arc<KeyRecord>,
+    program: String,
+    mut request: ReleaseRequest,
+) -> Result<(ReleaseTold, bool), Problem> {
+    let purpose = Purpose::parse(&request.purpose).ok_or_else(|| {
+        Problem::malformed("the purpose must be one of: training, evaluation, redistribution")
+    })?;
+    let selection = request.selection().map_err(|error| Problem::malformed(error.to_string()))?;
+    let service = Arc::clone(&app.service);
+    // On its own: a large one takes longer than a request may, and whoever asks again is shown it.
+    let made = tokio::spawn(async move {
+        let new = NewRelease {
+            version: &request.version,
+            purpose,
+            name: request.name.as_deref(),
+            selection: selection.as_ref(),
+        };
+        service.create_release(&key, &program, new).await
+    });
+    let failed = |_| {
+        let (status, detail) =
+            (StatusCode::INTERNAL_SERVER_ERROR, "the release could not be created");
+        Problem::new(status, "internal", "Internal error", detail)
+    };
+    Ok(made.await.map_err(failed)??)
+}
+
+/// List the releases of a program.
+#[utoipa::path(
+    get, path = "/api/v1/programs/{name}/releases", operation_id = "list_releases", tag = "Releases",
+    params(("name" = String, Path, description = "Program"), Before),
+    responses(
+        (status = 200, body = Vec<ReleaseInfo>, description = "At most 200, newest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+    ),
+    security(("request-token" = []))
+)]
+async fn list(
+    State(app): App,
+    Path(program): Path<String>,
+    Query(page): Query<Before>,
+    caller: Caller,
+) -> Result<Json<Vec<ReleaseInfo>>, Problem> {
+    let releases = app.service.releases(&caller.key, &program, page.index()).await?;
+    Ok(Json(releases.iter().map(ReleaseInfo::from).collect()))
+}
+
+/// Get a release.
+#[utoipa::path(
+    get, path = "/api/v1/programs/{name}/releases/{version}", operation_id = "show_release", tag = "Releases",
+    params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version")),
+    responses(
+        (status = 200, body = ReleaseInfo, description = "The release"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "No such release"),
+    ),
+    security(("request-token" = []))
+)]
+async fn show(
+    State(app): App,
+    Path((program, version)): Path<(String, String)>,
+    caller: Caller,
+) -> Result<Json<ReleaseInfo>, Problem> {
+    let release = app.service.release(&caller.key, &program, &version).await?;
+    Ok(Json(ReleaseInfo::from(&release)))
+}
+
+/// List the members of a release as JSON Lines: the data that its commitment covers.
+#[utoipa::path(
+    get, path = "/api/v1/programs/{name}/releases/{version}/members", operation_id = "release_members", tag = "Releases",
+    params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version")),
+    responses(
+        (status = 200, body = String, content_type = "application/jsonl", description = "In ascending order of submission ID"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "No such release"),
+    ),
+    security(("request-token" = []))
+)]
+async fn members(
+    State(app): App,
+    Path((program, version)): Path<(String, String)>,
+    caller: Caller,
+) -> Result<Response, Problem> {
+    let release = app.service.release(&caller.key, &program, &version).await?;
+    let service = Arc::clone(&app.service);
+    let pages = futures_util::stream::try_unfold(None, move |after: Option<Uuid>| {
+        let (service, release) = (Arc::clone(&service), release.clone());
+        async move {
+            let page = service.members_of_release(&release, after).await;
+            let page = page.map_err(std::io::Error::other)?;
+            let Some(last) = page.last().map(|member| member.submission) else { return Ok(None) };
+            let lines: String = page.iter().map(Member::to_line).collect();
+            Ok::<_, std::io::Error>(Some((Bytes::from(lines), Some(last))))
+        }
+    });
+    Ok((private("application/jsonl"), Body::from_stream(pages)).into_response())
+}
+
+#[derive(Deserialize, IntoParams)]
+pub(super) struct After {
+    /// Resume an interrupted download after the member with this submission ID; empty to start from
+    /// the beginning.
+    #[serde(default, deserialize_with = "or_nothing")]
+    pub after: Option<Uuid>,
+    /// The next member, if it was partly downloaded.
+    within: Option<Uuid>,
+    /// How many of its files are complete, counted from the start of its lists.
+    #[serde(default)]
+    files: u64,
+    /// How many bytes of the next file were downloaded.
+    #[serde(default)]
+    bytes: u64,
+}
+
+impl After {
+    /// The member in which the download broke off.
+    pub(super) fn begun(&self) -> Option<Begun> {
+        let files = usize::try_from(self.files).unwrap_or(usize::MAX);
+        self.within.map(|submission| Begun { submission, files, bytes: self.bytes })
+    }
+}
+
+#[derive(Deserialize, IntoParams)]
+struct Listed {
+    /// Start with the full member list, for use with standard tools such as a browser and `tar`.
+    #[serde(default)]
+    listed: bool,
+}
+
+/// Scripts that have no member yet send no id.
+fn or_nothing<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Uuid>, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    let id = (!text.is_empty()).then(|| Uuid::try_parse(&text)).transpose();
+    id.map_err(serde::de::Error::custom)
+}
+
+/// Download the files of a release and their proofs as a tar archive. Every download is logged
+/// first.
+#[utoipa::path(
+    get, path = "/api/v1/programs/{name}/releases/{version}/content", operation_id = "release_content", tag = "Releases",
+    params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version"), After, Listed),
+    responses(
+        (status = 200, body = Vec<u8>, content_type = "application/x-tar", description = "The members that are still cleared, in ascending order"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "No such release"),
+    ),
+    security(("request-token" = []))
+)]
+async fn content(
+    State(app): App,
+    Path((program, version)): Path<(String, String)>,
+    Query(page): Query<After>,
+    Query(Listed { listed }): Query<Listed>,
+    caller: Caller,
+) -> Result<Response, Problem> {
+    let (which, session) =
+        ((program.as_str(), version.as_str()), session_method(caller.session.as_ref()));
+    let download = app.service.download_release(&caller.key, which, page.after, session).await?;
+    let download = download.going_on_in(page.begun());
+    let download = if listed { download.for_plain_tools() } else { download };
+    let archive = Arc::clone(&app.service).send_release(download);
+    Ok((private("application/x-tar"), Body::from_stream(archive)).into_response())
+}
+
+pub(super) fn private(content_type: &'static str) -> [(header::HeaderName, HeaderValue); 2] {
+    [
+        (header::CONTENT_TYPE, HeaderValue::from_static(content_type)),
+        (header::CACHE_CONTROL, HeaderValue::from_static("private, no-store")),
+    ]
+}

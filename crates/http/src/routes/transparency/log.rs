@@ -1,0 +1,123 @@
+//! The log itself: who it is, how large it is, and proofs between its sizes.
+
+use attestry_api::{
+    problem::Problem,
+    transparency::log::{About, ClauseSetInfo, Consistency},
+};
+use attestry_proof::{hash::Hash, size::TreeSize};
+use attestry_service::ServiceError;
+use axum::{
+    Json,
+    extract::{Path, Query, State},
+    http::{HeaderValue, header},
+    response::{IntoResponse, Response},
+};
+use serde::Deserialize;
+use utoipa::IntoParams;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{App, AppState, EntriesAccess, open::ReadsLog};
+
+pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(about))
+        .routes(routes!(consistency))
+        .routes(routes!(published_payload))
+        .routes(routes!(clause_text))
+}
+
+/// Get the log's name, keys, size and clause sets.
+#[utoipa::path(
+    get, path = "/api/v1/log", tag = "Log",
+    responses((status = 200, body = About, description = "The current state of the log"))
+)]
+async fn about(State(app): App, _: ReadsLog) -> Json<About> {
+    let (log, policies) = (app.service.log(), app.service.policies());
+    let head = log.head();
+    Json(About {
+        origin: log.origin().to_owned(),
+        note_vkey: log.verifier_key().to_string(),
+        receipt_key: log.signers().receipt.public_key().thumbprint().to_string(),
+        service_key: log.signers().service.public_key().thumbprint().to_string(),
+        size: head.size.0,
+        root: head.root.to_hex(),
+        entries_public: app.entries == EntriesAccess::Public,
+        clause_sets: policies.clauses().texts().iter().map(ClauseSetInfo::from).collect(),
+    })
+}
+
+#[derive(Deserialize, IntoParams)]
+struct Sizes {
+    /// Smaller tree size.
+    from: u64,
+    /// Larger tree size.
+    to: u64,
+}
+
+/// Get a proof that the tree of size `to` extends the tree of size `from`.
+#[utoipa::path(
+    get, path = "/api/v1/consistency", tag = "Log", params(Sizes),
+    responses(
+        (status = 200, body = Consistency, description = "The proof"),
+        (status = 404, body = Problem, description = "The log never had these sizes"),
+    )
+)]
+async fn consistency(
+    State(app): App,
+    _: ReadsLog,
+    Query(sizes): Query<Sizes>,
+) -> Result<Json<Consistency>, Problem> {
+    let path = app.service.log().consistency(TreeSize(sizes.from), TreeSize(sizes.to)).await;
+    let path = path.map_err(ServiceError::from)?.into_iter().map(Hash::to_hex).collect();
+    Ok(Json(Consistency { from: sizes.from, to: sizes.to, path }))
+}
+
+/// Get a published payload (genesis, policy, keys, status) by its SHA-256 hash.
+#[utoipa::path(
+    get, path = "/api/v1/payloads/{sha256}", tag = "Log",
+    params(("sha256" = String, Path, description = "SHA-256 in hex")),
+    responses(
+        (status = 200, body = String, content_type = "application/json", description = "The payload"),
+        (status = 404, body = Problem, description = "No such payload"),
+    )
+)]
+async fn published_payload(
+    State(app): App,
+    _: ReadsLog,
+    Path(sha256): Path<String>,
+) -> Result<Response, Problem> {
+    let bytes = app.service.public_payload(digest(&sha256)?).await?;
+    Ok(([(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))], bytes)
+        .into_response())
+}
+
+/// Get the exact text of a clause set.
+#[utoipa::path(
+    get, path = "/api/v1/clauses/{set}/{version}/{locale}", tag = "Log",
+    params(
+        ("set" = String, Path, description = "Clause set"),
+        ("version" = String, Path, description = "Version"),
+        ("locale" = String, Path, description = "Language"),
+    ),
+    responses(
+        (status = 200, body = String, content_type = "text/markdown", description = "The text"),
+        (status = 404, body = Problem, description = "No such text"),
+    )
+)]
+async fn clause_text(
+    State(app): App,
+    _: ReadsLog,
+    Path((set, version, locale)): Path<(String, String, String)>,
+) -> Result<Response, Problem> {
+    let policies = app.service.policies();
+    let found = policies.clauses().get(&set, &version, &locale);
+    let found = found
+        .ok_or_else(|| Problem::not_found("no such clause set; GET /api/v1/log lists them"))?;
+    let kind = HeaderValue::from_static("text/markdown; charset=utf-8");
+    Ok(([(header::CONTENT_TYPE, kind)], found.content().to_owned()).into_response())
+}
+
+pub(in crate::routes) fn digest(hex: &str) -> Result<Hash, Problem> {
+    Hash::from_hex(hex)
+        .ok_or_else(|| Problem::malformed("a SHA-256 hash must be 64 lowercase hex digits"))
+}

@@ -1,0 +1,14 @@
+//! What every layer may use: clock, randomness, signing keys, disk space, settings files, embedded defaults and the
+//! outbound HTTP client.
+
+#![forbid(unsafe_code)]
+
+pub mod clock;
+pub mod disk;
+pub mod entropy;
+pub mod keys;
+pub mod limits;
+pub mod litter;
+pub mod outbound;
+pub mod settings;
+pub mod thread;

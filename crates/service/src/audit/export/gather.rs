@@ -1,0 +1,437 @@
+//! What a pack is made of, read from the stores.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use attestry_export::{Dossier, TimeStamp, shows_file_lists, shows_payload};
+use attestry_log::Snapshot;
+use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+use attestry_proof::{
+    cose::{SignedStatement, Subject},
+    custody::{CustodyEvent, CustodyRecord, PayloadState},
+    hash::Hash,
+    key::Thumbprint,
+    manifest::{Manifest, Role},
+    pack::{Evidence, MAX_PACK_FILES, PACK_SCHEMA, PackIndex, Reader},
+    payload::{
+        Payload,
+        fields::{Digest, SubmissionId, Timestamp},
+    },
+    size::{LeafIndex, TreeSize},
+};
+use attestry_store::{
+    identity::people::PolicyRecord, ledger::EntryRecord, transparency::timestamps::TimestampRecord,
+};
+use attestry_vault::VaultError;
+use uuid::Uuid;
+
+use super::{PackContent, PackRequest, ServiceError};
+use crate::{
+    audit::{AuditService, custody::logged_at},
+    intake::manifests::ListsTurn,
+    kernel::statements::EVENTS_PER_QUESTION,
+    transparency::timestamps::time_bound,
+};
+
+/// Digests asked about in one question to the file tables.
+const DIGESTS_PER_QUESTION: usize = 8192;
+/// Most files that go along: half of what a pack may name.
+const NATIVES_MAX: usize = MAX_PACK_FILES / 2;
+
+/// An entry that goes into the pack, with its payload if that is there and shown.
+struct Gathered {
+    entry: EntryRecord,
+    statement: SignedStatement,
+    payload: Result<(Vec<u8>, Payload), PayloadState>,
+    logged_at: Timestamp,
+}
+
+impl Gathered {
+    /// The key of whoever was given something.
+    fn received_by(&self) -> Option<Thumbprint> {
+        match &self.payload {
+            Ok((_, Payload::Access(said))) => Some(said.body().by.0),
+            _ => None,
+        }
+    }
+}
+
+/// What was found so far, by position.
+type Found = BTreeMap<u64, Gathered>;
+
+impl AuditService {
+    pub(super) async fn gather(
+        &self,
+        submission: Uuid,
+        request: PackRequest,
+        snapshot: Snapshot,
+    ) -> Result<PackContent, ServiceError> {
+        let size = snapshot.head.size;
+        // What authorities and witnesses sign from now on is for packs of later positions.
+        self.kernel.ledger.timestamps().settle_packs(size).await?;
+        let snapshot = self.transparency.cosigned_for_packs(snapshot).await?;
+        let mut found = Found::new();
+        self.add_about(submission, (size, request), &mut found).await?;
+        let Some(first) = found.keys().next().copied() else {
+            return Err(ServiceError::NoSuchPosition { size });
+        };
+        self.add_matters(submission, (size, request, first), &mut found).await?;
+        let events: Vec<u64> = found.keys().copied().collect();
+        self.add_keys(size, &mut found).await?;
+        let policies = self.add_policies(&events, size, &mut found).await?;
+        self.add_public(&[LeafIndex(0)], &mut found).await?;
+
+        let first_size = self.kernel.log.size_with(LeafIndex(first)).await?;
+        let earlier = self.kernel.log.snapshot(first_size).await?;
+        let earlier = earlier.ok_or(ServiceError::NoSuchPosition { size: first_size })?;
+        let earlier = self.transparency.cosigned_for_packs(earlier).await?;
+        let (openings, turn) = self.file_lists(submission, request, &found).await?;
+        let as_of = self.logged_at(LeafIndex(size.0.saturating_sub(1))).await?;
+        let index = PackIndex {
+            schema: PACK_SCHEMA.to_owned(),
+            origin: self.kernel.log.origin().to_owned(),
+            subject: SubmissionId(submission),
+            size: size.0,
+            root: Digest(snapshot.head.root),
+            first_size: first_size.0,
+            reader: request.reader,
+            natives: request.natives && !openings.is_empty(),
+            erased_files: self.erased_files(submission, request, &openings).await?,
+            files: Vec::new(),
+        };
+        let custody = custody_of(submission, size, &events, &found);
+        let statements = self.transparent(&found, &snapshot).await?;
+        let digests = policies.iter().map(|(path, bytes)| (path.clone(), Hash::of(bytes)));
+        let mut evidence = Evidence { policies: digests.collect(), ..Evidence::default() };
+        let mut payloads = BTreeMap::new();
+        for (at, it) in found {
+            evidence.statements.insert(at, it.statement);
+            if let Ok((bytes, payload)) = it.payload {
+                evidence.payloads.insert(at, payload);
+                payloads.insert(at, bytes);
+            }
+        }
+        evidence.manifests = openings.iter().map(|(manifest, _)| manifest.clone()).collect();
+        let dossier = Dossier {
+            index,
+            as_of,
+            checkpoints: [snapshot.note, earlier.note],
+            consistency: self.kernel.log.consistency(first_size, size).await?,
+            timestamps: self.timestamps(&events, size).await?,
+            statements,
+            payloads,
+            openings,
+            policies,
+            evidence,
+            custody,
+        };
+        Ok(PackContent { dossier, turn })
+    }
+
+    /// Adds every statement about the holds on a submission, and the cases that concern it.
+    async fn add_matters(
+        &self,
+        submission: Uuid,
+        (size, request, first): (TreeSize, PackRequest, u64),
+        found: &mut Found,
+    ) -> Result<(), ServiceError> {
+        // What began and ended before there was anything about the submission was never on it.
+        for hold in self.kernel.ledger.legal().holds_about(submission).await? {
+            let record = self.kernel.ledger.legal().hold(hold).await?;
+            let released = record.and_then(|hold| hold.released);
+            if released.is_none_or(|released| released.0 > first) {
+                self.add_about(hold, (size, request), found).await?;
+            }
+        }
+        // A case is here as far as it had the submission in its list by then, and as the rules of then
+        // have it: whatever became of that later, the same position has the same pack.
+        let reads_all = matches!(request.reader, Reader::Legal | Reader::Auditor);
+        let rules = if reads_all { None } else { self.kernel.takedown_rules_at(size).await? };
+        for span in self.kernel.ledger.parties().cases_until(submission, size).await? {
+            if !reads_all {
+                let case = self.kernel.ledger.legal().case(span.case).await?;
+                let ground = case.and_then(|case| rules.as_ref()?.ground(&case.ground));
+                if ground.is_none_or(|ground| ground.is_silent) {
+                    continue;
+                }
+            }
+            let until = span.until.map_or(size, |until| TreeSize(until.0 + 1));
+            self.add_about(span.case, (until, request), found).await?;
+        }
+        Ok(())
+    }
+
+    /// Adds every statement about a submission, hold or case.
+    async fn add_about(
+        &self,
+        id: Uuid,
+        (size, request): (TreeSize, PackRequest),
+        found: &mut Found,
+    ) -> Result<(), ServiceError> {
+        let mut from = LeafIndex(0);
+        loop {
+            let subject = Subject::Submission(id);
+            let entries =
+                self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            let Some(last) = entries.last() else { return Ok(()) };
+            from = LeafIndex(last.index.0 + 1);
+            let entries: Vec<EntryRecord> =
+                entries.into_iter().filter(|entry| entry.index.0 < size.0).collect();
+            for page in entries.chunks(EVENTS_PER_QUESTION) {
+                let indices: Vec<LeafIndex> = page.iter().map(|entry| entry.index).collect();
+                let payloads = self.kernel.payloads_of(id, &indices).await?;
+                let times = self.kernel.ledger.committed_at(&indices).await?;
+                for ((entry, payload), time) in page.iter().zip(payloads).zip(times) {
+                    let payload = match payload {
+                        None => Err(PayloadState::Erased),
+                        Some((bytes, sealed)) => {
+                            let payload = Payload::parse(&bytes, sealed)?;
+                            match shows_payload(request.reader, &payload) {
+                                true => Ok((bytes, payload)),
+                                false => Err(PayloadState::Withheld),
+                            }
+                        }
+                    };
+                    add((entry.clone(), logged_at(time)?), payload, found)?;
+                }
+            }
+        }
+    }
+
+    /// Adds entries whose payloads are public.
+    async fn add_public(
+        &self,
+        indices: &[LeafIndex],
+        found: &mut Found,
+    ) -> Result<(), ServiceError> {
+        for index in indices {
+            if found.contains_key(&index.0) {
+                continue;
+            }
+            let entry = self.kernel.entry(*index).await?;
+            let statement = SignedStatement::parse_entry(&entry.entry)?;
+            let bytes = self.kernel.public_payload(statement.payload_digest()).await?;
+            let payload = Payload::parse(&bytes, false)?;
+            let logged_at = self.logged_at(entry.index).await?;
+            add((entry, logged_at), Ok((bytes, payload)), found)?;
+        }
+        Ok(())
+    }
+
+    async fn logged_at(&self, index: LeafIndex) -> Result<Timestamp, ServiceError> {
+        logged_at(self.kernel.ledger.committed_at(&[index]).await?.first().copied().flatten())
+    }
+
+    /// Adds how each key that spoke or was given something came into the log and left it, and the keys
+    /// before it: so it can be told in which roles.
+    async fn add_keys(&self, size: TreeSize, found: &mut Found) -> Result<(), ServiceError> {
+        let service = self.kernel.log.signers().service.public_key().thumbprint();
+        let mut due: BTreeSet<Thumbprint> =
+            found.values().map(|it| it.statement.header().issuer).collect();
+        due.extend(found.values().filter_map(Gathered::received_by));
+        let mut done = BTreeSet::from([service]);
+        while let Some(key) = due.pop_first() {
+            if !done.insert(key) {
+                continue;
+            }
+            let record = self.kernel.key(key).await?;
+            due.extend(record.replaces);
+            let subject = Subject::Key(key);
+            let about =
+                self.kernel.ledger.entries_about(subject, LeafIndex(0), CUSTODY_EVENTS_MAX).await?;
+            let mut indices: Vec<LeafIndex> = about.iter().map(|entry| entry.index).collect();
+            indices.push(record.enrolled);
+            // An approval of a lost key is about that key and sealed; it is no part of this.
+            indices.retain(|index| index.0 < size.0);
+            for index in indices {
+                let entry = self.kernel.entry(index).await?;
+                let statement = SignedStatement::parse_entry(&entry.entry)?;
+                if statement.header().content_type.is_sealed() {
+                    continue;
+                }
+                self.add_public(&[index], found).await?;
+                // A key that came by rotation: the one before it is the subject.
+                if let Subject::Key(before) = statement.header().subject {
+                    due.insert(before);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the bundles that were in force at these events, and their files.
+    async fn add_policies(
+        &self,
+        events: &[u64],
+        size: TreeSize,
+        found: &mut Found,
+    ) -> Result<BTreeMap<String, Vec<u8>>, ServiceError> {
+        let mut versions = self.kernel.ledger.people().policies(u32::MAX).await?;
+        versions.retain(|version| version.index.0 < size.0);
+        versions.sort_by_key(|version| version.index);
+        let statements: Vec<LeafIndex> = versions.iter().map(|version| version.index).collect();
+        self.add_public(&statements, found).await?;
+        let mut files = BTreeMap::new();
+        let mut texts = BTreeSet::new();
+        for version in in_force(&versions, events) {
+            self.add_bundle(version, &mut files, &mut texts).await?;
+        }
+        // A text may be signed for a while after another one came into force.
+        for text in named_texts(found) {
+            for version in versions.iter().rev() {
+                if texts.contains(&text) {
+                    break;
+                }
+                self.add_bundle(version, &mut files, &mut texts).await?;
+            }
+        }
+        Ok(files)
+    }
+
+    async fn add_bundle(
+        &self,
+        version: &PolicyRecord,
+        files: &mut BTreeMap<String, Vec<u8>>,
+        texts: &mut BTreeSet<Hash>,
+    ) -> Result<(), ServiceError> {
+        // A bundle that is not archived is missed by the check that follows, where it matters.
+        let archived = self.kernel.archived_policies(version.digest).await?;
+        for (path, bytes) in archived.into_iter().flatten() {
+            texts.insert(Hash::of(&bytes));
+            files.insert(format!("{}/{path}", version.digest), bytes);
+        }
+        Ok(())
+    }
+
+    /// The time stamps that first cover these events.
+    async fn timestamps(
+        &self,
+        events: &[u64],
+        size: TreeSize,
+    ) -> Result<Vec<TimeStamp>, ServiceError> {
+        let mut stamps = Vec::new();
+        for record in self.transparency.first_timestamps(events, size).await? {
+            let consistency = self.kernel.log.consistency(record.size, size).await?;
+            let bound = time_bound(&record)?;
+            let TimestampRecord { checkpoint, token, .. } = record;
+            stamps.push(TimeStamp { bound, checkpoint, token, consistency });
+        }
+        Ok(stamps)
+    }
+
+    /// The file lists that count: the newest of each side.
+    async fn file_lists(
+        &self,
+        submission: Uuid,
+        request: PackRequest,
+        found: &Found,
+    ) -> Result<(Vec<(Manifest, Vec<u8>)>, ListsTurn), ServiceError> {
+        let mut lists = Vec::new();
+        if !shows_file_lists(request.reader) {
+            return Ok((lists, ListsTurn::default()));
+        }
+        let mut newest: BTreeMap<&str, Hash> = BTreeMap::new();
+        for it in found.values() {
+            if let Ok((_, Payload::Manifest(said))) = &it.payload {
+                newest.insert(said.body().role.as_str(), said.body().commitment.0);
+            }
+        }
+        let commitments: Vec<Hash> = newest.values().copied().collect();
+        let turn = self
+            .intake
+            .lists
+            .to_send(self.intake.bytes_of_lists(submission, &commitments).await?, false)
+            .await?;
+        for side in [Role::Deliverable, Role::Request] {
+            let Some(commitment) = newest.get(side.as_str()) else { continue };
+            let record = self.kernel.ledger.manifest(submission, *commitment).await?;
+            let Some(record) = record else { continue };
+            let file = self.kernel.vault.open_file(submission, record.openings, None).await?;
+            let bytes = file.into_bytes().await.map_err(VaultError::from)?;
+            let manifest = Manifest::parse_openings(&bytes)
+                .map_err(|error| ServiceError::Openings { reason: error.to_string() })?;
+            lists.push((manifest, bytes.to_vec()));
+        }
+        Ok((lists, turn))
+    }
+
+    /// Files of the lists that were erased; asked for only where the files go along.
+    async fn erased_files(
+        &self,
+        submission: Uuid,
+        request: PackRequest,
+        openings: &[(Manifest, Vec<u8>)],
+    ) -> Result<Vec<Digest>, ServiceError> {
+        if !request.natives {
+            return Ok(Vec::new());
+        }
+        let listed = openings.iter().flat_map(|(manifest, _)| manifest.files());
+        let mut gone: BTreeSet<Hash> = listed.map(|file| file.sha256).collect();
+        if gone.len() > NATIVES_MAX {
+            let (found, limit) = (gone.len() as u64, NATIVES_MAX as u64);
+            return Err(ServiceError::TooLarge { what: "the number of files", found, limit });
+        }
+        let listed: Vec<Hash> = gone.iter().copied().collect();
+        for some in listed.chunks(DIGESTS_PER_QUESTION) {
+            for stored in self.kernel.vault.stored(submission, some).await? {
+                gone.remove(&stored);
+            }
+        }
+        Ok(gone.into_iter().map(Digest).collect())
+    }
+
+    /// Every statement with receipt, proof and key.
+    async fn transparent(
+        &self,
+        found: &Found,
+        snapshot: &Snapshot,
+    ) -> Result<BTreeMap<u64, Vec<u8>>, ServiceError> {
+        let mut statements = BTreeMap::new();
+        for (at, it) in found {
+            statements.insert(
+                *at,
+                self.releases.transparent_entry(&it.entry, snapshot, None, true).await?,
+            );
+        }
+        Ok(statements)
+    }
+}
+
+fn add(
+    (entry, logged_at): (EntryRecord, Timestamp),
+    payload: Result<(Vec<u8>, Payload), PayloadState>,
+    found: &mut Found,
+) -> Result<(), ServiceError> {
+    let statement = SignedStatement::parse_entry(&entry.entry)?;
+    found.insert(entry.index.0, Gathered { entry, statement, payload, logged_at });
+    Ok(())
+}
+
+/// The versions in force when these events came; both in ascending order.
+fn in_force<'a>(versions: &'a [PolicyRecord], events: &[u64]) -> Vec<&'a PolicyRecord> {
+    let mut wanted: BTreeMap<u64, &PolicyRecord> = BTreeMap::new();
+    for event in events {
+        let before = versions.partition_point(|version| version.index.0 < *event);
+        if let Some(version) = before.checked_sub(1).and_then(|place| versions.get(place)) {
+            wanted.insert(version.index.0, version);
+        }
+    }
+    wanted.into_values().collect()
+}
+
+fn named_texts(found: &Found) -> BTreeSet<Hash> {
+    let payloads = found.values().filter_map(|it| it.payload.as_ref().ok());
+    payloads.filter_map(|(_, said)| Some(said.clauses()?.0.text_sha256.0)).collect()
+}
+
+fn custody_of(submission: Uuid, size: TreeSize, events: &[u64], found: &Found) -> CustodyRecord {
+    let mut last: BTreeMap<String, Hash> = BTreeMap::new();
+    let mut record = Vec::with_capacity(events.len());
+    for it in events.iter().filter_map(|at| found.get(at)) {
+        let subject = it.statement.header().subject.uri();
+        let previous = last.insert(subject, it.statement.leaf_hash());
+        let payload = it.payload.as_ref().map(|(_, payload)| payload).map_err(|state| *state);
+        let (at, when) = (it.entry.index, it.logged_at);
+        record.push(CustodyEvent::of(&it.statement, at, previous, when, payload));
+    }
+    CustodyRecord::in_pack(Subject::Submission(submission).uri(), size.0, record)
+}

@@ -1,0 +1,113 @@
+//! Audit packs: everything about one submission, gathered as of one position of the log.
+
+mod gather;
+mod own;
+mod stream;
+
+use attestry_export::Dossier;
+use attestry_proof::{
+    cose::{ContentType, Header, Subject, UnsignedStatement, statement::Algorithm},
+    hash::Hash,
+    pack::{PackIndex, Reader},
+    payload::{
+        access::{AccessAct, AccessObject},
+        text::Line,
+    },
+    size::TreeSize,
+};
+use attestry_store::ledger::KeyRecord;
+use uuid::Uuid;
+
+use super::AuditService;
+use crate::{
+    ServiceError,
+    intake::manifests::ListsTurn,
+    kernel::{access::Stated, authorize::Action},
+};
+
+/// What is asked for.
+#[derive(Clone, Copy, Debug)]
+pub struct PackRequest {
+    /// For whom payloads are left out.
+    pub reader: Reader,
+    /// Whether the files of the submission go along.
+    pub natives: bool,
+    /// As of which size of the log; `None` for everything logged until now.
+    pub at: Option<TreeSize>,
+}
+
+impl PackRequest {
+    /// What is logged of it: for whom, whether the files go along, and what whoever asked says.
+    fn note(&self, said: Option<&Line>) -> Result<Line, ServiceError> {
+        let files = if self.natives { "with" } else { "without" };
+        let mut note = format!("pack for {}, {files} files", self.reader.as_str());
+        if let Some(said) = said {
+            note.push_str(": ");
+            note.push_str(said.as_str());
+        }
+        Line::new(&note)
+            .map_err(|e| ServiceError::Malformed { what: "note", reason: e.to_string() })
+    }
+}
+
+/// What a pack is made of. Its lists of files count against the budget for them until this is dropped.
+pub struct PackContent {
+    dossier: Dossier,
+    turn: ListsTurn,
+}
+
+impl PackContent {
+    /// All of it.
+    #[must_use]
+    pub const fn dossier(&self) -> &Dossier {
+        &self.dossier
+    }
+}
+
+impl AuditService {
+    /// Gathers a pack. What others than the owner take along is logged first.
+    ///
+    /// # Errors
+    /// Those of [`Service::open_sealed`], [`ServiceError::NoSuchPosition`], [`ServiceError::Busy`], or a failing store.
+    pub(super) async fn audit_pack(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        request: PackRequest,
+        stated: &Stated,
+    ) -> Result<PackContent, ServiceError> {
+        self.kernel.submission_for(caller, Action::ExportContent, submission).await?;
+        // The position first: that somebody exported is no part of what they export.
+        let snapshot = self.kernel.position(request.at).await?;
+        let opened = (AccessAct::Export, AccessObject::Record);
+        let stated = Stated { note: Some(request.note(stated.note.as_ref())?), ..stated.clone() };
+        self.kernel.open_sealed(caller, Action::ExportContent, submission, opened, &stated).await?;
+        let mut gathered = self.gather(submission, request, snapshot).await?;
+        gathered.dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
+        Ok(gathered)
+    }
+
+    /// Signs the index of a pack.
+    ///
+    /// # Errors
+    /// [`ServiceError::Sign`].
+    pub(super) fn sign_index(
+        &self,
+        index: &PackIndex,
+        issued_at: i64,
+    ) -> Result<Vec<u8>, ServiceError> {
+        let service = &*self.kernel.log.signers().service;
+        let header = Header {
+            algorithm: Algorithm::EdDsa,
+            issuer: service.public_key().thumbprint(),
+            subject: Subject::Submission(index.subject.0),
+            audience: index.origin.clone(),
+            issued_at,
+            content_type: ContentType::Pack,
+        };
+        let digest = Hash::of(&index.to_json());
+        let unsigned = UnsignedStatement::new(header, digest)?;
+        let signature = service.sign(&unsigned.to_be_signed())?;
+        Ok(unsigned.attach(signature).entry_bytes())
+    }
+}

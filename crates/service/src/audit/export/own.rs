@@ -1,0 +1,43 @@
+//! What contractors keep of a submission: their own statements, with words and proofs. No pack, which would tell them of
+//! holds.
+
+use attestry_policy::clearance::AttestationKind;
+use attestry_proof::size::LeafIndex;
+use attestry_store::ledger::KeyRecord;
+use uuid::Uuid;
+
+use crate::{ServiceError, audit::AuditService, kernel::authorize::Action};
+
+impl AuditService {
+    /// The caller's attestations about a submission that count now, then the history of their keys and genesis: a CBOR
+    /// sequence (RFC 8742) of transparent statements that verifies by itself.
+    ///
+    /// # Errors
+    /// Those of [`Service::submission_for`]; [`ServiceError::NotFound`] for whoever did not hand it in.
+    pub(in crate::audit) async fn own_statements(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<Vec<u8>, ServiceError> {
+        let (record, _) =
+            self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
+        if !self.kernel.is_theirs(caller, &record).await? {
+            return Err(ServiceError::NotFound {
+                what: "submission of yours",
+                id: submission.to_string(),
+            });
+        }
+        let snapshot = match self.transparency.cosigned_with(record.said).await? {
+            Some(cosigned) => cosigned,
+            None => self.kernel.position(None).await?,
+        };
+        let (mut sequence, keys) =
+            self.releases.attestations(submission, AttestationKind::ALL, (&snapshot, true)).await?;
+        for key in keys {
+            let history = self.releases.key_evidence(key, &snapshot).await?;
+            sequence.extend(history.into_iter().flat_map(|proven| proven.bytes));
+        }
+        sequence.extend(self.releases.public_statement(LeafIndex(0), &snapshot).await?.bytes);
+        Ok(sequence)
+    }
+}

@@ -1,0 +1,282 @@
+//! Deciding whether a submission may be used for a purpose. Each decision is a statement that names
+//! the rules and the facts, so that it can be made again.
+
+use std::{
+    sync::atomic::Ordering,
+    time::{Duration, Instant},
+};
+
+use attestry_log::{LogError, Logged};
+use attestry_policy::clearance::{ClearanceDecision, Flags, RecordedFacts};
+use attestry_proof::{
+    cose::Subject,
+    payload::{
+        Payload, Record,
+        clearance::Clearance,
+        fields::{Digest, Salt, SubmissionId},
+        flags::FlagFacts,
+        text::{Line, Name},
+        withdrawal::Purpose,
+    },
+};
+use attestry_store::{
+    ledger::{Effect, KeyRecord, Precondition, PurposeSet, SubmissionRecord},
+    legal::MattersOn,
+};
+use uuid::Uuid;
+
+use super::{ClearanceService, flags, status::left_for_later};
+use crate::{
+    ServiceError,
+    kernel::{
+        authorize::Action,
+        genesis::{engine, timestamp},
+        read::no_submission,
+        statements::StatementsAbout,
+    },
+};
+
+/// Longest wait for a pending scan, well within the time that a request has.
+const SCAN_WAIT_MAX: Duration = Duration::from_secs(20);
+const SCAN_POLL: Duration = Duration::from_millis(100);
+
+/// One decision, as it was logged.
+#[derive(Clone, Debug)]
+pub struct Decided {
+    /// The purpose.
+    pub purpose: Purpose,
+    /// What the rules said.
+    pub decision: ClearanceDecision,
+    /// Where it was logged.
+    pub logged: Logged,
+}
+
+/// What is decided about: read once, for all purposes.
+struct Matter {
+    /// Version of the rules in force.
+    policy_version: u64,
+    record: SubmissionRecord,
+    /// Holds and cases.
+    matters: MattersOn,
+    about: StatementsAbout,
+    flags: FlagFacts,
+    /// Other submissions whose flags changed because of this one.
+    affected: Vec<Uuid>,
+}
+
+impl ClearanceService {
+    /// Decides about these purposes, or about all that the contractor consents to; publishes what
+    /// comes of it.
+    ///
+    /// # Errors
+    /// Those of [`Service::submission_for`], or a failing store, vault or log.
+    pub(super) async fn clear(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        purposes: Option<PurposeSet>,
+    ) -> Result<Vec<Decided>, ServiceError> {
+        self.kernel.submission_for(caller, Action::Clear, submission).await?;
+        self.await_scan(submission).await?;
+        let turn = self.turn_to_decide(submission).await;
+        let matter = self.matter(submission).await?;
+        let decided = match purposes {
+            Some(purposes) => self.decide_all(&matter, purposes).await,
+            None => self.decide_consented(&matter).await,
+        };
+        drop(turn);
+        self.decide_again(matter.affected).await;
+        decided
+    }
+
+    /// Gives a pending scan a moment to finish, so that work which was just submitted is not refused for lack of one.
+    async fn await_scan(&self, submission: Uuid) -> Result<(), ServiceError> {
+        if !self.intake.is_scanning.load(Ordering::Relaxed)
+            || !self.kernel.policies().has_scan_rules()
+        {
+            return Ok(());
+        }
+        let is_pending = |it: SubmissionRecord| {
+            it.attested.is_complete() && !it.withdrawn && !it.ordered && it.scan < it.last_attested
+        };
+        let end = Instant::now() + SCAN_WAIT_MAX;
+        while Instant::now() < end
+            && self.kernel.ledger.submission(submission).await?.is_some_and(is_pending)
+        {
+            tokio::time::sleep(SCAN_POLL).await;
+        }
+        Ok(())
+    }
+
+    /// Decides what is due after a review, or under new rules.
+    pub(crate) async fn decide_due(&self, submission: Uuid) -> Result<(), ServiceError> {
+        // Whoever reviewed waits for it, and so does the round that looks for what is due: once is enough.
+        let turn = self.turn_to_decide(submission).await;
+        let affected = self.decide_if_due(submission).await?;
+        drop(turn);
+        self.decide_again(affected).await;
+        Ok(())
+    }
+
+    /// Decides about submissions whose flags changed. What fails stays due.
+    pub(crate) async fn decide_again(&self, mut submissions: Vec<Uuid>) {
+        let Some(store) = self.intake.duplicates() else { return };
+        while let Some(submission) = submissions.pop() {
+            let decide = async {
+                // Made due during its turn: a decision that began before the change would mark it as done.
+                let _turn = self.turn_to_decide(submission).await;
+                store.decide_again(submission).await?;
+                self.decide_if_due(submission).await
+            };
+            left_for_later(submission, decide.await.map(|more| submissions.extend(more)));
+        }
+    }
+
+    async fn turn_to_decide(&self, submission: Uuid) -> tokio::sync::MutexGuard<'_, ()> {
+        self.deciding[usize::from(submission.as_bytes()[15]) % self.deciding.len()].lock().await
+    }
+
+    /// Returns the other submissions whose flags changed.
+    async fn decide_if_due(&self, submission: Uuid) -> Result<Vec<Uuid>, ServiceError> {
+        if !self.kernel.ledger.people().is_undecided(submission).await? {
+            return Ok(Vec::new());
+        }
+        let matter = self.matter(submission).await?;
+        self.decide_consented(&matter).await?;
+        Ok(matter.affected)
+    }
+
+    async fn matter(&self, submission: Uuid) -> Result<Matter, ServiceError> {
+        // Before the facts, so that what they rest on is never newer than they are.
+        let policy_version = self.kernel.policy_version();
+        let record = self.kernel.ledger.submission(submission).await?;
+        let record = record.ok_or_else(|| no_submission(submission))?;
+        let matters = self.kernel.ledger.legal().matters_on(submission).await?;
+        let about = self.kernel.statements_about(submission).await?;
+        let compared = self.compare_with_others(&record, &about).await?;
+        let flags = flags::facts(&flags::raised(&about, &compared));
+        Ok(Matter { policy_version, record, matters, about, flags, affected: compared.affected })
+    }
+
+    /// Decides about every purpose that the contractor consents to, or that is cleared now.
+    async fn decide_consented(&self, matter: &Matter) -> Result<Vec<Decided>, ServiceError> {
+        let Matter { policy_version, record, matters, about, .. } = matter;
+        let purposes = about.consented().union(record.cleared);
+        let decided = self.decide_all(matter, purposes).await?;
+        self.kernel
+            .ledger
+            .people()
+            .note_decided((record.id, record.said, record.scan), *matters, *policy_version)
+            .await?;
+        Ok(decided)
+    }
+
+    async fn decide_all(
+        &self,
+        matter: &Matter,
+        purposes: PurposeSet,
+    ) -> Result<Vec<Decided>, ServiceError> {
+        let mut decided = Vec::new();
+        for purpose in purposes.iter() {
+            decided.push(self.decide(matter, purpose).await?);
+        }
+        self.publish_status(matter.record.id).await?;
+        Ok(decided)
+    }
+
+    async fn decide(&self, matter: &Matter, purpose: Purpose) -> Result<Decided, ServiceError> {
+        let Matter { policy_version, record, matters, about, flags, .. } = matter;
+        let submission = record.id;
+        let owner = self.kernel.key(record.owner).await?;
+        let program = self.identity.program(&record.program).await?;
+        let policies = self.kernel.policies();
+        let whose = (record, &*owner, &program);
+        let facts = self.clearance_facts(whose, (about, *matters), &policies, purpose).await?;
+        let decision = policies.engine().clear_flagged(&facts, &weighed(flags));
+        let now = self.kernel.clock.now();
+        let body = Clearance {
+            subject: SubmissionId(submission),
+            purpose,
+            granted: decision.cleared,
+            policy_sha256: Digest(policies.digest()),
+            engine: engine()?,
+            facts: recorded(facts.into())?,
+            deciding: decision
+                .deciding
+                .iter()
+                .map(|id| Line::new(id.as_str()).map_err(|error| unstatable(&error)))
+                .collect::<Result<_, _>>()?,
+            missing: decision
+                .missing
+                .iter()
+                .map(|word| Name::new(word.as_str()).map_err(|error| unstatable(&error)))
+                .collect::<Result<_, _>>()?,
+            decided_at: timestamp(now)?,
+        };
+        let payload = Payload::from(
+            Record::new(Salt(self.kernel.random()), body)?.with_flags(flags.clone())?,
+        );
+        // Whoever speaks in between makes the facts stale, and the decision with them; so does a hold
+        // or a case that comes or goes.
+        let mut preconditions = vec![
+            Precondition::LastSaid { submission, at: record.said },
+            Precondition::LastScan { submission, at: record.scan },
+            Precondition::Matters { submission, found: *matters },
+            Precondition::Policy { version: *policy_version },
+        ];
+        preconditions.extend(self.holders_unchanged(record, &owner).await?);
+        let purposes = PurposeSet::default().with(purpose);
+        let files = about.sides().and_then(|sides| match sides.as_slice() {
+            [request, deliverable] => Some((request.commitment.0, deliverable.commitment.0)),
+            _ => None,
+        });
+        let granted = decision.cleared;
+        let effect = Effect::Cleared { submission, purposes, granted, files };
+        let subject = Subject::Submission(submission);
+        let logged =
+            self.kernel.state_sealed(subject, &payload, (preconditions, vec![effect])).await;
+        if let Err(ServiceError::Log(LogError::Stale(Precondition::Key { thumbprint, .. }))) =
+            &logged
+        {
+            self.kernel.forget_key(*thumbprint);
+        }
+        Ok(Decided { purpose, decision, logged: logged? })
+    }
+
+    /// Who holds the keys of owner and reviewer is a fact of the decision.
+    async fn holders_unchanged(
+        &self,
+        record: &SubmissionRecord,
+        owner: &KeyRecord,
+    ) -> Result<Vec<Precondition>, ServiceError> {
+        let mut keys = vec![Precondition::Key { thumbprint: record.owner, version: owner.version }];
+        if let Some(review) = record.review {
+            let version = self.kernel.key(review.reviewer).await?.version;
+            keys.push(Precondition::Key { thumbprint: review.reviewer, version });
+        }
+        Ok(keys)
+    }
+}
+
+/// The flags in the form that the rules read.
+#[doc(hidden)]
+pub fn weighed(facts: &FlagFacts) -> Flags {
+    let words = |names: &[Name]| names.iter().map(|name| name.as_str().to_owned()).collect();
+    let mut flags = Flags::default();
+    flags.adverse_answers = words(&facts.adverse_answers);
+    flags.duplicate_content = words(&facts.duplicate_content);
+    flags.waived = words(&facts.waived);
+    flags
+}
+
+/// The facts in the form that a statement holds: the same JSON.
+fn recorded(
+    facts: RecordedFacts,
+) -> Result<attestry_proof::payload::clearance_facts::ClearanceFacts, ServiceError> {
+    let json = serde_json::to_value(facts).map_err(|error| unstatable(&error))?;
+    serde_json::from_value(json).map_err(|error| unstatable(&error))
+}
+
+fn unstatable(error: &dyn std::fmt::Display) -> ServiceError {
+    ServiceError::Malformed { what: "clearance", reason: error.to_string() }
+}

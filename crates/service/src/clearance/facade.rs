@@ -1,0 +1,95 @@
+//! The clearance operations of [`Service`]. Each is documented where it is implemented.
+
+use attestry_proof::{hash::Hash, payload::recall::Disposition};
+use attestry_store::{
+    ledger::{KeyRecord, PurposeSet, SubmissionRecord},
+    releases::ReleaseRecord,
+};
+use uuid::Uuid;
+
+use super::{
+    clear::Decided,
+    compare::Compared,
+    flags::Obstacles,
+    review::{ForReview, Sides},
+    show::FileShown,
+};
+use crate::{Service, ServiceError, kernel::access::Stated};
+
+delegate! {
+    to clearance;
+
+    async fn clear(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        purposes: Option<PurposeSet>,
+    ) -> Result<Vec<Decided>, ServiceError>;
+    async fn compare_files(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        stated: &'a Stated,
+    ) -> Result<Option<Compared>, ServiceError>;
+    #[doc(hidden)]
+    async fn obstacles(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+    ) -> Result<Obstacles, ServiceError>;
+    #[doc(hidden)]
+    async fn open_obstacles(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        stated: &'a Stated,
+    ) -> Result<Obstacles, ServiceError>;
+    #[doc(hidden)]
+    async fn waivable(
+        &'a self,
+        officer: &'a KeyRecord,
+        submission: Uuid,
+    ) -> Result<SubmissionRecord, ServiceError>;
+    #[doc(hidden)]
+    async fn disposition_now(
+        &'a self,
+        submission: Uuid,
+        release: &'a ReleaseRecord,
+        earlier: Disposition,
+    ) -> Result<Option<Disposition>, ServiceError>;
+    async fn for_review(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        stated: &'a Stated,
+    ) -> Result<ForReview, ServiceError>;
+    async fn listed_files(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        stated: &'a Stated,
+    ) -> Result<Sides, ServiceError>;
+    async fn show_file(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        sha256: Hash,
+        stated: &'a Stated,
+        with_pages: bool,
+    ) -> Result<FileShown, ServiceError>;
+    async fn picture(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        sha256: Hash,
+        stated: &'a Stated,
+    ) -> Result<Option<Vec<u8>>, ServiceError>;
+    async fn page(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        sha256: Hash,
+        number: u32,
+        stated: &'a Stated,
+    ) -> Result<Option<Vec<u8>>, ServiceError>;
+}

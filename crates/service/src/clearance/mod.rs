@@ -1,0 +1,79 @@
+//! Reviews, clearance decisions and published statuses.
+
+pub mod clear;
+pub mod compare;
+pub(crate) mod documents;
+pub(crate) mod dossier;
+pub mod duplicates;
+mod facade;
+pub mod flags;
+pub(crate) mod recall;
+pub mod review;
+pub mod show;
+pub mod status;
+
+use std::sync::Arc;
+
+use attestry_connectors::raster::PageDrawer;
+use lru::LruCache;
+
+use crate::{
+    identity::IdentityService,
+    intake::IntakeService,
+    kernel::{
+        Kernel,
+        limiter::Limiter,
+        sync::{Mutex, Slot},
+    },
+};
+
+/// The clearance domain: the domains that it depends on, then its own state.
+pub(crate) struct ClearanceService {
+    kernel: Arc<Kernel>,
+    identity: Arc<IdentityService>,
+    intake: Arc<IntakeService>,
+    /// Held while a due decision is made; submissions are sharded over the locks.
+    deciding: [tokio::sync::Mutex<()>; 64],
+    /// Renders pages of PDF files.
+    pub(crate) drawer: Slot<Arc<PageDrawer>>,
+    /// Converts Office documents to PDF, and caches the result.
+    pub(crate) documents: Slot<Arc<documents::Documents>>,
+    /// Who opened which file, and when (Unix seconds).
+    looks: Mutex<LruCache<show::Look, i64>>,
+    /// Comparisons of two versions of a submission: long file lists take much memory.
+    comparisons: Limiter,
+    /// Conversions of Office documents: each takes a core and much memory.
+    conversions: Limiter,
+    /// Scan reports being parsed: in memory one is several times its size.
+    report_reads: Limiter,
+    /// Text extractions.
+    text_reads: Limiter,
+    /// Image decodes: one takes as much memory as many texts.
+    image_reads: Limiter,
+    /// Processes that render pages.
+    page_renders: Limiter,
+}
+
+impl ClearanceService {
+    pub(crate) fn new(
+        kernel: &Arc<Kernel>,
+        identity: &Arc<IdentityService>,
+        intake: &Arc<IntakeService>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            kernel: Arc::clone(kernel),
+            identity: Arc::clone(identity),
+            intake: Arc::clone(intake),
+            deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
+            drawer: Slot::new(),
+            documents: Slot::new(),
+            looks: Mutex::new(LruCache::new(show::LOOKS_MAX)),
+            comparisons: Limiter::new(1),
+            conversions: Limiter::new(1),
+            report_reads: Limiter::new(1),
+            text_reads: Limiter::new(2),
+            image_reads: Limiter::new(1),
+            page_renders: Limiter::new(2),
+        })
+    }
+}

@@ -1,0 +1,119 @@
+//! From which releases a submission is recalled. Whatever else keeps it from being used only suspends it.
+//!
+//! Recalled are copies for a purpose that the contractor no longer consents to, and copies of files that a takedown
+//! or an erasure removed. A legal hold defers every recall until it is released.
+
+use attestry_proof::{
+    payload::{
+        Announcement, Payload,
+        recall::{Disposition, Recall},
+        status::Status,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::{Precondition, SubmissionRecord},
+    releases::{ReleaseRecord, recalls::ReleasedFor},
+};
+use uuid::Uuid;
+
+use super::ClearanceService;
+use crate::ServiceError;
+
+/// The `recall` member that the status of a submission has to have.
+#[derive(Default)]
+pub(crate) struct RecallDue {
+    /// `None` where the status alone says the right thing.
+    pub(crate) recall: Option<Vec<Recall>>,
+    /// Whether the newest published status has another.
+    pub(crate) differs: bool,
+    /// That holds and cases are still as they were found.
+    pub(crate) rests_on: Option<Precondition>,
+}
+
+/// What a published status means for a release that was made before it.
+pub(crate) fn disposition_in(
+    said: &Announcement<Status>,
+    release: &ReleaseRecord,
+) -> Option<Disposition> {
+    let Status { status, purposes, .. } = said.body();
+    let is_cleared = purposes.contains(&release.purpose);
+    Disposition::of((*status, said.recall()), is_cleared, (release.purpose, release.index.0))
+}
+
+impl ClearanceService {
+    pub(super) async fn recall_due(
+        &self,
+        record: &SubmissionRecord,
+    ) -> Result<RecallDue, ServiceError> {
+        let (Some(store), Some(_)) = (self.kernel.ledger.releases().recalls(), record.published)
+        else {
+            return Ok(RecallDue::default());
+        };
+        let (submission, released) = (record.id, store.released_for(record.id).await?);
+        if released.is_empty() {
+            return Ok(RecallDue::default());
+        }
+        let found = self.kernel.ledger.legal().matters_on(submission).await?;
+        let recall = match (found.holds > 0, record.withdrawn || record.erased) {
+            (true, true) => Some(Vec::new()),
+            (true, false) | (false, true) => None,
+            (false, false) => {
+                Some(self.recalled(record, &released).await?).filter(|it| !it.is_empty())
+            }
+        };
+        let published = self.status_before(submission, LeafIndex(u64::MAX)).await?;
+        let differs = published.as_ref().and_then(Announcement::recall) != recall.as_deref();
+        Ok(RecallDue {
+            recall,
+            differs,
+            rests_on: Some(Precondition::Matters { submission, found }),
+        })
+    }
+
+    /// The recalls of a submission that is neither held, nor withdrawn or erased as a whole.
+    async fn recalled(
+        &self,
+        record: &SubmissionRecord,
+        released: &[ReleasedFor],
+    ) -> Result<Vec<Recall>, ServiceError> {
+        let is_all_cleared = released.iter().all(|it| record.cleared.contains(it.purpose));
+        let consented = match is_all_cleared || record.ordered {
+            true => None,
+            false => Some(self.kernel.statements_about(record.id).await?.consented()),
+        };
+        let recall = |it: &ReleasedFor| {
+            // The statements of what is being erased may be gone already, and so will be all of it.
+            let is_refused =
+                record.ordered || consented.is_some_and(|set| !set.contains(it.purpose));
+            let newest = if is_refused { Some(it.newest) } else { it.taken_down };
+            Some(Recall { purpose: it.purpose, before: newest?.0 + 1 })
+        };
+        Ok(released.iter().filter_map(recall).collect())
+    }
+
+    /// What the newest status of a member, which was `earlier` suspended or recalled, means for a release.
+    pub(super) async fn disposition_now(
+        &self,
+        submission: Uuid,
+        release: &ReleaseRecord,
+        earlier: Disposition,
+    ) -> Result<Option<Disposition>, ServiceError> {
+        let newest = self.status_before(submission, LeafIndex(u64::MAX)).await?;
+        Ok(newest.map_or(Some(earlier), |said| disposition_in(&said, release)))
+    }
+
+    /// The newest status that was published about a submission before a position.
+    pub(crate) async fn status_before(
+        &self,
+        submission: Uuid,
+        before: LeafIndex,
+    ) -> Result<Option<Announcement<Status>>, ServiceError> {
+        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(None) };
+        let Some(bytes) = store.status_before(submission, before).await? else { return Ok(None) };
+        Ok(match Payload::parse(&bytes, false)? {
+            Payload::Status(said) => Some(said),
+            _ => None,
+        })
+    }
+}

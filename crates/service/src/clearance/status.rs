@@ -1,0 +1,132 @@
+//! The public word on a submission, one `status` statement for each change, without reasons.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use attestry_log::LogError;
+use attestry_proof::{
+    cose::{ContentType, Subject},
+    payload::{Announcement, Payload, fields::SubmissionId, status::Status},
+};
+use attestry_store::ledger::{Effect, Precondition, SubmissionRecord};
+use futures_util::future::join_all;
+use uuid::Uuid;
+
+use super::ClearanceService;
+use crate::{
+    ServiceError,
+    kernel::{genesis::timestamp, state::state},
+};
+
+/// Submissions in one question.
+const PAGE: u32 = 100;
+/// Statuses that are checked in one round; most of them need nothing published.
+const CHECKS_PAGE: u32 = 500;
+/// Time after which the same words are another statement.
+const SAME_SECOND: Duration = Duration::from_millis(250);
+
+/// Notes what could not be done now; it is found again.
+pub(crate) fn left_for_later(submission: Uuid, done: Result<(), ServiceError>) {
+    if let Err(error) = done {
+        tracing::warn!(%submission, %error, "follow-up work for a statement failed; will retry");
+    }
+}
+
+impl ClearanceService {
+    /// Decides and publishes one page of what is due, together, so that they share commits. One that
+    /// cannot be decided or published keeps no other from it. Returns whether more may be due.
+    ///
+    /// # Errors
+    /// A failing store.
+    pub(crate) async fn publish_due(&self) -> Result<bool, ServiceError> {
+        let undecided = self.kernel.ledger.people().submissions_undecided(PAGE).await?;
+        let mut is_behind = undecided.len() == PAGE as usize;
+        let decisions = undecided.into_iter().map(|submission| async move {
+            left_for_later(submission, self.decide_due(submission).await);
+        });
+        join_all(decisions).await;
+        let due = self.kernel.ledger.people().submissions_due(PAGE).await?;
+        is_behind |= due.len() == PAGE as usize;
+        let words = due.into_iter().map(|record| async move {
+            left_for_later(record.id, self.publish_status(record.id).await);
+        });
+        join_all(words).await;
+        is_behind |= self.check_statuses().await.unwrap_or_else(|error| {
+            tracing::warn!(%error, "suspensions and recalls could not be checked; will retry");
+            false
+        });
+        Ok(is_behind)
+    }
+
+    /// Publishes a page of changes between suspended and recalled; answers whether there may be more.
+    async fn check_statuses(&self) -> Result<bool, ServiceError> {
+        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(false) };
+        let requests = store.status_checks(CHECKS_PAGE).await?;
+        let submissions: BTreeSet<Uuid> =
+            requests.iter().map(|(_, submission)| *submission).collect();
+        let checks = submissions.into_iter().map(|submission| async move {
+            let published = self.publish_status(submission).await;
+            let failed = published.is_err().then_some(submission);
+            left_for_later(submission, published);
+            failed
+        });
+        let failed: BTreeSet<Uuid> = join_all(checks).await.into_iter().flatten().collect();
+        let done = requests.iter().filter(|(_, submission)| !failed.contains(submission));
+        let done: Vec<i64> = done.map(|(request, _)| *request).collect();
+        if !done.is_empty() {
+            store.note_checked(&done).await?;
+        }
+        Ok(done.len() == CHECKS_PAGE as usize)
+    }
+
+    /// Publishes where a submission stands, if that is not what was published last.
+    ///
+    /// # Errors
+    /// A failing store or log.
+    pub(crate) async fn publish_status(&self, submission: Uuid) -> Result<(), ServiceError> {
+        loop {
+            let Some(record) = self.kernel.ledger.submission(submission).await? else {
+                return Ok(());
+            };
+            match self.publish(&record).await {
+                // Somebody spoke in between: what is to be said may be another thing now.
+                Err(ServiceError::Log(LogError::Stale(_))) => {}
+                // The same was said within this second, and something else after it: a statement is
+                // told from another by its time.
+                Ok(false) => tokio::time::sleep(SAME_SECOND).await,
+                Ok(true) => return Ok(()),
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// Whether nothing is left to be said.
+    async fn publish(&self, record: &SubmissionRecord) -> Result<bool, ServiceError> {
+        let due = self.recall_due(record).await?;
+        let Some(word) = record.due_word().or(record.published.filter(|_| due.differs)) else {
+            return Ok(true);
+        };
+        let now = self.kernel.clock.now();
+        let body = Status {
+            subject: SubmissionId(record.id),
+            status: word.status,
+            purposes: word.purposes.iter().collect(),
+            effective_at: timestamp(now)?,
+        };
+        let payload = Payload::from(Announcement::recalling(body, due.recall)?);
+        let unchanged = Precondition::Standing {
+            submission: record.id,
+            said: record.said,
+            cleared: record.cleared,
+        };
+        let effect = Effect::Published { submission: record.id, word };
+        let candidate = state(
+            &*self.kernel.log.signers().service,
+            self.kernel.log.origin(),
+            now.timestamp(),
+            (ContentType::Status, Subject::Submission(record.id)),
+            &payload,
+            ([unchanged].into_iter().chain(due.rests_on).collect(), vec![effect]),
+        )?;
+        Ok(self.kernel.log.append(candidate).await?.appended)
+    }
+}

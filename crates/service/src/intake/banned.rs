@@ -1,0 +1,93 @@
+//! Recognizing files that a takedown has banned.
+
+use std::collections::{BTreeSet, HashMap};
+
+use attestry_proof::{hash::Hash, payload::flags::Flag};
+use attestry_store::clearance::duplicates::{Ban, Duplicates};
+use attestry_vault::SubmissionKey;
+use uuid::Uuid;
+
+use super::IntakeService;
+use crate::{ServiceError, kernel::own_ids::own_id};
+
+impl IntakeService {
+    /// Keyed, so that nobody tests guesses without the key: of files wherever they are, or in one
+    /// submission.
+    pub(crate) async fn fingerprints(
+        &self,
+        within: Option<Uuid>,
+        files: &[Hash],
+    ) -> Result<Vec<Hash>, ServiceError> {
+        let key = self.kernel.vault.submission_key(REFUSED_FILES).await?;
+        let fingerprint = |file: &Hash| match within {
+            None => key.fingerprint("attestry/refused-file/v1", &file.to_hex()),
+            Some(id) => fingerprint_here(&key, id, file),
+        };
+        Ok(files.iter().map(fingerprint).collect())
+    }
+
+    pub(crate) async fn file_fingerprints(
+        &self,
+        files: &[Hash],
+    ) -> Result<Vec<Hash>, ServiceError> {
+        self.fingerprints(None, files).await
+    }
+}
+
+impl IntakeService {
+    /// Which of these files are banned from a submission, each given with whether it is common. A file that the
+    /// submission has already is flagged instead, so that its contractor can still amend.
+    pub(super) async fn banned_from(
+        &self,
+        submission: Uuid,
+        files: &[(Hash, bool)],
+    ) -> Result<BTreeSet<Hash>, ServiceError> {
+        let mut banned = self.banned(files).await?;
+        if let Some(store) = self.duplicates().filter(|_| !banned.is_empty()) {
+            for file in store.flagged(submission).await? {
+                if file.flag == Flag::ErasedContent {
+                    banned.remove(&file.sha256);
+                }
+            }
+        }
+        Ok(banned)
+    }
+
+    /// A ban of format version 1 does not apply to a common file: it was put on everything in a submission.
+    pub(crate) async fn banned(
+        &self,
+        files: &[(Hash, bool)],
+    ) -> Result<BTreeSet<Hash>, ServiceError> {
+        let digests: Vec<Hash> = files.iter().map(|(file, _)| *file).collect();
+        let fingerprints = self.file_fingerprints(&digests).await?;
+        let bans = self.bans(&fingerprints).await?.into_iter();
+        let cases: HashMap<Hash, Option<Uuid>> =
+            bans.map(|ban| (ban.fingerprint, ban.case)).collect();
+        let banned = files.iter().zip(&fingerprints).filter(|((_, is_common), fingerprint)| {
+            cases.get(fingerprint).is_some_and(|case| case.is_some() || !is_common)
+        });
+        Ok(banned.map(|((file, _), _)| *file).collect())
+    }
+
+    async fn bans(&self, fingerprints: &[Hash]) -> Result<Vec<Ban>, ServiceError> {
+        if let Some(store) = self.duplicates() {
+            return Ok(store.bans(fingerprints).await?);
+        }
+        let refused = self.kernel.ledger.legal().refused(fingerprints).await?;
+        Ok(refused.into_iter().map(|fingerprint| Ban { fingerprint, case: None }).collect())
+    }
+}
+
+impl IntakeService {
+    pub(crate) fn duplicates(&self) -> Option<&dyn Duplicates> {
+        self.kernel.ledger.legal().duplicates()
+    }
+}
+
+/// Whose key fingerprints of erased files are made with: that of an id nobody has.
+pub(crate) const REFUSED_FILES: Uuid = own_id(*b"attestry-refused");
+
+/// Fingerprint of a file within one submission.
+pub(crate) fn fingerprint_here(key: &SubmissionKey, submission: Uuid, file: &Hash) -> Hash {
+    key.fingerprint("attestry/erased-file/v1", &format!("{submission} {file}"))
+}

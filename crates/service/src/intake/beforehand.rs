@@ -1,0 +1,172 @@
+//! Searching files before anything is signed: in memory, by the rules in force. Nothing of them is
+//! kept.
+
+use std::{
+    collections::BTreeSet,
+    io::{self, Cursor, Read, Seek, SeekFrom},
+    sync::{Arc, LazyLock, Mutex, PoisonError},
+    time::Duration,
+};
+
+use attestry_proof::key::Thumbprint;
+use attestry_scrub::{File, Scanner};
+use bytes::Bytes;
+use tokio::sync::OwnedSemaphorePermit;
+
+use super::{
+    IntakeService,
+    scan::{StopOnDrop, Watch, malformed, search},
+};
+use crate::{ServiceError, kernel::limiter::Limiter};
+
+/// Longest time to wait for a place.
+const WAIT_MAX: Duration = Duration::from_secs(60);
+
+/// Why nothing is searched now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Busy {
+    /// An earlier search for the same key goes on.
+    #[error("your previous scan is still running; try again in a minute")]
+    Yours,
+    /// Others were first, for too long.
+    #[error("the scanner is busy; try again in a minute")]
+    Others,
+}
+
+/// The right to one search. It is taken before there are files, which fill memory while they wait.
+pub struct Turn {
+    _place: OwnedSemaphorePermit,
+    _searching: Searching,
+}
+
+impl Turn {
+    /// Waits in a process-wide queue. [`Service::scan_turn`] uses the queue of one service instead.
+    ///
+    /// # Errors
+    /// [`Busy`].
+    pub async fn of(key: Thumbprint) -> Result<Self, Busy> {
+        static QUEUE: LazyLock<ScanQueue> = LazyLock::new(ScanQueue::new);
+        QUEUE.turn(key).await
+    }
+}
+
+/// Admits pre-submission scans: two at once, and one for each key.
+pub(crate) struct ScanQueue {
+    /// Each scan uses every core and holds its files in memory.
+    places: Limiter,
+    keys: Arc<Mutex<BTreeSet<Thumbprint>>>,
+}
+
+impl ScanQueue {
+    pub(crate) fn new() -> Self {
+        Self { places: Limiter::new(2), keys: Arc::default() }
+    }
+
+    async fn turn(&self, key: Thumbprint) -> Result<Turn, Busy> {
+        if !self.keys.lock().unwrap_or_else(PoisonError::into_inner).insert(key) {
+            return Err(Busy::Yours);
+        }
+        let searching = Searching { key, keys: Arc::clone(&self.keys) };
+        let place = self.places.acquire_within(1, WAIT_MAX).await.ok_or(Busy::Others)?;
+        Ok(Turn { _place: place, _searching: searching })
+    }
+}
+
+/// Notes that files of a key are searched, until it is dropped.
+struct Searching {
+    key: Thumbprint,
+    keys: Arc<Mutex<BTreeSet<Thumbprint>>>,
+}
+
+impl Drop for Searching {
+    fn drop(&mut self) {
+        self.keys.lock().unwrap_or_else(PoisonError::into_inner).remove(&self.key);
+    }
+}
+
+impl IntakeService {
+    /// Waits until a key may start a pre-submission scan.
+    ///
+    /// # Errors
+    /// [`Busy`].
+    pub(super) async fn scan_turn(&self, key: Thumbprint) -> Result<Turn, Busy> {
+        self.scan_queue.turn(key).await
+    }
+
+    /// Searches files, each with its name, and answers with the exact bytes of the report: those that
+    /// the service's own search gives later.
+    ///
+    /// # Errors
+    /// Rules that cannot be used.
+    pub(super) async fn search_beforehand(
+        &self,
+        turn: Turn,
+        files: Vec<(String, Bytes)>,
+    ) -> Result<Vec<u8>, ServiceError> {
+        let watch = Watch::default();
+        let stop = StopOnDrop(watch.clone());
+        let (policies, pictures) = (self.kernel.policies(), self.pictures.get());
+        let searched = tokio::task::spawn_blocking(move || {
+            // Held until the search is over, also where nobody waits for it any more.
+            let _turn = turn;
+            let rules = policies.scan_rules().map_err(|error| malformed(&error))?;
+            let file = |(name, bytes)| {
+                let watched = Watched { bytes: Cursor::new(bytes), watch: watch.clone() };
+                File::opened_by(name, move || Ok(watched))
+            };
+            let files = files.into_iter().map(file).collect();
+            let report = search(Scanner::new(rules.clone()), pictures, files);
+            Ok::<_, ServiceError>(report.to_canonical_json())
+        });
+        let searched = searched.await;
+        drop(stop);
+        searched.map_err(|error| malformed(&error))?
+    }
+}
+
+/// A file that cannot be read any more once nobody waits for the report.
+struct Watched {
+    bytes: Cursor<Bytes>,
+    watch: Watch,
+}
+
+impl Read for Watched {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.watch.check()?;
+        self.bytes.read(buffer)
+    }
+}
+
+impl Seek for Watched {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        self.bytes.seek(to)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use attestry_proof::hash::Hash;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_key_has_one_search_at_a_time() {
+        let key = Thumbprint(Hash::of(b"one search at a time"));
+        let turn = Turn::of(key).await;
+        assert!(turn.is_ok());
+        assert_eq!(Turn::of(key).await.err(), Some(Busy::Yours));
+        drop(turn);
+        assert!(Turn::of(key).await.is_ok());
+    }
+
+    #[test]
+    fn what_nobody_waits_for_is_read_no_further() {
+        let watch = Watch::default();
+        let stop = StopOnDrop(watch.clone());
+        let mut file = Watched { bytes: Cursor::new(Bytes::from_static(b"ab")), watch };
+        let mut byte = [0];
+        assert_eq!(file.read(&mut byte).unwrap(), 1);
+        drop(stop);
+        assert!(file.read(&mut byte).is_err());
+    }
+}

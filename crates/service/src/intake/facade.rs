@@ -1,0 +1,54 @@
+//! The intake operations of [`Service`]. Each is documented where it is implemented.
+
+use std::collections::BTreeSet;
+
+use attestry_proof::{hash::Hash, key::Thumbprint};
+use attestry_store::ledger::{KeyRecord, ManifestRecord};
+use bytes::Bytes;
+use uuid::Uuid;
+
+use super::{
+    beforehand::{Busy, Turn},
+    drafts::Swept,
+};
+use crate::{Service, ServiceError, kernel::authorize::Action};
+
+delegate! {
+    to intake;
+
+    #[doc(hidden)]
+    async fn path_in(&'a self, submission: Uuid, openings: Hash, file: Hash) -> Option<String>;
+    #[doc(hidden)]
+    async fn banned_from(
+        &'a self,
+        submission: Uuid,
+        files: &'a [(Hash, bool)],
+    ) -> Result<BTreeSet<Hash>, ServiceError>;
+    async fn scan_turn(&'a self, key: Thumbprint) -> Result<Turn, Busy>;
+    async fn search_beforehand(
+        &'a self,
+        turn: Turn,
+        files: Vec<(String, Bytes)>,
+    ) -> Result<Vec<u8>, ServiceError>;
+    async fn writable_submission(
+        &'a self,
+        caller: &'a KeyRecord,
+        action: Action,
+        submission: Uuid,
+    ) -> Result<(), ServiceError>;
+    async fn prepare_submission(
+        &'a self,
+        caller: &'a KeyRecord,
+        action: Action,
+        submission: Uuid,
+    ) -> Result<(), ServiceError>;
+    async fn sweep(&'a self) -> Result<Swept, ServiceError>;
+    async fn record_manifest(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        commitment: Hash,
+        openings: Hash,
+    ) -> Result<ManifestRecord, ServiceError>;
+    async fn scan_due(&'a self) -> Result<(), ServiceError>;
+}

@@ -1,0 +1,206 @@
+//! What each job does in one run.
+
+use std::{
+    collections::HashMap,
+    sync::{Arc, atomic::Ordering},
+    time::{Duration, Instant},
+};
+
+use attestry_connectors::{mail::Courier, timestamp::Authority, webhook::Caller, witness::Witness};
+use attestry_proof::size::TreeSize;
+use futures_util::future::BoxFuture;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+use super::runner::{Next, Target, Task};
+use crate::{
+    Service, ServiceError, intake::IntakeService, notifications::outbox::Round,
+    transparency::timestamps::Attempts,
+};
+
+/// Delay after the mail server could not be reached.
+const MAIL_RETRY: Duration = Duration::from_secs(10);
+/// Time from the start to the first sweep.
+const SWEEP_FIRST: Duration = Duration::from_secs(60);
+/// Time from one sweep to the next.
+const SWEEP_EVERY: Duration = Duration::from_secs(3600);
+
+type Run<'a> = BoxFuture<'a, Result<Next, ServiceError>>;
+
+impl Target for Service {
+    fn closing(&self) -> &CancellationToken {
+        &self.kernel.closing
+    }
+}
+
+impl Target for IntakeService {
+    fn closing(&self) -> &CancellationToken {
+        &self.kernel.closing
+    }
+}
+
+impl Service {
+    /// Does one page of everything that follows from statements. A step that fails holds up no other.
+    ///
+    /// # Errors
+    /// A failing store.
+    pub fn catch_up(&self) -> BoxFuture<'_, Result<(), ServiceError>> {
+        Box::pin(async {
+            let is_behind = self.clearance.publish_due().await?;
+            // Only once all of a large change is published, so that few notices cover it.
+            if !is_behind && let Err(error) = self.releases.notify_consumers().await {
+                tracing::warn!(%error, "consumers will be notified later");
+            }
+            if let Err(error) = self.legal.remind_custodians().await {
+                tracing::warn!(%error, "custodians will be reminded later");
+            }
+            if let Err(error) = self.legal.open_retention_cases().await {
+                tracing::warn!(%error, "retention periods will be checked later");
+            }
+            self.legal.follow_cases().await
+        })
+    }
+}
+
+pub(super) struct CatchUp;
+
+impl Task<Service> for CatchUp {
+    fn name(&self) -> &'static str {
+        "catch-up"
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async { service.catch_up().await.map(|()| Next::Tick) })
+    }
+}
+
+/// Indexes one page per tick while the log grows, so that appends keep the processor. Once the log is idle, pages follow
+/// each other with pauses as long as they took.
+#[derive(Default)]
+pub(super) struct Index {
+    size: Option<TreeSize>,
+}
+
+impl Task<Service> for Index {
+    fn name(&self) -> &'static str {
+        "index"
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async {
+            let (started, size) = (Instant::now(), service.log().head().size);
+            let is_idle = self.size.replace(size) == Some(size);
+            let more = service.follow_log().await?;
+            Ok(if more && is_idle { Next::After(started.elapsed()) } else { Next::Tick })
+        })
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Scan {
+    failed: HashMap<Uuid, Instant>,
+}
+
+impl Task<Service> for Scan {
+    fn name(&self) -> &'static str {
+        "scan"
+    }
+
+    fn start(&mut self, service: &Service) -> Next {
+        service.intake.is_scanning.store(true, Ordering::Relaxed);
+        Next::Tick
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async { service.intake.scan_page(&mut self.failed).await.map(|()| Next::Tick) })
+    }
+}
+
+pub(super) struct Mail(pub(super) Option<Courier>);
+
+impl Task<Service> for Mail {
+    fn name(&self) -> &'static str {
+        "mail"
+    }
+
+    fn start(&mut self, service: &Service) -> Next {
+        service.notifications.has_mail_server.store(self.0.is_some(), Ordering::Relaxed);
+        Next::Tick
+    }
+
+    fn retry(&self) -> Next {
+        Next::After(MAIL_RETRY)
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async {
+            service.legal.route_notices().await;
+            Ok(match service.send_due(self.0.as_mut()).await? {
+                Round::Done => Next::Tick,
+                Round::NoServer => Next::After(MAIL_RETRY),
+            })
+        })
+    }
+}
+
+pub(super) struct Webhooks(pub(super) Caller);
+
+impl Task<Service> for Webhooks {
+    fn name(&self) -> &'static str {
+        "webhooks"
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async { service.call_due(&self.0).await.map(|_| Next::Tick) })
+    }
+}
+
+pub(super) struct Timestamps(pub(super) Authority, pub(super) Attempts);
+
+impl Task<Service> for Timestamps {
+    fn name(&self) -> &'static str {
+        "timestamps"
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async { service.stamp_due(&self.0, &mut self.1).await.map(|()| Next::Tick) })
+    }
+}
+
+pub(super) struct Cosign(pub(super) Arc<Witness>, pub(super) Attempts);
+
+impl Task<Service> for Cosign {
+    fn name(&self) -> &'static str {
+        "cosign"
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async { service.cosign_due(&self.0, &mut self.1).await.map(|()| Next::Tick) })
+    }
+}
+
+pub(crate) struct Sweep;
+
+impl Task<IntakeService> for Sweep {
+    fn name(&self) -> &'static str {
+        "sweep"
+    }
+
+    fn start(&mut self, _: &IntakeService) -> Next {
+        Next::After(SWEEP_FIRST)
+    }
+
+    fn retry(&self) -> Next {
+        Next::After(SWEEP_EVERY)
+    }
+
+    fn run<'a>(&'a mut self, intake: &'a IntakeService) -> Run<'a> {
+        Box::pin(async {
+            let swept = intake.sweep().await?;
+            if swept != Default::default() {
+                tracing::info!(swept.drafts, swept.uploads, "deleted abandoned drafts and uploads");
+            }
+            Ok(Next::After(SWEEP_EVERY))
+        })
+    }
+}

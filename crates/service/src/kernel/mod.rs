@@ -1,0 +1,112 @@
+//! What every domain shares: the log, ledger and vault, authorization and policies.
+
+pub mod access;
+pub mod archive;
+pub(crate) mod arrivals;
+pub mod authorize;
+pub(crate) mod case_access;
+pub(crate) mod clauses;
+pub(crate) mod destruction;
+pub mod explain;
+mod facade;
+pub mod genesis;
+pub(crate) mod judgement;
+mod keys;
+pub(crate) mod limiter;
+pub mod own_ids;
+pub(crate) mod pieces;
+pub mod policies;
+pub mod read;
+pub mod sealing;
+pub mod state;
+pub(crate) mod statements;
+pub(crate) mod sync;
+
+use std::{
+    num::NonZeroUsize,
+    sync::{Arc, RwLock, atomic::AtomicU64},
+};
+
+use attestry_log::Log;
+use attestry_platform::{clock::Clock, entropy::Entropy};
+use attestry_proof::{hash::Hash, key::Thumbprint};
+use attestry_store::ledger::{KeyRecord, Ledger};
+use attestry_vault::Vault;
+use lru::LruCache;
+use tokio_util::sync::CancellationToken;
+
+use self::{limiter::Limiter, policies::Policies, sync::Mutex};
+
+/// Keys kept at hand; a stale one is noticed inside the batch's transaction.
+const KEYS_CACHED: NonZeroUsize = NonZeroUsize::new(4096).unwrap();
+
+/// The shared kernel. It depends on no domain.
+pub(crate) struct Kernel {
+    pub(crate) log: Log,
+    pub(crate) ledger: Arc<dyn Ledger>,
+    pub(crate) vault: Vault,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) entropy: Arc<dyn Entropy>,
+    /// Cancelled once no further job run may begin.
+    pub(crate) closing: CancellationToken,
+    /// Packs and releases being streamed; each holds a thread.
+    pub(crate) streams: Limiter,
+    /// The same for anonymous download links, so that they cannot starve signed-in users.
+    pub(crate) link_streams: Limiter,
+    policies: RwLock<Arc<Policies>>,
+    policy_version: AtomicU64,
+    public_entries: bool,
+    keys: Mutex<LruCache<Thumbprint, Arc<KeyRecord>>>,
+    /// How often a key was evicted from the cache.
+    keys_forgotten: AtomicU64,
+}
+
+impl Kernel {
+    pub(crate) fn new(
+        log: Log,
+        ledger: Arc<dyn Ledger>,
+        vault: Vault,
+        policies: Arc<Policies>,
+        clock: Arc<dyn Clock>,
+        entropy: Arc<dyn Entropy>,
+        public_entries: bool,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            log,
+            ledger,
+            vault,
+            clock,
+            entropy,
+            closing: CancellationToken::new(),
+            streams: Limiter::new(64),
+            link_streams: Limiter::new(16),
+            policies: RwLock::new(policies),
+            policy_version: AtomicU64::new(0),
+            public_entries,
+            keys: Mutex::new(LruCache::new(KEYS_CACHED)),
+            keys_forgotten: AtomicU64::new(0),
+        })
+    }
+
+    /// Unix seconds.
+    pub(crate) fn now(&self) -> i64 {
+        self.clock.now().timestamp()
+    }
+
+    /// Fresh random bytes.
+    pub(crate) fn random<const N: usize>(&self) -> [u8; N] {
+        let mut bytes = [0; N];
+        self.entropy.fill(&mut bytes);
+        bytes
+    }
+
+    /// Whether a job that works through a list should stop between items.
+    pub(crate) fn is_closing(&self) -> bool {
+        self.closing.is_cancelled()
+    }
+
+    /// SHA-256 of an invitation code: all that is kept of it.
+    pub(crate) fn code_digest(code: &str) -> Hash {
+        Hash::of_parts(&[b"attestry/invitation/v1", code.as_bytes()])
+    }
+}

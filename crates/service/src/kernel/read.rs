@@ -1,0 +1,193 @@
+//! Reading what is stored, for those who may.
+
+use std::{
+    borrow::Cow,
+    collections::{HashMap, hash_map::Entry},
+    sync::Arc,
+};
+
+use attestry_log::Snapshot;
+use attestry_proof::{
+    hash::Hash,
+    key::Thumbprint,
+    size::{LeafIndex, TreeSize},
+};
+use attestry_store::{
+    identity::people::WorkFilter,
+    ledger::{EntryRecord, KeyRecord, StoredPayload, SubmissionRecord},
+};
+use attestry_vault::open_payload;
+use uuid::Uuid;
+
+use super::{
+    Kernel,
+    authorize::{Action, Thing},
+};
+use crate::ServiceError;
+
+impl Kernel {
+    /// One entry.
+    ///
+    /// # Errors
+    /// [`ServiceError::Beyond`] or a failing store.
+    pub(crate) async fn entry(&self, index: LeafIndex) -> Result<EntryRecord, ServiceError> {
+        let size = self.log.head().size;
+        if index.0 >= size.0 {
+            return Err(ServiceError::Beyond { index, size });
+        }
+        let entry = self.ledger.entries(index, 1).await?.into_iter().next();
+        entry.filter(|entry| entry.index == index).ok_or(ServiceError::Beyond { index, size })
+    }
+
+    /// The submission with its owner's key, if the rules let the caller do this to it.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`] also when it exists but reading about it is not for the caller, so
+    /// that ids cannot be probed; [`ServiceError::Forbidden`] for a caller who may read about it.
+    pub(crate) async fn submission_for(
+        &self,
+        caller: &KeyRecord,
+        action: Action,
+        submission: Uuid,
+    ) -> Result<(SubmissionRecord, Arc<KeyRecord>), ServiceError> {
+        let not_found = || no_submission(submission);
+        let record = self.ledger.submission(submission).await?.ok_or_else(not_found)?;
+        let owner = self.key(record.owner).await?;
+        let caller = self.as_case_officer(caller, &record).await?;
+        let caller = self.as_heir_of(&caller, record.owner).await?;
+        let thing = Thing::Submission(&record, &owner);
+        self.authorize(Some(&caller), Action::ReadSubmission, thing).map_err(|_| not_found())?;
+        if action != Action::ReadSubmission {
+            self.authorize(Some(&caller), action, thing)?;
+        }
+        Ok((record, owner))
+    }
+
+    /// A key as it stands to an owner: where keys were lost one after the other, the last one
+    /// replaces each of those before it.
+    pub(crate) async fn as_heir_of<'a>(
+        &self,
+        key: &'a KeyRecord,
+        owner: Thumbprint,
+    ) -> Result<Cow<'a, KeyRecord>, ServiceError> {
+        let mut lost = key.replaces;
+        while let Some(earlier) = lost.filter(|earlier| *earlier != owner) {
+            lost = self.key(earlier).await?.replaces;
+        }
+        Ok(match lost {
+            Some(_) if lost != key.replaces => {
+                Cow::Owned(KeyRecord { replaces: lost, ..key.clone() })
+            }
+            _ => Cow::Borrowed(key),
+        })
+    }
+
+    /// What the caller submitted, with this key or one that they lost, newest first, at most `limit` opened before
+    /// `before`.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::UnknownKey`] or a failing store.
+    pub(super) async fn own_submissions(
+        &self,
+        caller: &KeyRecord,
+        before: LeafIndex,
+        limit: u32,
+    ) -> Result<Vec<SubmissionRecord>, ServiceError> {
+        let program = Thing::Program(&caller.program);
+        self.authorize(Some(caller), Action::ListOwnSubmissions, program)?;
+        let own = caller.key.thumbprint();
+        let mut submitted = self.ledger.submissions_of(own, before, limit).await?;
+        let mut lost = caller.replaces;
+        while let Some(earlier) = lost {
+            submitted.extend(self.ledger.submissions_of(earlier, before, limit).await?);
+            lost = self.key(earlier).await?.replaces;
+        }
+        submitted.sort_unstable_by_key(|record| std::cmp::Reverse(record.opened));
+        submitted.truncate(limit as usize);
+        Ok(submitted)
+    }
+
+    /// What a program received, newest first, at most `limit` opened before `before`.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`] or a failing store.
+    pub(super) async fn work_list(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        filter: WorkFilter,
+        before: LeafIndex,
+        limit: u32,
+    ) -> Result<Vec<SubmissionRecord>, ServiceError> {
+        self.authorize(Some(caller), Action::ListSubmissions, Thing::Program(program))?;
+        Ok(self.ledger.people().submissions_in(program, filter, before, limit).await?)
+    }
+
+    /// The payload of an entry about `submission`, and whether it was sealed; `None` once erased.
+    ///
+    /// # Errors
+    /// A failing store or vault.
+    pub(crate) async fn payload_of(
+        &self,
+        submission: Uuid,
+        index: LeafIndex,
+    ) -> Result<Option<(Vec<u8>, bool)>, ServiceError> {
+        Ok(self.payloads_of(submission, &[index]).await?.pop().flatten())
+    }
+
+    /// As [`Service::payload_of`], for several entries in the order given.
+    ///
+    /// # Errors
+    /// A failing store or vault.
+    pub(crate) async fn payloads_of(
+        &self,
+        submission: Uuid,
+        indices: &[LeafIndex],
+    ) -> Result<Vec<Option<(Vec<u8>, bool)>>, ServiceError> {
+        let mut keys = HashMap::new();
+        let mut payloads = Vec::with_capacity(indices.len());
+        for stored in self.ledger.payloads(indices).await? {
+            payloads.push(match stored {
+                None => None,
+                Some((_, StoredPayload::Public(bytes))) => Some((bytes, false)),
+                Some((digest, StoredPayload::Sealed { under, body })) => {
+                    let under = under.unwrap_or(submission);
+                    let key = match keys.entry(under) {
+                        Entry::Occupied(known) => known.into_mut(),
+                        Entry::Vacant(new) => new.insert(self.vault.existing_key(under).await?),
+                    };
+                    Some((open_payload(key, under, &digest, &body)?.to_vec(), true))
+                }
+            });
+        }
+        Ok(payloads)
+    }
+
+    /// A published payload (genesis, policy, keys, status) by its digest.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`] or a failing store.
+    pub(crate) async fn public_payload(&self, digest: Hash) -> Result<Vec<u8>, ServiceError> {
+        let not_found = ServiceError::NotFound { what: "published payload", id: digest.to_hex() };
+        self.ledger.public_payload(digest).await?.ok_or(not_found)
+    }
+}
+
+impl Kernel {
+    /// The log as of a size; without one, as of now.
+    pub(crate) async fn position(&self, at: Option<TreeSize>) -> Result<Snapshot, ServiceError> {
+        let newest = self.log.head().size;
+        let size = at.unwrap_or(newest);
+        if size > newest {
+            return Err(ServiceError::NoSuchPosition { size });
+        }
+        match self.log.snapshot(size).await? {
+            Some(snapshot) => Ok(snapshot),
+            None => Err(ServiceError::NoSuchPosition { size }),
+        }
+    }
+}
+
+pub(crate) fn no_submission(submission: Uuid) -> ServiceError {
+    ServiceError::NotFound { what: "submission", id: submission.to_string() }
+}

@@ -1,0 +1,306 @@
+//! Reading the statements about one submission.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+use attestry_policy::{
+    clauses::Day,
+    clearance::{AttestationKind, ScanFact},
+    words,
+};
+use attestry_proof::{
+    cose::Subject,
+    hash::Hash,
+    key::Thumbprint,
+    manifest::Role as ManifestRole,
+    payload::{
+        Payload, StatementKind,
+        effort::Effort,
+        envelope::ManifestCommitment,
+        fields::Date,
+        flags::Flag,
+        redaction_check::RedactionCheck,
+        review::Review,
+        scan::Scan,
+        text::Line,
+        withdrawal::{Purpose, Scope},
+    },
+    size::LeafIndex,
+};
+use attestry_store::ledger::PurposeSet;
+use uuid::Uuid;
+
+use super::Kernel;
+use crate::ServiceError;
+
+/// Every statement about a submission whose payload is still there.
+pub(crate) struct StatementsAbout {
+    leaves: HashMap<Hash, StatementKind>,
+    /// Leaf hash and commitment of every list of files, in the order of the log.
+    lists: Vec<(Hash, Hash)>,
+    pub(crate) newest: BTreeMap<AttestationKind, Told>,
+    /// Purposes taken back one by one, with the position.
+    taken_back: Vec<(LeafIndex, PurposeSet)>,
+    pub(crate) review: Option<Told>,
+    scan: Option<Told>,
+    /// Purposes that clearance was given for, with the day.
+    pub(crate) clearances: Vec<(words::Purpose, Day)>,
+    /// The newest waiver of each flag, with its position and reason.
+    waivers: HashMap<Flag, (LeafIndex, String)>,
+    /// Flags that any attestation raised, superseded ones included.
+    ever_flagged: BTreeSet<Flag>,
+    /// The rules that refused the last decision, unless a review came after it.
+    last_refusal: Option<Vec<Line>>,
+}
+
+impl StatementsAbout {
+    /// The reason for which a flag was waived at this position or later.
+    pub(crate) fn waiver_of(&self, flag: Flag, since: LeafIndex) -> Option<&str> {
+        let (at, reason) = self.waivers.get(&flag)?;
+        (*at >= since).then_some(reason)
+    }
+
+    pub(crate) fn ever_flagged(&self) -> impl Iterator<Item = Flag> {
+        self.ever_flagged.iter().copied()
+    }
+
+    pub(crate) fn last_refusal(&self) -> Option<&[Line]> {
+        self.last_refusal.as_deref()
+    }
+
+    /// Whether consent to this one purpose was withdrawn after a position.
+    pub(crate) fn is_taken_back_since(&self, purpose: Purpose, since: LeafIndex) -> bool {
+        self.taken_back.iter().any(|(at, purposes)| *at > since && purposes.contains(purpose))
+    }
+
+    /// Whether the leaf is a statement about the submission.
+    pub(crate) fn contains(&self, leaf: Hash) -> bool {
+        self.leaves.contains_key(&leaf)
+    }
+
+    /// What kind of statement the leaf is; `None` if it is none about the submission.
+    pub(crate) fn kind_of(&self, leaf: Hash) -> Option<StatementKind> {
+        self.leaves.get(&leaf).copied()
+    }
+
+    /// Leaf hashes of the newest statement of each kind.
+    pub(crate) fn newest_leaves(&self) -> impl Iterator<Item = Hash> {
+        self.newest.values().map(|told| told.leaf)
+    }
+
+    /// The newest statement of each kind with its position and leaf hash, in the order of the log.
+    pub(crate) fn newest(&self) -> Vec<(LeafIndex, Hash, &Payload)> {
+        let told = self.newest.values().map(|told| (told.index, told.leaf, &told.payload));
+        let mut newest: Vec<_> = told.collect();
+        newest.sort_unstable_by_key(|(index, ..)| *index);
+        newest
+    }
+
+    /// The last scan, and whether it is about what counts now.
+    pub(crate) fn last_scan(&self) -> Option<(&Scan, bool)> {
+        match &self.scan.as_ref()?.payload {
+            Payload::Scan(said) => Some((said.body(), self.scan_fact().is_some())),
+            _ => None,
+        }
+    }
+
+    /// The last review.
+    pub(crate) fn last_review(&self) -> Option<&Review> {
+        match &self.review.as_ref()?.payload {
+            Payload::Review(said) => Some(said.body()),
+            _ => None,
+        }
+    }
+
+    /// Commitments of the lists of files that the last review rests on; `None` if nobody reviewed any.
+    pub(crate) fn reviewed_lists(&self) -> Option<Vec<Hash>> {
+        let read = &self.last_review()?.rests_on;
+        let was_read = |leaf: Hash| read.iter().any(|digest| digest.0 == leaf);
+        let lists = self.lists.iter().filter(|(leaf, _)| was_read(*leaf));
+        let reviewed: Vec<Hash> = lists.map(|(_, commitment)| *commitment).collect();
+        (!reviewed.is_empty()).then_some(reviewed)
+    }
+
+    /// Position and issuer of the newest statement of each of these kinds, in the order of the log.
+    pub(crate) fn positions(&self, kinds: &[AttestationKind]) -> Vec<(LeafIndex, Thumbprint)> {
+        let told = kinds.iter().filter_map(|kind| self.newest.get(kind));
+        let mut positions: Vec<_> = told.map(|told| (told.index, told.issuer)).collect();
+        positions.sort_unstable_by_key(|(index, _)| *index);
+        positions
+    }
+
+    /// Purposes that the newest own-work statement consents to, less those taken back since.
+    pub(crate) fn consented(&self) -> PurposeSet {
+        let Some(told) = self.newest.get(&AttestationKind::OwnWork) else {
+            return PurposeSet::default();
+        };
+        let Payload::OwnWork(said) = &told.payload else { return PurposeSet::default() };
+        let consented: PurposeSet = said.body().consent.granted().collect();
+        let back = self.taken_back.iter().filter(|(index, _)| *index > told.index);
+        back.fold(consented, |left, (_, purposes)| left.without(*purposes))
+    }
+
+    /// The newest statement about effort.
+    pub(crate) fn effort(&self) -> Option<&Effort> {
+        match &self.newest.get(&AttestationKind::Effort)?.payload {
+            Payload::Effort(said) => Some(said.body()),
+            _ => None,
+        }
+    }
+
+    /// The day on which its contractor stated something last, by their clock.
+    pub(crate) fn stated_last(&self) -> Option<Date> {
+        let envelopes = self.newest.values().filter_map(|told| told.payload.envelope());
+        let last = envelopes.map(|envelope| envelope.stated_at).max()?;
+        last.to_string().get(..10)?.parse().ok()
+    }
+
+    /// The newest statement about redaction, and its leaf hash.
+    pub(crate) fn redaction_check(&self) -> Option<(&RedactionCheck, Hash)> {
+        let told = self.newest.get(&AttestationKind::RedactionCheck)?;
+        let Payload::RedactionCheck(said) = &told.payload else { return None };
+        Some((said.body(), told.leaf))
+    }
+
+    /// The commitments to both sides, as they were stated last.
+    pub(crate) fn sides(&self) -> Option<Vec<ManifestCommitment>> {
+        let side = |kind: AttestationKind| match &self.newest.get(&kind)?.payload {
+            Payload::Manifest(said) => {
+                let said = said.body();
+                let (role, commitment, count) = (said.role, said.commitment, said.count);
+                Some(ManifestCommitment { role, commitment, count })
+            }
+            _ => None,
+        };
+        let kinds = [AttestationKind::RequestManifest, AttestationKind::DeliverableManifest];
+        kinds.into_iter().map(side).collect()
+    }
+
+    /// The last scan, if it was of the files that count now and held against what is said of their
+    /// redaction now.
+    pub(crate) fn scan_fact(&self) -> Option<ScanFact> {
+        let told = self.scan.as_ref()?;
+        let Payload::Scan(said) = &told.payload else { return None };
+        let said = said.body();
+        let (_, redaction) = self.redaction_check()?;
+        let is_current = said.compared_with.0 == redaction
+            && self.sides().is_some_and(|sides| sides == said.manifests);
+        let residual_risk = words::ResidualRisk::parse(said.residual_risk.as_str())?;
+        is_current.then_some(ScanFact { position: told.index.0, residual_risk })
+    }
+
+    fn add(&mut self, index: LeafIndex, leaf: Hash, issuer: Thumbprint, payload: Payload) {
+        self.leaves.insert(leaf, payload.kind());
+        if let Payload::Manifest(said) = &payload {
+            self.lists.push((leaf, said.body().commitment.0));
+        }
+        if let Some(waiver) = payload.waiver() {
+            for waived in &waiver.accepted_findings {
+                let flag = Flag::parse(waived.finding.as_str());
+                self.waivers.extend(flag.map(|flag| (flag, (index, waived.reason.to_string()))));
+            }
+            return;
+        }
+        if let Some(kind) = attestation_kind(&payload) {
+            self.ever_flagged.extend(payload.flags());
+            self.newest.insert(kind, Told { index, leaf, issuer, payload });
+            return;
+        }
+        match &payload {
+            Payload::Withdrawal(said) => {
+                if let Scope::Purposes(purposes) = &said.body().scope {
+                    self.taken_back.push((index, purposes.iter().copied().collect()));
+                }
+            }
+            Payload::Scan(_) => self.scan = Some(Told { index, leaf, issuer, payload }),
+            Payload::Review(_) => {
+                self.last_refusal = None;
+                self.review = Some(Told { index, leaf, issuer, payload });
+            }
+            Payload::Clearance(said) if !said.body().granted => {
+                self.last_refusal = Some(said.body().deciding.clone());
+            }
+            Payload::Clearance(said) => {
+                let day = said.body().decided_at.to_string();
+                let day = day.get(..10).and_then(Day::parse);
+                self.clearances.extend(day.map(|day| (purpose_word(said.body().purpose), day)));
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Kernel {
+    /// Reads every statement about a submission.
+    pub(crate) async fn statements_about(
+        &self,
+        submission: Uuid,
+    ) -> Result<StatementsAbout, ServiceError> {
+        let mut about = StatementsAbout {
+            leaves: HashMap::new(),
+            lists: Vec::new(),
+            newest: BTreeMap::new(),
+            taken_back: Vec::new(),
+            review: None,
+            scan: None,
+            clearances: Vec::new(),
+            waivers: HashMap::new(),
+            ever_flagged: BTreeSet::new(),
+            last_refusal: None,
+        };
+        let mut from = LeafIndex(0);
+        loop {
+            let subject = Subject::Submission(submission);
+            let entries = self.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            let Some(last) = entries.last() else { return Ok(about) };
+            from = LeafIndex(last.index.0 + 1);
+            for page in entries.chunks(EVENTS_PER_QUESTION) {
+                let indices: Vec<LeafIndex> = page.iter().map(|entry| entry.index).collect();
+                let payloads = self.payloads_of(submission, &indices).await?;
+                for (entry, payload) in page.iter().zip(payloads) {
+                    // An erased statement is none: what it said counts for nothing any more.
+                    let Some((bytes, sealed)) = payload else { continue };
+                    let payload = Payload::parse(&bytes, sealed)?;
+                    let issuer = Thumbprint(entry.issuer);
+                    about.add(entry.index, entry.leaf_hash, issuer, payload);
+                }
+            }
+        }
+    }
+}
+
+/// A statement that counts.
+pub(crate) struct Told {
+    pub(crate) index: LeafIndex,
+    pub(crate) leaf: Hash,
+    pub(crate) issuer: Thumbprint,
+    pub(crate) payload: Payload,
+}
+
+/// The purpose in the words of the rules.
+pub(crate) const fn purpose_word(purpose: Purpose) -> words::Purpose {
+    match purpose {
+        Purpose::Training => words::Purpose::Training,
+        Purpose::Evaluation => words::Purpose::Evaluation,
+        Purpose::Redistribution => words::Purpose::Redistribution,
+    }
+}
+
+/// What clearance asks for, among what was said.
+pub(crate) const fn attestation_kind(payload: &Payload) -> Option<AttestationKind> {
+    Some(match payload {
+        Payload::Manifest(said) => match said.body().role {
+            ManifestRole::Request => AttestationKind::RequestManifest,
+            ManifestRole::Deliverable => AttestationKind::DeliverableManifest,
+        },
+        Payload::OwnWork(_) => AttestationKind::OwnWork,
+        Payload::NdaCheck(_) => AttestationKind::NdaCheck,
+        Payload::RedactionCheck(_) => AttestationKind::RedactionCheck,
+        Payload::TaskAuthority(_) => AttestationKind::TaskAuthority,
+        Payload::Effort(_) => AttestationKind::Effort,
+        _ => return None,
+    })
+}
+
+/// Events whose payloads are read at once: up to 64 KiB each.
+pub(crate) const EVENTS_PER_QUESTION: usize = 64;

@@ -1,0 +1,171 @@
+//! Tells legal officers of the public notices that they can act on, and administrators of those that no one can.
+//!
+//! The e-mails are operational, so their text is not part of the policy bundle. They carry nothing of the notice
+//! but its ground.
+
+use std::{collections::BTreeSet, sync::Arc};
+
+use attestry_proof::size::LeafIndex;
+use attestry_store::{
+    ledger::{KeyRecord, Role, SubmissionRecord},
+    legal::CaseRecord,
+    releases::notices::{NoticeRoute, Notices},
+};
+use uuid::Uuid;
+
+use super::route::Staff;
+use crate::{
+    ServiceError,
+    kernel::case_access::OPERATIONS,
+    legal::LegalService,
+    notifications::outbox::{Addressee, TO_ADMINISTRATOR, TO_OFFICER},
+};
+
+/// Cases in one question.
+const PAGE: u32 = 100;
+
+impl LegalService {
+    /// Routes the open notices that are new or have moved on, or all of them if the staff has changed. A failure
+    /// is logged; the next call tries again.
+    pub(crate) async fn route_notices(&self) {
+        let Some(notices) = self.kernel.ledger.notices() else { return };
+        if let Err(error) = self.route_unrouted(notices).await {
+            tracing::warn!(%error, "public notices could not be routed; will retry");
+        }
+    }
+
+    async fn route_unrouted(&self, notices: &dyn Notices) -> Result<(), ServiceError> {
+        let (staff, mut after) = (self.staff(notices).await?, LeafIndex(0));
+        loop {
+            let page = notices.unrouted(staff.digest, after, PAGE).await?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = last.opened;
+            for record in &page {
+                if let Err(error) = self.route(notices, &staff, record).await {
+                    tracing::warn!(case = %record.id, %error, "a public notice could not be routed; will retry");
+                }
+            }
+        }
+    }
+
+    async fn route(
+        &self,
+        notices: &dyn Notices,
+        staff: &Staff,
+        record: &CaseRecord,
+    ) -> Result<(), ServiceError> {
+        let about = self.submissions_meant(record).await?;
+        if record.concerned.is_none() {
+            self.add_leads(record.id, about.iter().map(|it| it.id).collect()).await?;
+        }
+        let program = staff.referral(&about);
+        let owners = self.owners_of(&about).await?;
+        let (occasion, told) = audience(staff, program.as_deref(), &owners);
+        let is_handled = occasion == TO_OFFICER;
+        let text = self.alert_text(record, is_handled, program.as_deref()).await?;
+        let mut alerts = Vec::new();
+        for key in told {
+            let Some(person) = key.person else { continue };
+            let Some(profile) = self.identity.profile(person).await? else { continue };
+            let to = Addressee { address: profile.email, name: Some(profile.name) };
+            let message =
+                self.notifications.message_of(record.id, occasion, to, text.clone()).await?;
+            alerts.push((key.key.thumbprint(), message));
+        }
+        let (case, step) = (record.id, record.step);
+        let route = NoticeRoute { case, step, staff: staff.digest, program, is_handled };
+        notices.route(&route, &alerts).await?;
+        if !is_handled {
+            tracing::error!(
+                %case,
+                "no legal officer can act on a takedown notice, and its deadlines are running: {}",
+                invitation(route.program.as_deref())
+            );
+        }
+        Ok(())
+    }
+
+    async fn owners_of(&self, about: &[SubmissionRecord]) -> Result<BTreeSet<Uuid>, ServiceError> {
+        let mut owners = BTreeSet::new();
+        for submission in about {
+            owners.extend(self.kernel.key(submission.owner).await?.person);
+        }
+        Ok(owners)
+    }
+
+    /// Subject and body.
+    async fn alert_text(
+        &self,
+        record: &CaseRecord,
+        is_handled: bool,
+        program: Option<&str>,
+    ) -> Result<(String, String), ServiceError> {
+        let policies = self.kernel.policies();
+        let ground = policies.takedown().and_then(|rules| rules.ground(&record.ground));
+        let ground = ground.map_or(record.ground.as_str(), |ground| &ground.title);
+        let (case, log) = (record.id, self.kernel.log.origin());
+        // The claimant's link begins with the service's address.
+        let link = self.kept_link(case).await?.unwrap_or_default();
+        let site = link.rsplit_once("/notices/").map_or("", |it| it.0).trim_end_matches("/api/v1");
+        let came = format!("{log} received a takedown notice: case {case} ({ground}).");
+        Ok(match is_handled {
+            true => (
+                format!("Takedown notice to handle: {case}"),
+                format!(
+                    "{came}\n\nIts deadlines are running. Open the case:\n\n{site}/cases/{case}\n\n\
+                     or run: attestry case show {case}\n"
+                ),
+            ),
+            false => (
+                format!("Action required: no one can handle takedown notice {case}"),
+                format!(
+                    "{came}\n\nNo legal officer can act on it, and its deadlines are running. Invite one:\n\n\
+                     {site}/program/invite\n\nor run: {}\n\nErasing content takes two legal officers.\n",
+                    invitation(program)
+                ),
+            ),
+        })
+    }
+
+    /// How many open notices no one can act on, among those that the caller, as an administrator, can find an
+    /// officer for.
+    pub(in crate::legal) async fn unhandled_notices(
+        &self,
+        caller: &KeyRecord,
+    ) -> Result<u32, ServiceError> {
+        let notices = self.kernel.ledger.notices().filter(|_| caller.roles.contains(Role::Admin));
+        let Some(notices) = notices else { return Ok(0) };
+        self.route_notices().await;
+        let program = Some(caller.program.as_str()).filter(|program| *program != OPERATIONS);
+        Ok(notices.unhandled(program).await?)
+    }
+
+    /// Whether `operations` lacks a legal officer, so that some notices could reach no one.
+    pub(in crate::legal) async fn lacks_notice_officer(&self) -> Result<bool, ServiceError> {
+        let Some(notices) = self.kernel.ledger.notices() else { return Ok(false) };
+        Ok(!self.staff(notices).await?.has_officer_of(OPERATIONS))
+    }
+}
+
+/// The officers who can act on a notice, which its owners cannot; without any, the administrators who can invite one.
+fn audience(
+    staff: &Staff,
+    program: Option<&str>,
+    owners: &BTreeSet<Uuid>,
+) -> (&'static str, Vec<Arc<KeyRecord>>) {
+    let is_there =
+        |key: &&Arc<KeyRecord>| key.program == OPERATIONS || program == Some(&key.program);
+    let is_no_party = |key: &&Arc<KeyRecord>| key.person.is_some_and(|it| !owners.contains(&it));
+    let officers: Vec<_> =
+        staff.officers.iter().filter(is_there).filter(is_no_party).cloned().collect();
+    match officers.is_empty() {
+        false => (TO_OFFICER, officers),
+        true => (TO_ADMINISTRATOR, staff.administrators.iter().filter(is_there).cloned().collect()),
+    }
+}
+
+/// The command that invites an officer who could act.
+fn invitation(program: Option<&str>) -> String {
+    let program = program.unwrap_or(OPERATIONS);
+    format!("attestry invite --program {program} --role legal --name NAME --email ADDRESS")
+}

@@ -1,0 +1,304 @@
+//! What the service does in cases by itself: it acknowledges, opens a case for a withdrawal, orders
+//! what was decided, and moves a case on when that is done.
+
+use attestry_log::LogError;
+use attestry_policy::takedown::Need;
+use attestry_proof::{
+    cose::Subject,
+    hash::Hash,
+    payload::{
+        Payload, Record,
+        case::{CaseChannel, CaseMoved, CaseState, MovedBecause},
+        fields::{Digest, Salt, SubmissionId},
+    },
+};
+use attestry_store::{
+    ledger::{Effect, Precondition},
+    legal::{CaseRecord, ConcernedSubmission},
+};
+use uuid::Uuid;
+
+use super::{
+    super::{
+        erase::{Decision, is_stopped},
+        recipients::LATE,
+    },
+    CONCERNED_PAGE,
+    open::NewCase,
+    rules_of,
+    submitter::Outcome,
+    unruled,
+};
+use crate::{ServiceError, kernel::genesis::timestamp, legal::LegalService};
+
+/// Cases or submissions in one question.
+const PAGE: u32 = 100;
+/// Orders in flight at once.
+const ORDERS_AT_ONCE: usize = 512;
+/// Ground of the cases that withdrawals open.
+const WITHDRAWAL: &str = "withdrawal";
+
+/// What the service does in a case by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Due {
+    Acknowledge,
+    Order,
+    Finish,
+    Close,
+}
+
+impl Due {
+    /// The state of the cases in which it is due.
+    const fn state(self) -> CaseState {
+        match self {
+            Self::Acknowledge => CaseState::Received,
+            Self::Order | Self::Finish => CaseState::Remediating,
+            Self::Close => CaseState::Propagating,
+        }
+    }
+}
+
+impl LegalService {
+    /// Does what is due in cases; the service calls this every second.
+    ///
+    /// # Errors
+    /// A failing store. What cannot be done in one case keeps no other waiting.
+    pub(crate) async fn follow_cases(&self) -> Result<(), ServiceError> {
+        for submission in self.kernel.ledger.legal().withdrawn_without_case(PAGE).await? {
+            noted(submission, self.open_withdrawal_case(submission).await);
+        }
+        for record in self.kernel.ledger.parties().pending(PAGE).await? {
+            noted(record.id, self.follow_party(&record).await);
+        }
+        for due in [Due::Acknowledge, Due::Order, Due::Finish, Due::Close] {
+            if due == Due::Order || due == Due::Finish {
+                // Before, so that nothing is ordered again that waits to be carried out.
+                if let Err(error) = self.erase_due().await {
+                    tracing::warn!(%error, "erasure orders could not be issued; will retry");
+                }
+            }
+            self.follow_all(due).await?;
+        }
+        self.write_to_recipients().await
+    }
+
+    /// Acknowledges a case that an officer has just opened, so that their next step finds it so. If that fails, the
+    /// next round does it.
+    pub(super) async fn acknowledge(&self, case: Uuid) {
+        let acknowledged = match self.kernel.case_record(case).await {
+            Ok(record) if record.state != CaseState::Received => Ok(()),
+            Ok(record) => self.follow(&record, Due::Acknowledge).await,
+            Err(error) => Err(error),
+        };
+        noted(case, acknowledged);
+    }
+
+    async fn follow_all(&self, due: Due) -> Result<(), ServiceError> {
+        let mut after = None;
+        loop {
+            let page = self.kernel.ledger.legal().cases_at(due.state(), after, PAGE).await?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = Some(last.opened);
+            for record in &page {
+                noted(record.id, self.follow(record, due).await);
+            }
+        }
+    }
+
+    async fn follow(&self, record: &CaseRecord, due: Due) -> Result<(), ServiceError> {
+        let (to, because) = match due {
+            Due::Acknowledge => (CaseState::Acknowledged, MovedBecause::AcknowledgementSent),
+            Due::Order => return self.order_left(record).await,
+            Due::Finish if !self.is_carried_out(record.id).await? => return Ok(()),
+            Due::Finish => (CaseState::Propagating, MovedBecause::Erased),
+            Due::Close => {
+                let are_erased = self.erase_requesters(record).await?;
+                match self.closes_because(record.id).await? {
+                    Some(because) if are_erased => (CaseState::Closed, because),
+                    Some(_) => return Ok(()),
+                    None => return self.escalate_late(record).await,
+                }
+            }
+        };
+        self.move_case(record, to, because).await
+    }
+
+    /// Leaves recipients who did not confirm in time to the officers, who decide what follows and close the
+    /// case with their reasons.
+    async fn escalate_late(&self, record: &CaseRecord) -> Result<(), ServiceError> {
+        if self.recipients_settled(record.id).await? {
+            return Ok(());
+        }
+        let policies = self.kernel.policies();
+        let rules = rules_of(&policies)?;
+        let ground = rules.ground(&record.ground).ok_or_else(|| unruled(&record.ground))?;
+        let (history, now) = (self.history(record).await?, self.kernel.clock.now());
+        if !rules.recipients_are_late(ground, &history, now) {
+            return Ok(());
+        }
+        Ok(self.kernel.ledger.recipients().escalate_rest(record.id, now.timestamp(), LATE).await?)
+    }
+
+    async fn open_withdrawal_case(&self, submission: Uuid) -> Result<(), ServiceError> {
+        let Some(record) = self.kernel.ledger.submission(submission).await? else { return Ok(()) };
+        let new = NewCase {
+            program: record.program,
+            ground: WITHDRAWAL.to_owned(),
+            channel: CaseChannel::Withdrawal,
+            entered: None,
+            notice: None,
+            link: None,
+            concerned: vec![ConcernedSubmission { submission, files: None }],
+            marks: Vec::new(),
+        };
+        match self.open_case(new).await {
+            // Another round was faster.
+            Err(ServiceError::Log(LogError::Stale(_))) => Ok(()),
+            opened => opened.map(drop),
+        }
+    }
+
+    /// Orders what is left and not held. What earlier decisions of a case had destroyed is not counted:
+    /// a case can be reopened.
+    async fn order_left(&self, record: &CaseRecord) -> Result<(), ServiceError> {
+        let (mut decision, mut after) = (None, None);
+        loop {
+            let legal = self.kernel.ledger.legal();
+            let page = legal.left_in(record.id, true, after, CONCERNED_PAGE).await?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = Some(last.submission);
+            for some in page.chunks(ORDERS_AT_ONCE) {
+                let decision = match decision {
+                    Some(known) => known,
+                    None => *decision.insert(self.decision(record).await?),
+                };
+                self.order_all(decision, some).await;
+            }
+        }
+    }
+
+    async fn order_all(&self, decision: Decision, targets: &[ConcernedSubmission]) {
+        let orders = targets.iter().map(|it| self.order_erasure(decision, it.clone()));
+        for (order, it) in futures_util::future::join_all(orders).await.iter().zip(targets) {
+            match order {
+                Err(error) if is_stopped(error) => {
+                    tracing::debug!(submission = %it.submission, "erasure skipped: on legal hold or already ordered");
+                }
+                Err(error) => {
+                    tracing::warn!(submission = %it.submission, %error, "erasure could not be ordered");
+                }
+                Ok(()) => {}
+            }
+        }
+    }
+
+    /// Whether everything concerned is erased: all of a submission by this case or by another, single
+    /// files by this one. A file that is not there may be on its way.
+    async fn is_carried_out(&self, case: Uuid) -> Result<bool, ServiceError> {
+        Ok(self.kernel.ledger.legal().left_in(case, false, None, 1).await?.is_empty())
+    }
+
+    /// What the orders of a case rest on: the decision that another officer agreed to, and that
+    /// agreement.
+    pub(super) async fn decision(&self, record: &CaseRecord) -> Result<Decision, ServiceError> {
+        let approvals = self.kernel.ledger.legal().approvals_in(record.id).await?;
+        let approval = approvals.last().ok_or(ServiceError::CaseStep {
+            case: record.id,
+            state: record.state,
+            reason: "the erasure has not been approved by a second officer".into(),
+        })?;
+        Ok(Decision { case: record.id, decision: approval.approves, approval: approval.leaf })
+    }
+
+    /// Moves a case on in the service's own name, if the rules let it.
+    async fn move_case(
+        &self,
+        record: &CaseRecord,
+        to: CaseState,
+        because: MovedBecause,
+    ) -> Result<(), ServiceError> {
+        let given = match because {
+            MovedBecause::AcknowledgementSent => [Need::Acknowledgement].into(),
+            MovedBecause::Erased => [Need::Erased].into(),
+            MovedBecause::NoRecipients | MovedBecause::RecipientsConfirmed => {
+                [Need::RecipientsSettled].into()
+            }
+            // Judged when it came: see `follow_party`.
+            MovedBecause::InformationReceived | MovedBecause::CounterNotice => [].into(),
+        };
+        self.require_step(record, to, because, &given)?;
+        self.state_moved(record, to, because).await
+    }
+
+    /// As [`Service::follow_party`], for a case by id.
+    pub(crate) async fn follow_said_in(&self, case: Uuid) -> Result<(), ServiceError> {
+        self.follow_party(&self.kernel.case_record(case).await?).await
+    }
+
+    /// Moves a case on because a party said something that it waited for. The rules that allowed it when
+    /// it was said are those that count.
+    pub(super) async fn follow_party(&self, record: &CaseRecord) -> Result<(), ServiceError> {
+        if record.pending.is_none() {
+            return Ok(());
+        }
+        let (to, because) = match record.state {
+            CaseState::NeedsInfo => (CaseState::Acknowledged, MovedBecause::InformationReceived),
+            _ => (CaseState::Countered, MovedBecause::CounterNotice),
+        };
+        self.state_moved(record, to, because).await
+    }
+
+    async fn state_moved(
+        &self,
+        record: &CaseRecord,
+        to: CaseState,
+        because: MovedBecause,
+    ) -> Result<(), ServiceError> {
+        let (case, now) = (record.id, self.kernel.clock.now());
+        let body = CaseMoved {
+            case: SubmissionId(case),
+            after: Digest(record.step_leaf),
+            from: record.state,
+            to,
+            because,
+            moved_at: timestamp(now)?,
+        };
+        let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
+        let at = record.pending.unwrap_or(record.step);
+        let unchanged = vec![Precondition::Case { case, at }];
+        let at = now.timestamp();
+        let effect = Effect::MoveCase { case, to, concerned: None, lock: None, at };
+        let about = Subject::Submission(case);
+        let concerned = match to {
+            CaseState::Propagating => self.concerned_by(case).await?,
+            _ => Vec::new(),
+        };
+        let outcome = Outcome { to, statement: None, concerned: &concerned, lock: None };
+        let mut effects = match to {
+            CaseState::Propagating => self.letters_of(record, &outcome).await?,
+            _ => self.letters(record, to, None).await?,
+        };
+        effects.insert(0, effect);
+        match self.kernel.state_sealed(about, &payload, (unchanged, effects)).await {
+            // An officer was faster; what is due now is another thing.
+            Err(ServiceError::Log(LogError::Stale(_))) => Ok(()),
+            stated => stated.map(drop),
+        }
+    }
+
+    /// Stores something small under an id's key, like a file.
+    pub(super) async fn store_small(
+        &self,
+        id: Uuid,
+        sha256: Hash,
+        bytes: Vec<u8>,
+    ) -> Result<(), ServiceError> {
+        self.intake.store_report(id, sha256, bytes).await
+    }
+}
+
+fn noted(id: Uuid, done: Result<(), ServiceError>) {
+    if let Err(error) = done {
+        tracing::warn!(%id, %error, "a due case action failed; will retry");
+    }
+}

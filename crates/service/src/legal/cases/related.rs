@@ -1,0 +1,142 @@
+//! What other domains know about a case: its messages, duplicates and reported uses.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use attestry_platform::limits::USES_MAX;
+use attestry_proof::{
+    hash::Hash,
+    payload::{
+        access::{AccessAct, AccessObject, AccessPurpose, SessionMethod},
+        text::Line,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::KeyRecord, notifications::outbox::MessageRecord, releases::uses::UsesOf,
+};
+use uuid::Uuid;
+
+use crate::{
+    ServiceError,
+    clearance::duplicates::CaseDuplicate,
+    kernel::{
+        access::Stated,
+        authorize::{Action, Thing},
+    },
+    legal::LegalService,
+    notifications::outbox::ALERTS,
+    releases::uses::UseTold,
+};
+
+/// Submissions of a case whose duplicates are listed. Erasure flags the duplicates of all of them.
+const LISTED_MAX: u32 = 200;
+
+impl LegalService {
+    /// Submissions outside a case that have content which it is about, before and after the erasure.
+    pub(in crate::legal) async fn duplicates_in_case(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+    ) -> Result<Vec<CaseDuplicate>, ServiceError> {
+        self.case_for(caller, case).await?;
+        let Some(store) = self.intake.duplicates() else { return Ok(Vec::new()) };
+        let is_objection = self.clearance.is_objection(case).await?;
+        let concerned = self.kernel.ledger.legal().concerned(case, None, LISTED_MAX).await?;
+        let mut shared: BTreeMap<(Uuid, Uuid), BTreeSet<Hash>> = BTreeMap::new();
+        for target in &concerned {
+            let of = target.submission;
+            if !store.may_be_flagged(of).await? {
+                continue;
+            }
+            let mut copies = match self.clearance.copies_to_list(target, is_objection).await {
+                // It is being erased at this moment, and its copies are flagged by now.
+                Err(_) if self.clearance.is_destroyed(of).await? => BTreeSet::new(),
+                copies => copies?,
+            };
+            copies.extend(store.flagged_for(of).await?.iter().map(|it| (it.submission, it.sha256)));
+            let is_in_case =
+                |id| concerned.iter().any(|it| it.submission == id && it.files.is_none());
+            for (other, file) in copies.into_iter().filter(|(other, _)| !is_in_case(*other)) {
+                shared.entry((of, other)).or_default().insert(file);
+            }
+        }
+        let mut listed = Vec::new();
+        for ((of, submission), files) in shared {
+            let Some(record) = self.kernel.ledger.submission(submission).await? else { continue };
+            let (is_cleared, program) = (!record.cleared.is_empty(), record.program);
+            listed.push(CaseDuplicate { of, submission, program, files: files.len(), is_cleared });
+        }
+        Ok(listed)
+    }
+
+    /// Lifts the ban on a file, for an officer of the case that imposed it; for any legal officer if that is not
+    /// known. Who did it and why is logged first, as an access to the record of the case or else of the program.
+    pub(in crate::legal) async fn lift_ban(
+        &self,
+        caller: &KeyRecord,
+        sha256: Hash,
+        (reason, session): (&str, SessionMethod),
+    ) -> Result<(), ServiceError> {
+        self.kernel.authorize(
+            Some(caller),
+            Action::HandleCases,
+            Thing::Program(&caller.program),
+        )?;
+        let malformed = |reason: String| ServiceError::Malformed { what: "reason", reason };
+        Line::new(reason.trim()).map_err(|error| malformed(error.to_string()))?;
+        let none = || ServiceError::NotFound { what: "ban on the file", id: sha256.to_hex() };
+        let store = self.intake.duplicates().ok_or_else(none)?;
+        let ban = store.bans(&self.intake.file_fingerprints(&[sha256]).await?).await?.pop();
+        let ban = ban.ok_or_else(none)?;
+        let record = match ban.case {
+            Some(case) => self.case_for(caller, case).await?.id,
+            None => self.identity.program(&caller.program).await?.id,
+        };
+        let note = format!("Ban lifted {sha256}: {}", reason.trim());
+        let note = Line::new(&note).map_err(|_| malformed("use at most 120 characters".into()))?;
+        let stated = Stated { purpose: Some(AccessPurpose::Case), note: Some(note), session };
+        self.kernel
+            .note_access(caller, record, (AccessAct::View, AccessObject::Record), &stated)
+            .await?;
+        self.clearance.decide_again(store.lift(ban.fingerprint, sha256).await?).await;
+        Ok(())
+    }
+}
+
+/// Most messages shown.
+const MESSAGES_MAX: u32 = 1_000;
+
+impl LegalService {
+    /// Messages to the parties of a case, for the officers who handle it: when and with what success, not to whom.
+    ///
+    /// # Errors
+    /// As [`Service::case`].
+    pub(in crate::legal) async fn messages_about_case(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+    ) -> Result<Vec<MessageRecord>, ServiceError> {
+        self.case_for(caller, case).await?;
+        let mut messages = self.kernel.ledger.outbox().about(case, MESSAGES_MAX).await?;
+        messages.retain(|message| !ALERTS.contains(&message.occasion.as_str()));
+        Ok(messages)
+    }
+}
+
+impl LegalService {
+    /// Runs that used something which a case concerns, newest first: a page of those stated before `before`.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`] also where the caller does not handle it, or a failing store or vault.
+    pub(in crate::legal) async fn uses_in_case(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+        before: LeafIndex,
+    ) -> Result<Vec<UseTold>, ServiceError> {
+        self.case_for(caller, case).await?;
+        let found =
+            self.kernel.ledger.uses().uses(UsesOf::Case(case), None, before, USES_MAX).await?;
+        self.releases.tell_uses(found).await
+    }
+}

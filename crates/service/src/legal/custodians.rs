@@ -1,0 +1,399 @@
+//! Custodians: whoever a hold names is told by letter, reminded until they answer, and told when it
+//! ends. What they see of a hold is what they have to keep.
+
+use std::collections::{BTreeSet, HashMap};
+
+use attestry_policy::letters::{Blank, Occasion};
+use attestry_proof::{
+    key::Thumbprint,
+    payload::{
+        Payload,
+        hold::{Hold, HoldAcknowledged, HoldScope},
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::{Effect, KeyRecord, Precondition},
+    legal::{
+        HoldRecord,
+        custodians::{CustodianChange, CustodianRecord, NewCustodian, Reminded},
+    },
+    notifications::outbox::{MessageRecord, MessageState, NewMessage, OutboxChange},
+};
+use uuid::Uuid;
+
+use super::LegalService;
+use crate::{
+    ServiceError,
+    identity::enroll::OPERATIONS,
+    kernel::{
+        authorize::{Action, Thing},
+        judgement::Judgement,
+    },
+    notifications::outbox::Addressee,
+};
+
+/// Custodians, or holds, in one question.
+const PAGE: u32 = 100;
+/// Most messages about one hold that are looked at.
+const MESSAGES_MAX: u32 = 10_000;
+const DAY_S: i64 = 24 * 3_600;
+/// What a mail program shows apart from what stands around it.
+const INDENT: &str = "    ";
+
+/// How far somebody whom a hold names was reached.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reached {
+    /// Nobody wrote to them: no address is known.
+    NoAddress,
+    /// Nobody wrote to them: the policies have no letter for it.
+    NoLetter,
+    /// A letter waits for a server that takes it.
+    Waiting,
+    /// No server took any letter.
+    NotDelivered,
+    /// A server took a letter.
+    Told,
+    /// They did not answer, and are not reminded any more.
+    Unanswered,
+    /// They say that they keep what they have.
+    Acknowledged,
+}
+
+impl Reached {
+    /// The word for it.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::NoAddress => "no-address",
+            Self::NoLetter => "no-letter",
+            Self::Waiting => "waiting",
+            Self::NotDelivered => "not-delivered",
+            Self::Told => "told",
+            Self::Unanswered => "unanswered",
+            Self::Acknowledged => "acknowledged",
+        }
+    }
+}
+
+/// Somebody whom a hold names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CustodianTold {
+    /// Their key.
+    pub key: Thumbprint,
+    /// How far they were reached.
+    pub reached: Reached,
+    /// When a server took the first letter to them, Unix seconds.
+    pub told_at: Option<i64>,
+    /// How many reminders a server took.
+    pub reminded: u32,
+    /// When they are reminded next, Unix seconds.
+    pub next_reminder: Option<i64>,
+    /// When the reminders ended without an answer, Unix seconds.
+    pub unanswered_at: Option<i64>,
+    /// The statement by which they acknowledged, and when, Unix seconds.
+    pub acknowledged: Option<(LeafIndex, i64)>,
+}
+
+impl CustodianTold {
+    fn of(record: &CustodianRecord, messages: &HashMap<Uuid, MessageRecord>) -> Self {
+        let letters: Vec<&MessageRecord> =
+            record.letters.iter().filter_map(|id| messages.get(id)).collect();
+        let in_state = |state| letters.iter().filter(move |letter| letter.state == state);
+        let told_at = in_state(MessageState::Sent).filter_map(|letter| letter.settled_at).min();
+        let reminder = Occasion::HoldReminder.as_str();
+        let reminded = in_state(MessageState::Sent).filter(|it| it.occasion == reminder).count();
+        let reached = match told_at {
+            _ if record.acknowledged.is_some() => Reached::Acknowledged,
+            Some(_) if record.unanswered_at.is_some() => Reached::Unanswered,
+            Some(_) => Reached::Told,
+            None if in_state(MessageState::Due).next().is_some() => Reached::Waiting,
+            None if !letters.is_empty() => Reached::NotDelivered,
+            None if record.address_known => Reached::NoLetter,
+            None => Reached::NoAddress,
+        };
+        Self {
+            key: record.holder,
+            reached,
+            told_at,
+            reminded: u32::try_from(reminded).unwrap_or(u32::MAX),
+            next_reminder: record.next_reminder,
+            unanswered_at: record.unanswered_at,
+            acknowledged: record.acknowledged,
+        }
+    }
+}
+
+impl LegalService {
+    /// Whom a hold names: those in its list, and the contractor whose work it covers. Each has a key
+    /// of a program whose holds the officer places, or of `operations`: whoever runs the service has
+    /// copies too.
+    pub(super) async fn custodians_of(
+        &self,
+        officer: Option<&KeyRecord>,
+        said: &Hold,
+    ) -> Result<BTreeSet<Thumbprint>, ServiceError> {
+        let mut named = BTreeSet::new();
+        let contractor = match &said.scope {
+            HoldScope::Contractor(owner) => Some(owner),
+            _ => None,
+        };
+        for custodian in said.custodians.iter().chain(contractor) {
+            let record = match self.identity.latest_key(custodian.0).await {
+                Ok(record) => record,
+                // Earlier versions did not look.
+                Err(ServiceError::UnknownKey { .. }) if officer.is_none() => continue,
+                Err(ServiceError::UnknownKey { thumbprint }) => {
+                    let reason = format!("the key {thumbprint} is not enrolled here");
+                    return Err(ServiceError::Malformed { what: "custodian", reason });
+                }
+                Err(error) => return Err(error),
+            };
+            if let Some(officer) = officer.filter(|_| record.program != OPERATIONS) {
+                let program = Thing::Program(&record.program);
+                self.kernel.authorize(Some(officer), Action::PlaceHold, program)?;
+            }
+            named.insert(record.key.thumbprint());
+        }
+        Ok(named)
+    }
+
+    /// What a hold brings with it: a letter to everybody whom it names.
+    pub(super) async fn tell_custodians(
+        &self,
+        said: &Hold,
+        named: BTreeSet<Thumbprint>,
+    ) -> Result<Vec<NewCustodian>, ServiceError> {
+        let mut told = Vec::with_capacity(named.len());
+        for key in named {
+            let (address_known, letter) =
+                self.letter_to(key, said.hold.0, Occasion::HoldPlaced, Some(said)).await?;
+            let next_reminder = self.after_reminders(0).map(|days| self.kernel.now() + days);
+            told.push(NewCustodian {
+                hold: said.hold.0,
+                named: key,
+                address_known,
+                next_reminder,
+                letter,
+            });
+        }
+        Ok(told)
+    }
+
+    /// A letter to the holder of a key about a hold, and whether it is known where to write to.
+    async fn letter_to(
+        &self,
+        key: Thumbprint,
+        hold: Uuid,
+        occasion: Occasion,
+        said: Option<&Hold>,
+    ) -> Result<(bool, Option<Box<NewMessage>>), ServiceError> {
+        let person = self.kernel.key(key).await?.person;
+        let profile = match person {
+            Some(person) => self.identity.profile(person).await?,
+            None => None,
+        };
+        let Some(profile) = profile else { return Ok((false, None)) };
+        let to = Addressee { address: profile.email, name: Some(profile.name) };
+        let value = |blank| match blank {
+            Blank::Number => hold.to_string(),
+            Blank::Statement => said.map(what_to_keep).unwrap_or_default(),
+            Blank::Log => self.kernel.log.origin().to_owned(),
+            Blank::Ground | Blank::Source | Blank::Submissions | Blank::Link | Blank::Due => {
+                String::new()
+            }
+        };
+        Ok((true, self.notifications.message(hold, occasion, to, value).await?.map(Box::new)))
+    }
+
+    /// Seconds from a letter, with so many reminders before or with it, to what is next.
+    fn after_reminders(&self, reminders: usize) -> Option<i64> {
+        let policies = self.kernel.policies();
+        let rules = policies.letters()?.hold_reminders()?;
+        Some(i64::from(rules.days_after(reminders)) * DAY_S)
+    }
+
+    /// What the end of a hold brings with it: a letter to everybody who was written to.
+    pub(super) async fn tell_of_release(&self, hold: Uuid) -> Result<Vec<Effect>, ServiceError> {
+        let mut effects = Vec::new();
+        for record in self.kernel.ledger.custodians().custodians(hold).await? {
+            if record.letters.is_empty() {
+                continue;
+            }
+            let letter = self.letter_to(record.holder, hold, Occasion::HoldReleased, None).await?.1;
+            effects.extend(letter.map(|letter| Effect::Outbox(OutboxChange::Queue(letter))));
+        }
+        Ok(effects)
+    }
+
+    pub(crate) async fn judge_hold_acknowledged(
+        &self,
+        key: &KeyRecord,
+        said: &HoldAcknowledged,
+    ) -> Result<Judgement, ServiceError> {
+        let (hold, holder) = (said.hold.0, key.key.thumbprint());
+        let record = self.hold_naming(key, hold).await?;
+        let malformed =
+            |reason: &str| ServiceError::Malformed { what: "hold", reason: reason.into() };
+        if self.kernel.entry(record.placed).await?.leaf_hash != said.placed.0 {
+            return Err(malformed(
+                "it was placed by a different statement; reload the legal hold and try again",
+            ));
+        }
+        if record.released.is_some() {
+            return Err(malformed("it has been released, so there is nothing to acknowledge"));
+        }
+        let custodians = self.kernel.ledger.custodians().custodians(hold).await?;
+        let mut own = custodians.iter().filter(|it| it.holder == holder);
+        if own.all(|it| it.acknowledged.is_some()) {
+            return Err(malformed("you have already acknowledged it"));
+        }
+        let change = CustodianChange::Acknowledge { hold, holder, at: self.kernel.now() };
+        Ok((vec![Precondition::HoldInPlace { hold }], vec![Effect::Custodian(change)]))
+    }
+
+    /// A hold that names the caller's key.
+    pub(super) async fn hold_naming(
+        &self,
+        caller: &KeyRecord,
+        hold: Uuid,
+    ) -> Result<HoldRecord, ServiceError> {
+        let not_found = || ServiceError::NotFound { what: "hold", id: hold.to_string() };
+        let custodians = self.kernel.ledger.custodians().custodians(hold).await?;
+        let own = custodians.iter().find(|it| it.holder == caller.key.thumbprint());
+        let holder = self.kernel.key(own.ok_or_else(not_found)?.holder).await?;
+        self.kernel
+            .authorize(Some(caller), Action::AnswerHold, Thing::Key(&holder))
+            .map_err(|_| not_found())?;
+        self.kernel.ledger.legal().hold(hold).await?.ok_or_else(not_found)
+    }
+
+    /// Those whom a hold names, and how far each was reached.
+    pub(super) async fn told_custodians(
+        &self,
+        hold: Uuid,
+    ) -> Result<Vec<CustodianTold>, ServiceError> {
+        let records = self.kernel.ledger.custodians().custodians(hold).await?;
+        if records.is_empty() {
+            return Ok(Vec::new());
+        }
+        let messages = self.kernel.ledger.outbox().about(hold, MESSAGES_MAX).await?;
+        let messages = messages.into_iter().map(|message| (message.id, message)).collect();
+        Ok(records.iter().map(|record| CustodianTold::of(record, &messages)).collect())
+    }
+
+    /// Writes to those who did not answer and whose time has come, and notes whom holds from before
+    /// name; the service calls this every second.
+    ///
+    /// # Errors
+    /// A failing store. What cannot be done about one hold keeps no other waiting.
+    pub(crate) async fn remind_custodians(&self) -> Result<(), ServiceError> {
+        for record in self.kernel.ledger.custodians().holds_untold(PAGE).await? {
+            noted(record.id, self.tell_late(&record).await);
+        }
+        for due in self.kernel.ledger.custodians().reminders_due(self.kernel.now(), PAGE).await? {
+            noted(due.hold, self.remind(&due).await);
+        }
+        Ok(())
+    }
+
+    /// Nobody was told when the hold was placed, by an earlier version.
+    async fn tell_late(&self, record: &HoldRecord) -> Result<(), ServiceError> {
+        let mut named = Vec::new();
+        if let Some(said) = self.said_of(record).await? {
+            let keys = self.custodians_of(None, &said).await?;
+            named = self.tell_custodians(&said, keys).await?;
+        }
+        if record.released.is_some() {
+            for custodian in &mut named {
+                (custodian.letter, custodian.next_reminder) = (None, None);
+            }
+        }
+        Ok(self.kernel.ledger.custodians().note_named(record.id, &named).await?)
+    }
+
+    async fn remind(&self, due: &CustodianRecord) -> Result<(), ServiceError> {
+        let messages = self.kernel.ledger.outbox().about(due.hold, MESSAGES_MAX).await?;
+        let messages = messages.into_iter().map(|message| (message.id, message)).collect();
+        let told = CustodianTold::of(due, &messages);
+        let waits = |id: &Uuid| messages.get(id).is_some_and(|it| it.state == MessageState::Due);
+        let reminded = self.reminded(due, told.told_at.is_some(), due.letters.iter().any(waits));
+        Ok(self.kernel.ledger.custodians().note_reminded(due, &reminded.await?).await?)
+    }
+
+    /// What is done for somebody of whom a reminder is due.
+    async fn reminded(
+        &self,
+        due: &CustodianRecord,
+        was_told: bool,
+        waits: bool,
+    ) -> Result<Reminded, ServiceError> {
+        let now = self.kernel.now();
+        let unchanged = Reminded {
+            address_known: due.address_known,
+            reminders: due.reminders,
+            next_reminder: None,
+            unanswered_at: None,
+            letter: None,
+        };
+        if waits {
+            // Two letters at once tell no more than one.
+            return Ok(Reminded { next_reminder: Some(now + DAY_S), ..unchanged });
+        }
+        let policies = self.kernel.policies();
+        let rules = policies.letters().and_then(|letters| letters.hold_reminders());
+        let are_left = rules.is_some_and(|rules| (due.reminders as usize) < rules.count());
+        if !are_left {
+            return Ok(Reminded { unanswered_at: Some(now), ..unchanged });
+        }
+        let Some(record) = self.kernel.ledger.legal().hold(due.hold).await? else {
+            return Ok(unchanged);
+        };
+        let Some(said) = self.said_of(&record).await? else { return Ok(unchanged) };
+        let occasion = if was_told { Occasion::HoldReminder } else { Occasion::HoldPlaced };
+        let (address_known, letter) =
+            self.letter_to(due.holder, due.hold, occasion, Some(&said)).await?;
+        let reminders = due.reminders + 1;
+        let next = self.after_reminders(reminders as usize).map(|seconds| now + seconds);
+        Ok(Reminded { address_known, reminders, next_reminder: next, letter, ..unchanged })
+    }
+
+    /// What was said when a hold was placed; `None` if that was erased.
+    pub(super) async fn said_of(&self, record: &HoldRecord) -> Result<Option<Hold>, ServiceError> {
+        let payload = self.kernel.payload_of(record.id, record.placed).await?;
+        let Some((bytes, sealed)) = payload else { return Ok(None) };
+        Ok(match Payload::parse(&bytes, sealed)? {
+            Payload::Hold(said) => Some(said.body().clone()),
+            _ => None,
+        })
+    }
+}
+
+/// What stands in letters: the officer's words, and no content.
+fn what_to_keep(said: &Hold) -> String {
+    let (program, hold) = (&said.program, said.hold);
+    let listed = || {
+        let count = said.scope.submissions().len();
+        format!("{count} in the program {program}; to list them, run: attestry hold show {hold}")
+    };
+    let covers = match &said.scope {
+        HoldScope::Submissions(_) => format!("Submissions: {}", listed()),
+        HoldScope::Query(found) => {
+            format!("Submissions matching: {}\n{INDENT}Matches: {}", found.query, listed())
+        }
+        HoldScope::Contractor(key) => {
+            format!("All current and future submissions made with the key {key}")
+        }
+        HoldScope::Program => {
+            format!("All current and future submissions in the program {program}")
+        }
+        HoldScope::Release(name) => format!("All submissions in the release {name}"),
+    };
+    format!("{INDENT}{}\n{INDENT}{covers}", said.matter)
+}
+
+fn noted(hold: Uuid, done: Result<(), ServiceError>) {
+    if let Err(error) = done {
+        tracing::warn!(%hold, %error, "custodians could not be notified; will retry");
+    }
+}

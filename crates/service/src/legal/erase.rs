@@ -1,0 +1,466 @@
+//! Destroying what was ordered to be destroyed.
+//!
+//! An order is in the log and in the journal before anything happens. Then, for many orders at once:
+//! fingerprints of the files are kept, the keys are destroyed, the objects, records and payloads are
+//! deleted and overwritten, every surviving key moves to a new key-encryption key and the older ones
+//! are destroyed. Only then is it `erased`. Each step can be done again after a crash.
+
+use std::collections::{BTreeSet, HashSet};
+
+use attestry_log::{
+    LogError,
+    journal::{JournalError, JournalRecord},
+};
+use attestry_proof::{
+    cose::Subject,
+    hash::Hash,
+    payload::{
+        Payload, Record,
+        erasure::{Erased, ErasureOrdered, ErasureScope},
+        fields::{Digest, Salt, SubmissionId, Timestamp},
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    keyring::Epoch,
+    ledger::{Effect, Precondition},
+    legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
+};
+use futures_util::future::join_all;
+use uuid::Uuid;
+
+use super::{LegalService, persons::ordered_with};
+use crate::{
+    ServiceError,
+    clearance::status::left_for_later,
+    intake::banned::REFUSED_FILES,
+    kernel::{genesis::timestamp, own_ids::is_own_id},
+};
+
+/// Orders carried out together: they share one change of the key-encryption key.
+const PAGE: u32 = 10_000;
+/// Seconds after which an order that could not be carried out is tried again.
+const RETRY_AFTER_S: i64 = 60;
+/// Statements in flight at once.
+const STATEMENTS_AT_ONCE: usize = 512;
+/// Days after which no backup of the keyring or of the key-encryption keys may exist any more; see
+/// docs/OPERATIONS.md.
+pub const KEY_BACKUPS_KEPT_DAYS: i64 = 35;
+
+/// What a decision to erase rests on.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Decision {
+    /// The case.
+    pub case: Uuid,
+    /// Leaf hash of the decision.
+    pub decision: Hash,
+    /// Leaf hash of the other officer's agreement.
+    pub approval: Hash,
+}
+
+impl LegalService {
+    /// Orders what nothing stops any more. What a hold is on is left: it is found again once the
+    /// hold is released.
+    pub(super) async fn order_erasure(
+        &self,
+        decision: Decision,
+        target: ConcernedSubmission,
+    ) -> Result<(), ServiceError> {
+        let submission = target.submission;
+        let scope = match &target.files {
+            None => ErasureScope::Everything,
+            Some(files) => ErasureScope::Files(files.iter().copied().map(Digest).collect()),
+        };
+        let body = ErasureOrdered {
+            subject: SubmissionId(submission),
+            case: SubmissionId(decision.case),
+            scope,
+            decision: Digest(decision.decision),
+            approval: Digest(decision.approval),
+            ordered_at: timestamp(self.kernel.clock.now())?,
+        };
+        let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
+        let unstopped =
+            vec![Precondition::NotHeld { submission }, Precondition::NotOrdered { submission }];
+        let effect = Effect::OrderErasure { case: decision.case, target };
+        let subject = Subject::Submission(submission);
+        self.kernel.state_sealed(subject, &payload, (unstopped, vec![effect])).await.map(drop)
+    }
+
+    /// Carries out every order that is not carried out in full; answers with how many. One that cannot
+    /// be, because an object of it cannot be deleted, keeps no other waiting.
+    ///
+    /// # Errors
+    /// A failing journal, store, vault or log; what is left is found again.
+    pub(super) async fn erase_due(&self) -> Result<u64, ServiceError> {
+        let _alone = self.erasing.lock().await;
+        let (mut done, mut after) = (0, None);
+        loop {
+            let orders = self.kernel.ledger.legal().erasures_pending(after, PAGE).await?;
+            let Some(last) = orders.last() else { return Ok(done) };
+            after = Some(last.ordered);
+            let now = self.kernel.now();
+            let (due, stuck): (Vec<_>, Vec<_>) = {
+                let retries = self.stuck_orders.lock();
+                let is_due =
+                    |it: &ErasureRecord| retries.get(&it.ordered).is_none_or(|at| *at <= now);
+                orders.into_iter().partition(is_due)
+            };
+            let due = self.kernel.destroyer().not_held(due).await?;
+            tracing::debug!(due = due.len(), stuck = stuck.len(), "erasure orders");
+            if !due.is_empty() {
+                done += self.erase(&due).await?;
+            }
+        }
+    }
+
+    async fn erase(&self, orders: &[ErasureRecord]) -> Result<u64, ServiceError> {
+        self.journal(orders).await?;
+        let counts = self.count(orders).await?;
+        self.keep_out(orders).await?;
+        let left = self.destroy(orders.iter().map(|order| &order.target)).await?;
+        let counted = orders.iter().zip(counts);
+        let erased: Vec<_> =
+            counted.filter(|(order, _)| !left.contains(&order.target.submission)).collect();
+        if erased.is_empty() && self.are_stuck(orders) {
+            // Nothing was destroyed that was not when it was tried before.
+            self.note_stuck(orders, &left);
+            return Ok(0);
+        }
+        let epoch = self.kernel.vault.rotate_keys().await?;
+        self.note_stuck(orders, &left);
+        self.note_carried_out().await?;
+        for page in erased.chunks(STATEMENTS_AT_ONCE) {
+            let stated =
+                page.iter().map(|(order, counts)| self.state_erased(order, *counts, epoch));
+            for stated in join_all(stated).await {
+                stated?;
+            }
+            let words = page.iter().map(|(order, _)| async move {
+                let submission = order.target.submission;
+                left_for_later(submission, self.clearance.publish_status(submission).await);
+            });
+            join_all(words).await;
+        }
+        // Those statements blanked what the journal's records still needed: digests of single files.
+        self.kernel.ledger.legal().settle().await?;
+        tracing::info!(orders = erased.len(), %epoch, "erased");
+        Ok(erased.len() as u64)
+    }
+
+    fn are_stuck(&self, orders: &[ErasureRecord]) -> bool {
+        let stuck = self.stuck_orders.lock();
+        orders.iter().all(|order| stuck.contains_key(&order.ordered))
+    }
+
+    /// What cannot be carried out now is tried again after a while.
+    fn note_stuck(&self, orders: &[ErasureRecord], left: &HashSet<Uuid>) {
+        let mut stuck = self.stuck_orders.lock();
+        for order in orders {
+            if left.contains(&order.target.submission) {
+                stuck.insert(order.ordered, self.kernel.now() + RETRY_AFTER_S);
+            } else {
+                stuck.remove(&order.ordered);
+            }
+        }
+    }
+
+    /// Notes in the keyring that it is as new as the journal, unless something resists.
+    async fn note_carried_out(&self) -> Result<(), ServiceError> {
+        let is_stuck = !self.stuck_orders.lock().is_empty();
+        if is_stuck {
+            return Ok(());
+        }
+        let orders = self.kernel.log.journal().records()?.len() as u64;
+        Ok(self.kernel.vault.note_carried_out(orders).await?)
+    }
+
+    /// The journal has every order before anything is destroyed.
+    async fn journal(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
+        let (mut positions, mut records) = (Vec::<LeafIndex>::new(), Vec::new());
+        for order in orders.iter().filter(|order| !order.journalled) {
+            let files = match &order.target.files {
+                Some(files) => Some(self.intake.file_fingerprints(files).await?),
+                None => None,
+            };
+            let (ordered, submission) = (order.ordered, order.target.submission);
+            records.push(JournalRecord { submission, ordered, leaf: order.leaf, files });
+            records.extend(self.records_about_keys(order).await?);
+            positions.push(ordered);
+        }
+        self.kernel.log.journal().append(&records)?;
+        Ok(self.kernel.ledger.legal().note_journalled(&positions).await?)
+    }
+
+    /// Counts what there is, once, so that the statement is right also after a crash in between.
+    async fn count(&self, orders: &[ErasureRecord]) -> Result<Vec<ErasureCounts>, ServiceError> {
+        let mut all = Vec::with_capacity(orders.len());
+        let mut new = Vec::new();
+        for page in orders.chunks(STATEMENTS_AT_ONCE) {
+            let counted = page.iter().map(async |order| match order.counted {
+                Some(counts) => Ok(counts),
+                None => self.count_one(&order.target).await,
+            });
+            for (order, counts) in page.iter().zip(join_all(counted).await) {
+                let counts = counts?;
+                if order.counted.is_none() {
+                    new.push((order.ordered, counts));
+                }
+                all.push(counts);
+            }
+        }
+        self.kernel.ledger.legal().note_counted(&new).await?;
+        Ok(all)
+    }
+
+    async fn count_one(&self, target: &ConcernedSubmission) -> Result<ErasureCounts, ServiceError> {
+        let submission = target.submission;
+        match &target.files {
+            None => {
+                let (files, objects) = self.kernel.vault.content_of(submission).await?;
+                let payloads = self.kernel.ledger.legal().payloads_under(&[submission]).await?;
+                // One key for each file, and the submission's own.
+                let keys = files.len() as u64 + 1;
+                let payloads = payloads.first().copied().unwrap_or_default();
+                Ok(ErasureCounts { keys, objects, payloads })
+            }
+            Some(files) => {
+                let stored = self.kernel.vault.stored(submission, files).await?.len() as u64;
+                Ok(ErasureCounts { keys: stored, objects: stored, payloads: 0 })
+            }
+        }
+    }
+
+    /// Keeps erased files from coming back: to their submission, in a new one, or in a release through a duplicate.
+    async fn keep_out(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
+        let mut objections = HashSet::new();
+        for case in orders.iter().map(|order| order.case).collect::<BTreeSet<Uuid>>() {
+            if self.clearance.is_objection(case).await? {
+                objections.insert(case);
+            }
+        }
+        let mut here = Vec::new();
+        for ConcernedSubmission { submission, files } in orders.iter().map(|order| &order.target) {
+            if let Some(files) = files {
+                here.extend(self.intake.fingerprints(Some(*submission), files).await?);
+            }
+        }
+        self.kernel.ledger.legal().refuse_files(&here).await?;
+        let mut flagged = BTreeSet::new();
+        for page in orders.chunks(STATEMENTS_AT_ONCE) {
+            let banned = page
+                .iter()
+                .map(|it| self.clearance.ban_and_flag(it, objections.contains(&it.case)));
+            for copies in join_all(banned).await {
+                flagged.extend(copies?);
+            }
+        }
+        self.clearance.decide_again(Vec::from_iter(flagged)).await;
+        Ok(())
+    }
+
+    /// Refuses files that were erased from this submission while the rest of it stayed.
+    ///
+    /// # Errors
+    /// As [`Service::refuse_erased`].
+    pub(super) async fn refuse_erased_here(
+        &self,
+        submission: Uuid,
+        files: &[Hash],
+    ) -> Result<(), ServiceError> {
+        let fingerprints = self.intake.fingerprints(Some(submission), files).await?;
+        self.refuse(&fingerprints, files).await
+    }
+
+    /// Asks the same again once files are recorded, and destroys those that are refused: they came while they were
+    /// erased. Whoever asks too early for that has them destroyed by the order itself, which refuses them first.
+    ///
+    /// # Errors
+    /// As [`Service::refuse_erased`].
+    pub(super) async fn take_back_erased(
+        &self,
+        submission: Uuid,
+        files: &[Hash],
+    ) -> Result<(), ServiceError> {
+        let fingerprints = self.intake.fingerprints(Some(submission), files).await?;
+        let back = self.kernel.destroyer().uploaded_again(submission, files, &fingerprints).await?;
+        let Some(first) = back.first() else { return Ok(()) };
+        self.kernel.ledger.legal().settle().await?;
+        Err(ServiceError::FileErased { sha256: *first })
+    }
+
+    /// Refuses files whose bytes are banned, whatever their paths.
+    ///
+    /// # Errors
+    /// [`ServiceError::FileErased`], or a failing store or vault.
+    pub(super) async fn refuse_erased(&self, files: &[Hash]) -> Result<(), ServiceError> {
+        let fingerprints = self.intake.file_fingerprints(files).await?;
+        self.refuse(&fingerprints, files).await
+    }
+
+    async fn refuse(&self, fingerprints: &[Hash], files: &[Hash]) -> Result<(), ServiceError> {
+        let refused = self.kernel.ledger.legal().refused(fingerprints).await?;
+        let known = fingerprints.iter().zip(files).find(|(it, _)| refused.contains(it));
+        match known {
+            Some((_, file)) => Err(ServiceError::FileErased { sha256: *file }),
+            None => Ok(()),
+        }
+    }
+
+    /// Destroys keys, objects, records and payloads, and leaves no copy of them in the live files.
+    /// Answers with the submissions of which an object is left: no key opens it.
+    async fn destroy(
+        &self,
+        targets: impl Iterator<Item = &ConcernedSubmission>,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let targets: Vec<&ConcernedSubmission> = targets.collect();
+        let journal = self.kernel.log.journal().records()?;
+        let persons = targets.iter().map(|target| target.submission).filter(|id| is_own_id(*id));
+        let persons: Vec<Uuid> = persons.collect();
+        let about_keys = ordered_with(&journal, &persons);
+        let targets: Vec<&ConcernedSubmission> = targets.into_iter().chain(&about_keys).collect();
+        for person in &persons {
+            self.discard_mail_to(*person).await?;
+        }
+        let left = self.kernel.destroyer().ordered(&journal, &targets).await?;
+        for person in persons {
+            self.forget_person(person).await?;
+        }
+        let whole = targets.iter().filter(|target| target.files.is_none());
+        let whole: Vec<Uuid> = whole.map(|target| target.submission).collect();
+        self.clearance.forget_documents();
+        for (submission, error) in &left {
+            tracing::error!(%submission, %error, "erasure is incomplete; fix the error so that it can finish");
+        }
+        // Without a key nothing is read that would make them findable again.
+        self.forget_terms(&whole).await?;
+        for some in whole.chunks(STATEMENTS_AT_ONCE) {
+            self.kernel.ledger.legal().forget_content(some).await?;
+        }
+        self.kernel.ledger.legal().settle().await?;
+        Ok(left.into_iter().map(|(submission, _)| submission).collect())
+    }
+
+    async fn state_erased(
+        &self,
+        order: &ErasureRecord,
+        counts: ErasureCounts,
+        epoch: Epoch,
+    ) -> Result<(), ServiceError> {
+        let submission = order.target.submission;
+        let now = timestamp(self.kernel.clock.now())?;
+        let until = now.unix_seconds() + KEY_BACKUPS_KEPT_DAYS * 24 * 3600;
+        let body = Erased {
+            subject: SubmissionId(submission),
+            case: SubmissionId(order.case),
+            order: Digest(order.leaf),
+            keys_destroyed: counts.keys,
+            objects_deleted: counts.objects,
+            payloads_deleted: counts.payloads,
+            key_epoch: epoch.0,
+            erased_at: now,
+            beyond_backups_from: Timestamp::from_unix_seconds(until).ok_or_else(|| {
+                ServiceError::Malformed { what: "clock", reason: "it is beyond year 9999".into() }
+            })?,
+        };
+        let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
+        let whole = order.target.files.is_none();
+        let effect = Effect::Erased { order: order.ordered, submission, whole };
+        let subject = Subject::Submission(submission);
+        self.kernel.state_sealed(subject, &payload, (vec![], vec![effect])).await.map(drop)
+    }
+
+    /// Carries out again whatever the journal has and a restored backup brought back; before anything
+    /// is served. Answers with how many submissions it found something of.
+    ///
+    /// What today's ledger has forgotten is not found by it: an old keyring and an old vault open each
+    /// other's content. But an old keyring knows of fewer orders than the journal. Then every key and
+    /// object without a record goes, too.
+    ///
+    /// # Errors
+    /// [`JournalError::OrderMissing`] if this is not the journal of the log; a failing store or vault.
+    pub(super) async fn replay_journal(&self) -> Result<u64, ServiceError> {
+        // Made at the first start, so that every backup of the keyring has it: with another key nothing
+        // that was erased would be recognised when it comes back.
+        self.kernel.vault.submission_key(REFUSED_FILES).await?;
+        let journal = self.kernel.log.journal();
+        let records = journal.records()?;
+        self.require_journal(&records).await?;
+        let targets = self.brought_back(&records).await?;
+        let orders = records.len() as u64;
+        let is_old = self.kernel.vault.orders_carried_out().await? < orders;
+        if targets.is_empty() && !is_old && !journal.is_replaying() {
+            return Ok(0);
+        }
+        // A crash from here on leaves the mark: what is destroyed then is not found again, but old keys
+        // and objects without a record may be left.
+        journal.note_replaying(true)?;
+        let left = self.destroy(targets.iter()).await?;
+        self.kernel.destroyer().restored_keys(&records).await?;
+        self.kernel.vault.rotate_keys().await?;
+        let objects = self.kernel.vault.delete_unrecorded().await?;
+        if left.is_empty() {
+            self.kernel.vault.note_carried_out(orders).await?;
+            journal.note_replaying(false)?;
+        }
+        tracing::warn!(
+            targets = targets.len(),
+            objects,
+            "erased content reappeared after a restore or a crash and was erased again"
+        );
+        Ok(targets.len() as u64)
+    }
+
+    /// What these orders are about and is there nevertheless, as far as the ledger knows.
+    async fn brought_back(
+        &self,
+        records: &[JournalRecord],
+    ) -> Result<Vec<ConcernedSubmission>, ServiceError> {
+        let whole: Vec<Uuid> =
+            records.iter().filter(|it| it.files.is_none()).map(|it| it.submission).collect();
+        let mut back: HashSet<Uuid> =
+            self.kernel.vault.not_destroyed(&whole).await?.into_iter().collect();
+        let payloads = self.kernel.ledger.legal().payloads_under(&whole).await?;
+        let left = whole.iter().zip(payloads).filter(|(_, payloads)| *payloads > 0);
+        back.extend(left.map(|(submission, _)| *submission));
+        let mut targets: Vec<ConcernedSubmission> = Vec::new();
+        targets.extend(back.iter().map(|it| ConcernedSubmission { submission: *it, files: None }));
+        for record in records.iter().filter(|record| !back.contains(&record.submission)) {
+            let (Some(erased), submission) = (&record.files, record.submission) else { continue };
+            let (stored, _) = self.kernel.vault.content_of(submission).await?;
+            let fingerprints = self.intake.file_fingerprints(&stored).await?;
+            let back = stored.into_iter().zip(fingerprints).filter(|(_, it)| erased.contains(it));
+            let files: Vec<Hash> = back.map(|(file, _)| file).collect();
+            if !files.is_empty() {
+                targets.push(ConcernedSubmission { submission, files: Some(files) });
+            }
+        }
+        Ok(targets)
+    }
+
+    /// Every order that the database knows to be in the journal has to be there.
+    async fn require_journal(&self, records: &[JournalRecord]) -> Result<(), ServiceError> {
+        let known: HashSet<(LeafIndex, Hash)> =
+            records.iter().map(|record| (record.ordered, record.leaf)).collect();
+        let mut after = -1;
+        loop {
+            let page = self.kernel.ledger.legal().journalled_after(after, PAGE).await?;
+            let Some((last, _)) = page.last() else { return Ok(()) };
+            after = i64::try_from(last.0).unwrap_or(i64::MAX);
+            if let Some((ordered, _)) = page.iter().find(|order| !known.contains(order)) {
+                let path = self.kernel.log.journal().path().to_path_buf();
+                return Err(JournalError::OrderMissing { path, ordered: *ordered }.into());
+            }
+        }
+    }
+}
+
+/// Whether an order was refused because something stops it.
+pub(crate) fn is_stopped(error: &ServiceError) -> bool {
+    matches!(
+        error,
+        ServiceError::Log(LogError::Stale(
+            Precondition::NotHeld { .. } | Precondition::NotOrdered { .. }
+        ))
+    )
+}

@@ -1,0 +1,278 @@
+//! Holds: content that nobody destroys until a legal officer says so.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use attestry_proof::{
+    hash::Hash,
+    key::Thumbprint,
+    payload::{
+        fields::SubmissionId,
+        hold::{HeldByQuery, Hold, HoldRelease, HoldScope, MAX_HELD},
+        text::Passage,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::{Effect, KeyRecord, Precondition},
+    legal::{Held, HoldRecord, custodians::CustodianChange},
+};
+use uuid::Uuid;
+
+use super::{
+    LegalService,
+    custodians::CustodianTold,
+    search::{Found, LookedFor},
+};
+use crate::{
+    ServiceError,
+    identity::enroll::OPERATIONS,
+    kernel::{
+        access::Stated,
+        authorize::{Action, Thing},
+        judgement::Judgement,
+        own_ids::require_own_id,
+        read::no_submission,
+    },
+    releases::no_release,
+};
+
+/// Most holds of one answer.
+const HOLDS_MAX: u32 = 50;
+
+/// A hold, with what was said when it was placed.
+#[derive(Clone, Debug)]
+pub struct HoldTold {
+    /// Where it stands.
+    pub record: HoldRecord,
+    /// Who placed it.
+    pub officer: Thumbprint,
+    /// Leaf hash of the statement that placed it: whoever acknowledges it names that.
+    pub placed: Hash,
+    /// What was said; `None` if that was erased.
+    pub said: Option<Hold>,
+    /// Those whom it names, as far as the caller is shown them.
+    pub custodians: Vec<CustodianTold>,
+}
+
+/// What a hold says of a search for everything that somebody has.
+#[must_use]
+pub fn what_somebody_has(key: Thumbprint) -> String {
+    format!("everything the key {key} submitted or downloaded in a release")
+}
+
+/// Which holds are listed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Holds {
+    /// Those of the caller's program for its legal officers, and for others those that name them.
+    Visible,
+    /// Those that name the caller.
+    NamingCaller,
+}
+
+impl LegalService {
+    pub(crate) async fn judge_hold(
+        &self,
+        key: &KeyRecord,
+        said: &Hold,
+    ) -> Result<Judgement, ServiceError> {
+        require_own_id("hold", said.hold.0)?;
+        let program = said.program.as_str();
+        self.kernel.authorize(Some(key), Action::PlaceHold, Thing::Program(program))?;
+        self.identity.program(program).await?;
+        let mut facts = Vec::new();
+        let on = match &said.scope {
+            HoldScope::Program => Held::Program,
+            HoldScope::Contractor(owner) => {
+                let record = self.identity.latest_key(owner.0).await?;
+                self.kernel.authorize(
+                    Some(key),
+                    Action::PlaceHold,
+                    Thing::Program(&record.program),
+                )?;
+                let thumbprint = record.key.thumbprint();
+                facts.push(Precondition::Key { thumbprint, version: record.version });
+                Held::Contractor(thumbprint)
+            }
+            HoldScope::Release(version) => {
+                let version = version.as_str();
+                let release = self.kernel.ledger.releases().release(program, version).await?;
+                Held::Release(release.ok_or_else(|| no_release(program, version))?.id)
+            }
+            HoldScope::Submissions(_) | HoldScope::Query(_) => {
+                let mut named = Vec::new();
+                for id in said.scope.submissions() {
+                    let (record, _) =
+                        self.kernel.submission_for(key, Action::ReadSubmission, id.0).await?;
+                    // Officers of `operations` read only what their cases are about.
+                    if record.program != program && program != OPERATIONS {
+                        return Err(no_submission(id.0));
+                    }
+                    if record.ordered {
+                        return Err(ServiceError::Erased { submission: id.0 });
+                    }
+                    facts.push(Precondition::NotOrdered { submission: id.0 });
+                    named.push(id.0);
+                }
+                Held::Submissions(named)
+            }
+        };
+        if self.kernel.ledger.legal().hold(said.hold.0).await?.is_some() {
+            let reason = "there is a hold with this id; choose a new one".into();
+            return Err(ServiceError::Malformed { what: "hold", reason });
+        }
+        self.kernel.require_unused_id("hold", said.hold.0).await?;
+        // Refuses those whom the officer cannot name; they are told with the statement.
+        self.custodians_of(Some(key), said).await?;
+        let program = program.to_owned();
+        Ok((facts, vec![Effect::PlaceHold { hold: said.hold.0, program, on }]))
+    }
+
+    /// Everything that a search finds now, for a hold to name; `query` says in words what was looked for.
+    ///
+    /// # Errors
+    /// Those of [`Service::search_sealed`]; [`ServiceError::Malformed`] if nothing was found, or more than
+    /// one hold can name.
+    pub(super) async fn found_to_hold(
+        &self,
+        officer: &KeyRecord,
+        query: Passage,
+        mut looked_for: LookedFor,
+        stated: &Stated,
+    ) -> Result<HoldScope, ServiceError> {
+        let malformed = |reason: String| ServiceError::Malformed { what: "hold", reason };
+        if looked_for.kept_by.is_none() {
+            // However long it takes: a hold may miss nothing.
+            self.follow_log_within(Duration::MAX).await?;
+        }
+        let mut found = BTreeSet::new();
+        loop {
+            let answer = self.search_sealed(officer, &looked_for, stated).await?;
+            found.extend(answer.found.into_iter().map(|Found(record)| record.id));
+            if found.len() > MAX_HELD {
+                return Err(malformed(format!(
+                    "more than {MAX_HELD} submissions match, which is the limit for one legal \
+                     hold; narrow the search, or place the hold on a contractor, a release or \
+                     the program"
+                )));
+            }
+            if answer.next.is_none() || answer.next == looked_for.after {
+                break;
+            }
+            looked_for.after = answer.next;
+        }
+        if found.is_empty() {
+            return Err(malformed(
+                "no submissions match, so there is nothing to place on legal hold".into(),
+            ));
+        }
+        let submissions = found.into_iter().map(SubmissionId).collect();
+        Ok(HoldScope::Query(HeldByQuery { query, submissions }))
+    }
+
+    /// Letters to everybody whom a hold names. They are sealed under a key of the hold, which is made for
+    /// them: only for a hold that was signed.
+    pub(crate) async fn name_custodians(
+        &self,
+        key: &KeyRecord,
+        said: &Hold,
+    ) -> Result<Vec<Effect>, ServiceError> {
+        let custodians = self.custodians_of(Some(key), said).await?;
+        let told = self.tell_custodians(said, custodians).await?;
+        Ok(told.into_iter().map(|it| Effect::Custodian(CustodianChange::Name(it))).collect())
+    }
+
+    pub(crate) async fn judge_hold_release(
+        &self,
+        key: &KeyRecord,
+        said: &HoldRelease,
+    ) -> Result<Judgement, ServiceError> {
+        let hold = said.hold.0;
+        let record = self.hold_of_officer(key, hold).await?;
+        if record.released.is_some() {
+            let reason = "it was released before".into();
+            return Err(ServiceError::Malformed { what: "hold", reason });
+        }
+        let mut effects = vec![Effect::ReleaseHold(hold)];
+        effects.extend(self.tell_of_release(hold).await?);
+        Ok((vec![Precondition::HoldInPlace { hold }], effects))
+    }
+
+    /// The hold, if the caller may place such.
+    pub(crate) async fn hold_of_officer(
+        &self,
+        caller: &KeyRecord,
+        id: Uuid,
+    ) -> Result<HoldRecord, ServiceError> {
+        let not_found = || ServiceError::NotFound { what: "hold", id: id.to_string() };
+        let record = self.kernel.ledger.legal().hold(id).await?.ok_or_else(not_found)?;
+        self.kernel
+            .authorize(Some(caller), Action::PlaceHold, Thing::Program(&record.program))
+            .map_err(|_| not_found())?;
+        Ok(record)
+    }
+
+    /// A hold, for the legal officers of its program, and for whoever it names: they are shown what to
+    /// keep, and nobody else whom it names.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`], or a failing store or vault.
+    pub(super) async fn hold(
+        &self,
+        caller: &KeyRecord,
+        id: Uuid,
+    ) -> Result<HoldTold, ServiceError> {
+        match self.hold_of_officer(caller, id).await {
+            Ok(record) => self.tell_hold(record, None).await,
+            Err(ServiceError::NotFound { .. }) => {
+                let record = self.hold_naming(caller, id).await?;
+                self.tell_hold(record, Some(caller)).await
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Holds, newest first: a page of those placed before `before`.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], or a failing store or vault.
+    pub(super) async fn holds(
+        &self,
+        caller: &KeyRecord,
+        which: Holds,
+        before: LeafIndex,
+    ) -> Result<Vec<HoldTold>, ServiceError> {
+        let program = caller.program.as_str();
+        let places =
+            self.kernel.authorize(Some(caller), Action::PlaceHold, Thing::Program(program));
+        let (records, reader) = if places.is_ok() && which == Holds::Visible {
+            (self.kernel.ledger.legal().holds_in(program, before, HOLDS_MAX).await?, None)
+        } else {
+            self.kernel.authorize(Some(caller), Action::AnswerHold, Thing::Key(caller))?;
+            let holder = caller.key.thumbprint();
+            let named =
+                self.kernel.ledger.custodians().holds_naming(holder, before, HOLDS_MAX).await?;
+            (named, Some(caller))
+        };
+        let mut told = Vec::with_capacity(records.len());
+        for record in records {
+            told.push(self.tell_hold(record, reader).await?);
+        }
+        Ok(told)
+    }
+
+    /// What a hold looks like to its officers, or to a reader whom it names.
+    async fn tell_hold(
+        &self,
+        record: HoldRecord,
+        reader: Option<&KeyRecord>,
+    ) -> Result<HoldTold, ServiceError> {
+        let entry = self.kernel.entry(record.placed).await?;
+        let said = self.said_of(&record).await?;
+        let mut custodians = self.told_custodians(record.id).await?;
+        if let Some(reader) = reader {
+            custodians.retain(|custodian| custodian.key == reader.key.thumbprint());
+        }
+        let (officer, placed) = (Thumbprint(entry.issuer), entry.leaf_hash);
+        Ok(HoldTold { record, officer, placed, said, custodians })
+    }
+}

@@ -1,0 +1,72 @@
+//! Takedown cases, legal holds, retention, search and erasure.
+
+pub mod cases;
+pub mod custodians;
+pub mod erase;
+mod facade;
+pub mod holds;
+pub(crate) mod persons;
+pub mod recipients;
+pub mod retention;
+pub mod search;
+
+use std::{collections::HashMap, sync::Arc};
+
+use attestry_proof::size::LeafIndex;
+
+use crate::{
+    clearance::ClearanceService,
+    identity::IdentityService,
+    intake::IntakeService,
+    kernel::{Kernel, limiter::Limiter, sync::Mutex},
+    notifications::NotificationsService,
+    releases::ReleasesService,
+};
+
+/// The legal domain: the domains that it depends on, then its own state.
+pub(crate) struct LegalService {
+    kernel: Arc<Kernel>,
+    identity: Arc<IdentityService>,
+    notifications: Arc<NotificationsService>,
+    intake: Arc<IntakeService>,
+    clearance: Arc<ClearanceService>,
+    releases: Arc<ReleasesService>,
+    /// Erasure orders that failed, and the Unix second of the next attempt.
+    stuck_orders: Mutex<HashMap<LeafIndex, i64>>,
+    /// Held while erasure orders are carried out, or one about a person is given.
+    erasing: tokio::sync::Mutex<()>,
+    /// Held while the search index changes.
+    searched: tokio::sync::Mutex<()>,
+    /// Held while an escalation about a recipient is recorded.
+    escalating: tokio::sync::Mutex<()>,
+    /// Cached public counts of cases.
+    counted_cases: tokio::sync::Mutex<cases::Counted>,
+    /// Searches inside submissions that have many files.
+    excerpt_scans: Limiter,
+}
+
+impl LegalService {
+    pub(crate) fn new(
+        kernel: &Arc<Kernel>,
+        identity: &Arc<IdentityService>,
+        notifications: &Arc<NotificationsService>,
+        intake: &Arc<IntakeService>,
+        clearance: &Arc<ClearanceService>,
+        releases: &Arc<ReleasesService>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            kernel: Arc::clone(kernel),
+            identity: Arc::clone(identity),
+            notifications: Arc::clone(notifications),
+            intake: Arc::clone(intake),
+            clearance: Arc::clone(clearance),
+            releases: Arc::clone(releases),
+            stuck_orders: Mutex::new(HashMap::new()),
+            erasing: tokio::sync::Mutex::new(()),
+            searched: tokio::sync::Mutex::new(()),
+            escalating: tokio::sync::Mutex::new(()),
+            counted_cases: tokio::sync::Mutex::default(),
+            excerpt_scans: Limiter::new(1),
+        })
+    }
+}

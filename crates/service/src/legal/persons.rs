@@ -1,0 +1,161 @@
+//! Erasing a person: name and e-mail address, what links their keys, and what officers noted about their identity.
+//!
+//! It is an erasure like that of a submission, with the person's ID as its subject: ordered in the log, written to the
+//! journal, carried out by [`super::erase`], and carried out again when a restored backup brings something back.
+
+use std::collections::HashSet;
+
+use attestry_log::journal::JournalRecord;
+use attestry_proof::{cose::Subject, key::Thumbprint, size::LeafIndex};
+use attestry_store::{
+    ledger::KeyRecord,
+    legal::{ConcernedSubmission, ErasureRecord},
+    notifications::outbox::Attempt,
+};
+use uuid::Uuid;
+
+use super::{LegalService, erase::Decision};
+use crate::{
+    ServiceError,
+    identity::fingerprint::ADDRESS_BOOK,
+    kernel::{
+        authorize::{Action, Thing},
+        own_ids::is_own_id,
+        sealing::sealed_under,
+    },
+};
+
+/// Pending orders in one question.
+const PAGE: u32 = 10_000;
+
+impl LegalService {
+    /// Erases a person at the request of an administrator or officer whom the rules allow to. There is no case:
+    /// the order rests on the enrolment of the caller's key and on the policy in force.
+    async fn erase_person(&self, caller: &KeyRecord, person: Uuid) -> Result<(), ServiceError> {
+        if self.kernel.destroyer().is_held(person).await? {
+            return Err(ServiceError::OwnerOnHold);
+        }
+        let policy = self.kernel.ledger.people().policies(1).await?;
+        let policy = policy.first().map_or(LeafIndex(0), |policy| policy.index);
+        let decision = Decision {
+            // Its key encrypts the order, and is in every backup that has the person.
+            case: ADDRESS_BOOK,
+            decision: self.kernel.entry(caller.enrolled).await?.leaf_hash,
+            approval: self.kernel.entry(policy).await?.leaf_hash,
+        };
+        self.order_person_erasure(decision, person).await?;
+        self.erase_due().await?;
+        // A legal hold that came in between suspends the order.
+        match self.is_pending(|order| order.target.submission == person).await? {
+            true => Err(ServiceError::OwnerOnHold),
+            false => Ok(()),
+        }
+    }
+
+    /// Orders the erasure unless an order is pending.
+    pub(super) async fn order_person_erasure(
+        &self,
+        decision: Decision,
+        person: Uuid,
+    ) -> Result<(), ServiceError> {
+        let _alone = self.erasing.lock().await;
+        if self.is_pending(|order| order.target.submission == person).await?
+            || self.kernel.ledger.people().person(person).await?.is_none()
+        {
+            return Ok(());
+        }
+        self.order_erasure(decision, ConcernedSubmission { submission: person, files: None }).await
+    }
+
+    /// Whether such an order is not carried out yet.
+    pub(super) async fn is_pending(
+        &self,
+        is_such: impl Fn(&ErasureRecord) -> bool,
+    ) -> Result<bool, ServiceError> {
+        let mut after = None;
+        loop {
+            let page = self.kernel.ledger.legal().erasures_pending(after, PAGE).await?;
+            let Some(last) = page.last() else { return Ok(false) };
+            after = Some(last.ordered);
+            if page.iter().any(&is_such) {
+                return Ok(true);
+            }
+        }
+    }
+
+    /// Further journal records of an order about a person, one for what is encrypted about each of their keys. The
+    /// ledger forgets whose keys they are, so the journal has to name them.
+    pub(super) async fn records_about_keys(
+        &self,
+        order: &ErasureRecord,
+    ) -> Result<Vec<JournalRecord>, ServiceError> {
+        let mut records = Vec::new();
+        if !is_own_id(order.target.submission) {
+            return Ok(records);
+        }
+        for key in self.kernel.ledger.people().keys_of(order.target.submission).await? {
+            let submission = sealed_under(Subject::Key(key.key.thumbprint()));
+            // An officer chooses the ID of a hold, and could have chosen this one before it was in use.
+            if self.kernel.ledger.legal().hold(submission).await?.is_none() {
+                let (ordered, leaf) = (order.ordered, order.leaf);
+                records.push(JournalRecord { submission, ordered, leaf, files: None });
+            }
+        }
+        Ok(records)
+    }
+
+    /// Deletes the unsent e-mails to a person, while their address can still be read.
+    pub(super) async fn discard_mail_to(&self, person: Uuid) -> Result<(), ServiceError> {
+        let erased = Attempt::Failed { problem: "not sent: its recipient was erased".into() };
+        for message in self.notifications.unsent_to(person).await? {
+            self.kernel.ledger.outbox().tried(message.id, self.kernel.now(), &erased).await?;
+        }
+        Ok(())
+    }
+
+    /// Deletes what the ledger has of a person: address, invitations, provider identities and links to keys.
+    pub(super) async fn forget_person(&self, person: Uuid) -> Result<(), ServiceError> {
+        let keys = self.kernel.ledger.people().keys_of(person).await?;
+        self.kernel.ledger.people().forget_person(person).await?;
+        keys.iter().for_each(|key| self.kernel.forget_key(key.key.thumbprint()));
+        Ok(())
+    }
+}
+
+/// What else the journal names under the orders about these persons.
+pub(crate) fn ordered_with(
+    journal: &[JournalRecord],
+    persons: &[Uuid],
+) -> Vec<ConcernedSubmission> {
+    let is_person = |record: &&JournalRecord| persons.contains(&record.submission);
+    let orders: HashSet<LeafIndex> =
+        journal.iter().filter(is_person).map(|it| it.ordered).collect();
+    let others = journal.iter().filter(|it| orders.contains(&it.ordered) && !is_person(it));
+    others.map(|it| ConcernedSubmission { submission: it.submission, files: None }).collect()
+}
+
+impl LegalService {
+    /// Erases the name and address of whoever holds a key and what links keys to the person, in
+    /// every program: the caller must be allowed to in each. The keys stay valid; nothing is allowed
+    /// any more that asks who holds them. Whose work is on hold stays known. The erasure is logged and journalled.
+    ///
+    /// # Errors
+    /// [`ServiceError::UnknownKey`], [`ServiceError::Forbidden`], [`ServiceError::NotFound`],
+    /// [`ServiceError::OwnerOnHold`], or a failing store or vault.
+    pub(super) async fn forget_member(
+        &self,
+        caller: &KeyRecord,
+        key: Thumbprint,
+    ) -> Result<(), ServiceError> {
+        self.kernel.forget_key(key);
+        let record = self.kernel.key(key).await?;
+        self.kernel.authorize(Some(caller), Action::ForgetPerson, Thing::Key(&record))?;
+        let unknown = || ServiceError::NotFound { what: "person for the key", id: key.to_string() };
+        let person = self.identity.holder_of(&record).await?.ok_or_else(unknown)?;
+        let keys = self.kernel.ledger.people().keys_of(person).await?;
+        for key in &keys {
+            self.kernel.authorize(Some(caller), Action::ForgetPerson, Thing::Key(key))?;
+        }
+        self.erase_person(caller, person).await
+    }
+}

@@ -1,0 +1,90 @@
+//! Looking for words in files: every file of a submission is read as the search for what must not leave
+//! reads it, hidden places too, and nothing else is looked for.
+
+use std::collections::BTreeSet;
+
+use attestry_proof::hash::Hash;
+use attestry_scrub::{DenyList, Scanner};
+use uuid::Uuid;
+
+use crate::{ServiceError, kernel::policies::Policies, legal::LegalService};
+
+/// Fewest and most letters and digits of an excerpt that count: fewer stand everywhere.
+const LETTERS: (usize, usize) = (12, 120);
+/// What a found excerpt is called in a report.
+const FOUND: &str = "deny-list.term";
+/// Files of a submission whose names are in memory without a turn while they are read.
+const FEW_FILES_MAX: u64 = 20_000;
+
+/// Words that are looked for, however they are spaced, accented and punctuated.
+#[derive(Clone, Debug)]
+pub(super) struct Excerpt(DenyList);
+
+impl Excerpt {
+    /// # Errors
+    /// [`ServiceError::Malformed`] for one that is too short to tell anything.
+    pub(super) fn new(text: &str) -> Result<Self, ServiceError> {
+        let malformed = |reason: String| ServiceError::Malformed { what: "excerpt", reason };
+        let mut letters = 0;
+        let end = text.char_indices().find(|(_, letter)| {
+            letters += usize::from(letter.is_alphanumeric());
+            letters > LETTERS.1
+        });
+        if letters < LETTERS.0 {
+            let least = LETTERS.0;
+            return Err(malformed(format!(
+                "enter at least {least} letters or digits (it has {letters})"
+            )));
+        }
+        let text = &text[..end.map_or(text.len(), |(at, _)| at)];
+        DenyList::new([text]).map(Self).map_err(|error| malformed(error.to_string()))
+    }
+}
+
+impl LegalService {
+    /// Whether an excerpt stands in a file of the submission.
+    ///
+    /// # Errors
+    /// [`ServiceError::Busy`] if others read long lists for too long, or a failing store or vault.
+    pub(super) async fn has_excerpt(
+        &self,
+        submission: Uuid,
+        excerpt: &Excerpt,
+    ) -> Result<bool, ServiceError> {
+        let mut files: BTreeSet<(String, Hash)> = BTreeSet::new();
+        let lists = self.kernel.ledger.manifests_of(submission).await?;
+        let _turn = match lists.iter().map(|list| list.files).sum::<u64>() > FEW_FILES_MAX {
+            true => Some(self.excerpt_scans.acquire().await.ok_or(ServiceError::Busy)?),
+            false => None,
+        };
+        for record in lists {
+            let manifest = self.intake.manifest_in_turn(submission, record.openings).await?;
+            files.extend(manifest.files().iter().map(|file| (file.path.clone(), file.sha256)));
+        }
+        let digests: Vec<Hash> = files.iter().map(|(_, sha256)| *sha256).collect();
+        // Single files may be erased.
+        let stored: BTreeSet<Hash> =
+            self.kernel.vault.stored(submission, &digests).await?.into_iter().collect();
+        files.retain(|(_, sha256)| stored.contains(sha256));
+        let list = excerpt.0.clone();
+        let scanner = move |policies: &Policies| {
+            let rules = policies.reading_rules()?;
+            Ok(Scanner::new(rules).with_deny_list(list))
+        };
+        let report = self.intake.search_files(submission, files, scanner).await?;
+        Ok(report.findings.iter().any(|finding| finding.rule == FOUND))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_excerpt_says_something_and_is_cut_where_it_says_enough() {
+        assert!(Excerpt::new("the rate is").is_err());
+        assert!(Excerpt::new("the rates are 14").is_ok());
+        assert!(Excerpt::new(&"unpublished rates, ".repeat(99)).is_ok());
+        assert!(Excerpt::new("- - - - - - - - - - - - - -").is_err());
+    }
+}

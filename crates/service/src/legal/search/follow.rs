@@ -1,0 +1,259 @@
+//! Reads the log after it was written and notes by what each submission can be found.
+
+use std::{
+    collections::HashMap,
+    time::{Duration, Instant},
+};
+
+use attestry_proof::{
+    cose::ContentType,
+    hash::Hash,
+    payload::Payload,
+    size::{LeafIndex, TreeSize},
+};
+use attestry_store::{
+    ledger::{EntryRecord, StoredPayload},
+    legal::search::{Progress, Term},
+};
+use attestry_vault::{KeysError, SubmissionKey, open_payload};
+use uuid::Uuid;
+
+use super::words::words;
+use crate::{ServiceError, kernel::own_ids::own_id, legal::LegalService};
+
+/// Entries of one round.
+const PAGE: u32 = 512;
+/// Time after which a search begins no other page of what came last; it waits for one twice as long at most.
+const NEWEST_WITHIN: Duration = Duration::from_secs(2);
+/// Terms of one transaction.
+const TERMS_AT_ONCE: usize = 32_768;
+/// Lines of a summary that are random numbers: their parts are no words, and each would be a row of its own.
+const RANDOM: [&str; 2] = ["Submission", "Salt"];
+/// Whose key the terms are made with: that of an id nobody has.
+const TERMS: Uuid = own_id(*b"attestry-termsv1");
+
+/// What was said about a submission, under its own key.
+struct Sealed {
+    submission: Uuid,
+    index: LeafIndex,
+    digest: Hash,
+    body: Vec<u8>,
+}
+
+/// Terms of submissions, as they are collected.
+struct Collected<'a> {
+    key: &'a SubmissionKey,
+    terms: Vec<(Term, Uuid)>,
+    /// The terms of each text among them: most of what one statement says, the next one says too.
+    known: HashMap<String, Vec<Term>>,
+}
+
+impl LegalService {
+    /// Reads the next page of the log; answers whether there is more.
+    ///
+    /// # Errors
+    /// A failing store or vault.
+    pub(in crate::legal) async fn follow_log(&self) -> Result<bool, ServiceError> {
+        // Nothing that is being erased is noted again meanwhile.
+        let _alone = self.searched.lock().await;
+        let key = self.kernel.vault.submission_key(TERMS).await?;
+        let mut next = self.searched_up_to(&key).await?;
+        let entries = self.kernel.ledger.entries(next, PAGE).await?;
+        let Some(last) = entries.last() else { return Ok(false) };
+        let last_leaf = Some(last.leaf_hash);
+        next = LeafIndex(last.index.0 + 1);
+        let more = entries.len() == PAGE as usize;
+        let mut collected = Collected { key: &key, terms: Vec::new(), known: HashMap::new() };
+        let said = self.searchable(&entries).await?;
+        self.kernel.vault.remember_keys(&said.iter().map(|it| it.submission).collect()).await?;
+        for Sealed { submission, index, digest, body } in said {
+            match self.collect(submission, (digest, &body), &mut collected).await {
+                Ok(()) => {}
+                Err(error @ ServiceError::Store(_)) => return Err(error),
+                // What is damaged is found by `fsck`; nothing after it waits for that.
+                Err(error) => {
+                    tracing::error!(%submission, %index, %error, "could not be indexed for search");
+                }
+            }
+            if collected.terms.len() >= TERMS_AT_ONCE {
+                self.keep_terms(&mut collected).await?;
+            }
+        }
+        self.keep_terms(&mut collected).await?;
+        let progress = Progress { next, last_leaf, made_with: made_with(&key) };
+        self.kernel.ledger.search().note_progress(progress).await?;
+        Ok(more)
+    }
+
+    /// What of these entries is searched. Reviews, decisions, accesses and cases are the record of others, and are not.
+    async fn searchable(&self, entries: &[EntryRecord]) -> Result<Vec<Sealed>, ServiceError> {
+        let sealed = entries.iter().filter(|it| it.content_type == ContentType::Sealed.as_str());
+        let indices: Vec<LeafIndex> = sealed.clone().map(|entry| entry.index).collect();
+        let stored = self.kernel.ledger.payloads(&indices).await?;
+        let said = sealed.zip(stored).filter_map(|(entry, stored)| {
+            let (digest, StoredPayload::Sealed { under, body }) = stored? else { return None };
+            let submission = Uuid::from_slice(&entry.subject).ok()?;
+            let is_own =
+                under.is_none_or(|under| under == submission) && submission.get_version_num() != 8;
+            is_own.then_some(Sealed { submission, index: entry.index, digest, body })
+        });
+        Ok(said.collect())
+    }
+
+    /// The first entry that was not read. What was made from another log, or with another key, begins
+    /// again.
+    async fn searched_up_to(&self, key: &SubmissionKey) -> Result<LeafIndex, ServiceError> {
+        let Some(progress) = self.kernel.ledger.search().progress().await? else {
+            return Ok(LeafIndex(0));
+        };
+        let before = progress.next.0.checked_sub(1).map(LeafIndex);
+        let last = match before {
+            Some(before) => self.kernel.ledger.entries(before, 1).await?.pop(),
+            None => None,
+        };
+        let last = last.filter(|entry| Some(entry.index) == before).map(|entry| entry.leaf_hash);
+        if last == progress.last_leaf && progress.made_with == made_with(key) {
+            return Ok(progress.next);
+        }
+        tracing::warn!("the search index belongs to another log or key; rebuilding it");
+        self.kernel.ledger.search().begin_again().await?;
+        Ok(LeafIndex(0))
+    }
+
+    /// As [`Service::follow_log_within`], before each search: nobody should miss what was stated a moment ago,
+    /// nor wait for long where much came at once.
+    pub(super) async fn follow_newest(&self) -> Result<u64, ServiceError> {
+        let following = self.follow_log_within(NEWEST_WITHIN);
+        match tokio::time::timeout(NEWEST_WITHIN * 2, following).await {
+            Ok(left) => left,
+            // A page can have very long lists of files. Whoever reads next begins it again.
+            Err(_) => self.entries_unsearched(self.kernel.log.head().size).await,
+        }
+    }
+
+    /// Makes findable what was stated before now, unless that takes longer than this; answers with how many
+    /// entries are left. What comes meanwhile is not waited for: it may never end.
+    pub(in crate::legal) async fn follow_log_within(
+        &self,
+        most: Duration,
+    ) -> Result<u64, ServiceError> {
+        let (started, size) = (Instant::now(), self.kernel.log.head().size);
+        while self.follow_log().await? {
+            let left = self.entries_unsearched(size).await?;
+            if left == 0 || started.elapsed() >= most {
+                return Ok(left);
+            }
+        }
+        Ok(0)
+    }
+
+    /// How many entries of a log of this size are not searched yet.
+    async fn entries_unsearched(&self, size: TreeSize) -> Result<u64, ServiceError> {
+        let next =
+            self.kernel.ledger.search().progress().await?.map_or(0, |progress| progress.next.0);
+        Ok(size.0.saturating_sub(next))
+    }
+
+    async fn collect(
+        &self,
+        submission: Uuid,
+        (digest, body): (Hash, &[u8]),
+        collected: &mut Collected<'_>,
+    ) -> Result<(), ServiceError> {
+        let key = match self.kernel.vault.existing_key(submission).await {
+            Ok(key) => key,
+            // Erased meanwhile.
+            Err(KeysError::Destroyed { .. } | KeysError::Unknown { .. }) => return Ok(()),
+            Err(error) => return Err(error.into()),
+        };
+        let bytes = open_payload(&key, submission, &digest, body)?;
+        let payload = Payload::parse(&bytes, true)?;
+        for (_, text) in payload.summary().into_iter().filter(|(label, _)| !RANDOM.contains(label))
+        {
+            collected.add_words(submission, text);
+        }
+        if let Payload::Manifest(said) = &payload {
+            self.collect_files(submission, said.body().commitment.0, collected).await?;
+        }
+        Ok(())
+    }
+
+    async fn collect_files(
+        &self,
+        submission: Uuid,
+        commitment: Hash,
+        collected: &mut Collected<'_>,
+    ) -> Result<(), ServiceError> {
+        let Some(record) = self.kernel.ledger.manifest(submission, commitment).await? else {
+            return Ok(());
+        };
+        let manifest = self.intake.stored_manifest(submission, record.openings).await?;
+        for file in manifest.files() {
+            collected.add_words(submission, file.path.clone());
+            collected.terms.push((file_term(collected.key, &file.sha256), submission));
+            if collected.terms.len() >= TERMS_AT_ONCE {
+                self.keep_terms(collected).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn keep_terms(&self, collected: &mut Collected<'_>) -> Result<(), ServiceError> {
+        let terms = std::mem::take(&mut collected.terms);
+        collected.known.clear();
+        if terms.is_empty() {
+            return Ok(());
+        }
+        Ok(self.kernel.ledger.search().keep(&terms).await?)
+    }
+
+    /// Makes sure that submissions are not found any more.
+    pub(in crate::legal) async fn forget_terms(
+        &self,
+        submissions: &[Uuid],
+    ) -> Result<(), ServiceError> {
+        let _alone = self.searched.lock().await;
+        Ok(self.kernel.ledger.search().forget(submissions).await?)
+    }
+
+    /// Terms of what somebody looks for.
+    pub(super) async fn terms_of(
+        &self,
+        text: Option<&str>,
+        file: Option<Hash>,
+    ) -> Result<Vec<Term>, ServiceError> {
+        let key = self.kernel.vault.submission_key(TERMS).await?;
+        let words = text.map(words).unwrap_or_default();
+        let mut terms: Vec<Term> = words.iter().map(|word| word_term(&key, word)).collect();
+        terms.extend(file.map(|file| file_term(&key, &file)));
+        Ok(terms)
+    }
+}
+
+impl Collected<'_> {
+    fn add_words(&mut self, submission: Uuid, text: String) {
+        let terms_of =
+            |text: &String| words(text).iter().map(|word| word_term(self.key, word)).collect();
+        let terms = self.known.entry(text).or_insert_with_key(terms_of);
+        self.terms.extend(terms.iter().map(|term| (*term, submission)));
+    }
+}
+
+fn made_with(key: &SubmissionKey) -> Hash {
+    key.fingerprint("attestry/search/v1", "")
+}
+
+fn word_term(key: &SubmissionKey, word: &str) -> Term {
+    short(key.fingerprint("attestry/search-word/v1", word))
+}
+
+fn file_term(key: &SubmissionKey, file: &Hash) -> Term {
+    short(key.fingerprint("attestry/search-file/v1", &file.to_hex()))
+}
+
+/// Half of a fingerprint is more than enough to tell terms apart, and halves the table.
+fn short(fingerprint: Hash) -> Term {
+    let mut term = Term::default();
+    term.copy_from_slice(&fingerprint.0[..16]);
+    term
+}

@@ -1,0 +1,218 @@
+//! The use cases, grouped by domain. HTTP, the pages and the command line call the same ones, through [`Service`].
+//!
+//! Each domain is a struct that owns its state and holds the domains that it depends on, so dependencies cannot form a
+//! cycle. [`Service::new`] builds them in dependency order.
+
+#![forbid(unsafe_code)]
+
+/// Forwards asynchronous methods of [`Service`] to a domain.
+///
+/// The futures are boxed, so each use case is compiled once, in this crate, and not again in every crate that awaits it.
+macro_rules! delegate {
+    (
+        to $domain:ident;
+        $($(#[$attribute:meta])* async fn $name:ident(&$life:lifetime self $(, $argument:ident: $type:ty)* $(,)?) -> $output:ty;)+
+    ) => {
+        impl Service {
+            $(
+                #[doc = concat!("See `", stringify!($name), "` in the ", stringify!($domain), " domain.")]
+                $(#[$attribute])*
+                pub fn $name<$life>(&$life self $(, $argument: $type)*) -> futures_util::future::BoxFuture<$life, $output> {
+                    Box::pin(self.$domain.$name($($argument),*))
+                }
+            )+
+        }
+    };
+}
+
+pub mod audit;
+pub mod clearance;
+pub mod error;
+pub mod identity;
+pub mod intake;
+pub mod jobs;
+pub mod kernel;
+pub mod legal;
+pub mod notifications;
+pub mod registration;
+pub mod releases;
+pub mod transparency;
+
+use std::sync::Arc;
+
+use attestry_connectors::raster::{OfficeProgram, PageDrawer};
+use attestry_log::Log;
+use attestry_platform::{clock::Clock, disk::Disk, entropy::Entropy};
+use attestry_scrub::ocr::Ocr;
+use attestry_store::ledger::Ledger;
+use attestry_vault::Vault;
+
+pub use self::error::ServiceError;
+use self::{
+    audit::AuditService,
+    clearance::ClearanceService,
+    clearance::documents::Documents,
+    identity::IdentityService,
+    intake::IntakeService,
+    jobs::{Runner, Tick},
+    kernel::Kernel,
+    kernel::policies::Policies,
+    legal::LegalService,
+    notifications::NotificationsService,
+    registration::RegistrationService,
+    releases::ReleasesService,
+    transparency::TransparencyService,
+};
+
+/// The facade over all domains. Each domain's `facade.rs` lists what it forwards.
+pub struct Service {
+    kernel: Arc<Kernel>,
+    transparency: Arc<TransparencyService>,
+    identity: Arc<IdentityService>,
+    notifications: Arc<NotificationsService>,
+    intake: Arc<IntakeService>,
+    clearance: Arc<ClearanceService>,
+    releases: Arc<ReleasesService>,
+    legal: Arc<LegalService>,
+    audit: Arc<AuditService>,
+    registration: Arc<RegistrationService>,
+    /// Runs the one job that every service has: deleting abandoned drafts.
+    sweeper: Runner,
+}
+
+impl Service {
+    /// Builds a service; `public_entries` says whether anyone may read log entries. Must run inside a tokio runtime.
+    #[must_use]
+    pub fn new(
+        log: Log,
+        ledger: Arc<dyn Ledger>,
+        vault: Vault,
+        policies: Arc<Policies>,
+        clock: Arc<dyn Clock>,
+        entropy: Arc<dyn Entropy>,
+        public_entries: bool,
+    ) -> Self {
+        let kernel = Kernel::new(log, ledger, vault, policies, clock, entropy, public_entries);
+        let transparency = TransparencyService::new(&kernel);
+        let identity = IdentityService::new(&kernel);
+        let notifications = NotificationsService::new(&kernel, &identity);
+        let intake = IntakeService::new(&kernel);
+        let clearance = ClearanceService::new(&kernel, &identity, &intake);
+        let releases = ReleasesService::new(
+            &kernel,
+            &transparency,
+            &identity,
+            &notifications,
+            &intake,
+            &clearance,
+        );
+        let legal =
+            LegalService::new(&kernel, &identity, &notifications, &intake, &clearance, &releases);
+        let audit = AuditService::new(&kernel, &transparency, &intake, &releases, &legal);
+        let registration =
+            RegistrationService::new(&kernel, &intake, &clearance, &releases, &legal);
+        let mut sweeper = Runner::new(Tick::default());
+        sweeper.spawn(&intake, Box::new(jobs::Sweep));
+        Self {
+            kernel,
+            transparency,
+            identity,
+            notifications,
+            intake,
+            clearance,
+            releases,
+            legal,
+            audit,
+            registration,
+            sweeper,
+        }
+    }
+
+    /// Sets what reads the text in images.
+    #[must_use]
+    pub fn with_picture_reader(self, reader: Option<Arc<dyn Ocr>>) -> Self {
+        self.intake.pictures.set(reader);
+        self
+    }
+
+    /// Sets what renders pages of PDF files.
+    #[must_use]
+    pub fn with_page_drawer(self, drawer: Option<PageDrawer>) -> Self {
+        self.clearance.drawer.set(drawer.map(Arc::new));
+        self
+    }
+
+    /// Sets what converts Office documents to PDF.
+    #[must_use]
+    pub fn with_office_program(self, program: Option<OfficeProgram>) -> Self {
+        self.clearance.documents.set(program.map(Documents::new).map(Arc::new));
+        self
+    }
+
+    /// Sets the disk whose free space is watched.
+    #[must_use]
+    pub fn with_disk(self, disk: Disk) -> Self {
+        self.audit.disk.set(Some(disk));
+        self
+    }
+
+    /// The log.
+    #[must_use]
+    pub fn log(&self) -> &Log {
+        &self.kernel.log
+    }
+
+    /// The vault.
+    #[must_use]
+    pub fn vault(&self) -> &Vault {
+        &self.kernel.vault
+    }
+
+    /// The ledger.
+    #[must_use]
+    pub fn ledger(&self) -> &dyn Ledger {
+        &*self.kernel.ledger
+    }
+
+    /// Unix seconds.
+    #[must_use]
+    pub fn now(&self) -> i64 {
+        self.kernel.now()
+    }
+
+    /// Fresh random bytes.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn random<const N: usize>(&self) -> [u8; N] {
+        self.kernel.random()
+    }
+
+    /// Lets no further job run begin. Runs under way finish by themselves, with nothing half done.
+    pub fn end_rounds(&self) {
+        self.kernel.closing.cancel();
+    }
+
+    /// Finishes what is queued and releases the log.
+    pub async fn close(self) {
+        self.end_rounds();
+        let (sweeper, kernel) = self.dismantle();
+        sweeper.join_within(std::time::Duration::ZERO).await;
+        if let Some(kernel) = Arc::into_inner(kernel) {
+            kernel.log.close().await;
+        }
+    }
+
+    /// Drops the domains, and with them their references to the kernel.
+    fn dismantle(self) -> (Runner, Arc<Kernel>) {
+        (self.sweeper, self.kernel)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    /// The policy bundle that ships with the program.
+    pub(crate) fn policies() -> Vec<(String, Vec<u8>)> {
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../policies");
+        attestry_platform::disk::read_folder(folder.as_ref()).unwrap()
+    }
+}

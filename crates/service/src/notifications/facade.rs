@@ -1,0 +1,25 @@
+//! The notifications operations of [`Service`]. Each is documented where it is implemented.
+
+use attestry_connectors::{
+    mail::Courier,
+    webhook::{Caller, Reach},
+};
+use attestry_store::ledger::KeyRecord;
+
+use super::{outbox::Round, webhooks::WebhookTold};
+use crate::{Service, ServiceError};
+
+delegate! {
+    to notifications;
+
+    async fn send_due(&'a self, courier: Option<&'a mut Courier>) -> Result<Round, ServiceError>;
+    async fn register_webhook(
+        &'a self,
+        caller: &'a KeyRecord,
+        reach: Reach,
+        url: &'a str,
+    ) -> Result<(WebhookTold, String), ServiceError>;
+    async fn webhook(&'a self, caller: &'a KeyRecord) -> Result<Option<WebhookTold>, ServiceError>;
+    async fn remove_webhook(&'a self, caller: &'a KeyRecord) -> Result<(), ServiceError>;
+    async fn call_due(&'a self, caller: &'a Caller) -> Result<(), ServiceError>;
+}

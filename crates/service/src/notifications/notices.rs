@@ -1,0 +1,62 @@
+//! Notices that tell a recipient to remove what they downloaded.
+
+use std::fmt::Write as _;
+
+use attestry_policy::letters::{Blank, Occasion};
+use attestry_proof::key::Thumbprint;
+use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
+use uuid::Uuid;
+
+use super::{NotificationsService, outbox::Addressee};
+use crate::ServiceError;
+
+impl NotificationsService {
+    /// The call and the letter to a recipient about a case or release, as far as it is known where they go.
+    pub(crate) async fn notices(
+        &self,
+        (about, occasion): (Uuid, Occasion),
+        recipient: Thumbprint,
+        copies: &[Copies<'_>],
+    ) -> Result<Vec<NewMessage>, ServiceError> {
+        let mut notices =
+            Vec::from_iter(self.call_about((about, occasion.as_str()), recipient, copies).await?);
+        let profile = match self.kernel.key(recipient).await?.person {
+            Some(person) => self.identity.profile(person).await?,
+            None => None,
+        };
+        let Some(profile) = profile else { return Ok(notices) };
+        let to = Addressee { address: profile.email, name: Some(profile.name) };
+        let value = |blank| match blank {
+            Blank::Number => about.to_string(),
+            Blank::Submissions => named(copies),
+            Blank::Log => self.kernel.log.origin().to_owned(),
+            Blank::Ground | Blank::Source | Blank::Link | Blank::Statement | Blank::Due => {
+                String::new()
+            }
+        };
+        notices.extend(self.message(about, occasion, to, value).await?);
+        Ok(notices)
+    }
+}
+
+/// The same in a letter.
+const NAMED_IN_LETTER: usize = 50;
+
+/// A release, and the submissions in it that a notice is about.
+pub(crate) type Copies<'a> = (&'a ReleaseRecord, &'a [Uuid]);
+
+/// Releases, and the submissions in each.
+pub(crate) fn named(copies: &[Copies<'_>]) -> String {
+    let mut text = String::new();
+    for (release, submissions) in copies {
+        // Writing into a string does not fail.
+        let _written = writeln!(text, "  {} {}:", release.program, release.version);
+        for id in submissions.iter().take(NAMED_IN_LETTER) {
+            let _written = writeln!(text, "    {id}");
+        }
+        if submissions.len() > NAMED_IN_LETTER {
+            let _written = writeln!(text, "    and more; the log has the full list");
+        }
+    }
+    text.trim_end().to_owned()
+}

@@ -1,0 +1,247 @@
+//! Messages to people: written as letters of the policies in force, sealed, and sent afterwards.
+//!
+//! A message is sent at least once: if the service ends after a server took it and before that is
+//! noted, it goes again under the same Message-ID, by which mail programs know it.
+
+use attestry_connectors::mail::{Courier, Delivery, Outgoing};
+use attestry_platform::entropy::random_uuid;
+use attestry_policy::letters::{Blank, Occasion};
+use attestry_proof::hash::Hash;
+use attestry_store::{
+    ledger::Effect,
+    notifications::outbox::{Attempt, Channel, MessageRecord, NewMessage, OutboxChange},
+};
+use attestry_vault::{SubmissionKey, open_payload};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::NotificationsService;
+use crate::ServiceError;
+
+/// Messages of one round.
+const PAGE: u32 = 20;
+
+/// Seconds from the first attempt to the second; each wait after that is twice as long.
+const FIRST_WAIT_S: i64 = 60;
+/// Longest wait between attempts: within what RFC 5321 §4.5.4.1 calls usual.
+const LONGEST_WAIT_S: i64 = 3_600;
+/// Time after which a message is given up (RFC 5321 §4.5.4.1: at least 4 to 5 days).
+pub const GIVE_UP_AFTER_S: i64 = 5 * 24 * 3_600;
+
+/// What is sealed of a message.
+#[derive(Debug, Serialize, Deserialize)]
+struct Written {
+    to: String,
+    name: Option<String>,
+    subject: String,
+    body: String,
+}
+
+/// Somebody to write to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Addressee {
+    /// Their address.
+    pub address: String,
+    /// Their name, as they wrote it.
+    pub name: Option<String>,
+}
+
+/// How a round ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Round {
+    /// What was due was tried.
+    Done,
+    /// There was no server to talk to.
+    NoServer,
+}
+
+impl NotificationsService {
+    /// The letter for an occasion, as what commits with the step that causes it; `None` if the
+    /// policies in force write none.
+    pub(crate) async fn letter(
+        &self,
+        about: Uuid,
+        occasion: Occasion,
+        to: Addressee,
+        value: impl Fn(Blank) -> String,
+    ) -> Result<Option<Effect>, ServiceError> {
+        let message = self.message(about, occasion, to, value).await?;
+        Ok(message.map(|message| Effect::Outbox(OutboxChange::Queue(Box::new(message)))))
+    }
+
+    /// The same as a message that is not queued yet.
+    pub(crate) async fn message(
+        &self,
+        about: Uuid,
+        occasion: Occasion,
+        to: Addressee,
+        value: impl Fn(Blank) -> String,
+    ) -> Result<Option<NewMessage>, ServiceError> {
+        let policies = self.kernel.policies();
+        let letter = policies.letters().and_then(|letters| letters.get(occasion));
+        let Some(letter) = letter else { return Ok(None) };
+        self.message_of(about, occasion.as_str(), to, letter.fill(value)).await.map(Some)
+    }
+
+    /// A message with this subject and body.
+    pub(crate) async fn message_of(
+        &self,
+        about: Uuid,
+        occasion: &str,
+        to: Addressee,
+        (subject, body): (String, String),
+    ) -> Result<NewMessage, ServiceError> {
+        let written = Written { to: to.address, name: to.name, subject, body };
+        let id = random_uuid(&*self.kernel.entropy);
+        let sealed = self.seal_beside(about, &message_digest(id), &written).await?;
+        let (occasion, at) = (occasion.to_owned(), self.kernel.now());
+        Ok(NewMessage { id, about, occasion, channel: Channel::Mail, sealed, at })
+    }
+
+    /// Seals what stands beside a case or hold under its key.
+    pub(crate) async fn seal_beside(
+        &self,
+        about: Uuid,
+        bound: &Hash,
+        what: &impl Serialize,
+    ) -> Result<Vec<u8>, ServiceError> {
+        let bytes = serde_json::to_vec(what).map_err(|error| unreadable(&error))?;
+        let key = self.kernel.vault.submission_key(about).await?;
+        Ok(self.kernel.vault.seal_payload(&key, about, bound, &bytes)?)
+    }
+
+    /// Tries the messages whose time has come. One that cannot be sent keeps no other from it.
+    ///
+    /// # Errors
+    /// A failing store.
+    pub(super) async fn send_due(
+        &self,
+        mut courier: Option<&mut Courier>,
+    ) -> Result<Round, ServiceError> {
+        let due = self.kernel.ledger.outbox().due(Channel::Mail, self.kernel.now(), PAGE).await?;
+        let mut round = Round::Done;
+        for (record, sealed) in due {
+            let now = self.kernel.now();
+            let attempt = if now >= record.queued_at.saturating_add(GIVE_UP_AFTER_S) {
+                let last = record.problem.as_deref().unwrap_or("no mail server is configured");
+                Attempt::Failed { problem: format!("gave up: {last}") }
+            } else {
+                let Some(courier) = courier.as_deref_mut() else { continue };
+                let delivery = match self.outgoing(&record, &sealed).await {
+                    Ok(outgoing) => courier.deliver(&outgoing).await,
+                    Err(error) => {
+                        tracing::warn!(id = %record.id, %error, "a message cannot be decrypted");
+                        Delivery::Never("it cannot be decrypted".into())
+                    }
+                };
+                if matches!(delivery, Delivery::NoServer(_)) {
+                    round = Round::NoServer;
+                }
+                attempt_of(&record, now, delivery)
+            };
+            noted(&record, &attempt);
+            self.kernel.ledger.outbox().tried(record.id, now, &attempt).await?;
+            if round == Round::NoServer {
+                break;
+            }
+        }
+        if let Some(courier) = courier {
+            courier.close().await;
+        }
+        Ok(round)
+    }
+
+    /// E-mails to a person's address that are not sent yet.
+    pub(crate) async fn unsent_to(&self, person: Uuid) -> Result<Vec<MessageRecord>, ServiceError> {
+        let Some(profile) = self.identity.profile(person).await? else { return Ok(Vec::new()) };
+        let (address, mut unsent) = (profile.email.trim().to_lowercase(), Vec::new());
+        for (record, sealed) in
+            self.kernel.ledger.outbox().due(Channel::Mail, i64::MAX, u32::MAX).await?
+        {
+            // One that cannot be opened tells no address.
+            let outgoing = self.outgoing(&record, &sealed).await;
+            if outgoing.is_ok_and(|it| it.to.trim().to_lowercase() == address) {
+                unsent.push(record);
+            }
+        }
+        Ok(unsent)
+    }
+
+    async fn outgoing(
+        &self,
+        record: &MessageRecord,
+        sealed: &[u8],
+    ) -> Result<Outgoing, ServiceError> {
+        let key = self.kernel.vault.existing_key(record.about).await?;
+        let written = open_beside(&key, record.about, &message_digest(record.id), sealed)?;
+        let Written { to, name, subject, body } = written;
+        Ok(Outgoing { id: record.id, at: record.queued_at, to, name, subject, body })
+    }
+}
+
+/// Opens what [`Service::seal_beside`] sealed.
+pub(crate) fn open_beside<T: for<'de> Deserialize<'de>>(
+    key: &SubmissionKey,
+    about: Uuid,
+    bound: &Hash,
+    sealed: &[u8],
+) -> Result<T, ServiceError> {
+    let bytes = open_payload(key, about, bound, sealed)?;
+    serde_json::from_slice(&bytes).map_err(|error| unreadable(&error))
+}
+
+fn unreadable(error: &serde_json::Error) -> ServiceError {
+    ServiceError::Malformed { what: "message", reason: error.to_string() }
+}
+
+fn message_digest(id: Uuid) -> Hash {
+    Hash::of_parts(&[b"attestry/outbox/v1", id.as_bytes()])
+}
+
+fn attempt_of(record: &MessageRecord, now: i64, delivery: Delivery) -> Attempt {
+    match delivery {
+        Delivery::Taken => Attempt::Sent,
+        Delivery::Never(problem) => Attempt::Failed { problem },
+        Delivery::Later(problem) | Delivery::NoServer(problem) => {
+            Attempt::Again { next_try: now.saturating_add(wait(record.attempts)), problem }
+        }
+    }
+}
+
+/// Seconds until the next attempt, after so many before this one.
+pub(crate) fn wait(attempts: u32) -> i64 {
+    // Six doublings are past the longest wait.
+    (FIRST_WAIT_S << attempts.min(6)).min(LONGEST_WAIT_S)
+}
+
+pub(crate) fn noted(record: &MessageRecord, attempt: &Attempt) {
+    let (id, occasion) = (record.id, record.occasion.as_str());
+    match attempt {
+        Attempt::Sent => tracing::info!(%id, occasion, "message sent"),
+        Attempt::Again { problem, .. } => {
+            tracing::warn!(%id, occasion, problem, "message not sent; will retry");
+        }
+        Attempt::Failed { problem } => {
+            tracing::error!(%id, occasion, problem, "message not sent; giving up");
+        }
+    }
+}
+
+/// Occasions of messages to the staff, as the outbox names them.
+pub(crate) const ALERTS: [&str; 2] = [TO_OFFICER, TO_ADMINISTRATOR];
+
+pub(crate) const TO_OFFICER: &str = "notice-to-handle";
+
+pub(crate) const TO_ADMINISTRATOR: &str = "notice-unhandled";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn waits_grow_to_an_hour() {
+        let waits: Vec<i64> = (0..9).map(wait).collect();
+        assert_eq!(waits, [60, 120, 240, 480, 960, 1_920, 3_600, 3_600, 3_600]);
+        assert_eq!(wait(u32::MAX), 3_600);
+    }
+}

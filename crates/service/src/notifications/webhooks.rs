@@ -1,0 +1,246 @@
+//! Webhooks: recipients who want to be called are told what to remove as soon as it is known.
+//!
+//! A call is tried again like a letter, and is as little a proof: whoever gets one reads the log.
+
+use attestry_connectors::webhook::{Answer, Caller, Notice, Reach, Secret};
+use attestry_platform::entropy::random_uuid;
+use attestry_policy::letters::Occasion;
+use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint};
+use attestry_store::{
+    ledger::KeyRecord,
+    notifications::{
+        outbox::{Attempt, Channel, MessageRecord, NewMessage},
+        webhooks::WebhookRecord,
+    },
+};
+use futures_util::future::join_all;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use uuid::Uuid;
+
+use super::{
+    NotificationsService,
+    notices::Copies,
+    outbox::{GIVE_UP_AFTER_S, noted, open_beside, wait},
+};
+use crate::{
+    ServiceError,
+    kernel::{
+        authorize::{Action, Thing},
+        sealing::sealed_under,
+    },
+};
+
+/// Calls of one round, all at once: one that nobody answers keeps no other waiting.
+const PAGE: u32 = 20;
+/// Submissions of one release that a call names; the standard wants calls small.
+const NAMED_MAX: usize = 100;
+
+/// What is sealed of a webhook.
+#[derive(Serialize, Deserialize)]
+struct Registered {
+    url: String,
+    secret: String,
+}
+
+/// What is sealed of a call.
+#[derive(Serialize, Deserialize)]
+struct Written {
+    recipient: String,
+    body: String,
+}
+
+/// A webhook, for whoever registered it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WebhookTold {
+    /// The address.
+    pub url: String,
+    /// When it was registered, Unix seconds.
+    pub registered_at: i64,
+}
+
+impl NotificationsService {
+    /// Registers where the caller wants to be called, in the place of what was registered before; answers
+    /// with the secret that they know the service by. Nobody is told it again.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`] for an address that is not called, or a
+    /// failing store or vault.
+    pub(super) async fn register_webhook(
+        &self,
+        caller: &KeyRecord,
+        reach: Reach,
+        url: &str,
+    ) -> Result<(WebhookTold, String), ServiceError> {
+        self.kernel.authorize(
+            Some(caller),
+            Action::KeepWebhook,
+            Thing::Program(&caller.program),
+        )?;
+        let url = reach.parse(url).map_err(|error| ServiceError::Malformed {
+            what: "webhook URL",
+            reason: error.to_string(),
+        })?;
+        let (url, secret) = (url.to_string(), Secret::new(self.kernel.random()).to_text());
+        let recipient = caller.key.thumbprint();
+        let under = sealed_under(Subject::Key(recipient));
+        let registered = Registered { url: url.clone(), secret: secret.clone() };
+        let sealed = self.seal_beside(under, &webhook_bound(under), &registered).await?;
+        let registered_at = self.kernel.now();
+        let record = WebhookRecord { recipient, under, sealed, registered_at };
+        self.kernel.ledger.webhooks().keep_webhook(&record).await?;
+        Ok((WebhookTold { url, registered_at }, secret))
+    }
+
+    /// Where the caller is called.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], or a failing store or vault.
+    pub(super) async fn webhook(
+        &self,
+        caller: &KeyRecord,
+    ) -> Result<Option<WebhookTold>, ServiceError> {
+        self.kernel.authorize(
+            Some(caller),
+            Action::KeepWebhook,
+            Thing::Program(&caller.program),
+        )?;
+        let record = self.kernel.ledger.webhooks().webhook(caller.key.thumbprint()).await?;
+        let Some(record) = record else { return Ok(None) };
+        let Registered { url, .. } = self.open_webhook(&record).await?;
+        Ok(Some(WebhookTold { url, registered_at: record.registered_at }))
+    }
+
+    /// Calls the caller no more, nor for what waits.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
+    pub(super) async fn remove_webhook(&self, caller: &KeyRecord) -> Result<(), ServiceError> {
+        self.kernel.authorize(
+            Some(caller),
+            Action::KeepWebhook,
+            Thing::Program(&caller.program),
+        )?;
+        let key = caller.key.thumbprint();
+        match self.kernel.ledger.webhooks().drop_webhook(key).await? {
+            true => Ok(()),
+            false => {
+                Err(ServiceError::NotFound { what: "webhook for the key", id: key.to_string() })
+            }
+        }
+    }
+
+    async fn open_webhook(&self, record: &WebhookRecord) -> Result<Registered, ServiceError> {
+        let key = self.kernel.vault.existing_key(record.under).await?;
+        open_beside(&key, record.under, &webhook_bound(record.under), &record.sealed)
+    }
+
+    /// What a recipient is told by webhook, if they have one; sealed under the key of the case or release that it is
+    /// `about`.
+    pub(crate) async fn call_about(
+        &self,
+        (about, occasion): (Uuid, &str),
+        recipient: Thumbprint,
+        copies: &[Copies<'_>],
+    ) -> Result<Option<NewMessage>, ServiceError> {
+        if self.kernel.ledger.webhooks().webhook(recipient).await?.is_none() {
+            return Ok(None);
+        }
+        let releases: Vec<_> = copies
+            .iter()
+            .map(|(release, submissions)| {
+                json!({
+                    "program": release.program, "version": release.version,
+                    "release": release.id,
+                    "submissions": submissions.iter().take(NAMED_MAX).collect::<Vec<_>>(),
+                    "names_all": submissions.len() <= NAMED_MAX,
+                })
+            })
+            .collect();
+        let at = self.kernel.clock.now();
+        let case = (occasion == Occasion::RecipientAsked.as_str()).then_some(about);
+        let body = json!({
+            // The standard joins words by dots.
+            "type": occasion.replace('-', "."),
+            "timestamp": at.to_rfc3339_opts(chrono::SecondsFormat::Secs, true),
+            "data": { "log": self.kernel.log.origin(), "case": case, "releases": releases },
+        });
+        let written = Written { recipient: recipient.to_string(), body: body.to_string() };
+        let id = random_uuid(&*self.kernel.entropy);
+        let sealed = self.seal_beside(about, &call_bound(id), &written).await?;
+        let (occasion, channel) = (occasion.to_owned(), Channel::Webhook);
+        Ok(Some(NewMessage { id, about, occasion, channel, sealed, at: at.timestamp() }))
+    }
+
+    /// Makes the calls whose time has come.
+    ///
+    /// # Errors
+    /// A failing store.
+    pub(super) async fn call_due(&self, caller: &Caller) -> Result<(), ServiceError> {
+        let due =
+            self.kernel.ledger.outbox().due(Channel::Webhook, self.kernel.now(), PAGE).await?;
+        let calls = due.iter().map(|(record, sealed)| self.call(caller, record, sealed));
+        for (attempt, (record, _)) in join_all(calls).await.iter().zip(&due) {
+            noted(record, attempt);
+            self.kernel.ledger.outbox().tried(record.id, self.kernel.now(), attempt).await?;
+        }
+        Ok(())
+    }
+
+    async fn call(&self, caller: &Caller, record: &MessageRecord, sealed: &[u8]) -> Attempt {
+        let now = self.kernel.now();
+        if now >= record.queued_at.saturating_add(GIVE_UP_AFTER_S) {
+            let last = record.problem.as_deref().unwrap_or("no delivery was attempted");
+            return Attempt::Failed { problem: format!("gave up: {last}") };
+        }
+        let answer = match self.notice_of_call(record, sealed).await {
+            Ok(Some(notice)) => caller.call(&notice).await,
+            Ok(None) => Answer::Never("the webhook was removed".into()),
+            Err(error) => {
+                tracing::warn!(id = %record.id, %error, "a webhook delivery cannot be decrypted");
+                Answer::Never("it cannot be decrypted".into())
+            }
+        };
+        match answer {
+            Answer::Taken => Attempt::Sent,
+            Answer::Never(problem) => Attempt::Failed { problem },
+            Answer::Later(problem) => {
+                Attempt::Again { next_try: now.saturating_add(wait(record.attempts)), problem }
+            }
+        }
+    }
+
+    /// The call, to where its recipient wants it now; `None` if they want none any more.
+    async fn notice_of_call(
+        &self,
+        record: &MessageRecord,
+        sealed: &[u8],
+    ) -> Result<Option<Notice>, ServiceError> {
+        let key = self.kernel.vault.existing_key(record.about).await?;
+        let written: Written = open_beside(&key, record.about, &call_bound(record.id), sealed)?;
+        let Some(recipient) = Thumbprint::from_base64url(&written.recipient) else {
+            return Ok(None);
+        };
+        let recipient = self.identity.latest_key(recipient).await?.key.thumbprint();
+        let Some(webhook) = self.kernel.ledger.webhooks().webhook(recipient).await? else {
+            return Ok(None);
+        };
+        let Registered { url, secret } = self.open_webhook(&webhook).await?;
+        let notice = |secret| Notice {
+            id: record.id,
+            at: self.kernel.now(),
+            url,
+            secret,
+            body: written.body,
+        };
+        Ok(Secret::parse(&secret).map(notice))
+    }
+}
+
+fn webhook_bound(under: Uuid) -> Hash {
+    Hash::of_parts(&[b"attestry/webhook/v1", under.as_bytes()])
+}
+
+fn call_bound(id: Uuid) -> Hash {
+    Hash::of_parts(&[b"attestry/call/v1", id.as_bytes()])
+}

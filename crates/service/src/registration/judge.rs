@@ -1,0 +1,334 @@
+//! Judging a statement: who says it, what it says, and whether the rules allow it. What the
+//! judgement rests on becomes preconditions, which the transaction checks again.
+
+use attestry_proof::{
+    cose::{
+        content_type::ContentType,
+        statement::{SignedStatement, Subject},
+    },
+    hash::Hash,
+    key::Thumbprint,
+    payload::{
+        Payload, Speaker, StatementKind,
+        key_approval::KeyApproval,
+        review::{Review, ReviewVerdict},
+        withdrawal::Scope,
+    },
+};
+use attestry_store::ledger::{
+    AttestationSet, Candidate, Effect, KeyRecord, Precondition, StoredPayload,
+};
+use attestry_vault::open_payload;
+use uuid::Uuid;
+
+use super::RegistrationService;
+use crate::{
+    ServiceError,
+    clearance::flags::require_read,
+    kernel::{
+        authorize::{Action, Thing},
+        judgement::Judgement,
+        own_ids::require_submission_id,
+        sealing::{sealed_under, sealing_id},
+        statements::attestation_kind,
+    },
+};
+
+impl RegistrationService {
+    pub(super) async fn judge(
+        &self,
+        statement: &SignedStatement,
+        payload: Option<Vec<u8>>,
+    ) -> Result<Candidate, ServiceError> {
+        let header = statement.header();
+        if header.audience != self.kernel.log.origin() {
+            let (found, required) = (header.audience.clone(), self.kernel.log.origin().to_owned());
+            return Err(ServiceError::WrongAudience { found, required });
+        }
+        if header.content_type != ContentType::Sealed {
+            return Err(ServiceError::ReservedContentType { found: header.content_type.as_str() });
+        }
+        let policy = self.kernel.policy_unchanged();
+        let key = self.kernel.valid_key(header.issuer).await?;
+        statement.verify(&key.key)?;
+        self.refuse_stale(header.issued_at)?;
+
+        let vault_subject = sealed_under(header.subject);
+        let digest = statement.payload_digest();
+        let (bytes, staged) = self.payload_bytes(vault_subject, digest, payload).await?;
+        let payload = Payload::parse(&bytes, true)?;
+        payload.check(header)?;
+        let (mut preconditions, mut effects) =
+            self.judge_content(&key, header.subject, &payload).await?;
+        self.kernel.check_clauses(&payload)?;
+        if let Payload::Hold(said) = &payload {
+            effects.extend(self.legal.name_custodians(&key, said.body()).await?);
+        }
+
+        let valid = Precondition::Key { thumbprint: header.issuer, version: key.version };
+        preconditions.splice(0..0, [valid, policy]);
+        if staged {
+            effects.push(Effect::Unstage { submission: vault_subject, digest });
+        }
+        let under = sealing_id(header.subject, &payload);
+        let seal_key = self.kernel.vault.submission_key(under).await?;
+        let body = self.kernel.vault.seal_payload(&seal_key, under, &digest, &bytes)?;
+        Ok(Candidate {
+            entry: statement.entry_bytes(),
+            leaf_hash: statement.leaf_hash(),
+            issued_at: header.issued_at,
+            subject: header.subject,
+            issuer: header.issuer,
+            content_type: header.content_type.as_str(),
+            payload_digest: digest,
+            payload: StoredPayload::Sealed { under: Some(under), body },
+            preconditions,
+            effects,
+        })
+    }
+
+    /// Whether what somebody is about to sign would be taken if it came now, so that a page can say so
+    /// before. Nothing is changed by asking, and the answer binds nobody.
+    ///
+    /// # Errors
+    /// What registering the statement would answer.
+    pub(super) async fn would_take(
+        &self,
+        key: &KeyRecord,
+        payload: &Payload,
+    ) -> Result<(), ServiceError> {
+        let subject = payload
+            .subject()
+            .ok_or(ServiceError::ReservedContentType { found: payload.kind().as_str() })?;
+        self.judge_content(key, subject, payload).await?;
+        self.kernel.check_clauses(payload)
+    }
+
+    async fn judge_content(
+        &self,
+        key: &KeyRecord,
+        subject: Subject,
+        payload: &Payload,
+    ) -> Result<Judgement, ServiceError> {
+        let kind = payload.kind();
+        // Holds, cases and releases have ids of the service's kind.
+        let is_about_work =
+            !matches!(kind.speaker(), Speaker::Legal | Speaker::Custodian | Speaker::Consumer);
+        if let Subject::Submission(id) = subject
+            && is_about_work
+        {
+            require_submission_id(id)?;
+        }
+        match (kind.speaker(), subject, payload) {
+            (_, _, Payload::CounterNotice(said)) => {
+                let judgement = self.legal.judge_counter_notice(key, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (Speaker::Contractor, Subject::Submission(submission), _) => {
+                self.judge_owner(key, submission, payload).await
+            }
+            (_, Subject::Submission(submission), Payload::Review(said)) => {
+                let judgement = match payload.waiver() {
+                    Some(waiver) => self.clearance.judge_waiver(key, submission, waiver).await?,
+                    None => self.judge_review(key, submission, said.body()).await?,
+                };
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (_, Subject::Key(lost), Payload::KeyApproval(said)) => {
+                let judgement = self.judge_approval(key, lost, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (_, _, Payload::Hold(said)) => {
+                let judgement = self.legal.judge_hold(key, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (_, _, Payload::HoldRelease(said)) => {
+                let judgement = self.legal.judge_hold_release(key, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (_, _, Payload::HoldAcknowledged(said)) => {
+                let judgement = self.legal.judge_hold_acknowledged(key, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (_, _, Payload::CaseStep(said)) => {
+                let judgement = self.legal.judge_case_step(key, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (_, _, Payload::CaseApproval(said)) => {
+                let judgement = self.legal.judge_case_approval(key, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (_, _, Payload::CaseExtension(said)) => {
+                let judgement = self.legal.judge_case_extension(key, said.body()).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            (Speaker::Consumer, Subject::Submission(release), _) => {
+                let judgement = self.releases.judge_consumer(key, release, payload).await?;
+                require_capacity(key, payload).map(|()| judgement)
+            }
+            _ => Err(ServiceError::ReservedContentType { found: kind.as_str() }),
+        }
+    }
+
+    /// A contractor about a submission of their own. The facts assumed here (new or one's own, not
+    /// withdrawn) are what the precondition demands, so no row is read for them.
+    async fn judge_owner(
+        &self,
+        key: &KeyRecord,
+        submission: Uuid,
+        payload: &Payload,
+    ) -> Result<Judgement, ServiceError> {
+        let withdrawal = payload.kind() == StatementKind::Withdrawal;
+        let owner = if withdrawal {
+            self.withdrawing_owner(key, submission).await?
+        } else {
+            self.kernel.authorize(Some(key), Action::Attest, Thing::OwnSubmission(submission))?;
+            key.key.thumbprint()
+        };
+        self.intake.check_manifest(submission, payload).await?;
+        self.check_superseded(submission, payload).await?;
+        let effect = match payload {
+            Payload::Withdrawal(said) => Some(Effect::Withdraw {
+                submission,
+                purposes: match &said.body().scope {
+                    Scope::Everything => None,
+                    Scope::Purposes(purposes) => Some(purposes.iter().copied().collect()),
+                },
+            }),
+            _ => attested(payload).map(|kind| Effect::Attested { submission, kind }),
+        };
+        let program = key.program.clone();
+        let owned =
+            Precondition::SubmissionOf { submission, owner, program, may_be_withdrawn: withdrawal };
+        let mut effects = Vec::from_iter(effect);
+        if let Payload::Withdrawal(said) = payload
+            && let Scope::Purposes(purposes) = &said.body().scope
+        {
+            effects.extend(self.releases.notices_of_narrowing(submission, purposes).await?);
+        }
+        Ok((vec![owned], effects))
+    }
+
+    /// What a statement takes the place of must be a statement of its kind about the submission.
+    async fn check_superseded(
+        &self,
+        submission: Uuid,
+        payload: &Payload,
+    ) -> Result<(), ServiceError> {
+        let earlier = payload.envelope().and_then(|envelope| envelope.supersedes);
+        let Some(earlier) = earlier.map(|digest| digest.0) else { return Ok(()) };
+        let found = self.kernel.statements_about(submission).await?.kind_of(earlier);
+        match found == Some(payload.kind()) {
+            true => Ok(()),
+            false => Err(ServiceError::SupersedesNothing { leaf: earlier }),
+        }
+    }
+
+    /// The key that must own the submission for this one to withdraw it: itself, or the lost key it
+    /// was enrolled for.
+    async fn withdrawing_owner(
+        &self,
+        key: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<Thumbprint, ServiceError> {
+        if key.replaces.is_some()
+            && let Some(record) = self.kernel.ledger.submission(submission).await?
+        {
+            let lost = record.owner;
+            let heir = self.kernel.as_heir_of(key, lost).await?;
+            if heir.replaces == Some(lost) {
+                let owner = self.kernel.key(lost).await?;
+                self.kernel.authorize(
+                    Some(&heir),
+                    Action::Withdraw,
+                    Thing::Submission(&record, &owner),
+                )?;
+                return Ok(lost);
+            }
+        }
+        let owner = key.key.thumbprint();
+        self.kernel.authorize(Some(key), Action::Withdraw, Thing::OwnSubmission(submission))?;
+        // Who may not submit begins nothing by taking it back.
+        if self
+            .kernel
+            .authorize(Some(key), Action::Attest, Thing::OwnSubmission(submission))
+            .is_err()
+            && self.kernel.ledger.submission(submission).await?.is_none_or(|it| it.owner != owner)
+        {
+            return Err(ServiceError::NotYours { submission });
+        }
+        Ok(owner)
+    }
+
+    async fn judge_review(
+        &self,
+        key: &KeyRecord,
+        submission: Uuid,
+        said: &Review,
+    ) -> Result<Judgement, ServiceError> {
+        let accepted = said.verdict == ReviewVerdict::Accepted;
+        let action = if accepted { Action::Review } else { Action::SendBack };
+        let (record, owner) = self.kernel.submission_for(key, action, submission).await?;
+        require_read(submission, &self.kernel.statements_about(submission).await?, said)?;
+        let owner_valid = Precondition::Key { thumbprint: record.owner, version: owner.version };
+        let nothing_since = Precondition::LastSaid { submission, at: record.said };
+        let reviewer = key.key.thumbprint();
+        let effect = Effect::Reviewed { submission, accepted, reviewer };
+        Ok((vec![owner_valid, nothing_since], vec![effect]))
+    }
+
+    async fn judge_approval(
+        &self,
+        key: &KeyRecord,
+        lost: Thumbprint,
+        said: &KeyApproval,
+    ) -> Result<Judgement, ServiceError> {
+        let record = self.kernel.key(lost).await?;
+        self.kernel.authorize(Some(key), Action::ApproveKey, Thing::Key(&record))?;
+        if said.program.as_str() != record.program {
+            return Err(ServiceError::Malformed {
+                what: "program",
+                reason: format!("the lost key belongs to the program {:?}", record.program),
+            });
+        }
+        let unchanged = Precondition::Key { thumbprint: lost, version: record.version };
+        let effect = Effect::ApproveKey {
+            lost,
+            replacement: said.replacement.0,
+            officer: key.key.thumbprint(),
+        };
+        Ok((vec![unchanged], vec![effect]))
+    }
+
+    /// The attached payload (its digest was checked while parsing) or the staged one; and whether
+    /// it was staged.
+    async fn payload_bytes(
+        &self,
+        subject: Uuid,
+        digest: Hash,
+        attached: Option<Vec<u8>>,
+    ) -> Result<(Vec<u8>, bool), ServiceError> {
+        if let Some(bytes) = attached {
+            return Ok((bytes, false));
+        }
+        let missing = ServiceError::PayloadMissing { digest };
+        let sealed = self.kernel.ledger.staged_payload(subject, digest).await?.ok_or(missing)?;
+        let key = self.kernel.vault.existing_key(subject).await?;
+        Ok((open_payload(&key, subject, &digest, &sealed)?.to_vec(), true))
+    }
+}
+
+/// Whoever speaks in an office must hold it.
+fn require_capacity(key: &KeyRecord, payload: &Payload) -> Result<(), ServiceError> {
+    match payload.official_envelope().map(|envelope| envelope.capacity) {
+        Some(capacity) if !key.roles.contains(capacity) => Err(ServiceError::Malformed {
+            what: "capacity",
+            reason: format!("this key does not have the role {capacity}"),
+        }),
+        _ => Ok(()),
+    }
+}
+
+fn attested(payload: &Payload) -> Option<AttestationSet> {
+    attestation_kind(payload).map(AttestationSet::of)
+}

@@ -1,0 +1,222 @@
+//! Making a release: members are chosen and committed to first, and asked about again in the
+//! transaction that gives the statement its place.
+
+use attestry_log::LogError;
+use attestry_proof::{
+    cose::{ContentType, Subject},
+    payload::{
+        Announcement, Payload,
+        fields::{Digest, SubmissionId},
+        release::Release,
+        text::{Line, Name},
+        withdrawal::Purpose,
+    },
+    release::MemberList,
+    size::TreeSize,
+};
+use attestry_store::{
+    ledger::{Effect, KeyRecord, Precondition},
+    releases::{MemberRecord, ReleaseDraft},
+};
+
+use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService, Selection};
+use crate::{
+    ServiceError,
+    kernel::{
+        authorize::{Action, Thing},
+        genesis::timestamp,
+        state::state,
+    },
+};
+
+/// Submissions looked at in one question.
+const CHOSEN_PER_PAGE: u32 = 4096;
+/// How often members are chosen anew because some of them fell away meanwhile.
+const ATTEMPTS_MAX: u32 = 5;
+/// Age at which a draft that nobody finished is dropped, in seconds.
+const DRAFT_SECONDS_MAX: i64 = 24 * 3600;
+
+/// A release to be made.
+#[derive(Clone, Copy, Debug)]
+pub struct NewRelease<'a> {
+    /// Its version, used once in a program.
+    pub version: &'a str,
+    /// What members are cleared for.
+    pub purpose: Purpose,
+    /// What it is called, for everybody who reads the log; the program's name if nobody says.
+    pub name: Option<&'a str>,
+    /// Which of the cleared submissions; all if nobody says.
+    pub selection: Option<&'a Selection>,
+}
+
+/// The same, as statements hold it.
+struct Named {
+    program: Name,
+    version: Name,
+    name: Line,
+    purpose: Purpose,
+    selection: Option<Selection>,
+}
+
+impl ReleasesService {
+    /// Releases what is cleared in a program for a purpose. The same version for the same purpose
+    /// and under the same name again is the release that was made; the answer says whether it is a new one.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::VersionTaken`],
+    /// [`ServiceError::NothingToRelease`], or a failing store or log.
+    pub(super) async fn create_release(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        new: NewRelease<'_>,
+    ) -> Result<(ReleaseTold, bool), ServiceError> {
+        let (mut attempt, mut is_new) = (1, false);
+        loop {
+            // Before the rules are asked, so that what the decision rests on is never newer.
+            let policy = Precondition::Policy { version: self.kernel.policy_version() };
+            self.kernel.authorize(Some(caller), Action::CreateRelease, Thing::Program(program))?;
+            self.identity.require_program(program).await?;
+            let named = Named::of(program, new)?;
+            if let Some(record) =
+                self.kernel.ledger.releases().release(program, new.version).await?
+            {
+                let told = self.tell_release(record).await?;
+                // The name says which submissions were asked for.
+                if told.said.purpose == new.purpose && told.said.name == named.name {
+                    return Ok((told, is_new));
+                }
+                return Err(ServiceError::VersionTaken { version: new.version.to_owned() });
+            }
+            let (thumbprint, version) = (caller.key.thumbprint(), caller.version);
+            let allowed = vec![policy, Precondition::Key { thumbprint, version }];
+            match self.try_release(&named, allowed).await {
+                Err(ServiceError::Log(LogError::Stale(
+                    Precondition::Releasable { .. } | Precondition::Policy { .. },
+                ))) if attempt < ATTEMPTS_MAX => attempt += 1,
+                Err(error) => return Err(error),
+                Ok(()) => is_new = true,
+            }
+        }
+    }
+
+    async fn try_release(
+        &self,
+        named: &Named,
+        allowed: Vec<Precondition>,
+    ) -> Result<(), ServiceError> {
+        let now = self.kernel.now();
+        let draft = ReleaseDraft {
+            id: self.kernel.new_own_id(),
+            program: named.program.to_string(),
+            version: named.version.to_string(),
+            purpose: named.purpose,
+            prepared_at: now,
+        };
+        // Whatever is said from here on is looked at again.
+        let judged_at = self.kernel.log.head().size;
+        self.kernel.ledger.releases().begin_release(&draft, now - DRAFT_SECONDS_MAX).await?;
+        let stated = self.choose_and_state(&draft, named, judged_at, allowed).await;
+        if stated.is_err() {
+            self.kernel.ledger.releases().drop_release_draft(draft.id).await?;
+        }
+        stated
+    }
+
+    async fn choose_and_state(
+        &self,
+        draft: &ReleaseDraft,
+        named: &Named,
+        judged_at: TreeSize,
+        mut preconditions: Vec<Precondition>,
+    ) -> Result<(), ServiceError> {
+        let releases = self.kernel.ledger.releases();
+        let mut after = None;
+        loop {
+            after = releases.choose_members(draft, after, CHOSEN_PER_PAGE).await?;
+            if after.is_none() {
+                break;
+            }
+        }
+        let members = self.commit_to_members(draft, named.selection.as_ref()).await?;
+        let previous = releases.last_release(&draft.program, draft.purpose).await?;
+        let now = self.kernel.clock.now();
+        let body = Release {
+            release: SubmissionId(draft.id),
+            program: named.program.clone(),
+            name: named.name.clone(),
+            version: named.version.clone(),
+            purpose: named.purpose,
+            previous: previous.map(|record| Digest(record.leaf)),
+            count: members.count(),
+            commitment: Digest(members.commitment()?),
+            judged_at: judged_at.0,
+            created_at: timestamp(now)?,
+        };
+        let payload = Payload::from(Announcement::new(body)?);
+        preconditions.push(Precondition::Releasable { release: draft.id, judged_at });
+        let candidate = state(
+            &*self.kernel.log.signers().service,
+            self.kernel.log.origin(),
+            now.timestamp(),
+            (ContentType::Release, Subject::Submission(draft.id)),
+            &payload,
+            (preconditions, vec![Effect::Release { release: draft.id }]),
+        )?;
+        self.kernel.log.append(candidate).await?;
+        Ok(())
+    }
+
+    async fn commit_to_members(
+        &self,
+        draft: &ReleaseDraft,
+        selection: Option<&Selection>,
+    ) -> Result<MemberList, ServiceError> {
+        let mut members = MemberList::default();
+        let mut after = None;
+        loop {
+            let releases = self.kernel.ledger.releases();
+            let page = releases.release_members(draft.id, after, MEMBERS_PER_PAGE).await?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.member.submission);
+            let mut others = Vec::new();
+            for MemberRecord { member, .. } in &page {
+                match selection {
+                    Some(selection) if !self.is_selected(selection, member).await? => {
+                        others.push(member.submission);
+                    }
+                    _ => members.push(member)?,
+                }
+            }
+            releases.leave_out(draft.id, &others).await?;
+        }
+        if members.count() == 0 {
+            let (program, purpose) = (draft.program.clone(), draft.purpose);
+            return Err(ServiceError::NothingToRelease { program, purpose });
+        }
+        Ok(members)
+    }
+}
+
+impl Named {
+    fn of(program: &str, new: NewRelease<'_>) -> Result<Self, ServiceError> {
+        let malformed = |what: &'static str| {
+            move |error: attestry_proof::payload::text::ValueError| ServiceError::Malformed {
+                what,
+                reason: error.to_string(),
+            }
+        };
+        let name = new.name.unwrap_or(program);
+        let name = match new.selection {
+            Some(selection) => format!("{name} ({selection})"),
+            None => name.to_owned(),
+        };
+        Ok(Self {
+            program: Name::new(program).map_err(malformed("program"))?,
+            version: Name::new(new.version).map_err(malformed("version"))?,
+            name: Line::new(&name).map_err(malformed("name"))?,
+            purpose: new.purpose,
+            selection: new.selection.cloned(),
+        })
+    }
+}

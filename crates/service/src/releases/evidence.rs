@@ -1,0 +1,289 @@
+//! What proves a release and what its members' contractors said, as of one position of the log.
+
+use std::collections::{BTreeSet, HashSet};
+
+use attestry_log::Snapshot;
+use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+use attestry_policy::clearance::AttestationKind;
+use attestry_proof::{
+    cose::{Attachments, ContentType, SignedStatement, Subject},
+    key::Thumbprint,
+    payload::{
+        Payload, Record,
+        access::{Access, AccessAct, AccessObject, AccessPurpose, SessionMethod},
+        fields::{KeyId, Salt, SubmissionId},
+        text::Line,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::{Effect, EntryRecord, KeyRecord},
+    releases::{MemberRecord, ReleaseRecord, uses::ConsumerChange},
+};
+use uuid::Uuid;
+
+use super::{ReleaseTold, ReleasesService};
+use crate::{
+    ServiceError,
+    kernel::{
+        authorize::{Action, Thing},
+        genesis::timestamp,
+    },
+};
+
+/// Most entries after a cosigned checkpoint that are searched for what a release has to show.
+const ENTRIES_SEARCHED: u64 = 100_000;
+
+/// The member in which an earlier download broke off, and what came of its files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Begun {
+    /// The member.
+    pub submission: Uuid,
+    /// Files that came whole, in the order of its lists.
+    pub files: usize,
+    /// Bytes that came of the next one.
+    pub bytes: u64,
+}
+
+/// A release that somebody may take along.
+pub struct Download {
+    pub(super) release: ReleaseTold,
+    pub(super) snapshot: Snapshot,
+    /// Who takes it.
+    pub(super) by: Thumbprint,
+    /// The member after which it begins.
+    pub(super) after: Option<Uuid>,
+    /// What is there of the member that it begins with.
+    pub(super) begun: Option<Begun>,
+    /// Whether it is taken by a link, and nobody knows by whom.
+    pub(super) is_by_link: bool,
+    /// Whether whoever takes it may have nothing but plain tools.
+    pub(super) is_for_plain_tools: bool,
+}
+
+impl Download {
+    /// The same for whoever may have nothing but plain tools: all that a verifier needs is in it.
+    #[must_use]
+    pub fn for_plain_tools(self) -> Self {
+        Self { is_for_plain_tools: true, ..self }
+    }
+
+    /// The same without what is there of a member. If that one is not handed over any more, nothing is left out.
+    #[must_use]
+    pub fn going_on_in(self, begun: Option<Begun>) -> Self {
+        Self { begun, ..self }
+    }
+}
+
+/// A statement with its proofs, under the name that it is kept by.
+pub(crate) struct Proven {
+    pub(super) name: String,
+    pub(crate) bytes: Vec<u8>,
+}
+
+impl ReleasesService {
+    /// Lets the caller take a release along; that is logged first.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::AgreementNotAccepted`], or a
+    /// failing store or log.
+    pub(super) async fn download_release(
+        &self,
+        caller: &KeyRecord,
+        (program, version): (&str, &str),
+        after: Option<Uuid>,
+        session: SessionMethod,
+    ) -> Result<Download, ServiceError> {
+        let release = self.release(caller, program, version).await?;
+        self.kernel.authorize(Some(caller), Action::DownloadRelease, Thing::Program(program))?;
+        self.require_acceptance(caller, program).await?;
+        let note = after.map(|after| Line::new(&format!("members after {after}"))).transpose();
+        let note = note.map_err(|error| ServiceError::Malformed {
+            what: "member",
+            reason: error.to_string(),
+        })?;
+        let body = Access {
+            subject: SubmissionId(release.record.id),
+            by: KeyId(caller.key.thumbprint()),
+            act: AccessAct::Download,
+            object: AccessObject::Release(release.record.index.0),
+            purpose: AccessPurpose::Use,
+            note,
+            accessed_at: timestamp(self.kernel.clock.now())?,
+            session,
+        };
+        let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
+        let subject = Subject::Submission(release.record.id);
+        let (id, holder) = (release.record.id, caller.key.thumbprint());
+        let taken = Effect::Consumer(ConsumerChange::TookAlong { release: id, holder });
+        self.kernel.state_sealed(subject, &payload, (vec![], vec![taken])).await?;
+        let snapshot = self.position_for(&release.record).await?;
+        let by = caller.key.thumbprint();
+        let (is_by_link, is_for_plain_tools) = (false, false);
+        Ok(Download { release, snapshot, by, after, begun: None, is_by_link, is_for_plain_tools })
+    }
+
+    /// The log as of a checkpoint that witnesses cosigned, if all that a release has to show is under one; else
+    /// as of now, so that nothing is kept back until they sign.
+    async fn position_for(&self, release: &ReleaseRecord) -> Result<Snapshot, ServiceError> {
+        let searched = self.kernel.log.head().size.0.saturating_sub(ENTRIES_SEARCHED);
+        let from = LeafIndex(release.index.0.max(searched));
+        let Some(cosigned) = self.transparency.cosigned_with(from).await? else {
+            return self.kernel.position(None).await;
+        };
+        let service = self.kernel.log.signers().service.public_key().thumbprint();
+        let last = self.kernel.ledger.releases().last_shown(release.id, from, service).await?;
+        let cosigned = match last.filter(|last| last.0 >= cosigned.head.size.0) {
+            Some(last) => self.transparency.cosigned_with(last).await?,
+            None => Some(cosigned),
+        };
+        match cosigned {
+            Some(snapshot) => Ok(snapshot),
+            None => self.kernel.position(None).await,
+        }
+    }
+
+    /// Genesis and the release itself.
+    pub(super) async fn release_evidence(
+        &self,
+        Download { release, snapshot, .. }: &Download,
+    ) -> Result<Vec<Proven>, ServiceError> {
+        let genesis = self.public_statement(LeafIndex(0), snapshot).await?;
+        let release = self.public_statement(release.record.index, snapshot).await?;
+        Ok(vec![genesis, release])
+    }
+
+    /// What was published about a member since it was judged: why it is not handed over any more.
+    pub(super) async fn words_since(
+        &self,
+        Download { release, snapshot, .. }: &Download,
+        submission: Uuid,
+    ) -> Result<Vec<Proven>, ServiceError> {
+        let (subject, mut from) =
+            (Subject::Submission(submission), LeafIndex(release.said.judged_at));
+        let mut words = Vec::new();
+        loop {
+            let page = self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            for entry in &page {
+                let is_status = entry.content_type == ContentType::Status.as_str();
+                if is_status && entry.index.0 < snapshot.head.size.0 {
+                    words.push(self.public_statement(entry.index, snapshot).await?);
+                }
+                from = LeafIndex(entry.index.0 + 1);
+            }
+            if page.len() < CUSTODY_EVENTS_MAX as usize {
+                return Ok(words);
+            }
+        }
+    }
+
+    /// What a contractor said about a submission, with the payloads, one statement after the other, and the keys that
+    /// signed it. `with_checkpoint`, each needs no checkpoint beside it. Not for consumers.
+    pub(crate) async fn attestations(
+        &self,
+        submission: Uuid,
+        kinds: &[AttestationKind],
+        (snapshot, with_checkpoint): (&Snapshot, bool),
+    ) -> Result<(Vec<u8>, HashSet<Thumbprint>), ServiceError> {
+        let about = self.kernel.statements_about(submission).await?;
+        let positions = about.positions(kinds);
+        let indices: Vec<LeafIndex> = positions.iter().map(|(index, _)| *index).collect();
+        let payloads = self.kernel.payloads_of(submission, &indices).await?;
+        let mut sequence = Vec::new();
+        for (index, payload) in indices.iter().zip(payloads) {
+            if index.0 < snapshot.head.size.0 {
+                let payload = payload.map(|(bytes, _)| bytes);
+                let entry = self.kernel.entry(*index).await?;
+                sequence.extend(
+                    self.transparent_entry(&entry, snapshot, payload, with_checkpoint).await?,
+                );
+            }
+        }
+        Ok((sequence, positions.into_iter().map(|(_, issuer)| issuer).collect()))
+    }
+
+    /// How a key came into the log and left it, and the keys before it.
+    pub(crate) async fn key_evidence(
+        &self,
+        key: Thumbprint,
+        snapshot: &Snapshot,
+    ) -> Result<Vec<Proven>, ServiceError> {
+        let (mut due, mut done) = (BTreeSet::from([key]), BTreeSet::new());
+        let mut indices = BTreeSet::new();
+        while let Some(key) = due.pop_first() {
+            if !done.insert(key) {
+                continue;
+            }
+            let record = self.kernel.key(key).await?;
+            due.extend(record.replaces);
+            let subject = Subject::Key(key);
+            let about = self.kernel.ledger.entries_about(subject, LeafIndex(0), CUSTODY_EVENTS_MAX);
+            for entry in about.await? {
+                if entry.content_type != ContentType::Sealed.as_str() {
+                    indices.insert(entry.index);
+                }
+            }
+            indices.insert(record.enrolled);
+            let enrolment = self.kernel.entry(record.enrolled).await?;
+            // A key that came by rotation: the one before it is the subject.
+            if let Subject::Key(before) =
+                SignedStatement::parse_entry(&enrolment.entry)?.header().subject
+            {
+                due.insert(before);
+            }
+        }
+        let mut statements = Vec::with_capacity(indices.len());
+        for index in indices.into_iter().filter(|index| index.0 < snapshot.head.size.0) {
+            statements.push(self.public_statement(index, snapshot).await?);
+        }
+        Ok(statements)
+    }
+
+    pub(crate) async fn public_statement(
+        &self,
+        index: LeafIndex,
+        snapshot: &Snapshot,
+    ) -> Result<Proven, ServiceError> {
+        let entry = self.kernel.entry(index).await?;
+        let digest = SignedStatement::parse_entry(&entry.entry)?.payload_digest();
+        let payload = self.kernel.public_payload(digest).await?;
+        let kind = Payload::parse(&payload, false)?.kind();
+        let bytes = self.transparent_entry(&entry, snapshot, Some(payload), true).await?;
+        Ok(Proven { name: format!("{index:08}-{kind}.cose"), bytes })
+    }
+
+    /// A statement with receipt and key; with a proof that needs no other checkpoint if that is asked.
+    pub(crate) async fn transparent_entry(
+        &self,
+        entry: &EntryRecord,
+        snapshot: &Snapshot,
+        payload: Option<Vec<u8>>,
+        with_checkpoint: bool,
+    ) -> Result<Vec<u8>, ServiceError> {
+        let statement = SignedStatement::parse_entry(&entry.entry)?;
+        let path = self.kernel.log.inclusion(entry.index, snapshot.head.size).await?;
+        let (issuer, service) =
+            (statement.header().issuer, self.kernel.log.signers().service.public_key());
+        let issuer_key = match issuer == service.thumbprint() {
+            true => service,
+            false => self.kernel.key(issuer).await?.key,
+        };
+        let attachments = Attachments {
+            receipts: vec![snapshot.receipt(entry.index, &path)],
+            issuer_key: Some(issuer_key),
+            log_proof: with_checkpoint.then(|| snapshot.proof_file(entry.index, path)),
+            payload,
+        };
+        Ok(attachments.encode(&statement)?)
+    }
+
+    /// Members of a release after one, at most `limit`.
+    pub(super) async fn members_after(
+        &self,
+        release: Uuid,
+        after: Option<Uuid>,
+        limit: u32,
+    ) -> Result<Vec<MemberRecord>, ServiceError> {
+        Ok(self.kernel.ledger.releases().release_members(release, after, limit).await?)
+    }
+}

@@ -1,0 +1,171 @@
+//! Releases: cleared submissions that go to consumers together, under one signed commitment.
+
+pub mod agreements;
+mod create;
+mod evidence;
+mod facade;
+mod facts;
+mod links;
+mod narrowed;
+mod notify;
+mod select;
+mod stream;
+pub mod uses;
+pub mod withdrawals;
+
+use std::sync::Arc;
+
+use attestry_proof::{
+    payload::{Payload, release::Release},
+    release::Member,
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::{KeyRecord, StoredPayload},
+    releases::ReleaseRecord,
+};
+use uuid::Uuid;
+
+use super::ServiceError;
+use crate::{
+    clearance::ClearanceService,
+    identity::IdentityService,
+    intake::IntakeService,
+    kernel::{
+        Kernel,
+        authorize::{Action, Thing},
+    },
+    notifications::NotificationsService,
+    transparency::TransparencyService,
+};
+
+pub use self::create::NewRelease;
+pub use self::evidence::{Begun, Download};
+pub use self::links::{LINK_SECONDS, LINK_SECONDS_MAX, OpenedLink, ReleaseLink};
+pub use self::select::{Selection, SelectionError};
+
+/// Releases in one answer.
+pub const RELEASES_MAX: u32 = 200;
+/// Members read at once.
+pub const MEMBERS_PER_PAGE: u32 = 4096;
+
+/// Largest release whose files are counted when somebody looks at it; its data card counts them all.
+const COUNTED_MAX: u64 = 20_000;
+
+/// A release, and what its statement says.
+#[derive(Clone, Debug)]
+pub struct ReleaseTold {
+    /// Where it is.
+    pub record: ReleaseRecord,
+    /// What was said.
+    pub said: Release,
+}
+
+/// The releases domain: the domains that it depends on.
+pub(crate) struct ReleasesService {
+    kernel: Arc<Kernel>,
+    transparency: Arc<TransparencyService>,
+    identity: Arc<IdentityService>,
+    notifications: Arc<NotificationsService>,
+    intake: Arc<IntakeService>,
+    clearance: Arc<ClearanceService>,
+}
+
+impl ReleasesService {
+    pub(crate) fn new(
+        kernel: &Arc<Kernel>,
+        transparency: &Arc<TransparencyService>,
+        identity: &Arc<IdentityService>,
+        notifications: &Arc<NotificationsService>,
+        intake: &Arc<IntakeService>,
+        clearance: &Arc<ClearanceService>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            kernel: Arc::clone(kernel),
+            transparency: Arc::clone(transparency),
+            identity: Arc::clone(identity),
+            notifications: Arc::clone(notifications),
+            intake: Arc::clone(intake),
+            clearance: Arc::clone(clearance),
+        })
+    }
+}
+
+impl ReleasesService {
+    /// Releases of a program, newest first: a page of those before `before`.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`] or a failing store.
+    async fn releases(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        before: LeafIndex,
+    ) -> Result<Vec<ReleaseTold>, ServiceError> {
+        self.kernel.authorize(Some(caller), Action::ReadReleases, Thing::Program(program))?;
+        let records = self.kernel.ledger.releases().releases(program, before, RELEASES_MAX).await?;
+        let mut told = Vec::with_capacity(records.len());
+        for record in records {
+            told.push(self.tell_release(record).await?);
+        }
+        Ok(told)
+    }
+
+    /// One release.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
+    async fn release(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        version: &str,
+    ) -> Result<ReleaseTold, ServiceError> {
+        self.kernel.authorize(Some(caller), Action::ReadReleases, Thing::Program(program))?;
+        let record = self.kernel.ledger.releases().release(program, version).await?;
+        self.tell_release(record.ok_or_else(|| no_release(program, version))?).await
+    }
+
+    /// Members of a release that the caller was shown, in ascending order, a page after `after`.
+    ///
+    /// # Errors
+    /// A failing store.
+    async fn members_of_release(
+        &self,
+        release: &ReleaseTold,
+        after: Option<Uuid>,
+    ) -> Result<Vec<Member>, ServiceError> {
+        let id = release.record.id;
+        let members =
+            self.kernel.ledger.releases().release_members(id, after, MEMBERS_PER_PAGE).await?;
+        Ok(members.into_iter().map(|record| record.member).collect())
+    }
+
+    /// Files of a release that the caller was shown, and their bytes; `None` where counting takes too long.
+    ///
+    /// # Errors
+    /// A failing store.
+    async fn size_of_release(
+        &self,
+        release: &ReleaseTold,
+    ) -> Result<Option<(u64, u64)>, ServiceError> {
+        if release.said.count > COUNTED_MAX {
+            return Ok(None);
+        }
+        Ok(Some(self.kernel.ledger.releases().release_size(release.record.id).await?))
+    }
+
+    async fn tell_release(&self, record: ReleaseRecord) -> Result<ReleaseTold, ServiceError> {
+        let unreadable = || no_release(&record.program, &record.version);
+        let stored = self.kernel.ledger.payload(record.index).await?;
+        let Some((_, StoredPayload::Public(bytes))) = stored else { return Err(unreadable()) };
+        match Payload::parse(&bytes, false)? {
+            Payload::Release(said) => Ok(ReleaseTold { said: said.body().clone(), record }),
+            _ => Err(unreadable()),
+        }
+    }
+}
+
+pub(super) fn no_release(program: &str, version: &str) -> ServiceError {
+    ServiceError::NotFound { what: "release", id: format!("{version} of the program {program}") }
+}

@@ -1,0 +1,48 @@
+//! Consent that is withdrawn for single purposes. No case follows, since the work stays for the others; whoever took it
+//! along for such a purpose is told, in the transaction of the withdrawal.
+
+use attestry_policy::letters::Occasion;
+use attestry_proof::payload::withdrawal::Purpose;
+use attestry_store::{ledger::Effect, notifications::outbox::OutboxChange};
+use uuid::Uuid;
+
+use super::ReleasesService;
+use crate::ServiceError;
+
+/// Most pairs of a release and a recipient that are written to; the feed and the log tell everybody.
+pub(super) const COPIES_MAX: u32 = 10_000;
+
+impl ReleasesService {
+    /// The notices that go with such a withdrawal. One that cannot be written keeps nobody from withdrawing.
+    pub(crate) async fn notices_of_narrowing(
+        &self,
+        submission: Uuid,
+        purposes: &[Purpose],
+    ) -> Result<Vec<Effect>, ServiceError> {
+        let mut copies =
+            self.kernel.ledger.recipients().with_copies(submission, COPIES_MAX).await?;
+        copies.retain(|(release, _)| purposes.contains(&release.purpose));
+        if !copies.is_empty() {
+            // A hold defers the recall, and with it the notice.
+            if self.kernel.ledger.legal().matters_on(submission).await?.holds > 0 {
+                return Ok(Vec::new());
+            }
+            // Saying it again writes to nobody again.
+            let about = self.kernel.statements_about(submission).await?;
+            copies
+                .retain(|(release, _)| !about.is_taken_back_since(release.purpose, release.index));
+        }
+        let mut messages = Vec::new();
+        for (release, recipient) in copies {
+            let about = (release.id, Occasion::ConsentNarrowed);
+            match self.notifications.notices(about, recipient, &[(&release, &[submission])]).await {
+                Ok(notices) => messages.extend(notices),
+                Err(error) => {
+                    tracing::error!(%submission, %recipient, %error, "a recipient could not be notified")
+                }
+            }
+        }
+        let queued = |message| Effect::Outbox(OutboxChange::Queue(Box::new(message)));
+        Ok(messages.into_iter().map(queued).collect())
+    }
+}

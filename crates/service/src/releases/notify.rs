@@ -1,0 +1,155 @@
+//! Tells consumers, by e-mail and webhook, when members of a release that they downloaded are suspended, recalled or
+//! cleared again. No notice gives a reason.
+//!
+//! Notices follow the published `status` statements, many at a time, so that a hold on a whole program is one e-mail.
+//! Recalls that a case or a withdrawal announces by itself are not announced again.
+
+use std::collections::BTreeMap;
+
+use attestry_proof::{key::Thumbprint, payload::recall::Disposition, size::LeafIndex};
+use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
+use uuid::Uuid;
+
+use super::{ReleasesService, narrowed::COPIES_MAX};
+use crate::{
+    ServiceError,
+    clearance::recall::disposition_in,
+    notifications::{notices::named, outbox::Addressee},
+};
+
+/// Most `status` statements that one round of notices covers.
+const STATUSES_MAX: u32 = 10_000;
+
+/// What became of members; `None` if they are cleared again.
+type Change = Option<Disposition>;
+/// The members of each notice, by release, recipient and change.
+type Notices = BTreeMap<(Uuid, Thumbprint, Change), (ReleaseRecord, Vec<Uuid>)>;
+
+/// Occasion, subject and instructions.
+const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
+    match change {
+        Some(Disposition::Suspended) => (
+            "release-suspended",
+            "Suspended: stop using these submissions and preserve your copies",
+            "They are suspended. Stop using them now, and keep every copy: do not delete or change them. You will be\n\
+             told if they are cleared again or recalled. `attestry sync` reads the full list from the log.",
+        ),
+        Some(Disposition::Recalled) => (
+            "release-recalled",
+            "Recalled: delete your copies of these submissions",
+            "They are recalled. Delete every copy that you have or shared. `attestry purge DIR` removes them from a\n\
+             downloaded release and leaves suspended submissions in place.",
+        ),
+        None => (
+            "release-reinstated",
+            "Suspension lifted: these submissions are cleared again",
+            "They are cleared again, possibly with amended files. Run `attestry release export` into the same\n\
+             directory before you use them: it reports whether your files are the cleared ones.",
+        ),
+    }
+}
+
+impl ReleasesService {
+    /// Queues the notices for what was published since the last ones.
+    pub(crate) async fn notify_consumers(&self) -> Result<(), ServiceError> {
+        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(()) };
+        let Some((range, submissions)) = store.unnotified(STATUSES_MAX).await? else {
+            return Ok(());
+        };
+        let mut notices = Notices::new();
+        for submission in submissions {
+            self.add_notices(submission, range, &mut notices).await?;
+        }
+        let mut messages = Vec::new();
+        for ((_, recipient, change), (release, submissions)) in &notices {
+            match self.consumer_notices(*change, *recipient, (release, submissions)).await {
+                Ok(written) => messages.extend(written),
+                Err(error) => {
+                    tracing::error!(%recipient, %error, "a consumer could not be notified")
+                }
+            }
+        }
+        Ok(store.note_notified(range, &messages).await?)
+    }
+
+    async fn add_notices(
+        &self,
+        submission: Uuid,
+        (from, until): (LeafIndex, LeafIndex),
+        notices: &mut Notices,
+    ) -> Result<(), ServiceError> {
+        let copies = self.kernel.ledger.recipients().with_copies(submission, COPIES_MAX).await?;
+        if copies.is_empty() {
+            return Ok(());
+        }
+        let Some(now) = self.clearance.status_before(submission, until).await? else {
+            return Ok(());
+        };
+        let before = self.clearance.status_before(submission, from).await?;
+        for (release, recipient) in copies {
+            // It was cleared when the release was made.
+            let before = before.as_ref().filter(|_| release.index < from);
+            let was = before.and_then(|said| disposition_in(said, &release));
+            let change = disposition_in(&now, &release).filter(|_| release.index < until);
+            let is_recall = change == Some(Disposition::Recalled);
+            if change == was || (is_recall && self.is_announced(submission, &release, was).await?) {
+                continue;
+            }
+            let notice = notices.entry((release.id, recipient, change));
+            notice.or_insert_with(|| (release, Vec::new())).1.push(submission);
+        }
+        Ok(())
+    }
+
+    /// Whether a case or the withdrawal of a purpose tells recipients of this recall.
+    async fn is_announced(
+        &self,
+        submission: Uuid,
+        release: &ReleaseRecord,
+        was: Change,
+    ) -> Result<bool, ServiceError> {
+        let Some(record) = self.kernel.ledger.submission(submission).await? else {
+            return Ok(true);
+        };
+        let has_case = self.kernel.ledger.legal().matters_on(submission).await?.open_cases > 0;
+        if record.withdrawn || record.ordered || has_case {
+            return Ok(true);
+        }
+        Ok(was.is_none()
+            && self
+                .kernel
+                .statements_about(submission)
+                .await?
+                .is_taken_back_since(release.purpose, release.index))
+    }
+
+    async fn consumer_notices(
+        &self,
+        change: Change,
+        recipient: Thumbprint,
+        (release, submissions): (&ReleaseRecord, &[Uuid]),
+    ) -> Result<Vec<NewMessage>, ServiceError> {
+        let ((occasion, subject, instructions), copies) =
+            (wording(change), [(release, submissions)]);
+        let call =
+            self.notifications.call_about((release.id, occasion), recipient, &copies).await?;
+        let mut messages = Vec::from_iter(call);
+        if let Some(person) = self.kernel.key(recipient).await?.person
+            && let Some(profile) = self.identity.profile(person).await?
+        {
+            let body = format!(
+                "This is about submissions in a release that you downloaded from {}:\n\n{}\n\n{instructions}\n\n\
+                 This e-mail was sent automatically to everyone who downloaded the release.\n",
+                self.kernel.log.origin(),
+                named(&copies)
+            );
+            let to = Addressee { address: profile.email, name: Some(profile.name) };
+            messages.push(
+                self.notifications
+                    .message_of(release.id, occasion, to, (subject.to_owned(), body))
+                    .await?,
+            );
+        }
+        Ok(messages)
+    }
+}

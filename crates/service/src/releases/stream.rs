@@ -1,0 +1,306 @@
+//! A release on its way to a consumer: a tar archive, written while it is sent.
+//!
+//! First `statements/` and `checkpoint`, for plain tools with `members.jsonl` before them; then for each
+//! member in ascending order `openings/<id>` (a line of `openings.jsonl`), `attestations/<id>` (signed
+//! envelopes with their facts, one after the other) and its files.
+//! Members that may not be handed over any more have the published words about them instead.
+
+use std::{
+    collections::HashSet,
+    io::{self, Read, Write},
+    sync::Arc,
+};
+
+use attestry_proof::{
+    hash::Hash,
+    key::Thumbprint,
+    manifest::{Manifest, Role},
+    release::{LINE_BYTES, Member, MemberOpenings},
+};
+use attestry_vault::ObjectError;
+use bytes::{Buf as _, Bytes};
+use futures_util::{Stream, StreamExt as _, stream::BoxStream};
+use tar::{Builder, Header};
+use tokio::runtime::Handle;
+use uuid::Uuid;
+
+use super::{
+    MEMBERS_PER_PAGE, ReleasesService,
+    evidence::{Download, Proven},
+};
+use crate::{
+    ServiceError,
+    intake::manifests::ListsTurn,
+    kernel::{
+        authorize::{Action, Thing},
+        pieces,
+    },
+};
+
+/// The list of all members.
+const MEMBERS: &str = "members.jsonl";
+
+impl ReleasesService {
+    /// Writes what belongs to a release into a stream.
+    pub(super) fn send_release(
+        self: Arc<Self>,
+        download: Download,
+    ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
+        let runtime = Handle::current();
+        let turns =
+            if download.is_by_link { &self.kernel.link_streams } else { &self.kernel.streams };
+        pieces::send(turns.clone(), move |sink| {
+            let mut archive = Archive { builder: Builder::new(sink), runtime };
+            self.write_release(&download, &mut archive)?;
+            archive.builder.into_inner()?.flush()
+        })
+    }
+
+    fn write_release(
+        &self,
+        download: &Download,
+        archive: &mut Archive<impl Write>,
+    ) -> io::Result<()> {
+        if download.is_for_plain_tools {
+            self.write_for_plain_tools(download, archive)?;
+        }
+        archive.add_statements(archive.wait(self.release_evidence(download))?)?;
+        self.write_words(download, archive)?;
+        // After the words: whoever has this checkpoint knows that all other members are still as released.
+        archive.add("checkpoint", &download.snapshot.note)?;
+        let mut known = HashSet::new();
+        let (release, mut after) = (download.release.record.id, download.after);
+        loop {
+            // One at a time: who is not to be handed over may change while others are sent.
+            let next = archive.wait(self.members_after(release, after, 1))?;
+            let Some(record) = next.first() else { return Ok(()) };
+            archive.wait(self.require_entitled(download))?;
+            if record.current {
+                self.write_member((&record.member, after), download, &mut known, archive)?;
+            } else {
+                let words = self.words_since(download, record.member.submission);
+                archive.add_statements(archive.wait(words)?)?;
+            }
+            after = Some(record.member.submission);
+        }
+    }
+
+    /// The list of members, unless it is there already; and the checkpoint under a name of its own, since
+    /// whoever goes on writes over the first one, which proves what came with it.
+    fn write_for_plain_tools(
+        &self,
+        download: &Download,
+        archive: &mut Archive<impl Write>,
+    ) -> io::Result<()> {
+        if download.after.is_none() {
+            let (after, page, runtime) = (None, Bytes::new(), archive.runtime.clone());
+            let lines = Lines { service: self, download, after, page, runtime };
+            archive.add_list(download.release.said.count, lines)?;
+        }
+        let note = &download.snapshot.note;
+        archive.add(&format!("statements/{}.checkpoint", Hash::of(note)), note)
+    }
+
+    /// Whoever takes the release may do so still: a key can end and rules can change while it is sent.
+    async fn require_entitled(&self, download: &Download) -> Result<(), ServiceError> {
+        let key = self.kernel.valid_key(download.by).await?;
+        let program = &download.release.record.program;
+        self.kernel.authorize(Some(&key), Action::DownloadRelease, Thing::Program(program))
+    }
+
+    /// The member that comes after this one is to be handed over still.
+    async fn require_current(
+        &self,
+        download: &Download,
+        (member, before): (&Member, Option<Uuid>),
+    ) -> Result<(), ServiceError> {
+        let next = self.members_after(download.release.record.id, before, 1).await?;
+        match next.first() {
+            Some(record) if record.current && record.member == *member => Ok(()),
+            _ => Err(ServiceError::NotFound {
+                what: "member of the release",
+                id: member.submission.to_string(),
+            }),
+        }
+    }
+
+    /// The published words about members that are not handed over, wherever the download begins.
+    fn write_words(
+        &self,
+        download: &Download,
+        archive: &mut Archive<impl Write>,
+    ) -> io::Result<()> {
+        let (release, mut after) = (download.release.record.id, None);
+        loop {
+            let page = archive.wait(self.members_after(release, after, MEMBERS_PER_PAGE))?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = Some(last.member.submission);
+            for record in page.iter().filter(|record| !record.current) {
+                let words = self.words_since(download, record.member.submission);
+                archive.add_statements(archive.wait(words)?)?;
+            }
+        }
+    }
+
+    fn write_member(
+        &self,
+        (member, before): (&Member, Option<Uuid>),
+        download: &Download,
+        known: &mut HashSet<Thumbprint>,
+        archive: &mut Archive<impl Write>,
+    ) -> io::Result<()> {
+        let id = member.submission;
+        let (openings, _turn) = archive.wait(self.openings_of(member, download.is_by_link))?;
+        let (attestations, keys) =
+            archive.wait(self.released_attestations(id, &download.snapshot))?;
+        for key in keys {
+            if known.insert(key) {
+                let statements = self.key_evidence(key, &download.snapshot);
+                archive.add_statements(archive.wait(statements)?)?;
+            }
+        }
+        archive.add(&format!("attestations/{id}"), &attestations)?;
+        archive.add(&format!("openings/{id}"), &openings.to_line())?;
+        let begun = download.begun.filter(|begun| begun.submission == id);
+        let (whole, bytes) = begun.map_or((0, 0), |begun| (begun.files, begun.bytes));
+        let sides = [&openings.request, &openings.deliverable].into_iter();
+        let files = sides.flat_map(|side| side.files().iter().map(move |file| (side.role(), file)));
+        for (number, (role, file)) in files.enumerate().skip(whole) {
+            let path = format!("submissions/{id}/{}/{}", role.as_str(), file.path);
+            let from = if number == whole { bytes.min(file.size) } else { 0 };
+            archive.wait(self.require_current(download, (member, before)))?;
+            let rest = Some(from..file.size);
+            let opened = archive
+                .wait(async { Ok(self.kernel.vault.open_file(id, file.sha256, rest).await?) })?;
+            archive.add_file(&path, file.size - from, opened.into_stream())?;
+        }
+        Ok(())
+    }
+
+    /// The file lists that the release commits to.
+    async fn openings_of(
+        &self,
+        member: &Member,
+        by_link: bool,
+    ) -> Result<(MemberOpenings, ListsTurn), ServiceError> {
+        let lists = [member.request, member.deliverable];
+        let turn = self
+            .intake
+            .lists
+            .to_send(self.intake.bytes_of_lists(member.submission, &lists).await?, by_link)
+            .await?;
+        let request = self.openings(member.submission, Role::Request, member.request).await?;
+        let deliverable =
+            self.openings(member.submission, Role::Deliverable, member.deliverable).await?;
+        Ok((MemberOpenings { submission: member.submission, request, deliverable }, turn))
+    }
+
+    pub(super) async fn openings(
+        &self,
+        submission: Uuid,
+        role: Role,
+        commitment: Hash,
+    ) -> Result<Manifest, ServiceError> {
+        let record = self.kernel.ledger.manifest(submission, commitment).await?;
+        let record = record.filter(|record| record.role == role);
+        let record = record.ok_or(ServiceError::ManifestNotStored { submission, commitment })?;
+        self.intake.stored_manifest(submission, record.openings).await
+    }
+}
+
+/// The archive, and what waits for the stores.
+struct Archive<W: Write> {
+    builder: Builder<W>,
+    runtime: Handle,
+}
+
+impl<W: Write> Archive<W> {
+    fn wait<T>(&self, answer: impl Future<Output = Result<T, ServiceError>>) -> io::Result<T> {
+        self.runtime.block_on(answer).map_err(io::Error::other)
+    }
+
+    fn add(&mut self, path: &str, bytes: &[u8]) -> io::Result<()> {
+        self.builder.append_data(&mut header(bytes.len() as u64), path, bytes)
+    }
+
+    fn add_list(&mut self, count: u64, lines: Lines<'_>) -> io::Result<()> {
+        let size = count * LINE_BYTES as u64;
+        let mut lines = lines.take(size);
+        self.builder.append_data(&mut header(size), MEMBERS, &mut lines)?;
+        match lines.limit() {
+            0 => Ok(()),
+            missing => Err(io::Error::other(format!("{MEMBERS} ends {missing} bytes early"))),
+        }
+    }
+
+    fn add_statements(&mut self, statements: Vec<Proven>) -> io::Result<()> {
+        statements.iter().try_for_each(|it| self.add(&format!("statements/{}", it.name), &it.bytes))
+    }
+
+    fn add_file(
+        &mut self,
+        path: &str,
+        size: u64,
+        pieces: BoxStream<'static, Result<Bytes, ObjectError>>,
+    ) -> io::Result<()> {
+        let content = Content { pieces, piece: Bytes::new(), runtime: &self.runtime };
+        let mut content = content.take(size);
+        self.builder.append_data(&mut header(size), path, &mut content)?;
+        match content.limit() {
+            0 => Ok(()),
+            missing => Err(io::Error::other(format!("{path} ends {missing} bytes early"))),
+        }
+    }
+}
+
+fn header(size: u64) -> Header {
+    let mut header = Header::new_gnu();
+    header.set_size(size);
+    header.set_mode(0o644);
+    header
+}
+
+/// The list of members as it is read.
+struct Lines<'a> {
+    service: &'a ReleasesService,
+    download: &'a Download,
+    after: Option<Uuid>,
+    page: Bytes,
+    runtime: Handle,
+}
+
+impl Read for Lines<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.page.is_empty() {
+            let page = self.service.members_of_release(&self.download.release, self.after);
+            let page = self.runtime.block_on(page).map_err(io::Error::other)?;
+            let Some(last) = page.last() else { return Ok(0) };
+            self.after = Some(last.submission);
+            self.page = page.iter().map(Member::to_line).collect::<String>().into();
+        }
+        let length = self.page.len().min(buffer.len());
+        self.page.copy_to_slice(&mut buffer[..length]);
+        Ok(length)
+    }
+}
+
+/// A stored file as it is read.
+struct Content<'a> {
+    pieces: BoxStream<'static, Result<Bytes, ObjectError>>,
+    piece: Bytes,
+    runtime: &'a Handle,
+}
+
+impl Read for Content<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        while self.piece.is_empty() {
+            match self.runtime.block_on(self.pieces.next()) {
+                None => return Ok(0),
+                Some(piece) => self.piece = piece.map_err(io::Error::other)?,
+            }
+        }
+        let length = self.piece.len().min(buffer.len());
+        self.piece.copy_to_slice(&mut buffer[..length]);
+        Ok(length)
+    }
+}

@@ -1,0 +1,369 @@
+//! What consumers say about releases that they have, and where a piece of work went: from a submission
+//! to releases to runs, and back.
+
+use attestry_platform::limits::USES_MAX;
+use attestry_proof::{
+    hash::Hash,
+    key::Thumbprint,
+    payload::{
+        Payload,
+        consumer::{MAX_NAMED, PurgeConfirmed, ReleaseReceived, Removed, Use, UsedMembers},
+        fields::{Digest, SubmissionId},
+        text::ValueError,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::{Effect, KeyRecord, Precondition},
+    releases::{
+        ReleaseRecord,
+        uses::{ConsumerChange, ConsumerRecord, RunMark, UsesOf},
+    },
+};
+use attestry_vault::SubmissionKey;
+use uuid::Uuid;
+
+use super::{RELEASES_MAX, ReleaseTold, ReleasesService};
+use crate::{
+    ServiceError,
+    kernel::{
+        authorize::{Action, Thing},
+        judgement::Judgement,
+        own_ids::own_id,
+        read::no_submission,
+    },
+};
+
+/// Whose key runs are found by: that of an id nobody has.
+pub(crate) const RUNS: Uuid = own_id(*b"attestry-run-ids");
+
+/// A use of a release.
+#[derive(Clone, Debug)]
+pub struct UseTold {
+    /// Position of the statement.
+    pub index: LeafIndex,
+    /// The consumer's key now.
+    pub by: Thumbprint,
+    /// Which release.
+    pub release: ReleaseRecord,
+    /// What was said.
+    pub said: Use,
+}
+
+/// Why a text names nothing that a run can have used.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NamedError {
+    /// A line is no id.
+    #[error("line {line}: {reason}")]
+    Line {
+        /// Counted from 1.
+        line: usize,
+        /// What is wrong with it.
+        reason: ValueError,
+    },
+    /// There is no id.
+    #[error("it lists no submissions")]
+    Nothing,
+    /// More than fit into a statement.
+    #[error(
+        "it lists {found} submissions, but the limit is {MAX_NAMED}; omit the list to record \
+         that the run used the whole release"
+    )]
+    TooMany {
+        /// How many.
+        found: usize,
+    },
+}
+
+/// Reads which submissions a run used: ids, a line each.
+///
+/// # Errors
+/// [`NamedError`].
+pub fn named_members(text: &str) -> Result<UsedMembers, NamedError> {
+    let mut named: Vec<SubmissionId> = Vec::new();
+    for (at, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
+        let id = line.trim().parse();
+        named.push(id.map_err(|reason| NamedError::Line { line: at + 1, reason })?);
+    }
+    named.sort_unstable_by_key(|id| id.0);
+    named.dedup();
+    match named.len() {
+        0 => Err(NamedError::Nothing),
+        found if found > MAX_NAMED => Err(NamedError::TooMany { found }),
+        _ => Ok(UsedMembers::Only(named)),
+    }
+}
+
+/// A release that lists a submission, and where it arrived.
+#[derive(Clone, Debug)]
+pub struct ReleaseOf {
+    /// Which release.
+    pub release: ReleaseRecord,
+    /// Consumers who say to have verified it.
+    pub arrivals: Vec<ConsumerRecord>,
+}
+
+/// Where a submission went.
+#[derive(Clone, Debug)]
+pub struct Lineage {
+    /// Releases that list it, newest first.
+    pub releases: Vec<ReleaseOf>,
+    /// Runs that used it, newest first.
+    pub uses: Vec<UseTold>,
+}
+
+impl ReleasesService {
+    /// A consumer about a release of their program, or about its agreement.
+    pub(crate) async fn judge_consumer(
+        &self,
+        key: &KeyRecord,
+        release: Uuid,
+        payload: &Payload,
+    ) -> Result<Judgement, ServiceError> {
+        match payload {
+            Payload::ReleaseReceived(said) => self.judge_received(key, said.body()).await,
+            Payload::PurgeConfirmed(said) => self.judge_purged(key, said.body()).await,
+            Payload::Use(said) => self.judge_use(key, said.body()).await,
+            Payload::AgreementAccepted(said) => self.judge_acceptance(key, said).await,
+            _ => Err(no_release(release)),
+        }
+    }
+
+    async fn judge_received(
+        &self,
+        key: &KeyRecord,
+        said: &ReleaseReceived,
+    ) -> Result<Judgement, ServiceError> {
+        let act = Action::StateUse;
+        let release = self.release_spoken_of(key, act, (said.release, said.stated)).await?;
+        if said.members > release.said.count {
+            let reason = format!("the release has {}", release.said.count);
+            return Err(ServiceError::Malformed { what: "number of members", reason });
+        }
+        let size = self.kernel.log.head().size;
+        if said.as_of > size.0 {
+            return Err(ServiceError::Beyond { index: LeafIndex(said.as_of), size });
+        }
+        let (release, holder) = (said.release.0, key.key.thumbprint());
+        let change = ConsumerChange::Arrived { release, holder };
+        Ok((Vec::new(), vec![Effect::Consumer(change)]))
+    }
+
+    async fn judge_purged(
+        &self,
+        key: &KeyRecord,
+        said: &PurgeConfirmed,
+    ) -> Result<Judgement, ServiceError> {
+        // Whoever may take a copy has to be able to say that it is gone.
+        let act = Action::DownloadRelease;
+        let release = self.release_spoken_of(key, act, (said.release, said.stated)).await?;
+        let Removed::Submissions(named) = &said.removed else {
+            let reason = format!(
+                "an external list cannot confirm deletion; list up to {MAX_NAMED} submissions in \
+                 each statement"
+            );
+            return Err(ServiceError::Malformed { what: "list of submissions", reason });
+        };
+        self.require_listed(&release, named).await?;
+        if let Some(case) = said.case
+            && self.kernel.ledger.legal().case(case.0).await?.is_none()
+        {
+            return Err(ServiceError::NotFound { what: "case", id: case.to_string() });
+        }
+        let change = ConsumerChange::Purged {
+            release: said.release.0,
+            holder: key.key.thumbprint(),
+            submissions: named.iter().map(|id| id.0).collect(),
+            is_all: said.remaining().next().is_none(),
+            at: self.kernel.now(),
+        };
+        Ok((Vec::new(), vec![Effect::Consumer(change)]))
+    }
+
+    async fn judge_use(&self, key: &KeyRecord, said: &Use) -> Result<Judgement, ServiceError> {
+        let act = Action::StateUse;
+        let release = self.release_spoken_of(key, act, (said.release, said.stated)).await?;
+        self.require_listed(&release, said.members.named()).await?;
+        let runs = self.kernel.vault.submission_key(RUNS).await?;
+        let program = release.record.program;
+        let run = RunMark {
+            run: run_fingerprint(&runs, &program, said.run.as_str()),
+            terms: terms_fingerprint(&runs, said),
+            program,
+            holder: key.key.thumbprint(),
+            release: said.release.0,
+        };
+        if let Some(at) = self.kernel.ledger.uses().contradicted(&run).await? {
+            return Err(ServiceError::RunStated { at });
+        }
+        let only = match &said.members {
+            UsedMembers::All => None,
+            UsedMembers::Only(named) => Some(named.iter().map(|id| id.0).collect()),
+        };
+        let change = ConsumerChange::Used { run: run.clone(), only };
+        Ok((vec![Precondition::RunFits(Box::new(run))], vec![Effect::Consumer(change)]))
+    }
+
+    /// The release that a consumer speaks about, which is one of their program.
+    async fn release_spoken_of(
+        &self,
+        key: &KeyRecord,
+        act: Action,
+        (id, stated): (SubmissionId, Digest),
+    ) -> Result<ReleaseTold, ServiceError> {
+        let record = self.kernel.ledger.uses().release_with(id.0).await?;
+        let record = record.ok_or_else(|| no_release(id.0))?;
+        self.kernel.authorize(Some(key), act, Thing::Program(&record.program))?;
+        if record.leaf != stated.0 {
+            let reason = format!("it was created by the statement {}", record.leaf);
+            return Err(ServiceError::Malformed { what: "release", reason });
+        }
+        self.tell_release(record).await
+    }
+
+    async fn require_listed(
+        &self,
+        release: &ReleaseTold,
+        named: &[SubmissionId],
+    ) -> Result<(), ServiceError> {
+        let named: Vec<Uuid> = named.iter().map(|id| id.0).collect();
+        if self.kernel.ledger.uses().lists(release.record.id, &named).await? {
+            return Ok(());
+        }
+        let reason = "the release does not have all of them".into();
+        Err(ServiceError::Malformed { what: "list of submissions", reason })
+    }
+
+    /// Runs that used releases of the caller's program, newest first: a page of those stated before
+    /// `before`, of one run or of all. Consumers see their own.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], or a failing store or vault.
+    pub(super) async fn uses(
+        &self,
+        caller: &KeyRecord,
+        run: Option<&str>,
+        before: LeafIndex,
+    ) -> Result<Vec<UseTold>, ServiceError> {
+        let program = caller.program.as_str();
+        let holder = self.whose_uses(caller, program)?;
+        let of = match run {
+            None => UsesOf::Program(program),
+            Some(run) => {
+                let runs = self.kernel.vault.submission_key(RUNS).await?;
+                UsesOf::Run(program, run_fingerprint(&runs, program, run))
+            }
+        };
+        self.tell_uses(self.kernel.ledger.uses().uses(of, holder, before, USES_MAX).await?).await
+    }
+
+    /// The newest runs that used one release. Consumers see their own.
+    ///
+    /// # Errors
+    /// As [`Service::uses`].
+    pub(super) async fn uses_of_release(
+        &self,
+        caller: &KeyRecord,
+        release: &ReleaseRecord,
+    ) -> Result<Vec<UseTold>, ServiceError> {
+        let holder = self.whose_uses(caller, &release.program)?;
+        let (of, all) = (UsesOf::Release(release.id), LeafIndex(u64::MAX));
+        self.tell_uses(self.kernel.ledger.uses().uses(of, holder, all, USES_MAX).await?).await
+    }
+
+    /// Where a submission went, with a page of the runs stated before `before`. Consumers see the releases of their
+    /// program, and their own part of it.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`] also where it is not for the caller, or a failing store or vault.
+    pub(super) async fn lineage(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        before: LeafIndex,
+    ) -> Result<Lineage, ServiceError> {
+        let not_found = || no_submission(submission);
+        let record = self.kernel.ledger.submission(submission).await?.ok_or_else(not_found)?;
+        let holder = self.whose_uses(caller, &record.program).map_err(|_| not_found())?;
+        let uses = self.kernel.ledger.uses();
+        let mut releases = Vec::new();
+        for release in uses.releases_with(submission, RELEASES_MAX).await? {
+            let arrivals = uses.arrivals(release.id, holder, USES_MAX).await?;
+            releases.push(ReleaseOf { release, arrivals });
+        }
+        // What was not released is nothing that consumers know of.
+        if releases.is_empty() && holder.is_some() {
+            return Err(not_found());
+        }
+        let of = UsesOf::Submission(submission);
+        let found = uses.uses(of, holder, before, USES_MAX).await?;
+        Ok(Lineage { releases, uses: self.tell_uses(found).await? })
+    }
+
+    /// Whose uses the caller may see: of one key, or of all.
+    fn whose_uses(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+    ) -> Result<Option<Thumbprint>, ServiceError> {
+        let program = Thing::Program(program);
+        if self.kernel.authorize(Some(caller), Action::ReadUses, program).is_ok() {
+            return Ok(None);
+        }
+        self.kernel.authorize(Some(caller), Action::ListOwnUses, program)?;
+        Ok(Some(caller.key.thumbprint()))
+    }
+
+    pub(crate) async fn tell_uses(
+        &self,
+        found: Vec<ConsumerRecord>,
+    ) -> Result<Vec<UseTold>, ServiceError> {
+        let mut told = Vec::with_capacity(found.len());
+        for ConsumerRecord { index, release, holder } in found {
+            let record = self.kernel.ledger.uses().release_with(release).await?;
+            let record = record.ok_or_else(|| no_release(release))?;
+            // Nothing erases what is said about releases; a payload that is gone is for fsck.
+            let Some((bytes, sealed)) = self.kernel.payload_of(release, index).await? else {
+                continue;
+            };
+            if let Payload::Use(said) = Payload::parse(&bytes, sealed)? {
+                let said = said.body().clone();
+                told.push(UseTold { index, by: holder, release: record, said });
+            }
+        }
+        Ok(told)
+    }
+}
+
+fn no_release(id: Uuid) -> ServiceError {
+    ServiceError::NotFound { what: "release", id: id.to_string() }
+}
+
+/// What a run is found by.
+pub(crate) fn run_fingerprint(runs: &SubmissionKey, program: &str, run: &str) -> Hash {
+    runs.fingerprint("attestry/run/v1", &format!("{program}\n{run}"))
+}
+
+/// What is the same wherever a run is named.
+pub(crate) fn terms_fingerprint(runs: &SubmissionKey, said: &Use) -> Hash {
+    let results = said.results.map(|digest| digest.to_string()).unwrap_or_default();
+    runs.fingerprint("attestry/run-terms/v1", &format!("{}\n{}\n{results}", said.kind, said.model))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn submissions_are_named_in_order_and_once() {
+        let (one, two) = (Uuid::from_u128(1), Uuid::from_u128(2));
+        let named = named_members(&format!("{two}\n\n {one}\n{two}\n"));
+        assert_eq!(named, Ok(UsedMembers::Only(vec![SubmissionId(one), SubmissionId(two)])));
+        assert_eq!(named_members(" \n"), Err(NamedError::Nothing));
+        let wrong = named_members(&format!("{one}\n<b>"));
+        assert!(matches!(wrong, Err(NamedError::Line { line: 2, .. })), "{wrong:?}");
+        let many = (0..=MAX_NAMED as u128).map(|it| format!("{}\n", Uuid::from_u128(it)));
+        let many = named_members(&many.collect::<String>());
+        assert_eq!(many, Err(NamedError::TooMany { found: MAX_NAMED + 1 }));
+    }
+}

@@ -1,0 +1,30 @@
+//! Checkpoints and their outside evidence: witness cosignatures and timestamps.
+
+mod facade;
+pub mod timestamps;
+pub mod witnesses;
+
+use std::sync::{Arc, OnceLock};
+
+use attestry_connectors::witness::Witness;
+
+use crate::kernel::Kernel;
+
+/// The transparency domain: the domains that it depends on, then its own state.
+pub(crate) struct TransparencyService {
+    kernel: Arc<Kernel>,
+    /// Witnesses that are asked to cosign checkpoints.
+    witnesses: OnceLock<Vec<Arc<Witness>>>,
+    /// The checkpoint that they are all shown.
+    witness_round: witnesses::Round,
+}
+
+impl TransparencyService {
+    pub(crate) fn new(kernel: &Arc<Kernel>) -> Arc<Self> {
+        Arc::new(Self {
+            kernel: Arc::clone(kernel),
+            witnesses: OnceLock::new(),
+            witness_round: witnesses::Round::default(),
+        })
+    }
+}

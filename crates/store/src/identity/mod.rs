@@ -1,0 +1,4 @@
+//! People, keys, programs and sessions.
+
+pub mod people;
+pub mod sessions;

@@ -1,0 +1,26 @@
+//! Rows about time stamps.
+
+use futures_util::FutureExt as _;
+use sqlx::{FromRow, Row as _, sqlite::SqliteRow};
+
+use super::SqliteLedgerAudit;
+use crate::audit::{RawTimestamp, Rows, TimestampsAudit};
+
+impl FromRow<'_, SqliteRow> for RawTimestamp {
+    fn from_row(row: &SqliteRow) -> Result<Self, sqlx::Error> {
+        Ok(Self {
+            size: row.try_get("size")?,
+            checkpoint: row.try_get("checkpoint")?,
+            token: row.try_get("token")?,
+            existed_by: row.try_get("existed_by")?,
+            authority: row.try_get("authority")?,
+        })
+    }
+}
+
+impl TimestampsAudit for SqliteLedgerAudit {
+    fn timestamps(&self, size: i64, limit: u32) -> Rows<'_, RawTimestamp> {
+        const SQL: &str = "SELECT * FROM timestamps WHERE size > ? ORDER BY size LIMIT ?";
+        self.all(SQL, [size, limit.into()]).boxed()
+    }
+}

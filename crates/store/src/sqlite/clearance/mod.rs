@@ -1,0 +1,3 @@
+//! Reviews, clearance decisions and published statuses.
+
+pub(super) mod standing;

@@ -1,0 +1,3 @@
+//! Uploads, file lists and scans.
+
+pub(super) mod drafts;

@@ -1,0 +1,100 @@
+//! The schema of each SQLite file, step by step. A step that has run never changes.
+
+use sqlx::{
+    SqlSafeStr as _,
+    migrate::{Migration, MigrationType, Migrator},
+};
+
+/// The files of these names in a folder, in order: a number of four digits, and what the step is about.
+macro_rules! steps {
+    ($folder:literal: $($name:literal),+ $(,)?) => {
+        migrator(&[$((
+            $name,
+            include_str!(concat!("../../migrations/sqlite/", $folder, "/", $name, ".sql")),
+        )),+])
+    };
+}
+
+/// Steps of `ledger.db`.
+pub(super) fn ledger() -> Migrator {
+    steps!("ledger":
+        "0001_ledger",
+        "0002_files",
+        "0003_admission",
+        "0004_people",
+        "0005_sessions",
+        "0006_scan",
+        "0007_legal",
+        "0008_takedown",
+        "0009_outbox",
+        "0010_timestamps",
+        "0011_custodians",
+        "0012_retention",
+        "0013_parties",
+        "0014_releases",
+        "0015_held_releases",
+        "0016_uses",
+        "0017_recipients",
+        "0018_agreements",
+        "0019_standings",
+        "0020_cosignatures",
+        "0021_extensions",
+        "0022_unscanned",
+        "0023_unstated",
+        "0024_work_lists",
+        "0025_witness_conflicts",
+        "0026_own_agreements",
+        "0027_duplicates",
+        "0028_unaddressed",
+        "0029_notice_routes",
+        "0030_recalls",
+    )
+}
+
+/// Steps of `keyring.db`.
+pub(super) fn keyring() -> Migrator {
+    steps!("keyring": "0001_keyring", "0002_files_keys")
+}
+
+/// Steps of `tokens.db`.
+pub(super) fn tokens() -> Migrator {
+    steps!("tokens": "0001_tokens")
+}
+
+/// Steps of `search.db`.
+pub(super) fn search() -> Migrator {
+    steps!("search": "0001_search", "0002_numbers", "0003_blocks")
+}
+
+/// A step has the number of its file.
+fn migrator(steps: &[(&'static str, &'static str)]) -> Migrator {
+    let migrations = steps.iter().filter_map(|(name, sql)| {
+        let (number, about) = name.split_once('_')?;
+        let (number, sql) = (number.parse().ok()?, sql.into_sql_str());
+        Some(Migration::new(number, about.into(), MigrationType::Simple, sql, false))
+    });
+    Migrator::with_migrations(migrations.collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_file_is_a_step_with_its_number() {
+        for (folder, steps) in [
+            ("ledger", ledger()),
+            ("keyring", keyring()),
+            ("tokens", tokens()),
+            ("search", search()),
+        ] {
+            let path = format!("{}/migrations/sqlite/{folder}", env!("CARGO_MANIFEST_DIR"));
+            let files = std::fs::read_dir(path).unwrap();
+            let mut files: Vec<String> =
+                files.map(|it| it.unwrap().file_name().into_string().unwrap()).collect();
+            files.sort();
+            let name = |step: &Migration| format!("{:04}_{}.sql", step.version, step.description);
+            assert_eq!(steps.iter().map(name).collect::<Vec<_>>(), files);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+//! E-mail and webhooks.
+
+pub(super) mod outbox;
+pub(super) mod webhooks;

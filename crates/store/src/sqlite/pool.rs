@@ -1,0 +1,102 @@
+//! How a SQLite file is opened: the settings that durability rests on.
+
+use std::{path::Path, time::Duration};
+
+use futures_util::FutureExt as _;
+use sqlx::{
+    Connection as _, SqliteConnection, SqlitePool,
+    sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous},
+};
+
+use crate::ledger::StoreError;
+
+/// How long a writer waits for another process before it gives up.
+const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Prepared statements kept by a connection: an append has five, one for each number of rows from 1
+/// to 64.
+const STATEMENTS_KEPT: usize = 512;
+
+/// How often it is tried to empty the write-ahead log while others read.
+const SETTLE_TRIES: u32 = 50;
+const SETTLE_PAUSE: Duration = Duration::from_millis(100);
+
+/// What a pool is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PoolRole {
+    /// The one connection that writes; deleted content is overwritten.
+    Writer,
+    /// Connections that only read.
+    Readers {
+        /// How many.
+        connections: u32,
+    },
+    /// The keyring: one connection, deleted content overwritten.
+    Keyring,
+    /// Spent tokens: one connection, little of everything.
+    Tokens,
+}
+
+/// Opens `path`, creating it if the role may write.
+///
+/// # Errors
+/// Whatever SQLite reports.
+pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error> {
+    let options = SqliteConnectOptions::new()
+        .filename(path)
+        .create_if_missing(!matches!(role, PoolRole::Readers { .. }))
+        .journal_mode(SqliteJournalMode::Wal)
+        .synchronous(SqliteSynchronous::Full)
+        .busy_timeout(BUSY_TIMEOUT)
+        .foreign_keys(true)
+        .statement_cache_capacity(STATEMENTS_KEPT)
+        .pragma("temp_store", "memory")
+        // Whoever commits past this many pages waits until they are all in their places.
+        .pragma("wal_autocheckpoint", "1000");
+    // Page caches in KiB, each for one connection.
+    let (options, connections) = match role {
+        PoolRole::Writer => {
+            (options.pragma("cache_size", "-32768").pragma("secure_delete", "on"), 1)
+        }
+        PoolRole::Readers { connections } => {
+            (options.pragma("cache_size", "-8192").pragma("query_only", "on"), connections)
+        }
+        PoolRole::Keyring => {
+            (options.pragma("cache_size", "-65536").pragma("secure_delete", "on"), 1)
+        }
+        PoolRole::Tokens => (options.pragma("cache_size", "-2048"), 1),
+    };
+    SqlitePoolOptions::new()
+        .max_connections(connections)
+        .min_connections(1)
+        .idle_timeout(None)
+        .max_lifetime(None)
+        .test_before_acquire(false)
+        .after_release(|connection, _| is_reusable(connection).boxed())
+        .connect_with(options)
+        .await
+}
+
+/// On a full disk or an I/O error SQLite rolls a transaction back by itself. The driver's own rollback then fails, and
+/// it believes ever after that the transaction is open. Such a connection is replaced.
+async fn is_reusable(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
+    if connection.is_in_transaction() {
+        // A dropped transaction's rollback may still be queued.
+        connection.ping().await?;
+    }
+    Ok(!connection.is_in_transaction())
+}
+
+/// Makes sure that nothing deleted is left in the files of a database. Every lesser checkpoint leaves old pages in the log file; readers of one moment can keep it from
+/// being emptied.
+pub(super) async fn settle(writer: &SqlitePool) -> Result<(), StoreError> {
+    for _ in 0..SETTLE_TRIES {
+        let (busy, _, _): (i64, i64, i64) =
+            sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(writer).await?;
+        if busy == 0 {
+            return Ok(());
+        }
+        tokio::time::sleep(SETTLE_PAUSE).await;
+    }
+    Err(StoreError::NotSettled)
+}

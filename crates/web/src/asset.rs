@@ -1,0 +1,227 @@
+//! Style sheets, scripts and pictures, built in. Their names hold a digest of what they are, so that
+//! browsers keep them for good.
+
+use std::sync::LazyLock;
+
+use attestry_api::problem::Problem;
+use attestry_export::verifier;
+use attestry_proof::hash::Hash;
+use axum::{
+    body::Bytes,
+    extract::Path,
+    http::{HeaderMap, HeaderValue, header},
+    response::{IntoResponse as _, Response},
+};
+use flate2::Compression;
+
+use super::packed;
+
+/// Letters of a digest in a name.
+const DIGEST_LETTERS: usize = 12;
+
+/// What knows the keys of members.
+const MEMBER: &str = concat!(
+    include_str!("assets/der.js"),
+    include_str!("assets/protected.js"),
+    include_str!("assets/passphrase.js"),
+    include_str!("assets/member.js"),
+);
+
+/// What shows a form one question at a time.
+const QUESTIONS: &str = include_str!("assets/questions.js");
+
+/// What signs statements and checks receipts.
+fn signing() -> String {
+    let parts = [
+        MEMBER,
+        include_str!("assets/statement.js"),
+        include_str!("assets/clause.js"),
+        include_str!("assets/sign.js"),
+    ];
+    verifier::statement_library() + &parts.concat()
+}
+
+/// What hands in work, in the order in which its parts use each other.
+fn submitting() -> String {
+    let parts = [
+        QUESTIONS,
+        include_str!("intake/submit/kept.js"),
+        include_str!("intake/submit/service.js"),
+        include_str!("intake/submit/files.js"),
+        include_str!("intake/submit/search.js"),
+        include_str!("intake/submit/answers.js"),
+        include_str!("intake/submit/send.js"),
+        include_str!("intake/submit/page.js"),
+    ];
+    signing() + &parts.concat()
+}
+
+/// What sorts out the chosen files, with the names of desktop litter.
+fn selecting() -> String {
+    let litter = serde_json::json!(attestry_platform::litter::NAMES);
+    format!("const LITTER = {litter};\n{}", include_str!("intake/submit/select.js"))
+}
+
+/// What lists files beside a page, which stays awake meanwhile.
+fn listing() -> String {
+    let parts = [include_str!("intake/submit/sha256.js"), include_str!("intake/submit/listing.js")];
+    verifier::list_library() + &parts.concat()
+}
+
+/// A file that pages refer to.
+struct Asset {
+    /// As templates call it.
+    name: &'static str,
+    /// As browsers call it.
+    path: String,
+    kind: &'static str,
+    plain: Bytes,
+    packed: Bytes,
+}
+
+static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
+    let script = "text/javascript; charset=utf-8";
+    let style = "text/css; charset=utf-8";
+    let style_of = |parts: &[&str]| parts.concat();
+    vec![
+        Asset::new("mark.svg", "image/svg+xml", include_str!("assets/mark.svg").into()),
+        Asset::new(
+            "site.css",
+            style,
+            style_of(&[
+                include_str!("assets/tokens.css"),
+                include_str!("assets/base.css"),
+                include_str!("assets/parts.css"),
+                include_str!("assets/print.css"),
+            ]),
+        ),
+        Asset::new("proof.css", style, include_str!("assets/proof.css").into()),
+        Asset::new("office.css", style, include_str!("assets/office.css").into()),
+        Asset::new("admin.css", style, include_str!("assets/admin.css").into()),
+        #[cfg(debug_assertions)]
+        Asset::new("guide.css", style, include_str!("assets/guide.css").into()),
+        Asset::new(
+            "site.js",
+            script,
+            concat!(
+                include_str!("assets/times.js"),
+                include_str!("assets/site.js"),
+                include_str!("assets/typed.js"),
+                include_str!("assets/begun.js"),
+            )
+            .into(),
+        ),
+        Asset::new(
+            "withdrawals.js",
+            script,
+            concat!(include_str!("assets/times.js"), include_str!("assets/withdrawals.js")).into(),
+        ),
+        Asset::new("notice.js", script, QUESTIONS.to_owned() + include_str!("assets/notice.js")),
+        Asset::new("verify.js", script, verifier::script() + include_str!("assets/verify.js")),
+        Asset::new("entry.js", script, verifier::library() + include_str!("assets/entry.js")),
+        Asset::new(
+            "key.js",
+            script,
+            verifier::key_library() + MEMBER + include_str!("assets/key.js"),
+        ),
+        Asset::new("sign.js", script, signing()),
+        Asset::new("submit.css", style, include_str!("intake/submit/submit.css").into()),
+        Asset::new("submit.js", script, submitting()),
+        Asset::new("select.js", script, selecting()),
+        Asset::new("ignore.js", script, include_str!("intake/submit/ignore.js").into()),
+        Asset::new("listing.js", script, listing()),
+    ]
+});
+
+impl Asset {
+    fn new(name: &'static str, kind: &'static str, text: String) -> Self {
+        let text = if name.ends_with(".svg") { text } else { for_browsers(&text) };
+        let digest = Hash::of(text.as_bytes()).to_hex();
+        let (stem, end) = name.split_once('.').unwrap_or((name, ""));
+        let path = format!("/assets/{stem}-{}.{end}", &digest[..DIGEST_LETTERS]);
+        let packed = packed::gzip(&text, Compression::best()).into();
+        Self { name, path, kind, plain: text.into(), packed }
+    }
+}
+
+/// A script or style sheet without what only its readers need: comments on lines of their own, and what stands before lines.
+/// No text in a script goes over several lines, which a test looks after.
+fn for_browsers(script: &str) -> String {
+    let lines = script.lines().map(str::trim_start);
+    let mut is_in_block = false;
+    let lines = lines.filter(|line| {
+        let is_block = is_in_block || line.starts_with("/*");
+        is_in_block = is_block && !line.contains("*/");
+        let is_comment = line.starts_with("//") || is_in_block || is_block && line.ends_with("*/");
+        !line.is_empty() && !is_comment
+    });
+    lines.flat_map(|line| [line, "\n"]).collect()
+}
+
+/// Where browsers find an asset; nowhere for a name that is none, which a test rules out.
+pub(super) fn path(name: &str) -> &'static str {
+    ASSETS.iter().find(|asset| asset.name == name).map_or("", |asset| &asset.path)
+}
+
+/// `GET /assets/{name}`.
+pub(super) async fn serve(
+    Path(name): Path<String>,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let asked = |asset: &&Asset| asset.path.strip_prefix("/assets/") == Some(&name);
+    let asset = ASSETS.iter().find(asked);
+    let asset =
+        asset.ok_or_else(|| Problem::not_found("no such file; the pages name those there are"))?;
+    let is_packed = packed::is_accepted(&headers);
+    let body = if is_packed { &asset.packed } else { &asset.plain };
+    let mut response = body.clone().into_response();
+    let mut set =
+        |name, value| response.headers_mut().insert(name, HeaderValue::from_static(value));
+    set(header::CONTENT_TYPE, asset.kind);
+    set(header::CACHE_CONTROL, "public, max-age=31536000, immutable");
+    set(header::VARY, "accept-encoding");
+    if is_packed {
+        set(header::CONTENT_ENCODING, "gzip");
+    }
+    Ok(response)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn templates_name_files_that_there_are() {
+        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src/templates");
+        let mut named = 0;
+        for entry in walkdir::WalkDir::new(root).into_iter().map(Result::unwrap) {
+            if entry.file_type().is_file() {
+                let text = std::fs::read_to_string(entry.path()).unwrap();
+                for rest in text.split("f.asset(\"").skip(1) {
+                    let name = rest.split('"').next().unwrap();
+                    assert_ne!(path(name), "", "{}: {name}", entry.path().display());
+                    named += 1;
+                }
+            }
+        }
+        assert!(named >= 4, "{named}");
+    }
+
+    #[test]
+    fn scripts_keep_every_line_that_does_something() {
+        let script = "// Why.\n/**\n * What.\n */\nif (a) {\n  /** @type {T} */\n  // How.\n  b(`//`); // Here.\n}\n\n";
+        assert_eq!(for_browsers(script), "if (a) {\nb(`//`); // Here.\n}\n");
+        for asset in ASSETS.iter().filter(|asset| asset.name.ends_with(".js")) {
+            let text = std::str::from_utf8(&asset.plain).unwrap();
+            let is_open = |line: &&str| line.matches('`').count() % 2 == 1;
+            assert_eq!(text.lines().find(is_open), None, "{}", asset.name);
+        }
+    }
+
+    #[test]
+    fn what_a_page_loads_is_small() {
+        for asset in ASSETS.iter() {
+            assert!(asset.packed.len() < 40 << 10, "{}: {}", asset.name, asset.packed.len());
+        }
+    }
+}

@@ -1,0 +1,259 @@
+//! Refusals as pages, for people who opened an address in a browser. Programs, and everything under
+//! `/api/`, get problem details (RFC 9457).
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, NO_ROUTE, wants_page};
+use attestry_policy::{access::Action, takedown::Need};
+use axum::{
+    extract::{Request, State},
+    http::{StatusCode, header},
+    middleware::Next,
+    response::Response,
+};
+
+use super::{
+    frame::{Frame, Kept},
+    words::{Language, Marked},
+};
+
+/// Routes of the API that a browser is sent to.
+const SIGN_IN_ROUTES: &str = "/api/v1/oidc/";
+/// Problem types that have a message `problem-TYPE`.
+pub(super) const EXPLAINED: [&str; 28] = [
+    "malformed-request",
+    "payload-schema",
+    "too-large",
+    "forbidden",
+    "no-role",
+    "not-yours",
+    "unknown-key",
+    "revoked-key",
+    "has-key",
+    "last-admin",
+    "withdrawn",
+    "locked",
+    "erased",
+    "on-hold",
+    "case-step",
+    "case-moved-on",
+    "concerned-list",
+    "notice-repeated",
+    "too-many-answers",
+    "review-outdated",
+    "text-superseded",
+    "purpose-missing",
+    "version-taken",
+    "nothing-to-release",
+    "agreement-not-accepted",
+    "link-expired",
+    "stale",
+    "busy",
+];
+/// Those that scripts meet when they sign in, upload or register a statement.
+pub(super) const FOR_SCRIPTS: [&str; 7] = [
+    "forbidden",
+    "unknown-key",
+    "revoked-key",
+    "withdrawn",
+    "locked",
+    "case-moved-on",
+    "review-outdated",
+];
+/// Types whose detail says more than their message can, so that it is shown too.
+const SPECIFIC: [&str; 3] = ["malformed-request", "case-step", "concerned-list"];
+/// Causes that share a problem type, by a phrase of their detail. If the service rewords one, the
+/// page falls back to showing the detail.
+const CAUSES: [(&str, &str); 10] = [
+    ("excerpt is invalid: enter at least 12", "mend-excerpt"),
+    ("search is invalid: enter keywords", "mend-search-empty"),
+    ("the start date is after the end date", "mend-search-dates"),
+    ("covers one program; specify the program", "mend-search-program"),
+    ("nothing to place on legal hold", "mend-hold-empty"),
+    ("the limit for one legal hold", "mend-hold-many"),
+    ("the date of receipt is in the future", "mend-received"),
+    ("the date of receipt is too far in the past", "mend-received"),
+    ("who is a party to the case", "mend-party"),
+    (STEP_GONE, "problem-case-moved-on"),
+];
+/// The detail of a case step that another officer's step has ruled out.
+pub(super) const STEP_GONE: &str = "this step is no longer available";
+
+/// A problem as a page shows it.
+#[derive(Debug, Default)]
+pub struct Explanation {
+    /// What happened and what to do, in the reader's language.
+    pub message: Option<String>,
+    /// The conditions of a case step that are not met, in the reader's language.
+    pub unmet: Vec<String>,
+    /// What only the service or its policy can say, in English.
+    pub reason: Option<Marked>,
+    /// The API's detail with its rule IDs and field names, for a support request.
+    pub technical: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "fault.html")]
+struct FaultPage<'a> {
+    f: &'a Frame,
+    kind: &'static str,
+    told: Explanation,
+    request_id: &'a str,
+}
+
+/// Shows a refusal as a page to whoever wants pages.
+pub(super) async fn for_people(State(app): App, request: Request, next: Next) -> Response {
+    let path = request.uri().path();
+    let is_for_people = !path.starts_with("/api/") || path.starts_with(SIGN_IN_ROUTES);
+    if !is_for_people || !wants_page(request.headers()) {
+        return next.run(request).await;
+    }
+    let (parts, body) = request.into_parts();
+    let asked = parts.clone();
+    let response = next.run(Request::from_parts(parts, body)).await;
+    let Some(problem) = response.extensions().get::<Problem>() else { return response };
+    let frame = Frame::of(&app, &asked).await;
+    let mut page = page(&frame, problem, &response);
+    for name in [header::RETRY_AFTER, header::ALLOW] {
+        if let Some(value) = response.headers().get(&name) {
+            page.headers_mut().insert(name, value.clone());
+        }
+    }
+    if let Some(id) = response.headers().get("x-request-id") {
+        page.headers_mut().insert("x-request-id", id.clone());
+    }
+    page
+}
+
+fn page(frame: &Frame, problem: &Problem, response: &Response) -> Response {
+    let kind = match problem.status() {
+        StatusCode::NOT_FOUND | StatusCode::GONE => "missing",
+        StatusCode::UNAUTHORIZED => "unknown",
+        StatusCode::FORBIDDEN if problem.is("key-needed") => "key",
+        StatusCode::FORBIDDEN => "forbidden",
+        StatusCode::TOO_MANY_REQUESTS => "many",
+        StatusCode::SERVICE_UNAVAILABLE => "busy",
+        status if status.is_server_error() => "failed",
+        _ => "refused",
+    };
+    let id = response.headers().get("x-request-id").and_then(|value| value.to_str().ok());
+    let told = frame.explain(problem);
+    let page = FaultPage { f: frame, kind, told, request_id: id.unwrap_or_default() };
+    frame.show_as(problem.status(), Kept::No, &page)
+}
+
+/// Puts a problem into the reader's language.
+pub(super) fn explain(language: Language, problem: &Problem) -> Explanation {
+    let detail = problem.detail();
+    // A reader who mistyped an address is not looking for a route.
+    if detail == NO_ROUTE {
+        return Explanation::default();
+    }
+    let said = |message: String| Explanation {
+        message: Some(message),
+        technical: Some(detail.to_owned()),
+        ..Explanation::default()
+    };
+    if let Some(id) = problem.mend().and_then(|mend| mend.message) {
+        let technical = (detail != Language::English.say(id)).then(|| detail.to_owned());
+        return Explanation { technical, ..said(language.say(id)) };
+    }
+    if let Some((action, rules)) = denial(problem) {
+        let action = language.say(&format!("action-{}", action.as_str()));
+        let message = language.say_with("denied", "action", action);
+        return Explanation { reason: Some(Marked::sentence(rules)), ..said(message) };
+    }
+    let is_unmet = |need: &&Need| problem.is("case-step") && detail.contains(&format!("({need})"));
+    let unmet = Need::ALL.iter().filter(is_unmet);
+    let unmet: Vec<String> = unmet.map(|need| language.say(&format!("unmet-{need}"))).collect();
+    if !unmet.is_empty() {
+        return Explanation { unmet, ..said(language.say("unmet")) };
+    }
+    if let Some((_, id)) = CAUSES.iter().find(|(phrase, _)| detail.contains(*phrase)) {
+        return said(language.say(id));
+    }
+    let kind = EXPLAINED.into_iter().find(|kind| problem.is(kind));
+    let message = match problem.mend() {
+        Some(_) => Some(language.say("mend-answer")),
+        None => kind.and_then(|kind| language.find("problem", kind)),
+    };
+    // Backticks enclose the fields of a payload, which no form shows.
+    let is_plain = kind.is_none_or(|kind| SPECIFIC.contains(&kind)) && !detail.contains('`');
+    let reason = Some(reason_of(problem)).filter(|reason| is_plain && !reason.is_empty());
+    Explanation {
+        message,
+        unmet,
+        technical: (reason.unwrap_or_default() != detail).then(|| detail.to_owned()),
+        reason: reason.map(Marked::sentence),
+    }
+}
+
+/// The action that the access policy denied, and what its rules say.
+fn denial(problem: &Problem) -> Option<(Action, &str)> {
+    let (action, rest) = problem.detail().split_once(" is not allowed (")?;
+    let (_rule_ids, says) = rest.split_once("): ")?;
+    let says = says.split_once("relevant rules: ").map_or(says, |(_, rules)| rules);
+    Some((Action::parse(action)?, says))
+}
+
+/// The detail, without the states that precede and follow the reason for refusing a case step.
+fn reason_of(problem: &Problem) -> &str {
+    let detail = problem.detail();
+    match detail.split_once("; ").filter(|_| problem.is("case-step")) {
+        Some((_state, rest)) => rest.split("; possible next states").next().unwrap_or(rest),
+        None => detail,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use attestry_policy::takedown::{self, StepRefused};
+    use attestry_proof::{hash::Hash, payload::case::CaseState};
+
+    use super::*;
+    use attestry_service::{ServiceError, kernel::authorize::Refusal};
+
+    fn step(why: takedown::Refusal) -> Problem {
+        let reason = StepRefused { why, next: vec![takedown::State::Remediating] }.to_string();
+        ServiceError::CaseStep { case: uuid::Uuid::nil(), state: CaseState::Upheld, reason }.into()
+    }
+
+    #[test]
+    fn unmet_conditions_of_a_step_are_sentences_in_both_languages() {
+        let needs = vec![Need::NoHold, Need::WaitingTimeOver];
+        let problem = step(takedown::Refusal::Missing { needs });
+        for language in Language::ALL {
+            let told = explain(language, &problem);
+            let expected = ["unmet-no-hold", "unmet-waiting-time-over"].map(|id| language.say(id));
+            assert_eq!(told.unmet, expected);
+            assert_eq!(told.reason, None);
+            assert_eq!(told.technical.as_deref(), Some(problem.detail()));
+        }
+        let told = explain(Language::German, &step(takedown::Refusal::Party));
+        assert_eq!(told.message, Some(Language::German.say("mend-party")));
+    }
+
+    #[test]
+    fn a_denial_names_the_action_and_no_rule_id() {
+        let refusal = Refusal {
+            action: Action::ListSubmissions,
+            bundle: Hash::of(b""),
+            rules: vec!["default-deny".to_owned()],
+            says: "reviewers may list submissions".to_owned(),
+        };
+        let problem = Problem::from(ServiceError::Forbidden(Box::new(refusal)));
+        let told = explain(Language::English, &problem);
+        let expected = "You do not have permission for this action: List all submissions.";
+        assert_eq!(told.message.as_deref(), Some(expected));
+        assert_eq!(told.reason.unwrap().to_string(), "Reviewers may list submissions.");
+    }
+
+    #[test]
+    fn payload_fields_appear_only_in_the_technical_details() {
+        let told = explain(Language::English, &Problem::malformed("`body.reason` is required"));
+        assert!(told.message.is_some() && told.reason.is_none() && told.technical.is_some());
+        let told = explain(Language::English, &Problem::not_found("there is no such file"));
+        assert_eq!(told.reason.unwrap().to_string(), "There is no such file.");
+        assert_eq!((told.message, told.technical), (None, None));
+    }
+}

@@ -1,0 +1,85 @@
+//! Looking after a program, its rules, and the log: for administrators, and for whoever oversees them.
+//!
+//! Forms here change something at once ([`crate::act`]). What they say is judged where the API says
+//! it, and what can be mended is said above the form, which keeps what was typed.
+
+mod agreement;
+mod due;
+mod explain;
+mod forget;
+mod health;
+mod invite;
+mod member;
+mod program;
+mod release;
+mod replacement;
+mod rules;
+mod terms;
+
+use attestry_api::problem::Problem;
+use attestry_http::AppState;
+use axum::{
+    Router,
+    http::StatusCode,
+    routing::{get, post},
+};
+
+/// The pages of this room.
+pub(crate) fn routes() -> Router<AppState> {
+    Router::new()
+        .route("/program", get(program::show))
+        .route("/program/new", get(terms::blank).post(terms::open))
+        .route("/program/retention", get(due::show).post(terms::retention))
+        .route("/program/agreement", get(agreement::show).post(agreement::set))
+        .route("/program/release", get(release::blank).post(release::make))
+        .route("/program/invite", get(invite::blank).post(invite::send))
+        .route("/program/invitations/{id}", post(invite::cancel))
+        .route("/program/members/{key}", get(member::show).post(member::end))
+        .route("/program/members/{key}/forget", get(forget::ask).post(forget::forget))
+        .route(
+            "/program/members/{key}/replacement",
+            get(replacement::blank).post(replacement::draft),
+        )
+        .route("/rules", get(rules::list))
+        .route("/rules/changes/{version}", get(rules::changes))
+        .route("/rules/texts/{set}", get(rules::text))
+        .route("/rules/explain", get(explain::show))
+        .route("/log/health", get(health::show))
+}
+
+/// What to say above a form that can be filled in otherwise. Other refusals are pages of their own.
+fn to_mend(problem: Problem) -> Result<Problem, Problem> {
+    match problem.status() {
+        StatusCode::BAD_REQUEST
+        | StatusCode::NOT_FOUND
+        | StatusCode::CONFLICT
+        | StatusCode::PAYLOAD_TOO_LARGE => Ok(problem),
+        _ => Err(problem),
+    }
+}
+
+/// Status of a page with a form: that of what is said above it.
+fn status_of(trouble: Option<&Problem>) -> StatusCode {
+    trouble.map_or(StatusCode::OK, Problem::status)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_can_be_typed_otherwise_is_said_above_a_form() {
+        let taken = Problem::new(StatusCode::CONFLICT, "taken", "Taken", "choose another");
+        for problem in [taken, Problem::malformed("a name is missing")] {
+            let status = problem.status();
+            let mended = to_mend(problem).unwrap();
+            assert_eq!(status_of(Some(&mended)), status);
+        }
+        assert_eq!(status_of(None), StatusCode::OK);
+        for status in
+            [StatusCode::FORBIDDEN, StatusCode::UNAUTHORIZED, StatusCode::SERVICE_UNAVAILABLE]
+        {
+            assert!(to_mend(Problem::new(status, "no", "No", "no")).is_err(), "{status}");
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! The terms of a program: opening one, and how long it keeps content.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState};
+use attestry_policy::words::ResidualRisk;
+use attestry_service::{
+    identity::programs::{NewProgram, ProgramProfile},
+    kernel::authorize::{Action, Thing},
+};
+use axum::{
+    extract::State,
+    response::{IntoResponse as _, Redirect, Response},
+};
+
+use super::{status_of, to_mend};
+use crate::{
+    act::Act,
+    frame::{Frame, Kept},
+    identity::session::to_sign_in,
+    typed::{Typed, mend},
+};
+
+/// Ways of deciding about clearance that are explained to people; rules in force may lack one.
+const CLEARANCES: [&str; 2] = ["standard", "reviewed"];
+
+#[derive(Template)]
+#[template(path = "program-new.html")]
+struct NewPage<'a> {
+    f: &'a Frame,
+    clearances: Vec<&'static str>,
+    risks: &'a [ResidualRisk],
+    typed: &'a Typed,
+    trouble: Option<Problem>,
+}
+
+/// `GET /program/new`.
+pub(super) async fn blank(State(app): App, f: Frame) -> Result<Response, Problem> {
+    ask(&app, &f, (&Typed::default(), None))
+}
+
+fn ask(
+    app: &AppState,
+    f: &Frame,
+    (typed, trouble): (&Typed, Option<Problem>),
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(f)) };
+    app.service.authorize(Some(&member.caller.key), Action::CreateProgram, Thing::Log)?;
+    let policies = app.service.policies();
+    let clearances = CLEARANCES.into_iter();
+    let clearances = clearances.filter(|name| policies.engine().knows_clearance_policy(name));
+    let (clearances, risks) = (clearances.collect(), ResidualRisk::ALL);
+    let status = status_of(trouble.as_ref());
+    Ok(f.show_as(status, Kept::No, &NewPage { f, clearances, risks, typed, trouble }))
+}
+
+/// `POST /program/new`: the program is there, and needs somebody who looks after it.
+pub(super) async fn open(State(app): App, f: Frame, act: Act) -> Result<Response, Problem> {
+    match opened(&app, &act).await {
+        Ok(name) => {
+            Ok(Redirect::to(&format!("/program/invite?program={name}&role=admin")).into_response())
+        }
+        Err(problem) => ask(&app, &f, (&act.typed, Some(to_mend(problem)?))),
+    }
+}
+
+/// Opens a program, whose name is plain letters, digits, dots and hyphens.
+async fn opened(app: &AppState, Act { key, typed }: &Act) -> Result<String, Problem> {
+    let told = |name: &str| typed.filled(name).unwrap_or_default().to_owned();
+    let profile = ProgramProfile { title: told("title"), client: told("client") };
+    let allowed_risk =
+        ResidualRisk::parse(typed.get("risk")).ok_or_else(|| mend("risk", "mend-risk"))?;
+    let new = NewProgram {
+        name: typed.filled("name").unwrap_or_default(),
+        clearance_policy: typed.get("clearance"),
+        allowed_risk,
+        retention_days: None,
+        profile: (profile != ProgramProfile::default()).then_some(&profile),
+    };
+    Ok(app.service.open_program(key, new).await?.name)
+}
+
+/// `POST /program/retention`.
+pub(super) async fn retention(State(app): App, act: Act) -> Result<Response, Problem> {
+    let days = match act.typed.filled("days") {
+        None => None,
+        Some(days) => Some(days.parse().map_err(|_| mend("days", "mend-days"))?),
+    };
+    app.service.set_retention(&act.key, &act.key.program, days).await?;
+    Ok(Redirect::to("/program#retention").into_response())
+}

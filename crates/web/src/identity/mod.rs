@@ -1,0 +1,4 @@
+//! People, keys, programs and sessions.
+
+pub(super) mod admin;
+pub(super) mod session;

@@ -1,0 +1,469 @@
+//! What a contractor handed in: where it stands, what proves it, and all that happened to it.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_export::timeline::is_waiver;
+use attestry_http::{
+    App, AppState, auth::Caller, purpose::PurposeQuery, routes::intake::submissions::submission_id,
+};
+use attestry_policy::words::State as Standing;
+use attestry_proof::{
+    custody::PayloadState,
+    hash::Hash,
+    manifest::{FileRecord, Manifest},
+    payload::{Speaker, StatementKind, access::AccessPurpose},
+    size::LeafIndex,
+};
+use attestry_service::{
+    ServiceError,
+    audit::custody::CustodyEvent,
+    clearance::{flags::Obstacles, review::Sides},
+    kernel::authorize::Action,
+    legal::cases::OwnCase,
+};
+use attestry_store::ledger::SubmissionRecord;
+use axum::{
+    extract::{Path, Query, State},
+    http::header,
+    response::{IntoResponse as _, Redirect, Response},
+};
+use uuid::Uuid;
+
+use super::submit::may_submit;
+use crate::{
+    clearance::review::{LISTED, Part},
+    frame::Frame,
+    identity::session::{other_work, to_sign_in},
+    transparency::log::Before,
+    words::{Language, Marked, Time},
+};
+
+/// Submissions on one page.
+const SUBMISSIONS: u32 = 25;
+/// Lines of statements that the page has already, or that tell people nothing.
+const NOT_TOLD: [&str; 6] = ["Statement", "Submission", "Action", "Accessed at", "Salt", "Schema"];
+/// Why others than the owner open a record, the most frequent first.
+const PURPOSES: [AccessPurpose; 5] = [
+    AccessPurpose::Legal,
+    AccessPurpose::Case,
+    AccessPurpose::Audit,
+    AccessPurpose::Review,
+    AccessPurpose::Support,
+];
+
+#[derive(Template)]
+#[template(path = "submissions.html")]
+struct ListPage<'a> {
+    f: &'a Frame,
+    program: &'a str,
+    url: &'a str,
+    rows: Vec<Row>,
+    older: Option<u64>,
+    /// Whether the reader may hand in work.
+    submits: bool,
+}
+
+struct Row {
+    id: String,
+    state: &'static str,
+    opened: Time,
+    files: u64,
+    missing: Vec<&'static str>,
+}
+
+/// `GET /submissions`.
+pub(crate) async fn list(
+    State(app): App,
+    f: Frame,
+    Query(page): Query<Before>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    if let Some(place) = other_work(&f) {
+        return Ok(Redirect::to(place).into_response());
+    }
+    let key = &member.caller.key;
+    let before = LeafIndex(page.before.unwrap_or(u64::MAX));
+    let mut records = app.service.own_submissions(key, before, SUBMISSIONS + 1).await?;
+    let has_more = records.len() > SUBMISSIONS as usize;
+    records.truncate(SUBMISSIONS as usize);
+    let mut rows = Vec::with_capacity(records.len());
+    for record in &records {
+        rows.push(row(&app, &f, record).await?);
+    }
+    let older = records.last().filter(|_| has_more).map(|last| last.opened.0);
+    let submits = may_submit(&app, key).is_ok();
+    Ok(f.show(&ListPage { f: &f, program: &key.program, url: &app.base_url, rows, older, submits }))
+}
+
+async fn row(app: &AppState, f: &Frame, record: &SubmissionRecord) -> Result<Row, Problem> {
+    let ledger = app.service.ledger();
+    let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
+    let times = ledger.committed_at(&[record.opened]).await.map_err(ServiceError::from)?;
+    Ok(Row {
+        id: record.id.to_string(),
+        state: status(record),
+        opened: f.time(times.first().copied().flatten().unwrap_or(0).div_euclid(1000)),
+        files: manifests.iter().map(|manifest| manifest.files).sum(),
+        missing: record.attested.missing().map(|kind| kind.as_str()).collect(),
+    })
+}
+
+/// `GET /submissions/{id}/statements`: what the reader signed about it, to keep.
+pub(crate) async fn statements(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+) -> Result<Response, Problem> {
+    let id = submission_id(&id)?;
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let sequence = app.service.own_statements(&member.caller.key, id).await?;
+    let headers = [
+        (header::CONTENT_TYPE, "application/cbor-seq"),
+        (header::CACHE_CONTROL, "private, no-store"),
+    ];
+    Ok((headers, sequence).into_response())
+}
+
+#[derive(Template)]
+#[template(path = "submission.html")]
+struct SubmissionPage<'a> {
+    f: &'a Frame,
+    id: String,
+    /// Whether the reader handed it in, with this key or one that they lost.
+    is_own: bool,
+    /// Whether the reader can state it anew.
+    may_amend: bool,
+    /// Whether something has to be said before it goes on.
+    is_unfinished: bool,
+    /// Whether the reader can look at the files of others.
+    reads_files: bool,
+    /// For which purpose the reader can take the record along with its proofs.
+    pack_for: Option<&'static str>,
+    /// Whether they can take along what they signed.
+    keeps_own: bool,
+    state: &'static str,
+    obstacles: Obstacles,
+    purposes: Vec<&'static str>,
+    missing: Vec<&'static str>,
+    manifests: Vec<Files>,
+    /// Files of each side that come before those listed.
+    from: usize,
+    /// Why the reader cannot open files that they handed in.
+    kept_back: Option<&'static str>,
+    cases: Vec<Case>,
+    events: Vec<Event>,
+    /// The first of these events, if there are others before it.
+    older: Option<u64>,
+    /// For which purpose the reader opened it, if they had to say.
+    purpose: Option<&'static str>,
+}
+
+impl SubmissionPage<'_> {
+    /// Where the next part of the files begins.
+    fn rest(&self) -> usize {
+        self.from.saturating_add(LISTED)
+    }
+}
+
+struct Files {
+    role: &'static str,
+    files: u64,
+    bytes: String,
+    /// SHA-256 of the list itself.
+    openings: String,
+    /// Those that the reader handed in and can open.
+    listed: Vec<Listed>,
+    /// How many come after these.
+    more: usize,
+}
+
+struct Listed {
+    path: String,
+    sha256: String,
+    size: String,
+    is_erased: bool,
+}
+
+struct Case {
+    id: Uuid,
+    ground: String,
+    state: &'static str,
+    since: Time,
+    is_locked: bool,
+    /// Whether the reader can object to it now.
+    is_open: bool,
+}
+
+#[derive(Template)]
+#[template(path = "purpose.html")]
+struct PurposePage<'a> {
+    f: &'a Frame,
+    id: Uuid,
+    purposes: &'a [AccessPurpose],
+}
+
+/// One event of the timeline.
+struct Event {
+    index: u64,
+    kind: String,
+    /// Who acted, as a class of the style sheet.
+    actor: &'static str,
+    at: Time,
+    /// What it came to, in the reader's language.
+    outcome: Option<String>,
+    /// The recorded note, in English, where there is no outcome.
+    note: Option<Marked>,
+    payload: &'static str,
+    /// What it says, where that is for the reader.
+    lines: Vec<(&'static str, String)>,
+    /// Whether that is shown without asking: it is the review that sent the work back.
+    is_told: bool,
+    /// Whether somebody only looked: most events of a long record, which take one line.
+    is_look: bool,
+}
+
+/// `GET /submissions/{id}`.
+pub(crate) async fn show(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+    Query(purpose): Query<PurposeQuery>,
+    Query(page): Query<Before>,
+    Query(Part { from }): Query<Part>,
+) -> Result<Response, Problem> {
+    let id = submission_id(&id)?;
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let caller: &Caller = &member.caller;
+    let (record, _) = app.service.submission_for(&caller.key, Action::ReadSubmission, id).await?;
+    let stated = purpose.stated(caller)?;
+    let before = LeafIndex(page.before.unwrap_or(u64::MAX));
+    let events = match app.service.last_custody(&caller.key, id, before, &stated).await {
+        Err(ServiceError::PurposeMissing) => {
+            return Ok(f.show(&PurposePage { f: &f, id, purposes: &PURPOSES }));
+        }
+        events => events?,
+    };
+    let cases = match app.service.cases_about(&caller.key, id).await {
+        // They are for whoever submitted it.
+        Err(ServiceError::Forbidden(_)) => Vec::new(),
+        cases => cases?,
+    };
+    let standing = record.state();
+    let review = |event: &&CustodyEvent| {
+        event.kind == Some(StatementKind::Review) && !is_waiver(&event.record)
+    };
+    let review = events.iter().rfind(review).filter(|_| standing == Standing::SentBack);
+    let told = review.map(|event| event.index);
+    let exports = app.service.submission_for(&caller.key, Action::ExportContent, id).await.is_ok();
+    let older = events.first().filter(|first| first.previous.is_some());
+    let may_amend = app.service.amendable(&caller.key, id).await.is_ok();
+    let is_own = app.service.is_theirs(&caller.key, &record).await?;
+    let reads = app.service.submission_for(&caller.key, Action::ReadContent, id).await.is_ok();
+    let obstacles = match reads {
+        true => app.service.obstacles(&caller.key, id).await?,
+        false => Obstacles::default(),
+    };
+    let sides = match reads && is_own {
+        true => app.service.listed_files(&caller.key, id, &stated).await?,
+        false => Sides::default(),
+    };
+    Ok(f.show(&SubmissionPage {
+        f: &f,
+        id: id.to_string(),
+        is_own,
+        may_amend,
+        is_unfinished: [Standing::Received, Standing::SentBack].contains(&standing),
+        reads_files: reads && !is_own,
+        keeps_own: reads && is_own,
+        pack_for: stated.purpose.filter(|_| exports).map(AccessPurpose::as_str),
+        older: older.map(|first| first.index.0),
+        purpose: stated.purpose.map(AccessPurpose::as_str),
+        state: status(&record),
+        obstacles,
+        purposes: record.cleared.iter().map(|purpose| purpose.as_str()).collect(),
+        missing: record.attested.missing().map(|kind| kind.as_str()).collect(),
+        manifests: files(&app, id, &sides, from).await?,
+        from,
+        kept_back: (is_own && !reads).then(|| kept_back(&record)),
+        cases: cases.iter().map(|case| case_of(&f, case)).collect(),
+        events: events.iter().rev().map(|event| event_of(&f, event, told)).collect(),
+    }))
+}
+
+/// The status that pages show. A legal hold suspends clearance, whatever the review said.
+pub(crate) fn status(record: &SubmissionRecord) -> &'static str {
+    match record.state() {
+        Standing::Attested | Standing::Reviewed | Standing::Cleared if record.held => "held",
+        state => state.as_str(),
+    }
+}
+
+/// What it consists of, with the files of those lists that the reader can open.
+async fn files(
+    app: &AppState,
+    id: Uuid,
+    sides: &[Manifest],
+    from: usize,
+) -> Result<Vec<Files>, Problem> {
+    let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
+    let mut files = Vec::with_capacity(manifests.len());
+    for manifest in &manifests {
+        let side = sides.iter().find(|side| side.commitment() == manifest.commitment);
+        let all = side.map_or(&[][..], Manifest::files);
+        let part: Vec<&FileRecord> = all.iter().skip(from).take(LISTED).collect();
+        let digests: Vec<Hash> = part.iter().map(|file| file.sha256).collect();
+        let stored = app.service.vault().stored(id, &digests).await?;
+        let listed = |file: &FileRecord| Listed {
+            path: file.path.clone(),
+            sha256: file.sha256.to_hex(),
+            size: size(file.size),
+            is_erased: !stored.contains(&file.sha256),
+        };
+        files.push(Files {
+            role: manifest.role.as_str(),
+            files: manifest.files,
+            bytes: size(manifest.bytes),
+            openings: manifest.openings.to_hex(),
+            listed: part.into_iter().map(listed).collect(),
+            more: all.len().saturating_sub(from).saturating_sub(LISTED),
+        });
+    }
+    Ok(files)
+}
+
+/// Why files cannot be opened by whoever handed them in.
+fn kept_back(record: &SubmissionRecord) -> &'static str {
+    match record.state() {
+        Standing::Erased => "submission-files-erased",
+        _ if record.held || record.quarantined => "submission-files-locked",
+        _ => "submission-files-lost-key",
+    }
+}
+
+fn case_of(f: &Frame, case: &OwnCase) -> Case {
+    Case {
+        id: case.id,
+        ground: case.ground.clone(),
+        state: case.state.as_str(),
+        since: f.time(case.history.last().map_or(0, |(_, at)| *at)),
+        is_locked: case.is_locked,
+        is_open: case.form.is_some(),
+    }
+}
+
+fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
+    let event = &full.record;
+    let kind = StatementKind::parse(&event.event);
+    let actor = match kind.map(StatementKind::speaker) {
+        None => "unreadable",
+        Some(Speaker::Contractor) => "contractor",
+        Some(Speaker::Reviewer) if is_waiver(event) => "legal",
+        Some(Speaker::Reviewer) => "reviewer",
+        Some(Speaker::Officer | Speaker::Legal | Speaker::Custodian) => "legal",
+        Some(Speaker::Consumer) => "consumer",
+        Some(Speaker::Service) => "service",
+    };
+    let note = event.note.as_deref();
+    let outcome = kind.zip(note).and_then(|(kind, note)| outcome(f.language(), kind, note));
+    let outcome = match (outcome, kind, event.purpose.as_deref()) {
+        // There is one decision for each purpose.
+        (Some(outcome), Some(StatementKind::Clearance), Some(purpose)) => {
+            Some(format!("{} – {outcome}", f.word("decided", purpose)))
+        }
+        (outcome, ..) => outcome,
+    };
+    Event {
+        index: event.index,
+        kind: match (kind, event.payload) {
+            _ if is_waiver(event) => f.say("waiver-title"),
+            (Some(kind), _) => f.word("kind", kind),
+            (None, PayloadState::Withheld) => f.say("kind-sealed"),
+            (None, _) => f.say("kind-unreadable"),
+        },
+        actor,
+        at: f.time(event.logged_at.unix_seconds()),
+        note: note.filter(|_| outcome.is_none()).map(Marked::new),
+        outcome,
+        payload: match event.payload {
+            PayloadState::Readable => "readable",
+            PayloadState::Withheld => "withheld",
+            PayloadState::Erased => "erased",
+        },
+        lines: full
+            .summary
+            .iter()
+            .flatten()
+            .filter(|(label, _)| !NOT_TOLD.contains(label))
+            .cloned()
+            .collect(),
+        is_look: kind == Some(StatementKind::Access) && full.summary.is_some(),
+        is_told: told == Some(full.index),
+    }
+}
+
+/// Translates the note of an event. Audit packs record notes verbatim, so their form is fixed.
+fn outcome(language: Language, kind: StatementKind, note: &str) -> Option<String> {
+    use StatementKind as Kind;
+    let (head, rest) = note.split_once(": ").unwrap_or((note, ""));
+    let last = note.rsplit(": ").next()?;
+    let reasons = || {
+        let reason =
+            |word: &str| language.find("uncleared", word).or_else(|| language.find("flag", word));
+        Some(rest.split(", ").map(reason).collect::<Option<Vec<_>>>()?.join(" "))
+    };
+    match kind {
+        Kind::Manifest => language.find("side", head),
+        Kind::RedactionCheck | Kind::Scan => {
+            Some(language.say_with("event-risk", "risk", language.find("risk", last)?))
+        }
+        Kind::Withdrawal => language.find("reason", last),
+        Kind::Review if head == "waived" => reasons(),
+        Kind::Review => language.find("verdict", note),
+        Kind::Clearance if head == "not cleared" => {
+            Some(format!("{} {}", language.say("flags-refused"), reasons()?))
+        }
+        Kind::Clearance | Kind::Status => language.find("work", note),
+        Kind::Access => language.find("act", head),
+        Kind::CaseStep | Kind::CaseMoved => language.find("case", head.split_once(" to ")?.1),
+        _ => None,
+    }
+}
+
+/// Bytes in the largest unit of which there is one.
+pub(crate) fn size(bytes: u64) -> String {
+    const UNITS: [(&str, u64); 3] = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000)];
+    match UNITS.into_iter().find(|(_, unit)| bytes >= *unit) {
+        Some((name, unit)) => format!("{}.{} {name}", bytes / unit, bytes % unit * 10 / unit),
+        None => format!("{bytes} B"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recorded_notes_are_translated_or_left_as_they_are() {
+        use StatementKind as Kind;
+        let english = |kind, note: &str| outcome(Language::English, kind, note);
+        let refused = english(Kind::Clearance, "not cleared: risk, duplicate").unwrap();
+        assert!(refused.starts_with("Not cleared: The scan found sensitive"), "{refused}");
+        assert!(refused.ends_with("submitted the same deliverable."), "{refused}");
+        assert_eq!(english(Kind::Status, "uncleared").unwrap(), "Not cleared");
+        let step = "reviewing to partly-upheld: erasure-due";
+        assert_eq!(english(Kind::CaseStep, step).unwrap(), "Partly upheld");
+        assert_eq!(
+            outcome(Language::German, Kind::Review, "sent-back").unwrap(),
+            "Zurückgeschickt"
+        );
+        assert_eq!(english(Kind::Clearance, "not cleared: unknown-word"), None);
+    }
+
+    #[test]
+    fn sizes_are_short() {
+        for (bytes, text) in [(0, "0 B"), (999, "999 B"), (1_000, "1.0 kB"), (1_990_000, "1.9 MB")]
+        {
+            assert_eq!(size(bytes), text);
+        }
+    }
+}

@@ -1,0 +1,347 @@
+//! Holds: what must be kept, for the officers who say so and for whoever they name.
+
+use std::collections::BTreeMap;
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState, purpose::session_method, session::acts};
+use attestry_platform::entropy::{OsEntropy, random_bytes};
+use attestry_proof::{
+    key::Thumbprint,
+    payload::{
+        Payload,
+        access::AccessPurpose,
+        fields::{Digest, KeyId, SubmissionId},
+        hold::{Hold, HoldAcknowledged, HoldRelease, HoldScope},
+    },
+    size::LeafIndex,
+};
+use attestry_service::{
+    identity::members::PersonProfile,
+    kernel::{
+        access::Stated,
+        authorize::{Action, Thing},
+        own_ids::own_id,
+    },
+    legal::{
+        custodians::CustodianTold,
+        holds::{HoldTold, Holds, what_somebody_has},
+        search::LookedFor,
+    },
+};
+use attestry_store::ledger::KeyRecord;
+use axum::{
+    Form,
+    extract::{Path, Query, State},
+    http::HeaderMap,
+    response::Response,
+};
+use uuid::Uuid;
+
+use super::{matter_id, official, read, search::whose};
+use crate::{
+    frame::{Frame, Kept},
+    identity::session::to_sign_in,
+    registration::sign,
+    transparency::log::Before,
+    typed::Typed,
+    words::Time,
+};
+
+/// Most members that a form offers; of more, people type the names.
+const MEMBERS: u32 = 100;
+
+#[derive(Template)]
+#[template(path = "holds.html")]
+struct HoldsPage<'a> {
+    f: &'a Frame,
+    may_place: bool,
+    holds: Vec<HoldTold>,
+    older: Option<u64>,
+}
+
+/// `GET /holds`: those of the program for its officers, for others those that name them.
+pub(crate) async fn list(
+    State(app): App,
+    f: Frame,
+    Query(page): Query<Before>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let before = LeafIndex(page.before.unwrap_or(u64::MAX));
+    let holds = app.service.holds(key, Holds::Visible, before).await?;
+    let older = match holds.last().map(|last| last.record.placed) {
+        Some(last) if !app.service.holds(key, Holds::Visible, last).await?.is_empty() => {
+            Some(last.0)
+        }
+        _ => None,
+    };
+    Ok(f.show(&HoldsPage { f: &f, may_place: may_place(&app, key), holds, older }))
+}
+
+fn may_place(app: &AppState, key: &KeyRecord) -> bool {
+    app.service.authorize(Some(key), Action::PlaceHold, Thing::Program(&key.program)).is_ok()
+}
+
+/// Whoever has a key of a program or had one: what they handed in is there all the same.
+struct Members {
+    /// Those whose key ended come last.
+    known: Vec<Holder>,
+    /// Whether there are others besides.
+    has_more: bool,
+}
+
+/// The holder of a key.
+struct Holder {
+    key: Thumbprint,
+    name: String,
+    has_ended: bool,
+}
+
+async fn members(app: &AppState, key: &KeyRecord) -> Result<Members, Problem> {
+    let mut found = app.service.members(key, &key.program, LeafIndex(0), MEMBERS + 1).await?;
+    let has_more = found.len() > MEMBERS as usize;
+    found.truncate(MEMBERS as usize);
+    let holder = |(record, person): (KeyRecord, Option<PersonProfile>)| {
+        let key = record.key.thumbprint();
+        let name = person.map_or_else(|| key.to_string(), |person| person.name);
+        Holder { key, name, has_ended: record.revoked.is_some() }
+    };
+    let mut known: Vec<Holder> = found.into_iter().map(holder).collect();
+    known.sort_by_key(|holder| holder.has_ended);
+    Ok(Members { known, has_more })
+}
+
+#[derive(Template)]
+#[template(path = "hold-new.html")]
+struct PlacePage<'a> {
+    f: &'a Frame,
+    typed: &'a Typed,
+    members: Members,
+    trouble: Option<Problem>,
+}
+
+impl PlacePage<'_> {
+    /// Single submissions, unless something else was chosen.
+    fn covers_named(&self) -> bool {
+        ["", "submissions"].contains(&self.typed.get("covers"))
+    }
+
+    fn is_named(&self, key: &Thumbprint) -> bool {
+        self.typed.all("custodian").any(|named| named == key.to_string())
+    }
+}
+
+/// `GET /holds/new`.
+pub(crate) async fn blank(
+    State(app): App,
+    f: Frame,
+    Query(pairs): Query<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    app.service.authorize(Some(key), Action::PlaceHold, Thing::Program(&key.program))?;
+    let (typed, members) = (Typed::new(pairs), members(&app, key).await?);
+    Ok(f.show(&PlacePage { f: &f, typed: &typed, members, trouble: None }))
+}
+
+/// `POST /holds/new`: the hold that comes of the answers, to be signed.
+pub(crate) async fn place(
+    State(app): App,
+    f: Frame,
+    headers: HeaderMap,
+    Form(pairs): Form<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let typed = Typed::new(pairs);
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    app.service.authorize(Some(key), Action::PlaceHold, Thing::Program(&key.program))?;
+    // Never taken for a submission, whose ids are of another version.
+    let id = own_id(random_bytes(&OsEntropy));
+    match hold(&app, &headers, (key, id), &typed).await {
+        Ok(payload) => {
+            let place = format!("/holds/{id}");
+            sign::ask(&app, &f, &[payload], (&place, f.path()))
+        }
+        Err(problem) if problem.status().is_client_error() => {
+            let (members, trouble) = (members(&app, key).await?, Some(problem.clone()));
+            let page = PlacePage { f: &f, typed: &typed, members, trouble };
+            Ok(f.show_as(problem.status(), Kept::No, &page))
+        }
+        Err(problem) => Err(problem),
+    }
+}
+
+async fn hold(
+    app: &AppState,
+    headers: &HeaderMap,
+    (key, id): (&KeyRecord, Uuid),
+    typed: &Typed,
+) -> Result<Payload, Problem> {
+    let scope = match typed.get("covers") {
+        "program" => HoldScope::Program,
+        "contractor" => HoldScope::Contractor(KeyId(
+            whose(app, key, ("contractor", typed.get("contractor"))).await?,
+        )),
+        "release" => HoldScope::Release(read("release", typed.get("release").trim())?),
+        "found" => {
+            let words = typed.get("words").trim().to_owned();
+            let looked_for = LookedFor { words: Some(words.clone()), ..LookedFor::default() };
+            found(app, headers, typed, (&words, looked_for)).await?
+        }
+        "kept" => {
+            let keeper = whose(app, key, ("keeper", typed.get("keeper"))).await?;
+            let looked_for = LookedFor { kept_by: Some(keeper), ..LookedFor::default() };
+            found(app, headers, typed, (&what_somebody_has(keeper), looked_for)).await?
+        }
+        _ => {
+            let named = typed.get("submissions").split_whitespace();
+            let named = named.map(|id| read::<SubmissionId>("submissions", id));
+            HoldScope::Submissions(named.collect::<Result<_, _>>()?)
+        }
+    };
+    let named: Vec<&str> =
+        typed.all("custodian").flat_map(str::lines).filter(|who| !who.trim().is_empty()).collect();
+    let mut custodians = Vec::new();
+    for who in named {
+        custodians.push(KeyId(whose(app, key, ("custodian", who)).await?));
+    }
+    let body = Hold {
+        hold: SubmissionId(id),
+        program: read("program", &key.program)?,
+        scope,
+        matter: read("matter", typed.get("matter").trim())?,
+        authority: read("authority", typed.get("authority").trim())?,
+        custodians,
+    };
+    official(app, key, body).await
+}
+
+/// What is found now. That it was is logged in the officer's name, so it takes more than an address.
+async fn found(
+    app: &AppState,
+    headers: &HeaderMap,
+    typed: &Typed,
+    (query, looked_for): (&str, LookedFor),
+) -> Result<HoldScope, Problem> {
+    let caller = acts(app, headers, typed.get("csrf_token")).await?;
+    let caller = caller.ok_or_else(|| Problem::malformed("you are signed out: sign in again"))?;
+    let looked_for = LookedFor { program: Some(caller.key.program.clone()), ..looked_for };
+    let session = session_method(caller.session.as_ref());
+    let stated = Stated { purpose: Some(AccessPurpose::Legal), note: None, session };
+    let query = read("words", query)?;
+    Ok(app.service.found_to_hold(&caller.key, query, looked_for, &stated).await?)
+}
+
+#[derive(Template)]
+#[template(path = "hold.html")]
+struct HoldPage<'a> {
+    f: &'a Frame,
+    hold: &'a HoldTold,
+    covers: Covers<'a>,
+    custodians: Vec<Custodian>,
+    may_release: bool,
+    may_acknowledge: bool,
+}
+
+/// What a hold is on.
+struct Covers<'a> {
+    /// Message that says it.
+    what: &'static str,
+    which: String,
+    submissions: &'a [SubmissionId],
+}
+
+/// Somebody whom a hold names.
+struct Custodian {
+    name: String,
+    reached: &'static str,
+    acknowledged: Option<(LeafIndex, Time)>,
+}
+
+/// Names by key, as far as the reader may know them.
+type Names = BTreeMap<Thumbprint, String>;
+
+/// Of the officer's program, those whom a hold is on or names.
+async fn names_in(app: &AppState, officer: &KeyRecord, hold: &HoldTold) -> Result<Names, Problem> {
+    let contractor = match hold.said.as_ref().map(|said| &said.scope) {
+        Some(HoldScope::Contractor(key)) => Some(key.0),
+        _ => None,
+    };
+    let keys = hold.custodians.iter().map(|custodian| custodian.key).chain(contractor);
+    Ok(app.service.names_of(officer, keys.collect()).await?)
+}
+
+fn name_of(names: &Names, key: Thumbprint) -> String {
+    names.get(&key).cloned().unwrap_or_else(|| key.to_string())
+}
+
+fn covers<'a>(hold: &'a HoldTold, names: &Names) -> Covers<'a> {
+    let (what, which) = match hold.said.as_ref().map(|said| &said.scope) {
+        None => ("hold-covers-erased", String::new()),
+        Some(HoldScope::Submissions(_)) => ("hold-covers-submissions", String::new()),
+        Some(HoldScope::Query(found)) => ("hold-covers-submissions", found.query.to_string()),
+        Some(HoldScope::Contractor(key)) => ("hold-covers-contractor", name_of(names, key.0)),
+        Some(HoldScope::Program) => ("hold-covers-program", hold.record.program.clone()),
+        Some(HoldScope::Release(name)) => ("hold-covers-release", name.to_string()),
+    };
+    let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
+    Covers { what, which, submissions }
+}
+
+/// `GET /holds/{id}`.
+pub(crate) async fn show(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+) -> Result<Response, Problem> {
+    let id = matter_id(&id)?;
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let hold = app.service.hold(key, id).await?;
+    let own = key.key.thumbprint();
+    let is_asked = |it: &CustodianTold| it.key == own && it.acknowledged.is_none();
+    let is_in_place = hold.record.released.is_none();
+    let is_officer = may_place(&app, key) && hold.record.program == key.program;
+    let names = if is_officer { names_in(&app, key, &hold).await? } else { Names::new() };
+    let custodian = |it: &CustodianTold| Custodian {
+        name: name_of(&names, it.key),
+        reached: it.reached.as_str(),
+        acknowledged: it.acknowledged.map(|(index, at)| (index, f.time(at))),
+    };
+    Ok(f.show(&HoldPage {
+        f: &f,
+        covers: covers(&hold, &names),
+        custodians: hold.custodians.iter().map(custodian).collect(),
+        may_release: is_officer && is_in_place,
+        may_acknowledge: is_in_place && hold.custodians.iter().any(is_asked),
+        hold: &hold,
+    }))
+}
+
+/// `POST /holds/{id}`: its end, or the word of whoever it names, to be signed.
+pub(crate) async fn answer(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+    Form(pairs): Form<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let (id, typed) = (matter_id(&id)?, Typed::new(pairs));
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let told = app.service.hold(key, id).await?;
+    let hold = SubmissionId(id);
+    let payload = match typed.get("do") {
+        "release" => {
+            let reason = read("reason", typed.get("reason").trim())?;
+            official(&app, key, HoldRelease { hold, reason }).await?
+        }
+        _ => {
+            let note = typed.filled("note").map(|text| read("note", text)).transpose()?;
+            let placed = Digest(told.placed);
+            official(&app, key, HoldAcknowledged { hold, placed, note }).await?
+        }
+    };
+    let place = format!("/holds/{id}");
+    sign::ask(&app, &f, &[payload], (&place, &place))
+}

@@ -1,0 +1,429 @@
+//! Objections for the legal officers who decide them: what waits for whom, all that is known of a case,
+//! and the steps in it. Beside them what officers need for that: finding what is sealed, and holds.
+
+pub(crate) mod bans;
+pub(crate) mod certificate;
+pub(crate) mod copies;
+pub(crate) mod counter;
+pub(crate) mod enter;
+pub(crate) mod holds;
+pub(crate) mod longer;
+pub(crate) mod search;
+pub(crate) mod step;
+
+use std::{any::Any, collections::BTreeMap, fmt::Display, str::FromStr};
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState, routes::legal::attached::to_be_saved};
+use attestry_proof::{
+    hash::Hash,
+    payload::{Official, OfficialBody, Payload, case::AnswerSays, text::ValueError},
+    size::LeafIndex,
+};
+use attestry_service::{
+    identity::enroll::OPERATIONS,
+    legal::cases::{Answer, CaseClock, CaseOnBoard, CaseTold, Identity, Notice, StepTold},
+};
+use attestry_store::{ledger::KeyRecord, legal::CaseApprovalRecord};
+use axum::{
+    extract::{Path, Query, State},
+    http::StatusCode,
+    response::Response,
+};
+use serde::Deserialize;
+use uuid::Uuid;
+
+use self::{copies::Copies, enter::Came};
+use crate::{
+    frame::{Frame, Kept},
+    identity::session::to_sign_in,
+    registration::sign,
+    typed::Typed,
+    words::Time,
+};
+
+/// What the reader says in an office, under the text in force for it, in the first role of theirs in
+/// which it can be said. What the service would refuse is refused here, before anybody signs.
+pub(crate) async fn official<B: OfficialBody>(
+    app: &AppState,
+    reader: &KeyRecord,
+    body: B,
+) -> Result<Payload, Problem>
+where
+    Payload: From<Official<B>>,
+{
+    let mut roles = B::KIND.speaker().roles().iter().copied();
+    let role = roles.find(|role| reader.roles.contains(*role)).ok_or_else(|| {
+        let detail = format!("your key has no role in which a {} can be signed", B::KIND.as_str());
+        Problem::new(StatusCode::FORBIDDEN, "no-role", "Not in this role", detail)
+    })?;
+    let envelope = sign::office(app, B::KIND.as_str(), role, &[])?;
+    let payload = Official::new(sign::salt(), envelope, body);
+    let payload = payload.map_err(|error| Problem::malformed(error.to_string()))?.into();
+    app.service.would_take(reader, &payload).await?;
+    Ok(payload)
+}
+
+/// Reads what was typed in a field, or says what is wrong with it.
+pub(crate) fn read<T>(field: &str, text: &str) -> Result<T, Problem>
+where
+    T: FromStr<Err: Display + 'static>,
+{
+    text.parse::<T>().map_err(|error| {
+        let cause: &dyn Any = &error;
+        let message = match (cause.downcast_ref::<ValueError>(), field) {
+            _ if text.is_empty() => "mend-required",
+            (Some(ValueError::TooLong { .. }), _) => "mend-too-long",
+            (Some(ValueError::Untrimmed | ValueError::Unprintable), _) => "mend-characters",
+            (_, "evidence") => "fault-files",
+            (_, "submissions") => "mend-submissions",
+            (_, "arrived" | "wrote-on") => "fault-date",
+            _ => "mend-answer",
+        };
+        Problem::malformed(format!("{field}: {error}")).in_field(field, Some(message))
+    })
+}
+
+/// The id of a case or hold in an address.
+fn matter_id(text: &str) -> Result<Uuid, Problem> {
+    text.parse().map_err(|_| Problem::not_found("there is no such case or hold"))
+}
+
+#[derive(Template)]
+#[template(path = "cases.html")]
+struct BoardPage<'a> {
+    f: &'a Frame,
+    program: &'a str,
+    /// Whether closed cases are there, too.
+    has_all: bool,
+    rows: Vec<Row>,
+    older: Option<u64>,
+    /// How many open cases come before the next ones.
+    rest: Option<usize>,
+}
+
+struct Row {
+    id: String,
+    ground: String,
+    state: &'static str,
+    received: Time,
+    next: Option<Clock>,
+    /// Its program, if only the officers there can open it.
+    elsewhere: Option<String>,
+}
+
+/// A time that runs.
+struct Clock {
+    /// In the takedown rules.
+    name: String,
+    title: String,
+    earliest: Option<Time>,
+    due: Time,
+    /// Until when an officer can make it last.
+    longest: Option<Time>,
+    is_overdue: bool,
+}
+
+/// Titles of grounds and of their fields, by name.
+struct Titles(BTreeMap<String, Form>);
+
+/// Title of a ground, and of each field of its form by name.
+type Form = (String, Vec<(&'static str, String)>);
+
+impl Titles {
+    fn of(app: &AppState) -> Result<Self, Problem> {
+        let grounds = app.service.ground_titles()?.into_iter();
+        let mut titles: BTreeMap<String, Form> =
+            grounds.map(|(ground, title)| (ground, (title, Vec::new()))).collect();
+        for form in app.service.notice_forms()? {
+            let fields = form.fields.into_iter().map(|field| (field.name, field.title));
+            titles.insert(form.ground, (form.title, fields.collect()));
+        }
+        Ok(Self(titles))
+    }
+
+    fn ground(&self, ground: &str) -> String {
+        self.0.get(ground).map_or_else(|| ground.to_owned(), |(title, _)| title.clone())
+    }
+
+    /// What is written, in the order of the form; what it does not have comes last.
+    fn fields(&self, ground: &str, mut written: BTreeMap<String, String>) -> Vec<(String, String)> {
+        let titles = self.0.get(ground).map_or(&[][..], |(_, titles)| titles);
+        let found = titles.iter().filter_map(|(name, title)| {
+            let text = written.remove(*name)?;
+            Some((title.clone(), text))
+        });
+        let mut fields: Vec<(String, String)> = found.collect();
+        fields.extend(written);
+        fields
+    }
+}
+
+/// Which cases are shown: `open` ones, or `all`.
+#[derive(Deserialize)]
+pub(crate) struct Which {
+    show: Option<String>,
+    before: Option<u64>,
+    #[serde(default)]
+    from: usize,
+}
+
+/// `GET /cases`: what is due first, or all from the newest on.
+pub(crate) async fn board(
+    State(app): App,
+    f: Frame,
+    Query(which): Query<Which>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let open = match which.show.as_deref() {
+        Some("all") => None,
+        Some(_) => Some(app.service.open_cases(key, which.from).await?),
+        // Where nothing waits, there is still something to look up.
+        None => Some(app.service.open_cases(key, which.from).await?)
+            .filter(|(open, _)| !open.is_empty()),
+    };
+    let has_all = open.is_none();
+    let before = LeafIndex(which.before.unwrap_or(u64::MAX));
+    let (board, has_more) = match open {
+        Some(open) => open,
+        None => (app.service.board_of_cases(key, before).await?, false),
+    };
+    let rest = has_more.then(|| which.from.saturating_add(board.len()));
+    let older = match board.last().map(|last| last.record.opened).filter(|_| has_all) {
+        Some(last) if !app.service.cases(key, last).await?.is_empty() => Some(last.0),
+        _ => None,
+    };
+    let titles = Titles::of(&app)?;
+    let rows = board.into_iter().map(|case| row(&f, &key.program, case, &titles)).collect();
+    Ok(f.show(&BoardPage { f: &f, program: &key.program, has_all, rows, older, rest }))
+}
+
+fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
+    let CaseOnBoard { record, history, clocks } = case;
+    let next = clocks.into_iter().min_by_key(|clock| clock.due);
+    Row {
+        id: record.id.to_string(),
+        ground: titles.ground(&record.ground),
+        state: record.state.as_str(),
+        received: f.time(history.first().map_or(0, |(_, at)| *at)),
+        next: next.map(|clock| clock_of(f, clock)),
+        elsewhere: Some(record.program).filter(|it| it != program && it != OPERATIONS),
+    }
+}
+
+fn clock_of(f: &Frame, clock: CaseClock) -> Clock {
+    Clock {
+        name: clock.name,
+        title: clock.title,
+        earliest: clock.due_earliest.map(|at| f.time(at.timestamp())),
+        due: f.time(clock.due.timestamp()),
+        longest: clock.due_if_extended.map(|at| f.time(at.timestamp())),
+        is_overdue: clock.overdue,
+    }
+}
+
+#[derive(Template)]
+#[template(path = "office-case.html")]
+struct CasePage<'a> {
+    f: &'a Frame,
+    id: String,
+    ground: String,
+    state: &'static str,
+    /// The statement that brought the case to where the reader sees it.
+    after: String,
+    next: Vec<&'static str>,
+    clocks: Vec<Clock>,
+    /// Whether whoever objects is written to, or the reader has to tell them.
+    has_address: bool,
+    /// How an objection came that an officer entered.
+    came: Option<Came>,
+    said: Vec<Said>,
+    /// What the form asks for and nobody has said.
+    missing: Vec<String>,
+    /// Submissions, each with the lines that say what of it is meant.
+    concerned: Vec<(Uuid, Vec<String>)>,
+    /// Those whose contractor cannot be e-mailed.
+    without_address: Vec<Uuid>,
+    /// Keys of contractors, each with the message that says what the case does to their name and address.
+    contractors: Vec<(String, &'static str)>,
+    copies: Copies,
+    alike: Vec<String>,
+    duplicates: Vec<attestry_service::clearance::duplicates::CaseDuplicate>,
+    /// The reader's program.
+    program: &'a str,
+    approvals: usize,
+    has_agreed: bool,
+    /// The decision that the reader can agree to as a second officer.
+    approvable: Option<String>,
+    history: Vec<(&'static str, Time)>,
+    /// What was typed and cannot be noted, and why.
+    typed: Typed,
+    trouble: Option<Problem>,
+}
+
+impl CasePage<'_> {
+    /// What was written in a form that this page does not have any more.
+    fn unsigned(&self) -> Option<&str> {
+        let note = self.typed.filled("note").filter(|_| self.approvable.is_none());
+        self.typed.filled("text").or(note)
+    }
+}
+
+/// A form for a case that was not taken.
+struct Refused {
+    typed: Typed,
+    problem: Problem,
+}
+
+/// What somebody wrote in a case.
+struct Said {
+    /// Message that says what it is.
+    what: &'static str,
+    at: Time,
+    /// What is written in the fields of a form.
+    fields: Vec<(String, String)>,
+    /// What is written without a form.
+    text: String,
+    files: Vec<String>,
+}
+
+impl Said {
+    /// Whether the files themselves are here, and not their fingerprints alone.
+    fn has_files(&self) -> bool {
+        self.what == "office-attached"
+    }
+}
+
+/// `GET /cases/{id}/files/{sha256}`: a file that whoever objects attached, to be saved.
+pub(crate) async fn attached(
+    State(app): App,
+    f: Frame,
+    Path((id, sha256)): Path<(String, String)>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let sha256 =
+        Hash::from_hex(&sha256).ok_or_else(|| Problem::not_found("there is no such file"))?;
+    let key = &member.caller.key;
+    Ok(to_be_saved(app.service.attached_file(key, matter_id(&id)?, sha256).await?))
+}
+
+/// `GET /cases/{id}`.
+pub(crate) async fn case(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+) -> Result<Response, Problem> {
+    let id = matter_id(&id)?;
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    show_case(&app, &f, &member.caller.key, (id, None)).await
+}
+
+async fn show_case(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    (id, refused): (Uuid, Option<Refused>),
+) -> Result<Response, Problem> {
+    let told = app.service.case(key, id).await?;
+    let steps = app.service.next_steps(key, id).await?;
+    let officers = app.service.told_in_case(key, id).await?;
+    let contractors = app.service.contractors_in(&told.record).await?;
+    let titles = Titles::of(app)?;
+    let history = told.history.iter().rev();
+    let own = key.key.thumbprint();
+    let is_about_it = |it: &&CaseApprovalRecord| it.approves == told.record.step_leaf;
+    let (mine, others): (Vec<&CaseApprovalRecord>, Vec<&CaseApprovalRecord>) =
+        told.approvals.iter().filter(is_about_it).partition(|it| it.officer == own);
+    let status = refused.as_ref().map_or(StatusCode::OK, |refused| refused.problem.status());
+    let trouble = refused.as_ref().map(|refused| refused.problem.clone());
+    let page = CasePage {
+        f,
+        id: id.to_string(),
+        ground: titles.ground(&told.record.ground),
+        state: told.record.state.as_str(),
+        after: told.record.step_leaf.to_hex(),
+        history: history.map(|(state, at)| (state.as_str(), f.time(*at))).collect(),
+        has_address: enter::has_address(&told),
+        came: Came::of(app, key, &told).await?,
+        said: said(f, &told, officers, &titles),
+        missing: enter::missing(app, &told, &titles)?,
+        copies: Copies::of(app, f, key, &told).await?,
+        typed: refused.map_or_else(Typed::default, |refused| refused.typed),
+        trouble,
+        without_address: app.service.without_address(&told.concerned).await?,
+        contractors: contractors
+            .iter()
+            .map(|it| (it.key.to_string(), message_of(it.identity)))
+            .collect(),
+        concerned: told.concerned.iter().map(|it| (it.submission, it.lines())).collect(),
+        alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
+        duplicates: app.service.duplicates_in_case(key, id).await?,
+        program: &key.program,
+        approvals: others.len(),
+        has_agreed: !mine.is_empty(),
+        approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },
+        next: steps.iter().map(|step| step.to.as_str()).collect(),
+        clocks: told
+            .clocks
+            .into_iter()
+            .filter(|clock| clock.met.is_none())
+            .map(|clock| clock_of(f, clock))
+            .collect(),
+    };
+    Ok(f.show_as(status, Kept::No, &page))
+}
+
+const fn message_of(identity: Identity) -> &'static str {
+    match identity {
+        Identity::Erased => "contractor-erased-with-case",
+        Identity::Needed => "contractor-still-needed",
+        Identity::Kept => "contractor-kept",
+    }
+}
+
+/// Everything that was written for others, the newest first.
+fn said(f: &Frame, told: &CaseTold, officers: Vec<StepTold>, titles: &Titles) -> Vec<Said> {
+    let ground = &told.record.ground;
+    let received = told.history.first().map_or(0, |(_, at)| *at);
+    let mut all: Vec<(i64, Said)> = Vec::new();
+    if let Some(bytes) = &told.notice {
+        let (fields, text, files) = match serde_json::from_slice::<Notice>(bytes) {
+            Ok(notice) => (titles.fields(ground, notice.fields), String::new(), notice.files),
+            // An officer entered what came by letter.
+            Err(_) => (Vec::new(), String::from_utf8_lossy(bytes).into_owned(), Vec::new()),
+        };
+        let at = f.time(received);
+        all.push((received, Said { what: "office-notice", at, fields, text, files }));
+    }
+    for (record, bytes) in &told.answers {
+        let Ok(answer) = serde_json::from_slice::<Answer>(bytes) else { continue };
+        let fields = titles.fields(ground, answer.fields);
+        let (text, files, at) = (answer.text, answer.files, f.time(record.at));
+        let what = match record.says {
+            AnswerSays::Answer => "office-answer",
+            AnswerSays::ObjectionWithdrawn => "office-withdrawn",
+            AnswerSays::ActionFiled => "office-filed",
+            AnswerSays::FileSent => "office-attached",
+        };
+        all.push((record.at, Said { what, at, fields, text, files }));
+    }
+    for counter in &told.counter_notices {
+        let fields = counter.in_words.clone();
+        let files = counter.evidence.iter().map(|digest| digest.to_hex()).collect();
+        let at = f.time(counter.record.at);
+        let text = String::new();
+        all.push((counter.record.at, Said { what: "office-counter", at, fields, text, files }));
+    }
+    for longer in &told.extensions {
+        let (what, at, text) = ("office-longer", f.time(longer.at), longer.reason.clone());
+        all.push((longer.at, Said { what, at, fields: Vec::new(), text, files: Vec::new() }));
+    }
+    for step in officers {
+        let (what, at, text) = ("office-officer", f.time(step.at), step.statement);
+        all.push((step.at, Said { what, at, fields: Vec::new(), text, files: Vec::new() }));
+    }
+    all.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
+    all.into_iter().map(|(_, said)| said).collect()
+}

@@ -1,0 +1,304 @@
+//! A step in a case, and a second officer's agreement: what the rules ask for, and then the statement to
+//! sign. The service says what is missing before anybody signs.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState, session::acts};
+use attestry_policy::takedown::Need;
+use attestry_proof::payload::{
+    Payload,
+    case::{CaseApproval, CaseState, CaseStep, Concerned},
+    fields::{Digest, SubmissionId},
+    text::Passage,
+};
+use attestry_service::legal::cases::{CaseTold, NextStep};
+use attestry_store::{ledger::KeyRecord, legal::ConcernedSubmission};
+use axum::{
+    Form,
+    extract::{Path, Query, State},
+    http::HeaderMap,
+    response::Response,
+};
+use uuid::Uuid;
+
+use super::{Refused, Titles, matter_id, official, read, show_case};
+use crate::{
+    fault::STEP_GONE,
+    frame::{Frame, Kept},
+    identity::session::to_sign_in,
+    registration::sign,
+    typed::{Typed, mend},
+    words::Time,
+};
+
+/// What is written for others, where the rules ask for it.
+const WRITTEN: [(Need, &str); 4] = [
+    (Need::Question, "step-question"),
+    (Need::Answer, "step-answer"),
+    (Need::CounterNotice, "step-answer"),
+    (Need::StatementOfReasons, "step-reasons"),
+];
+/// What nobody types: it is there, or something else has to happen first.
+const FOUND_OUT: [(Need, &str); 4] = [
+    (Need::SecondOfficer, "step-second-officer"),
+    (Need::NoHold, "step-no-hold"),
+    (Need::WaitingTimeOver, "step-waiting-time"),
+    (Need::RecipientsSettled, "step-recipients"),
+];
+
+#[derive(Template)]
+#[template(path = "office-step.html")]
+struct StepPage<'a> {
+    f: &'a Frame,
+    id: Uuid,
+    ground: String,
+    to: &'static str,
+    /// The statement that brought the case to where the reader sees it.
+    after: String,
+    reasons: &'a [(String, String)],
+    reason: &'a str,
+    /// Message that says what is written for others.
+    writes: &'static str,
+    must_write: bool,
+    text: &'a str,
+    /// What the case concerns, where the step says so.
+    concerned: Option<String>,
+    /// Whether digests of evidence are needed; they can always be named.
+    must_prove: bool,
+    evidence: &'a str,
+    conditions: Vec<&'static str>,
+    /// When the waiting period ends, if the step has one.
+    earliest: Option<Time>,
+    trouble: Option<Problem>,
+}
+
+/// A case, and the step of it that an address names.
+struct Asked {
+    told: CaseTold,
+    step: NextStep,
+}
+
+impl Asked {
+    async fn of(app: &AppState, key: &KeyRecord, id: Uuid, to: &str) -> Result<Self, Problem> {
+        let told = app.service.case(key, id).await?;
+        let steps = app.service.next_steps(key, id).await?;
+        let step = steps.into_iter().find(|step| step.to.as_str() == to);
+        let step = step.ok_or_else(|| Problem::not_found(STEP_GONE))?;
+        Ok(Self { told, step })
+    }
+
+    fn needs(&self, need: Need) -> bool {
+        self.step.needs.contains(&need)
+    }
+
+    fn page<'a>(&'a self, f: &'a Frame, typed: &'a Typed, titles: &Titles) -> StepPage<'a> {
+        let record = &self.told.record;
+        let known = self.told.concerned.iter().flat_map(ConcernedSubmission::lines);
+        let proofs = [Need::Evidence, Need::Acknowledgement, Need::CounterNotice];
+        let writes = WRITTEN.iter().find(|(need, _)| self.needs(*need));
+        let running = self.told.clocks.iter().filter(|clock| clock.met.is_none());
+        let earliest = running.filter_map(|clock| clock.due_earliest).max();
+        let earliest = earliest.filter(|_| self.needs(Need::WaitingTimeOver));
+        // A search adds lines; the form itself has all of them.
+        let mut lines: Vec<String> =
+            typed.all("concerned").flat_map(str::lines).map(str::to_owned).collect();
+        if !typed.is("whole", "yes") {
+            lines.splice(0..0, known);
+            let mut seen = BTreeSet::new();
+            lines.retain(|line| seen.insert(line.clone()));
+        }
+        StepPage {
+            f,
+            id: record.id,
+            ground: titles.ground(&record.ground),
+            to: self.step.to.as_str(),
+            after: record.step_leaf.to_hex(),
+            reasons: &self.step.reasons,
+            reason: typed.get("reason"),
+            writes: writes.map_or("step-note", |(_, message)| message),
+            must_write: writes.is_some(),
+            text: typed.get("text"),
+            concerned: names_concerned(&self.step).then(|| lines.join("\n")),
+            must_prove: proofs.into_iter().any(|need| self.needs(need)),
+            evidence: typed.get("evidence"),
+            conditions: FOUND_OUT
+                .iter()
+                .filter(|(need, _)| self.needs(*need))
+                .map(|(_, message)| *message)
+                .collect(),
+            earliest: earliest.map(|at| f.time(at.timestamp())),
+            trouble: None,
+        }
+    }
+
+    /// The statement that comes of the answers.
+    async fn statement(
+        &self,
+        app: &AppState,
+        key: &KeyRecord,
+        typed: &Typed,
+    ) -> Result<Payload, Problem> {
+        let record = &self.told.record;
+        let evidence = typed.digests("evidence");
+        let body = CaseStep {
+            case: SubmissionId(record.id),
+            after: read("where the case is", typed.get("after"))?,
+            from: record.state,
+            to: self.step.to,
+            ground: read("ground", &record.ground)?,
+            reason: read("reason", typed.get("reason"))?,
+            concerned: match names_concerned(&self.step) {
+                true => self.list(app, key, typed).await?,
+                false => None,
+            },
+            evidence: evidence.iter().map(|hex| read("evidence", hex)).collect::<Result<_, _>>()?,
+            statement: typed.filled("text").map(|text| read("text", text)).transpose()?,
+        };
+        official(app, key, body).await
+    }
+
+    /// Keeps the list of what the case concerns from now on; `None` if that is as it was.
+    async fn list(
+        &self,
+        app: &AppState,
+        key: &KeyRecord,
+        typed: &Typed,
+    ) -> Result<Option<Concerned>, Problem> {
+        let plain = |line: &str| {
+            let words = line.split([' ', '\t', ':']).filter(|word| !word.is_empty());
+            words.collect::<Vec<_>>().join(" ").to_lowercase()
+        };
+        let lines = typed.get("concerned").lines().map(plain);
+        let lines: BTreeSet<String> = lines.filter(|line| !line.is_empty()).collect();
+        // Not by its digest: the list that the case has names files that are erased since.
+        let known = self.told.concerned.iter().flat_map(ConcernedSubmission::lines);
+        let known: BTreeSet<String> = known.map(|line| line.to_lowercase()).collect();
+        if lines.is_empty() || lines == known {
+            return Ok(None);
+        }
+        let bytes = lines.iter().flat_map(|line| [line.as_str(), "\n"]).collect::<String>();
+        let bytes = bytes.into_bytes();
+        Ok(Some(app.service.keep_list(key, self.told.record.id, bytes).await?))
+    }
+}
+
+/// Whether a step says what its case concerns. Once a second officer agreed to a list it stays.
+pub(super) fn names_concerned(step: &NextStep) -> bool {
+    step.needs.contains(&Need::Concerned) && !step.needs.contains(&Need::SecondOfficer)
+}
+
+/// `GET /cases/{id}/steps/{to}`. The query may bring what a search found.
+pub(crate) async fn form(
+    State(app): App,
+    f: Frame,
+    Path((id, to)): Path<(String, String)>,
+    Query(pairs): Query<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let asked = Asked::of(&app, &member.caller.key, matter_id(&id)?, &to).await?;
+    Ok(f.show(&asked.page(&f, &Typed::new(pairs), &Titles::of(&app)?)))
+}
+
+/// `POST /cases/{id}/steps/{to}`: the statement that comes of the answers, to be signed.
+pub(crate) async fn draft(
+    State(app): App,
+    f: Frame,
+    Path((id, to)): Path<(String, String)>,
+    headers: HeaderMap,
+    Form(pairs): Form<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let typed = Typed::new(pairs);
+    let caller = acts(&app, &headers, typed.get("csrf_token")).await?;
+    let Some(key) = caller.map(|caller| caller.key) else { return Ok(to_sign_in(&f)) };
+    let case = matter_id(&id)?;
+    let asked = match Asked::of(&app, &key, case, &to).await {
+        // Another officer was faster: what this one wrote is not lost.
+        Err(problem) if typed.filled("text").is_some() => {
+            let typed = Typed::new(vec![("text".to_owned(), typed.get("text").to_owned())]);
+            return show_case(&app, &f, &key, (case, Some(Refused { typed, problem }))).await;
+        }
+        asked => asked?,
+    };
+    match asked.statement(&app, &key, &typed).await {
+        Ok(payload) => {
+            let place = format!("/cases/{id}");
+            sign::ask(&app, &f, &[payload], (&place, f.path()))
+        }
+        Err(problem) if problem.status().is_client_error() => {
+            let mut page = asked.page(&f, &typed, &Titles::of(&app)?);
+            page.trouble = Some(problem.clone());
+            Ok(f.show_as(problem.status(), Kept::No, &page))
+        }
+        Err(problem) => Err(problem),
+    }
+}
+
+/// The decision of a case, if the reader can agree to it as a second officer.
+pub(super) async fn approvable(
+    app: &AppState,
+    key: &KeyRecord,
+    told: &CaseTold,
+) -> Result<Option<String>, Problem> {
+    if !matches!(told.record.state, CaseState::Upheld | CaseState::PartlyUpheld) {
+        return Ok(None);
+    }
+    let decision = Digest(told.record.step_leaf);
+    match approval(app, key, told, (decision, None)).await {
+        Ok(_) => Ok(Some(decision.to_string())),
+        Err(problem) if problem.status().is_client_error() => Ok(None),
+        Err(problem) => Err(problem),
+    }
+}
+
+/// `POST /cases/{id}/approval`: a second officer's agreement, to be signed.
+pub(crate) async fn approve(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+    Form(pairs): Form<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let (id, typed) = (matter_id(&id)?, Typed::new(pairs));
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    match agreement(&app, key, id, &typed).await {
+        Ok(payload) => {
+            let place = format!("/cases/{id}");
+            sign::ask(&app, &f, &[payload], (&place, &place))
+        }
+        Err(problem) if problem.status().is_client_error() => {
+            show_case(&app, &f, key, (id, Some(Refused { typed, problem }))).await
+        }
+        Err(problem) => Err(problem),
+    }
+}
+
+async fn agreement(
+    app: &AppState,
+    key: &KeyRecord,
+    case: Uuid,
+    typed: &Typed,
+) -> Result<Payload, Problem> {
+    let told = app.service.case(key, case).await?;
+    let note = typed.filled("note").map(|text| read("note", text)).transpose()?;
+    let decision = read("decision", typed.get("approves"))?;
+    approval(app, key, &told, (decision, note)).await
+}
+
+async fn approval(
+    app: &AppState,
+    key: &KeyRecord,
+    told: &CaseTold,
+    (approves, note): (Digest, Option<Passage>),
+) -> Result<Payload, Problem> {
+    let unnamed = || mend("concerned", "mend-unnamed");
+    let body = CaseApproval {
+        case: SubmissionId(told.record.id),
+        approves,
+        concerned: told.named.ok_or_else(unnamed)?,
+        note,
+        officer_is_another_person: true,
+    };
+    official(app, key, body).await
+}

@@ -1,0 +1,135 @@
+//! Pages for people: made on the server, usable without scripts, in the reader's language
+//! (docs/WEB.md).
+//!
+//! They ask the same rules and call the same use cases as the API beside them. What is only for
+//! programs, and every change that takes a signature, is there.
+
+#![forbid(unsafe_code)]
+
+mod act;
+mod asset;
+mod clearance;
+mod difference;
+mod fault;
+mod frame;
+mod identity;
+mod intake;
+mod legal;
+mod packed;
+mod registration;
+mod releases;
+mod start;
+#[cfg(debug_assertions)]
+mod styleguide;
+mod transparency;
+mod typed;
+mod words;
+
+use attestry_http::{
+    self as http, AppState, limits::Limits, routes::legal::notices::NOTICE_BYTES_MAX,
+};
+use axum::{
+    Router,
+    extract::DefaultBodyLimit,
+    middleware,
+    routing::{get, post},
+};
+
+/// Largest form of an objection: what is sent, with every byte written as three.
+const FORM_BYTES_MAX: usize = 4 * NOTICE_BYTES_MAX;
+
+/// The pages and every route of the API, with these limits.
+pub fn router(app: AppState, limits: Limits) -> Router {
+    let faults = middleware::from_fn_with_state(app.clone(), fault::for_people);
+    http::router_beside(
+        app,
+        limits,
+        [pages(), intake::submit::patient().merge(legal::notice::attach::patient())],
+    )
+    .layer(faults)
+}
+
+fn pages() -> Router<AppState> {
+    let form = DefaultBodyLimit::max(FORM_BYTES_MAX);
+    let pages = Router::new()
+        .route("/", get(start::start))
+        .route("/verify", get(start::verify))
+        .route("/language", post(start::language))
+        .route("/assets/{name}", get(asset::serve))
+        .route("/log", get(transparency::log::log))
+        .route("/log/{index}", get(transparency::log::entry))
+        .route("/log/tiles/{level}/{index}", get(transparency::tiles::show))
+        .route("/register", get(legal::register::register))
+        .route("/notices/new", get(legal::notice::grounds))
+        .route(
+            "/notices/new/{ground}",
+            get(legal::notice::blank).post(legal::notice::filled).layer(form),
+        )
+        .route(
+            "/notices/{secret}",
+            get(legal::notice::case::follow).post(legal::notice::case::answer).layer(form),
+        )
+        .route("/notices/{secret}/received", get(legal::notice::case::received))
+        .route("/enroll", get(identity::session::enroll).post(identity::session::invitation))
+        .route("/replace", get(identity::session::replace))
+        .route("/sign-in", get(identity::session::sign_in))
+        .route("/sign-out", post(identity::session::sign_out))
+        .route("/cases", get(legal::office::board))
+        .route("/cases/new", get(legal::office::enter::grounds))
+        .route(
+            "/cases/new/{ground}",
+            get(legal::office::enter::blank).post(legal::office::enter::open),
+        )
+        .route("/cases/{id}", get(legal::office::case))
+        .route("/cases/{id}/recipients", post(legal::office::copies::note))
+        .route("/cases/{id}/approval", post(legal::office::step::approve))
+        .route("/cases/{id}/files/{sha256}", get(legal::office::attached))
+        .route("/cases/{id}/extension", post(legal::office::longer::draft))
+        .route(
+            "/cases/{id}/steps/{to}",
+            get(legal::office::step::form).post(legal::office::step::draft),
+        )
+        .route("/bans", get(legal::office::bans::form).post(legal::office::bans::lift))
+        .route("/search", get(legal::office::search::form).post(legal::office::search::find))
+        .route("/holds", get(legal::office::holds::list))
+        .route("/holds/new", get(legal::office::holds::blank).post(legal::office::holds::place))
+        .route("/holds/{id}", get(legal::office::holds::show).post(legal::office::holds::answer))
+        .route("/review", get(clearance::review::list))
+        .route("/review/{id}", get(clearance::review::show).post(clearance::review::draft))
+        .route("/review/{id}/both", get(clearance::review::file::both))
+        .route("/review/{id}/changes", get(clearance::review::changes::show))
+        .route("/review/{id}/files/{sha256}", get(clearance::review::file::show))
+        .route("/review/{id}/files/{sha256}/picture", get(clearance::review::file::picture))
+        .route("/review/{id}/files/{sha256}/pages/{page}", get(clearance::review::file::page))
+        .route("/submissions", get(intake::submission::list))
+        .route("/submissions/new", get(intake::submit::page))
+        .route("/submissions/{id}", get(intake::submission::show))
+        .route("/submissions/{id}/amend", get(intake::submit::again))
+        .route(
+            "/submissions/{id}/certificate",
+            get(legal::office::certificate::form).post(legal::office::certificate::make),
+        )
+        .route(
+            "/submissions/{id}/cases/{case}",
+            get(legal::office::counter::form).post(legal::office::counter::draft),
+        )
+        .route("/submissions/{id}/statements", get(intake::submission::statements))
+        .route(
+            "/submissions/{id}/withdraw",
+            get(legal::withdraw::form).post(legal::withdraw::draft),
+        )
+        .merge(releases::routes())
+        .merge(identity::admin::routes());
+    #[cfg(debug_assertions)]
+    let pages = pages.route("/styleguide", get(styleguide::show));
+    pages
+}
+
+#[cfg(test)]
+mod tests {
+    /// The policy bundle that ships with the program.
+    pub(crate) fn policies() -> Vec<(String, Vec<u8>)> {
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../policies");
+        attestry_platform::disk::read_folder(folder.as_ref()).unwrap()
+    }
+}

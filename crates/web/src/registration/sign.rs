@@ -1,0 +1,207 @@
+//! The last page before a signature: each statement with the texts it names and its exact bytes. The
+//! browser signs what stands there, registers it, and follows the receipt.
+//!
+//! Whoever fills in a form elsewhere ends here. Nothing has happened before the key signs.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::AppState;
+use attestry_platform::entropy::{OsEntropy, random_bytes};
+use attestry_proof::{
+    hash::Hash,
+    manifest::Role,
+    payload::{
+        Payload,
+        envelope::{ClauseReference, Tool},
+        fields::{Salt, Timestamp},
+        key_event::MemberRole,
+        office::OfficialEnvelope,
+        text::Passage,
+    },
+    release::Facts,
+};
+use attestry_service::{
+    kernel::policies::Policies,
+    registration::envelopes::{self, EnvelopeError, Office},
+};
+use axum::{http::StatusCode, response::Response};
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use serde::Serialize;
+
+use crate::{
+    frame::{Frame, Kept},
+    words::Marked,
+};
+
+/// Language of the clause texts; there are no others yet.
+pub(crate) const LOCALE: &str = "en";
+
+#[derive(Template)]
+#[template(path = "sign.html")]
+struct SignPage<'a> {
+    f: &'a Frame,
+    thumbprint: String,
+    receipt_key: String,
+    statements: Vec<Shown>,
+    next: &'a str,
+    back: &'a str,
+}
+
+/// A statement as it is read before it is signed.
+#[derive(Default, Serialize)]
+pub(crate) struct Shown {
+    pub title: String,
+    pub subject: String,
+    pub texts: Vec<Text>,
+    pub lines: Vec<(&'static str, Marked)>,
+    /// Its answers that block clearance, in the reader's language.
+    pub warnings: Vec<String>,
+    pub sha256: String,
+    pub bytes: String,
+    /// What consumers get of it, as it is signed; empty if they get nothing.
+    pub facts: String,
+    /// The same as labels and values.
+    pub fact_lines: Vec<(&'static str, Marked)>,
+}
+
+impl Shown {
+    /// One without words, for pages that fill them in.
+    pub fn blank() -> Self {
+        let text = Text { name: String::new(), title: String::new(), content: String::new() };
+        Self { texts: vec![text], ..Self::default() }
+    }
+}
+
+/// A text that the statement says was shown.
+#[derive(Serialize)]
+pub(crate) struct Text {
+    pub name: String,
+    /// What it is called, in the reader's language.
+    pub title: String,
+    pub content: String,
+}
+
+/// Shows what is to be signed. `next` is where it leads once signed, `back` where it is changed.
+pub(crate) fn ask(
+    app: &AppState,
+    f: &Frame,
+    payloads: &[Payload],
+    (next, back): (&str, &str),
+) -> Result<Response, Problem> {
+    let member = f.member().ok_or_else(|| Problem::malformed("only members sign"))?;
+    let page = SignPage {
+        f,
+        thumbprint: member.caller.key.key.thumbprint().to_string(),
+        receipt_key: receipt_key(app),
+        statements: shown(f, payloads, &app.service.policies())?,
+        next,
+        back,
+    };
+    Ok(f.show_as(StatusCode::OK, Kept::No, &page))
+}
+
+/// The key that receipts are signed by, as pages check them.
+pub(crate) fn receipt_key(app: &AppState) -> String {
+    URL_SAFE_NO_PAD.encode(app.service.log().signers().receipt.public_key().as_bytes())
+}
+
+/// Statements as they are read. Each text is there once, with the first statement that names it.
+pub(crate) fn shown(
+    f: &Frame,
+    payloads: &[Payload],
+    policies: &Policies,
+) -> Result<Vec<Shown>, Problem> {
+    let mut seen = Vec::new();
+    payloads.iter().map(|payload| shown_one(f, payload, policies, &mut seen)).collect()
+}
+
+fn shown_one(
+    f: &Frame,
+    payload: &Payload,
+    policies: &Policies,
+    seen: &mut Vec<Hash>,
+) -> Result<Shown, Problem> {
+    let mut texts = Vec::new();
+    for named in envelopes::texts_named(payload) {
+        let ClauseReference { set, version, locale, text_sha256 } = named;
+        if seen.contains(&text_sha256.0) {
+            continue;
+        }
+        seen.push(text_sha256.0);
+        let text = policies.clauses().get(set.as_str(), version.as_str(), locale.as_str());
+        let text = text.ok_or_else(|| Problem::not_found(format!("there is no text {set}")))?;
+        let title = f.clause_title(set.as_str());
+        texts.push(Text { name: set.to_string(), title, content: text.content().to_owned() });
+    }
+    let (bytes, facts) = (payload.to_bytes(), Facts::of(payload));
+    Ok(Shown {
+        facts: String::from_utf8(facts.iter().flat_map(Facts::to_bytes).collect())
+            .unwrap_or_default(),
+        fact_lines: facts.iter().flat_map(Facts::summary).map(stated).collect(),
+        title: match payload.waiver() {
+            Some(_) => f.say("waiver-title"),
+            None => f.word("kind", title_of(payload)),
+        },
+        warnings: payload
+            .flags()
+            .iter()
+            .filter(|it| it.blocks())
+            .map(|it| f.word("flag", it))
+            .collect(),
+        subject: payload.subject().map(|subject| subject.uri()).unwrap_or_default(),
+        texts,
+        lines: payload.summary().into_iter().map(stated).collect(),
+        sha256: Hash::of(&bytes).to_hex(),
+        bytes: String::from_utf8(bytes).unwrap_or_default(),
+    })
+}
+
+/// A line of a summary, ready to be shown.
+fn stated((label, value): (&'static str, String)) -> (&'static str, Marked) {
+    (label, Marked::stated(label, &value))
+}
+
+/// What a statement is called; lists of files are told apart.
+fn title_of(payload: &Payload) -> &'static str {
+    match payload {
+        Payload::Manifest(list) => match list.body().role {
+            Role::Request => "request-manifest",
+            Role::Deliverable => "deliverable-manifest",
+        },
+        other => other.kind().as_str(),
+    }
+}
+
+/// This page, as payloads name it.
+pub(crate) fn tool() -> Result<Tool, Problem> {
+    envelopes::tool("attestry-web").map_err(unusable)
+}
+
+/// Now, as payloads write it.
+pub(crate) fn now(app: &AppState) -> Result<Timestamp, Problem> {
+    Timestamp::from_unix_seconds(app.service.now())
+        .ok_or_else(|| Problem::malformed("the service's clock is outside the years 1 to 9999"))
+}
+
+/// Fresh random bytes for a payload.
+pub(crate) fn salt() -> Salt {
+    Salt(random_bytes(&OsEntropy))
+}
+
+/// What a member in an office signs besides what they say, under the current text of a clause set.
+pub(crate) fn office(
+    app: &AppState,
+    set: &str,
+    capacity: MemberRole,
+    exceptions: &[(String, Passage)],
+) -> Result<OfficialEnvelope, Problem> {
+    let policies = app.service.policies();
+    let (catalogue, stated_at) = (policies.clauses(), now(app)?);
+    let office = Office { catalogue, locale: LOCALE, capacity, exceptions, stated_at };
+    office.envelope(set, tool()?).map_err(unusable)
+}
+
+/// A problem for an envelope that cannot be filled in.
+pub(crate) fn unusable(error: EnvelopeError) -> Problem {
+    Problem::malformed(error.to_string())
+}

@@ -1,0 +1,271 @@
+//! Where work went: from a submission to releases to runs, and from a run back to what it used.
+
+use std::collections::HashMap;
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_export::lineage::{Lineage as Drawn, Place, lineage_file};
+use attestry_http::{App, AppState};
+use attestry_platform::limits::USES_MAX;
+use attestry_proof::{key::Thumbprint, size::LeafIndex};
+use attestry_service::{
+    ServiceError,
+    releases::uses::{Lineage, ReleaseOf, UseTold},
+};
+use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
+use axum::{
+    Form,
+    extract::{Query, State},
+    http::{HeaderValue, header},
+    response::{IntoResponse as _, Redirect, Response},
+};
+use serde::Deserialize;
+use uuid::Uuid;
+
+use super::used::Run;
+use crate::{frame::Frame, identity::session::to_sign_in};
+
+/// Lets a drawing have its own style and nothing else, also where somebody opens it alone.
+const DRAWING_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
+
+#[derive(Template)]
+#[template(path = "lineage.html")]
+struct LineagePage<'a> {
+    f: &'a Frame,
+    /// What was asked for; empty for the newest runs.
+    of: &'a str,
+    is_submission: bool,
+    /// Releases that have the submission.
+    branches: Vec<Branch>,
+    /// Runs, where the question was not about a submission.
+    runs: Vec<Run>,
+    /// Where older runs go on.
+    older: Option<u64>,
+}
+
+/// A release that has a submission, and what became of it there.
+struct Branch {
+    program: String,
+    version: String,
+    purpose: &'static str,
+    /// Positions of statements that it arrived whole.
+    arrivals: Vec<u64>,
+    runs: Vec<Run>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct Asked {
+    /// Number of a submission, or what a run is called.
+    #[serde(default)]
+    of: String,
+    /// Shows runs stated before this position.
+    before: Option<u64>,
+}
+
+/// `GET /lineage`: where a submission went, or the newest runs.
+pub(super) async fn show(
+    State(app): App,
+    f: Frame,
+    Query(Asked { of, before }): Query<Asked>,
+) -> Result<Response, Problem> {
+    let submission = Some(of.trim()).filter(|of| of.parse::<Uuid>().is_ok());
+    page(&app, &f, submission.unwrap_or_default(), before).await
+}
+
+/// `POST /lineage`: what a run used. Its name may be confidential, and addresses are kept by browsers and on the way.
+pub(super) async fn find(
+    State(app): App,
+    f: Frame,
+    Form(Asked { of, before }): Form<Asked>,
+) -> Result<Response, Problem> {
+    match of.trim() {
+        "" => Ok(Redirect::to("/lineage").into_response()),
+        of => match of.parse::<Uuid>() {
+            Ok(submission) => {
+                Ok(Redirect::to(&format!("/lineage?of={submission}")).into_response())
+            }
+            Err(_) => page(&app, &f, of, before).await,
+        },
+    }
+}
+
+async fn page(
+    app: &AppState,
+    f: &Frame,
+    of: &str,
+    before: Option<u64>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(f)) };
+    let key = &member.caller.key;
+    let before = LeafIndex(before.unwrap_or(u64::MAX));
+    let submission: Option<Uuid> = of.parse().ok();
+    let is_submission = submission.is_some();
+    let (uses, branches) = match submission {
+        Some(submission) => {
+            let found = lineage(app, key, submission, before).await?;
+            let branches = branches(f, key, &found);
+            (found.uses, branches)
+        }
+        None => {
+            let run = Some(of).filter(|run| !run.is_empty());
+            (app.service.uses(key, run, before).await?, Vec::new())
+        }
+    };
+    let older = uses.last().filter(|_| uses.len() == USES_MAX as usize).map(|told| told.index.0);
+    let runs = uses.iter().filter(|_| !is_submission).map(|told| Run::of(f, key, told)).collect();
+    Ok(f.show(&LineagePage { f, of, is_submission, branches, runs, older }))
+}
+
+/// Where a submission went; nowhere also where it is not for the reader, who is told the same.
+async fn lineage(
+    app: &AppState,
+    key: &KeyRecord,
+    submission: Uuid,
+    before: LeafIndex,
+) -> Result<Lineage, Problem> {
+    match app.service.lineage(key, submission, before).await {
+        Err(ServiceError::NotFound { .. }) => {
+            Ok(Lineage { releases: Vec::new(), uses: Vec::new() })
+        }
+        found => Ok(found?),
+    }
+}
+
+fn branches(f: &Frame, key: &KeyRecord, found: &Lineage) -> Vec<Branch> {
+    let branch = |ReleaseOf { release, arrivals }: &ReleaseOf| {
+        let uses = found.uses.iter().filter(|it| it.release.id == release.id);
+        Branch {
+            program: release.program.clone(),
+            version: release.version.clone(),
+            purpose: release.purpose.as_str(),
+            arrivals: arrivals.iter().map(|it| it.index.0).collect(),
+            runs: uses.map(|told| Run::of(f, key, told)).collect(),
+        }
+    };
+    found.releases.iter().map(branch).collect()
+}
+
+/// What is drawn: where a submission went, or what a run used.
+#[derive(Deserialize)]
+pub(super) struct Pictured {
+    /// Number of the submission.
+    #[serde(default)]
+    of: String,
+    /// Position of a statement about the run, whose name stands in no address.
+    stated: Option<u64>,
+}
+
+/// `GET /lineage/picture`.
+pub(super) async fn picture(
+    State(app): App,
+    f: Frame,
+    Query(Pictured { of, stated }): Query<Pictured>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let drawn = if let Some(stated) = stated {
+        of_run(&f, &uses_of_run(&app, key, LeafIndex(stated)).await?)
+    } else {
+        let submission: Option<Uuid> = of.trim().parse().ok();
+        let submission =
+            submission.ok_or_else(|| Problem::not_found("there is no such submission"))?;
+        let found = app.service.lineage(key, submission, LeafIndex(u64::MAX)).await?;
+        of_submission(&f, submission, &found)
+    };
+    let titles = ["lineage-submission", "nav-releases", "lineage-runs"].map(|id| f.say(id));
+    let drawing = lineage_file(&drawn, titles.each_ref().map(String::as_str));
+    let headers = [
+        (header::CONTENT_TYPE, HeaderValue::from_static("image/svg+xml")),
+        (header::CACHE_CONTROL, HeaderValue::from_static("private, no-store")),
+        (header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(DRAWING_POLICY)),
+    ];
+    Ok((headers, drawing).into_response())
+}
+
+/// All that was stated about the run that the statement at this position is about.
+async fn uses_of_run(
+    app: &AppState,
+    key: &KeyRecord,
+    stated: LeafIndex,
+) -> Result<Vec<UseTold>, Problem> {
+    let before = LeafIndex(stated.0.saturating_add(1));
+    let newest = app.service.uses(key, None, before).await?.into_iter().next();
+    let told = newest.filter(|told| told.index == stated);
+    let told = told.ok_or_else(|| Problem::not_found("there is no such statement about a run"))?;
+    Ok(app.service.uses(key, Some(told.said.run.as_str()), LeafIndex(u64::MAX)).await?)
+}
+
+fn of_submission(f: &Frame, submission: Uuid, found: &Lineage) -> Drawn {
+    let mut drawing = Drawing::default();
+    let work = Place { label: submission.to_string(), detail: String::new() };
+    drawing.drawn.work.push(work);
+    for ReleaseOf { release, .. } in &found.releases {
+        let at = drawing.release(f, release);
+        drawing.drawn.released.insert((0, at));
+    }
+    for told in &found.uses {
+        if drawing.releases.contains(&told.release.id) {
+            drawing.used(f, told);
+        }
+    }
+    drawing.drawn
+}
+
+fn of_run(f: &Frame, uses: &[UseTold]) -> Drawn {
+    let mut drawing = Drawing::default();
+    let mut work: HashMap<(Option<usize>, String), usize> = HashMap::new();
+    for told in uses {
+        let release = drawing.used(f, told);
+        let named = told.said.members.named();
+        // A run that used a whole release names nothing of it.
+        let all = named.is_empty().then(|| (Some(release), f.say("run-all")));
+        for place in named.iter().map(|id| (None, id.to_string())).chain(all) {
+            let (places, label) = (&mut drawing.drawn.work, place.1.clone());
+            let at = *work.entry(place).or_insert_with(|| {
+                places.push(Place { label, detail: String::new() });
+                places.len() - 1
+            });
+            drawing.drawn.released.insert((at, release));
+        }
+    }
+    drawing.drawn
+}
+
+/// A drawing, and which release and run its places stand for.
+#[derive(Default)]
+struct Drawing {
+    drawn: Drawn,
+    releases: Vec<Uuid>,
+    runs: Vec<(Thumbprint, String)>,
+}
+
+impl Drawing {
+    /// Place of a release.
+    fn release(&mut self, f: &Frame, release: &ReleaseRecord) -> usize {
+        let known = self.releases.iter().position(|id| *id == release.id);
+        known.unwrap_or_else(|| {
+            let label = format!("{} {}", release.program, release.version);
+            let detail = f.word("purpose", release.purpose.as_str());
+            self.drawn.releases.push(Place { label, detail });
+            self.releases.push(release.id);
+            self.releases.len() - 1
+        })
+    }
+
+    /// Leads from a release to a run that used it; answers with the place of the release.
+    fn used(&mut self, f: &Frame, told: &UseTold) -> usize {
+        let UseTold { by, release, said, .. } = told;
+        let from = self.release(f, release);
+        // Two consumers may call their runs the same.
+        let name = (*by, said.run.to_string());
+        let known = self.runs.iter().position(|known| *known == name);
+        let run = known.unwrap_or_else(|| {
+            let detail = format!("{} {}", f.word("run", said.kind.as_str()), said.model);
+            self.drawn.runs.push(Place { label: name.1.clone(), detail });
+            self.runs.push(name);
+            self.runs.len() - 1
+        });
+        self.drawn.used.insert((from, run));
+        from
+    }
+}

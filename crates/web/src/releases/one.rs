@@ -1,0 +1,152 @@
+//! One release: what it holds, how to take it along and check it, what was taken back since, and what was
+//! done with it.
+
+use std::collections::HashSet;
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState};
+use attestry_proof::size::LeafIndex;
+use attestry_service::{
+    kernel::authorize::{Action, Thing},
+    releases::{
+        ReleaseTold,
+        withdrawals::{Disposed, Withdrawal},
+    },
+};
+use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
+use axum::{
+    extract::{Path, Query, State},
+    response::Response,
+};
+use serde::Deserialize;
+
+use super::{agreement, used};
+use crate::{frame::Frame, identity::session::to_sign_in, intake::submission::size, words::Time};
+
+/// Withdrawals after which a page is full.
+const WITHDRAWALS: usize = 50;
+/// Most pages of the feed that are looked at for one page.
+const FEED_PAGES_MAX: usize = 2;
+
+#[derive(Template)]
+#[template(path = "release.html")]
+struct ReleasePage<'a> {
+    f: &'a Frame,
+    url: &'a str,
+    /// Entries in the log now.
+    log_size: u64,
+    program: &'a str,
+    version: String,
+    name: String,
+    purpose: &'static str,
+    count: u64,
+    /// Number of files, and their size; `None` where there are too many to count.
+    files: Option<(u64, String)>,
+    created: Time,
+    judged_at: u64,
+    index: u64,
+    commitment: String,
+    /// Whether the reader takes releases along, and whether they have to accept the agreement first.
+    may_download: bool,
+    is_due: bool,
+    may_state: bool,
+    taken_back: Vec<TakenBack>,
+    /// Where the log has to be looked at for more.
+    further: Option<u64>,
+    /// Whether all of the log since the release was looked at.
+    is_whole: bool,
+    runs: Vec<used::Run>,
+}
+
+/// That a submission of the release may not be used any more as it was released.
+struct TakenBack {
+    submission: String,
+    disposition: &'static str,
+    at: Time,
+    index: u64,
+}
+
+#[derive(Deserialize)]
+pub(super) struct From {
+    /// Look for what was taken back from this position on.
+    from: Option<u64>,
+}
+
+/// `GET /releases/{version}`.
+pub(super) async fn show(
+    State(app): App,
+    f: Frame,
+    Path(version): Path<String>,
+    Query(page): Query<From>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let program = &key.program;
+    let release = app.service.release(key, program, &version).await?;
+    let ReleaseTold { record, said } = &release;
+    let may = |action| app.service.authorize(Some(key), action, Thing::Program(program)).is_ok();
+    let from = LeafIndex(page.from.unwrap_or(record.index.0));
+    let (found, further) = taken_back(&app, key, record, from).await?;
+    // Only a submission's newest status says what to do with it; that may be past this page, or clear it again.
+    let (mut seen, mut taken_back) = (HashSet::new(), Vec::new());
+    for (it, earlier) in found.into_iter().rev().filter(|(it, _)| seen.insert(it.said.subject.0)) {
+        let now = app.service.disposition_now(it.said.subject.0, record, earlier).await?;
+        taken_back.extend(now.map(|now| (it, now)));
+    }
+    let files = app.service.size_of_release(&release).await?;
+    Ok(f.show(&ReleasePage {
+        f: &f,
+        url: &app.base_url,
+        log_size: app.service.log().head().size.0,
+        program,
+        version: said.version.to_string(),
+        name: said.name.to_string(),
+        purpose: said.purpose.as_str(),
+        count: said.count,
+        files: files.map(|(files, bytes)| (files, size(bytes))),
+        created: f.time(said.created_at.unix_seconds()),
+        judged_at: said.judged_at,
+        index: record.index.0,
+        commitment: said.commitment.to_string(),
+        may_download: may(Action::DownloadRelease),
+        is_due: agreement::told(&app, key).await?.is_some_and(|told| told.is_due),
+        may_state: may(Action::StateUse),
+        taken_back: taken_back.iter().map(|it| row(&f, it)).collect(),
+        is_whole: page.from.is_none() && further.is_none(),
+        further: further.map(|index| index.0),
+        runs: used::runs_of(&app, &f, key, record).await?,
+    }))
+}
+
+/// What was taken back from a release by words at `from` or later, and where to go on if there may be more.
+async fn taken_back(
+    app: &AppState,
+    key: &KeyRecord,
+    release: &ReleaseRecord,
+    mut from: LeafIndex,
+) -> Result<(Vec<Disposed>, Option<LeafIndex>), Problem> {
+    let (end, mut found) = (app.service.log().head().size.0, Vec::new());
+    for _ in 0..FEED_PAGES_MAX {
+        let (page, next) = app.service.dispositions(key, from).await?;
+        let is_of = |(it, _): &Disposed| it.releases.iter().any(|known| known.id == release.id);
+        found.extend(page.into_iter().filter(is_of));
+        from = next;
+        if from.0 >= end {
+            return Ok((found, None));
+        }
+        if found.len() >= WITHDRAWALS {
+            break;
+        }
+    }
+    Ok((found, Some(from)))
+}
+
+fn row(f: &Frame, (Withdrawal { index, said, .. }, disposition): &Disposed) -> TakenBack {
+    TakenBack {
+        submission: said.subject.to_string(),
+        disposition: disposition.as_str(),
+        at: f.time(said.effective_at.unix_seconds()),
+        index: index.0,
+    }
+}

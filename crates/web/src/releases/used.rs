@@ -1,0 +1,223 @@
+//! Which runs used a release: a form that becomes a statement to sign, and what was stated so far.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState};
+use attestry_proof::payload::{
+    consumer::{RunKind, Use, UsedMembers},
+    fields::{Date, Digest, SubmissionId, Timestamp},
+    text::Line,
+};
+use attestry_service::{
+    kernel::authorize::{Action, Thing},
+    releases::{
+        ReleaseTold,
+        uses::{UseTold, named_members},
+    },
+};
+use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
+use axum::{
+    Form,
+    extract::{Path, State},
+    http::StatusCode,
+    response::Response,
+};
+
+use crate::{
+    frame::{Frame, Kept},
+    identity::session::to_sign_in,
+    legal::office::official,
+    registration::sign,
+    typed::Typed,
+    words::Time,
+};
+
+/// A run that used a release.
+pub(super) struct Run {
+    pub index: u64,
+    pub name: String,
+    pub kind: &'static str,
+    pub model: String,
+    pub at: Time,
+    pub program: String,
+    pub version: String,
+    /// Submissions that it used; none where it used all.
+    pub only: Vec<String>,
+    /// Key of whoever stated it, if that is somebody else.
+    pub by: Option<String>,
+}
+
+impl Run {
+    pub(super) fn of(f: &Frame, reader: &KeyRecord, told: &UseTold) -> Self {
+        let UseTold { index, by, release, said } = told;
+        let only = said.members.named().iter().map(ToString::to_string).collect();
+        Self {
+            index: index.0,
+            name: said.run.to_string(),
+            kind: said.kind.as_str(),
+            model: said.model.to_string(),
+            at: f.time(said.used_at.unix_seconds()),
+            program: release.program.clone(),
+            version: release.version.clone(),
+            only,
+            by: (*by != reader.key.thumbprint()).then(|| by.to_string()),
+        }
+    }
+}
+
+/// The newest runs of a release that the reader may see.
+pub(super) async fn runs_of(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    release: &ReleaseRecord,
+) -> Result<Vec<Run>, Problem> {
+    let uses = app.service.uses_of_release(key, release).await?;
+    Ok(uses.iter().map(|told| Run::of(f, key, told)).collect())
+}
+
+#[derive(Template)]
+#[template(path = "use.html")]
+struct UsePage<'a> {
+    f: &'a Frame,
+    version: &'a str,
+    today: String,
+    kinds: &'a [RunKind],
+    typed: &'a Typed,
+    /// The field that cannot be used as it is, and the message that says what to do.
+    fault: Option<Fault>,
+}
+
+type Fault = (&'static str, &'static str);
+
+impl UsePage<'_> {
+    /// What is to be said at a field; empty if nothing is.
+    fn fault_at(&self, field: &str) -> String {
+        let fault = self.fault.filter(|(name, _)| *name == field);
+        fault.map(|(_, message)| self.f.say(message)).unwrap_or_default()
+    }
+}
+
+/// `GET /releases/{version}/use`.
+pub(super) async fn form(
+    State(app): App,
+    f: Frame,
+    Path(version): Path<String>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    to_be_used(&app, &member.caller.key, &version).await?;
+    ask(&app, &f, &version, (&Typed::default(), None))
+}
+
+/// `POST /releases/{version}/use`: the statement that comes of the answers, to be signed.
+pub(super) async fn draft(
+    State(app): App,
+    f: Frame,
+    Path(version): Path<String>,
+    Form(pairs): Form<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let release = to_be_used(&app, key, &version).await?;
+    let typed = Typed::new(pairs);
+    let body = match read(&typed, &release, sign::now(&app)?) {
+        Ok(body) => body,
+        Err(fault) => return ask(&app, &f, &version, (&typed, Some(fault))),
+    };
+    match official(&app, key, body).await {
+        Ok(payload) => {
+            let place = format!("/releases/{version}");
+            sign::ask(&app, &f, &[payload], (&place, f.path()))
+        }
+        Err(problem) => match refused(problem.status(), &typed) {
+            Some(fault) => ask(&app, &f, &version, (&typed, Some(fault))),
+            None => Err(problem),
+        },
+    }
+}
+
+/// The answer for which the service would refuse the statement; `None` if it is for none of them.
+fn refused(status: StatusCode, typed: &Typed) -> Option<Fault> {
+    match status {
+        StatusCode::CONFLICT => Some(("run", "use-stated-before")),
+        StatusCode::BAD_REQUEST if typed.filled("only").is_some() => {
+            Some(("only", "use-only-not-in"))
+        }
+        _ => None,
+    }
+}
+
+/// The release, for somebody who may state what became of it.
+async fn to_be_used(
+    app: &AppState,
+    key: &KeyRecord,
+    version: &str,
+) -> Result<ReleaseTold, Problem> {
+    let release = app.service.release(key, &key.program, version).await?;
+    app.service.authorize(Some(key), Action::StateUse, Thing::Program(&key.program))?;
+    Ok(release)
+}
+
+fn ask(
+    app: &AppState,
+    f: &Frame,
+    version: &str,
+    (typed, fault): (&Typed, Option<Fault>),
+) -> Result<Response, Problem> {
+    let today = day_of(sign::now(app)?);
+    let status = if fault.is_some() { StatusCode::UNPROCESSABLE_ENTITY } else { StatusCode::OK };
+    let page = UsePage { f, version, today, kinds: RunKind::ALL, typed, fault };
+    Ok(f.show_as(status, Kept::No, &page))
+}
+
+fn day_of(time: Timestamp) -> String {
+    time.to_string().chars().take("YYYY-MM-DD".len()).collect()
+}
+
+/// What the answers say, or the first field that cannot be used.
+fn read(typed: &Typed, release: &ReleaseTold, now: Timestamp) -> Result<Use, Fault> {
+    let line = |name: &str| typed.filled(name).and_then(|text| Line::new(text).ok());
+    let results: Vec<String> = typed.digests("results");
+    Ok(Use {
+        release: SubmissionId(release.record.id),
+        stated: Digest(release.record.leaf),
+        run: line("run").ok_or(("run", "use-line"))?,
+        kind: RunKind::parse(typed.get("kind")).ok_or(("kind", "use-choose"))?,
+        model: line("model").ok_or(("model", "use-line"))?,
+        used_at: used_at(typed.get("day"), now).ok_or(("day", "use-day-unclear"))?,
+        results: match &results[..] {
+            [] => None,
+            [one] => Some(one.parse().map_err(|_| ("results", "use-results-unclear"))?),
+            _ => return Err(("results", "use-results-unclear")),
+        },
+        members: match typed.filled("only") {
+            None => UsedMembers::All,
+            Some(only) => named_members(only).map_err(|_| ("only", "use-only-unclear"))?,
+        },
+    })
+}
+
+/// The beginning of a day in the past, or now for today; `None` for a day to come.
+fn used_at(day: &str, now: Timestamp) -> Option<Timestamp> {
+    let day = day.trim().parse::<Date>().ok()?.to_string();
+    if day == day_of(now) {
+        return Some(now);
+    }
+    format!("{day}T00:00:00Z").parse().ok().filter(|time| *time < now)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_was_on_a_day_that_has_begun() {
+        let now: Timestamp = "2026-03-01T10:00:00Z".parse().unwrap();
+        let at = |day: &str| used_at(day, now).map(|time| time.to_string());
+        assert_eq!(at("2026-03-01").as_deref(), Some("2026-03-01T10:00:00Z"));
+        assert_eq!(at(" 2026-02-28 ").as_deref(), Some("2026-02-28T00:00:00Z"));
+        for unusable in ["2026-03-02", "", "yesterday", "2026-02-30"] {
+            assert_eq!(at(unusable), None, "{unusable}");
+        }
+    }
+}

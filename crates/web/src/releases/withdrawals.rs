@@ -1,0 +1,88 @@
+//! What was taken back from releases, newest first: the feed of the API for people. A script adds what is
+//! published while the page is open.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::App;
+use attestry_proof::{
+    payload::{recall::Disposition, withdrawal::Purpose},
+    size::LeafIndex,
+};
+use attestry_service::releases::withdrawals::{Disposed, Withdrawal};
+use axum::{
+    extract::{Query, State},
+    response::Response,
+};
+
+use crate::{frame::Frame, identity::session::to_sign_in, transparency::log::Before, words::Time};
+
+#[derive(Template)]
+#[template(path = "withdrawals.html")]
+struct WithdrawalsPage<'a> {
+    f: &'a Frame,
+    url: &'a str,
+    program: &'a str,
+    rows: Vec<Row>,
+    /// With every word that one can have: what the script copies.
+    blank: Row,
+    /// From which position the script asks; none on pages of older ones.
+    from: Option<u64>,
+    older: Option<u64>,
+}
+
+/// That a submission may not be used any more as it was released.
+struct Row {
+    submission: String,
+    /// Suspended or recalled; both in the row that the script copies.
+    dispositions: Vec<&'static str>,
+    /// What it may still be used for.
+    purposes: Vec<&'static str>,
+    at: Time,
+    /// Position of the word that says so.
+    index: String,
+    versions: Vec<String>,
+}
+
+/// `GET /withdrawals`.
+pub(super) async fn list(
+    State(app): App,
+    f: Frame,
+    Query(page): Query<Before>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let end = app.service.log().head().size.0;
+    let before = LeafIndex(page.before.unwrap_or(end));
+    let (found, older) = app.service.newest_dispositions(key, before).await?;
+    Ok(f.show(&WithdrawalsPage {
+        f: &f,
+        url: &app.base_url,
+        program: &key.program,
+        rows: found.iter().map(|it| row(&f, it)).collect(),
+        blank: blank(&f),
+        from: page.before.is_none().then_some(end),
+        older: older.map(|index| index.0),
+    }))
+}
+
+fn row(f: &Frame, (Withdrawal { index, said, releases }, disposition): &Disposed) -> Row {
+    Row {
+        submission: said.subject.to_string(),
+        dispositions: vec![disposition.as_str()],
+        purposes: said.purposes.iter().map(|purpose| purpose.as_str()).collect(),
+        at: f.time(said.effective_at.unix_seconds()),
+        index: index.0.to_string(),
+        versions: releases.iter().map(|release| release.version.clone()).collect(),
+    }
+}
+
+fn blank(f: &Frame) -> Row {
+    Row {
+        submission: String::new(),
+        dispositions: vec![Disposition::Suspended.as_str(), Disposition::Recalled.as_str()],
+        purposes: Purpose::ALL.iter().map(|purpose| purpose.as_str()).collect(),
+        at: f.time(0),
+        index: "#".to_owned(),
+        versions: vec![String::new()],
+    }
+}
