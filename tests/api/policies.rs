@@ -282,5 +282,5 @@ async fn a_text_that_was_in_force_is_never_edited() {
     // Nor is one that the last bundle had taken out.
     server.service.adopt_policies(renewed(&server, |old| old)).await.unwrap();
     let gone = server.service.adopt_policies(first).await.unwrap_err();
-    assert!(gone.to_string().contains("effort 1.1 en is gone"), "{gone}");
+    assert!(gone.to_string().contains("effort 1.1 en is missing"), "{gone}");
 }

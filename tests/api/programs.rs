@@ -45,9 +45,9 @@ async fn a_program_is_opened_with_its_terms() {
 async fn a_name_is_taken_once_and_terms_must_be_known() {
     let server = Server::start().await;
     for (bad, says) in [
-        (json!({ "name": "pilot" }), "before"),
-        (json!({ "name": "main" }), "before"),
-        (json!({ "name": "operations" }), "before"),
+        (json!({ "name": "pilot" }), "already exists"),
+        (json!({ "name": "main" }), "already exists"),
+        (json!({ "name": "operations" }), "already exists"),
         (json!({ "name": "new", "clearance_policy": "lenient" }), "lenient"),
         (json!({ "name": "new", "clearance_policy": "" }), "permits"),
         (json!({ "name": "new", "allowed_risk": "some" }), "allowed_risk"),

@@ -76,8 +76,8 @@ async fn every_route_is_known(world: &World, known: &BTreeSet<String>) {
 
 /// Paths of routes that are not in the description, by the source.
 fn unlisted_paths() -> Vec<String> {
-    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let rooms = ["http", "web"].map(|room| walkdir::WalkDir::new(source.join(room)));
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("crates");
+    let rooms = ["http/src", "web/src"].map(|room| walkdir::WalkDir::new(source.join(room)));
     let mut paths = Vec::new();
     for entry in rooms.into_iter().flatten() {
         let entry = entry.unwrap();

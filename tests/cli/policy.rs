@@ -144,7 +144,7 @@ fn a_changed_text_is_a_new_version_and_says_who_signs_again() {
     attestry(&["policy", "check", edited.arg()]).exits(DONE);
     check(&edited).exits(REFUSED).says("effort 1.0 en has changed");
     let gone = attestry(&["policy", "check", before.arg(), "--since", after.arg()]);
-    gone.exits(REFUSED).says("effort 1.1 en is gone");
+    gone.exits(REFUSED).says("effort 1.1 en is missing");
 }
 
 #[test]

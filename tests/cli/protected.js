@@ -8,8 +8,8 @@ const { runInThisContext } = require("node:vm");
 globalThis.crypto ??= require("node:crypto").webcrypto;
 const ROUNDS_OF_CHANGES = 20_000;
 
-const source = join(__dirname, "../../src");
-for (const part of ["export/verifier/bytes.js", "web/assets/der.js", "web/assets/protected.js"]) {
+const source = join(__dirname, "../../crates");
+for (const part of ["export/src/verifier/bytes.js", "web/src/assets/der.js", "web/src/assets/protected.js"]) {
   runInThisContext(readFileSync(join(source, part), "utf8"), part);
 }
 

@@ -169,5 +169,5 @@ fn decisions_are_made_again_by_the_rules_of_their_time_while_those_are_archived(
     assert_eq!(found[..2], ["not-replayed"; 2], "{report}");
     assert!(found.len() > 2 && found[2..].iter().all(|it| *it == "agrees"), "{report}");
     let reason = report["decisions"][0]["reason"].as_str().unwrap();
-    assert!(reason.contains("not archived: clearance.cedar is gone"), "{reason}");
+    assert!(reason.contains("not archived: clearance.cedar is missing"), "{reason}");
 }

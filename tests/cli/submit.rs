@@ -242,7 +242,7 @@ fn a_run_that_differs_from_what_was_signed_is_refused() {
     assert_eq!(scene.amend("me", &id, "amended").exits(DONE).json(), amended);
     scene.submit(&scene.url(), "amended", &["--yes"]).exits(USAGE).says("was given before");
     fs::write(scene.path("said.toml"), answers()).unwrap();
-    again(&[]).exits(REFUSED).says("it was amended since");
+    again(&[]).exits(REFUSED).says("since then it was amended");
 }
 
 #[test]

@@ -157,7 +157,7 @@ fn an_officer_opens_a_case_for_somebody_who_wrote() {
     let text =
         attestry(&["case", "show", case, "--server", &scene.url(), "--key", &scene.key("leo")]);
     let text = text.exits(DONE).stdout;
-    for words in [&format!("concerns {id}"), "Please erase", "next: ", "clock "] {
+    for words in [&format!("affects {id}"), "Please erase", "next: ", "deadline "] {
         assert!(text.contains(words), "{words}: {text}");
     }
     assert!(!text.contains('\u{1b}'), "{text:?}");

@@ -106,7 +106,7 @@ fn a_pack_says_by_when_it_existed_and_anybody_can_check_it_offline() {
     let text = attestry(&["verify", &made, "--trust", &trust, "--timestamp-trust", &root]);
     let by = stamps[0]["existed_by"].as_str().unwrap();
     let text = text.exits(DONE).stdout;
-    assert!(text.contains(&format!("existed by {by}, says CN=stamper")), "{text}");
+    assert!(text.contains(&format!("existed by {by}, according to CN=stamper")), "{text}");
     people_are_told(&scene, &inside);
     page::judged(&made, &trust).shows(&part(stamps[0]["size"].as_u64().unwrap(), "tst"));
 

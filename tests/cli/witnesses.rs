@@ -195,7 +195,7 @@ fn witnesses_are_named_with_their_addresses() {
     let serve = ["serve", "--data", text(&data), "--witnesses", text(&file)];
     attestry(&serve).exits(USAGE).says("witnesses.policy");
     fs::write(&file, "quorum none\n").unwrap();
-    attestry(&serve).exits(USAGE).says("names 0 witnesses");
+    attestry(&serve).exits(USAGE).says("lists 0 witnesses");
     attestry(&[&serve[..], &["--witnesses-every", "0"]].concat()).exits(USAGE);
     assert!(!data.exists());
 }

@@ -72,7 +72,7 @@ async fn the_client_talks_to_the_server() {
     let serving = tokio::spawn(listening.serve(async { drop(stopped.await) }));
 
     assert_eq!(client.about().await.unwrap().origin, "log.test/compat");
-    let keyless: Failure = client.keys().await.unwrap_err();
+    let keyless: Failure = client.submission(uuid::Uuid::nil()).await.unwrap_err();
     assert_eq!(keyless.code(), attestry::cli::output::USAGE);
 
     drop((client, stop));

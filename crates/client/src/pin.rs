@@ -271,7 +271,7 @@ mod tests {
         let refused = Pin::read(&path).unwrap_err().to_string();
         assert!(refused.contains("a/log, b/log"), "{refused}");
         write(&path, b"quorum none\n").unwrap();
-        assert!(Pin::read(&path).unwrap_err().to_string().contains("names none"));
+        assert!(Pin::read(&path).unwrap_err().to_string().contains("lists none"));
         write(&path, &vec![b'\n'; MAX_POLICY_BYTES + 1]).unwrap();
         assert!(Pin::read(&path).unwrap_err().to_string().contains("too large"));
     }

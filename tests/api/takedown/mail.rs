@@ -190,7 +190,7 @@ async fn refused_for_now_is_tried_again_and_refused_for_good_is_not() {
     service.send_due(Some(&mut courier)).await.unwrap();
     let message = desk.only_message(later).await;
     assert_eq!(message["state"], "failed", "{message}");
-    assert_eq!(message["problem"], "given up: the server answered 451");
+    assert_eq!(message["problem"], "gave up: the server answered 451");
     post.stop().await;
 }
 
