@@ -269,11 +269,11 @@ fn a_file_is_held_against_its_opening() {
 
     let mut changed = file.clone();
     changed[0] ^= 1;
-    page.given("mail.txt", &changed).refused("a file of this name with other bytes");
+    page.given("mail.txt", &changed).refused("lists this name with different contents");
     page.given("copy.txt", file).verified();
     // Another opening begins anew.
     page.given("deliverable.json", &inside["openings/deliverable.json"]).lacks("the file itself");
-    page.given("mail.txt", file).refused("the opening has no file with these bytes");
+    page.given("mail.txt", file).refused("the opening lists no file with these contents");
     page.browser.run(
         "delete document.getElementById('verdict').dataset.verdict;\
          const dropped = new DataTransfer();\
@@ -288,7 +288,8 @@ fn a_file_is_held_against_its_opening() {
     let mut bare = TransparentStatement::parse(statement).unwrap();
     bare.log_proof = None;
     page.given("bare.cose", &bare.encode().unwrap()).lacks("the checkpoint file");
-    page.given("first", &inside["first.checkpoint"]).refused("and the statement was proven at");
+    page.given("first", &inside["first.checkpoint"])
+        .refused("but the statement's receipt is for size");
     page.given("newest", &inside["checkpoint"]).verified();
     page.was_quiet();
 }

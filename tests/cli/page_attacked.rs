@@ -144,18 +144,18 @@ fn what_a_stranger_changes_is_named() {
     let payload = first(&whole, "payloads/");
     for path in [&statement, &native, &payload, "checkpoint", "custody.json", "verify.html"] {
         let changed = flipped(&whole, path);
-        page.judge_files(&changed).refused(&format!("{path} is not the file that the index names"));
+        page.judge_files(&changed).refused(&format!("{path} does not match the index"));
         let left_out = without(&whole, path);
         page.judge_files(&left_out).refused(&format!("{path} is missing"));
     }
     let more = with(&whole, "statements/0000000008.txt", b"more");
     page.judge_files(&more).refused("statements/0000000008.txt is not in the index");
-    page.judge_files(&without(&whole, "pack.json")).refused("it is no audit pack");
+    page.judge_files(&without(&whole, "pack.json")).refused("is not an audit pack");
     page.judge_files(&without(&whole, "pack.cose")).refused("pack.cose");
     let elsewhere = restated(&whole, "pack.json", |index| index["origin"] = json!("example.org/x"));
     page.judge_files(&elsewhere).refused("is for another log");
     let spaced = edited(&whole, "pack.json", |bytes| bytes.push(b' '));
-    page.judge_files(&spaced).refused("pack.json is not written the one way");
+    page.judge_files(&spaced).refused("pack.json is not in canonical form");
     let signature = edited(&whole, "pack.cose", |bytes| *bytes.last_mut().unwrap() ^= 1);
     page.judge_files(&signature).refused("pack.cose: the signature does not verify");
 
@@ -179,11 +179,14 @@ fn what_a_stranger_changes_is_named() {
     });
     page.judge_files(&fitted(root)).refused("does not verify");
     let said = flipped(&whole, &payload);
-    page.judge_files(&fitted(said)).refused("does not have the digest that its name says");
-    page.judge_files(&fitted(without(&whole, &statement))).refused("the payload of no statement");
-    page.judge_files(&fitted(unsaid(&whole, &statement))).refused("it is over another index");
+    page.judge_files(&fitted(said)).refused("does not match the hash in its name");
+    page.judge_files(&fitted(without(&whole, &statement)))
+        .refused("does not belong to any statement");
+    page.judge_files(&fitted(unsaid(&whole, &statement)))
+        .refused("is not the service's signature on this pack.json");
     let rolled_back = with(&whole, "checkpoint", &old["checkpoint"]);
-    page.judge_files(&fitted(rolled_back)).refused("not of the size and root that pack.json names");
+    page.judge_files(&fitted(rolled_back))
+        .refused("does not match the size and root hash in pack.json");
     page.was_quiet();
 }
 
@@ -194,7 +197,8 @@ fn archives_that_attack_their_reader_are_refused() {
     let mut page = Page::open();
     page.trust(&scene.at("trust.policy"));
     for path in ["../evil", "a/../../evil", "C:/evil", "a//b", "a\\b"] {
-        page.judge_files(&with(&whole, path, b"evil")).refused("which is no path of a pack");
+        page.judge_files(&with(&whole, path, b"evil"))
+            .refused("which is not a valid path in a pack");
     }
     let zeros = vec![0; 16 << 20];
     page.judge(&deflated(&with(&whole, "README.txt", &zeros)))
@@ -211,18 +215,18 @@ fn archives_that_attack_their_reader_are_refused() {
         packed
     };
     page.judge(&lying("README.txt", 24, 7)).refused("expands to more than the 7 bytes");
-    page.judge(&lying("keys.json", 42, 0)).refused("overlaps what comes after it");
+    page.judge(&lying("keys.json", 42, 0)).refused("overlaps the next entry");
     let mut twice = deflated(&with(&with(&whole, "twice-a", b"a"), "twice-b", b"b"));
     while let Some(at) = twice.windows(7).position(|window| window == b"twice-b") {
         twice[at + 6] = b'a';
     }
-    page.judge(&twice).refused("the archive holds twice-a twice");
+    page.judge(&twice).refused("the archive contains twice-a twice");
     let mut renamed = packed.clone();
     let at = in_directory(&renamed, "README.txt");
     renamed[at] = b'X';
-    page.judge(&renamed).refused("has another name in its own header");
-    page.judge(&packed[..packed.len() - 30]).refused("not a ZIP archive, or it is cut short");
-    page.judge(b"PK and nothing else").refused("cut short");
+    page.judge(&renamed).refused("has different names in its local header");
+    page.judge(&packed[..packed.len() - 30]).refused("not a ZIP archive, or it is truncated");
+    page.judge(b"PK and nothing else").refused("truncated");
 
     let other = Scene::new();
     page.trust(&other.trust());
@@ -243,50 +247,44 @@ fn a_service_that_lies_and_signs_it_is_found_out() {
         restated(&whole, "custody.json", |record| record["events"][number][member] = value)
     };
     let other = json!("1".repeat(64));
-    found(event(1, "previous", other.clone()), "is not linked to the one before it");
-    found(event(1, "previous", Value::Null), "is not linked to the one before it");
-    found(event(1, "leaf", other.clone()), "is not what its statement says");
-    found(event(1, "event", json!("review")), "is not what its statement says");
-    found(event(1, "payload", json!("erased")), "is not what its statement says");
+    found(event(1, "previous", other.clone()), "is not linked to the previous event");
+    found(event(1, "previous", Value::Null), "is not linked to the previous event");
+    found(event(1, "leaf", other.clone()), "does not match its statement");
+    found(event(1, "event", json!("review")), "does not match its statement");
+    found(event(1, "payload", json!("erased")), "does not match its statement");
     let shorter = restated(&whole, "custody.json", |record| {
         record["events"].as_array_mut().unwrap().pop();
     });
-    found(shorter, "custody.json leaves out the statement at entry");
-    found(event(1, "note", json!("otherwise")), "custody.csv is not what follows");
+    found(shorter, "custody.json omits the statement at entry");
+    found(event(1, "note", json!("otherwise")), "custody.csv does not match");
     let keys = restated(&whole, "keys.json", |keys| keys["changes"][0]["reason"] = json!("none"));
-    found(keys, "keys.json is not what follows");
+    found(keys, "keys.json does not match");
     let list = edited(&whole, "openings/request.json", |bytes| {
         let at = find(bytes, "mail.txt");
         bytes[at] = b'M';
     });
-    found(list, "the files lead to another commitment");
+    found(list, "the files do not match the stated commitment");
     let twice = edited(&whole, "openings/request.json", |bytes| {
         let at = find(bytes, "\"role\"");
         bytes.splice(at..at, *b"\"role\":\"request\",");
     });
-    found(twice, "openings/request.json says something twice");
-    found(
-        flipped(&whole, "files/request/request/mail.txt"),
-        "is not the file that the list of files names",
-    );
-    found(
-        without(&whole, "files/request/request/mail.txt"),
-        "in the list of files and not in the pack",
-    );
-    found(with(&whole, "files/request/more.txt", b"more"), "is in no list of files");
+    found(twice, "openings/request.json contains a duplicate key");
+    found(flipped(&whole, "files/request/request/mail.txt"), "does not match the manifest");
+    found(without(&whole, "files/request/request/mail.txt"), "in the manifest but not in the pack");
+    found(with(&whole, "files/request/more.txt", b"more"), "is not in any manifest");
     let load_file = edited(&whole, "loadfile.dat", |bytes| {
         let at = find(bytes, "mail.txt");
         bytes[at] = b'M';
     });
-    found(load_file, "loadfile.dat is not what follows");
+    found(load_file, "loadfile.dat does not match");
     let rule = first(&whole, "policies/");
-    found(flipped(&whole, &rule), "is not the file that the policy statement names");
+    found(flipped(&whole, &rule), "does not match the policy statement");
     let genesis = "statements/0000000000.cose";
-    found(unsaid(&whole, genesis), "the log's first entry, which names its keys, is not in");
+    found(unsaid(&whole, genesis), "the genesis entry, which lists the log's keys, is not in");
     let (seventh, eighth) = ("statements/0000000007.cose", "statements/0000000008.cose");
     let swapped = with(&with(&whole, seventh, &whole[eighth]), eighth, &whole[seventh]);
-    found(swapped, "is not the statement at its position");
-    found(with(&whole, "payloads/more.json", b"{}"), "does not have the digest that its name says");
+    found(swapped, "has the wrong entry number");
+    found(with(&whole, "payloads/more.json", b"{}"), "does not match the hash in its name");
     page.was_quiet();
 }
 
@@ -331,7 +329,8 @@ fn witnesses_must_have_seen_what_the_trust_file_demands() {
     fs::write(&trust, policy).unwrap();
     let mut page = Page::open();
     page.trust(&trust);
-    page.judge_files(&whole).refused("was not seen by the witnesses that your trust file demands");
+    page.judge_files(&whole)
+        .refused("is not cosigned by the witnesses that your trust file requires");
     page.judge_files(&seen(true)).refused("the cosignature of one does not verify");
     let said = page.judge_files(&seen(false)).verified();
     said.shows("2025-06-15 15:06:40 UTC");

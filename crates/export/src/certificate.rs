@@ -7,6 +7,7 @@ use super::{
     Dossier,
     pdf::{Cell, Color, Column, Document, Imprint, Table, TypesetError},
     report::{self, bytes, utc},
+    timeline::event_name,
 };
 
 /// Most files written out; a list of more is in the load file.
@@ -290,7 +291,9 @@ fn schedule_of_statements(document: &mut Document, dossier: &Dossier) {
     let rows = dossier.custody.events.iter().map(|event| {
         [
             Cell::text(event.index.to_string()),
-            Cell::strong(event.event.clone()).and_faint(utc(event.logged_at)),
+            Cell::strong(event_name(event).to_owned())
+                .and_faint(event.event.clone())
+                .and_faint(utc(event.logged_at)),
             Cell::digest(event.leaf.to_string()).and_digest("key", event.signed_by.key.clone()),
         ]
     });

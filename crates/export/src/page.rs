@@ -6,7 +6,7 @@ use attestry_proof::custody::{Content, CustodyEvent, CustodyRecord, Party};
 
 use super::{
     TimeBound,
-    timeline::{escape, timeline},
+    timeline::{escape, event_name, role_name, timeline},
 };
 
 const STYLE: &str = include_str!("page.css");
@@ -59,7 +59,7 @@ fn tell(out: &mut String, event: &CustodyEvent, bound: Option<&TimeBound>, gap: 
         out,
         "<section id=\"entry-{0}\">\n<h3>{1} <span>entry {0}</span></h3>\n<dl>\n",
         event.index,
-        escape(&event.event)
+        escape(event_name(event))
     );
     let mut row = |label: &str, value: &str| {
         let _ = writeln!(out, "<dt>{label}</dt><dd>{}</dd>", escape(value));
@@ -107,6 +107,7 @@ fn tell(out: &mut String, event: &CustodyEvent, bound: Option<&TimeBound>, gap: 
             row("Authorized by", &by.to_string());
         }
     }
+    row("Statement type", &event.event);
     row("Leaf hash", &event.leaf.to_string());
     if let Some(previous) = event.previous {
         row("Previous event", &previous.to_string());
@@ -116,7 +117,7 @@ fn tell(out: &mut String, event: &CustodyEvent, bound: Option<&TimeBound>, gap: 
 }
 
 fn party(party: &Party) -> String {
-    let role = party.role.as_deref().unwrap_or("role not stated");
+    let role = party.role.as_deref().map_or("role not stated", role_name);
     format!("{} ({role}, by {})", party.key, party.authentication)
 }
 

@@ -26,6 +26,25 @@ pub fn is_waiver(event: &CustodyEvent) -> bool {
         && event.note.as_deref().is_some_and(|note| note.starts_with("waived"))
 }
 
+/// The display name of an event, as on the pages.
+pub(crate) fn event_name(event: &CustodyEvent) -> &str {
+    if is_waiver(event) { "Waiver" } else { crate::verifier::kind_name(&event.event) }
+}
+
+/// The note of an event, with a status under its display name.
+pub(crate) fn event_note(event: &CustodyEvent) -> Option<&str> {
+    event.note.as_deref().map(|note| if note == "uncleared" { "not cleared" } else { note })
+}
+
+/// The display name of a role.
+pub(crate) fn role_name(role: &str) -> &str {
+    match role {
+        "legal" => "legal officer",
+        "admin" => "administrator",
+        other => other,
+    }
+}
+
 /// Who acts in events of a kind, as a class of the style sheet.
 fn class(event: &CustodyEvent) -> &'static str {
     let kind = StatementKind::parse(&event.event);
@@ -119,16 +138,16 @@ fn draw(out: &mut String, event: &CustodyEvent, (y, time): (u32, &str), gap: boo
 }
 
 fn headline(event: &CustodyEvent) -> String {
-    match &event.note {
-        Some(note) => format!("{}: {note}", event.event),
-        None => event.event.clone(),
+    match event_note(event) {
+        Some(note) => format!("{}: {note}", event_name(event)),
+        None => event_name(event).to_owned(),
     }
 }
 
 fn details(event: &CustodyEvent) -> String {
     let key: String = event.signed_by.key.chars().take(12).collect();
     let mut words = format!("entry {}", event.index);
-    let role = event.signed_by.role.as_deref().unwrap_or("key");
+    let role = event.signed_by.role.as_deref().map_or("key", role_name);
     let _ = write!(words, " · {role} {key}…");
     if let Some(received) = &event.received_by {
         let key: String = received.key.chars().take(12).collect();

@@ -73,6 +73,15 @@ pub fn library() -> String {
     speaking(&CATALOGUES, parts)
 }
 
+/// The English display name of a statement type. An unknown type is returned as it is.
+pub(crate) fn kind_name(kind: &str) -> &str {
+    if kind == "unreadable" {
+        return "Unreadable statement";
+    }
+    let prefix = format!("kind-{kind} = ");
+    CATALOGUES[0].1.lines().find_map(|line| line.strip_prefix(prefix.as_str())).unwrap_or(kind)
+}
+
 /// Parts of the script behind the lines of these catalogues.
 fn speaking(catalogues: &[(&str, &str)], parts: &[&str]) -> String {
     let lines = |text: &str| {
@@ -136,7 +145,18 @@ impl Verifier {
 
 #[cfg(test)]
 mod tests {
+    use attestry_proof::payload::StatementKind;
+
     use super::*;
+
+    #[test]
+    fn every_statement_type_has_a_display_name() {
+        for kind in StatementKind::ALL {
+            assert_ne!(kind_name(kind.as_str()), kind.as_str());
+        }
+        assert_eq!(kind_name("nda-check"), "NDA check");
+        assert_eq!(kind_name("unknown"), "unknown");
+    }
 
     #[test]
     fn it_is_one_page_that_refers_to_nothing_else() {
@@ -172,6 +192,10 @@ mod tests {
             assert!(known.contains(&id), "{id}");
         }
         for id in known {
+            if let Some(kind) = id.strip_prefix("kind-") {
+                assert!(StatementKind::parse(kind).is_some(), "{id}");
+                continue;
+            }
             assert!(script.contains(&format!("\"{}\"", id.trim_start_matches("lane-"))), "{id}");
         }
     }

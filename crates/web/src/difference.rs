@@ -33,7 +33,7 @@ pub(super) async fn changes(texts: Vec<(String, String)>) -> Result<Vec<Changes>
     compared.await.map_err(|error| {
         tracing::error!(%error, "texts cannot be compared");
         let detail = "the service failed; the operator's log says why";
-        Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Service failure", detail)
+        Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal error", detail)
     })
 }
 

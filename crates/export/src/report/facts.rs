@@ -9,7 +9,7 @@ use attestry_proof::{
     payload::{StatementKind, key_event::MemberRole, kind::Speaker},
 };
 
-use crate::Dossier;
+use crate::{Dossier, timeline::event_note};
 
 /// Letters of a digest or key where it is not written out.
 const SHORT: usize = 10;
@@ -121,7 +121,7 @@ fn holder(roles: &[MemberRole]) -> Speaker {
 
 /// What an event says, line by line; empty if it cannot be read.
 pub fn said(event: &CustodyEvent) -> Vec<String> {
-    let mut said: Vec<String> = event.note.clone().into_iter().collect();
+    let mut said: Vec<String> = event_note(event).map(str::to_owned).into_iter().collect();
     let mut add = |what: &str, text: Option<&str>| {
         said.extend(text.map(|text| format!("{what}: {text}")));
     };

@@ -9,6 +9,8 @@ use super::facts::{Facts, bytes, missing, said, utc};
 use crate::{
     Dossier, TimeStamp,
     pdf::{Cell, Column, Document, Table},
+    timeline::{event_name, event_note, role_name},
+    verifier::kind_name,
 };
 
 const fn column(name: &'static str, share: f32) -> Column {
@@ -28,7 +30,7 @@ pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
     );
     let made_for = match index.reader {
         Reader::Legal | Reader::Auditor => {
-            format!("{}: nothing was withheld", index.reader.as_str())
+            format!("{}: nothing was withheld", role_name(index.reader.as_str()))
         }
         reader => format!("{}: restricted content was withheld", reader.as_str()),
     };
@@ -90,8 +92,7 @@ pub fn standing(document: &mut Document, dossier: &Dossier, facts: &Facts) {
     let status = events.iter().rfind(|event| event.event == "status");
     let status = match status {
         Some(event) => {
-            let note = event.note.as_deref().unwrap_or_default();
-            let note = if note == "uncleared" { "not cleared" } else { note };
+            let note = event_note(event).unwrap_or_default();
             let purposes = event.purpose.as_ref();
             let purposes = purposes.map(|it| format!(", for {it}")).unwrap_or_default();
             let (index, since) = (event.index, utc(event.logged_at));
@@ -116,7 +117,7 @@ pub fn standing(document: &mut Document, dossier: &Dossier, facts: &Facts) {
         rows.push([Cell::strong("Cases"), Cell::text(none)]);
     }
     for (case, event) in cases {
-        let last = said(event).into_iter().next().unwrap_or_else(|| event.event.clone());
+        let last = said(event).into_iter().next().unwrap_or_else(|| event_name(event).to_owned());
         let (index, when) = (event.index, utc(event.logged_at));
         let cell = Cell::text(last).and_faint(format!("case {case}, entry {index}, {when}"));
         rows.push([Cell::strong("Case"), cell]);
@@ -197,7 +198,7 @@ fn matter(event: &CustodyEvent) -> [Cell; 3] {
     for by in event.disposal.iter().flat_map(|disposal| &disposal.authorised_by) {
         says = says.and_digest("authorized by", by.to_string());
     }
-    let when = Cell::strong(event.event.clone()).and_faint(utc(event.logged_at));
+    let when = Cell::strong(event_name(event).to_owned()).and_faint(utc(event.logged_at));
     [Cell::text(event.index.to_string()), when, says]
 }
 
@@ -287,7 +288,8 @@ pub fn keys(document: &mut Document, dossier: &Dossier, facts: &Facts) {
 }
 
 fn key_row(change: &KeyChange) -> [Cell; 3] {
-    let roles: Vec<String> = change.roles.iter().map(ToString::to_string).collect();
+    let roles: Vec<String> =
+        change.roles.iter().map(|role| role_name(&role.to_string()).to_owned()).collect();
     let mut facts: Vec<String> = Vec::new();
     facts.extend(change.program.as_ref().map(|program| format!("program {program}")));
     facts.extend(Some(roles.join(", ")).filter(|roles| !roles.is_empty()));
@@ -299,7 +301,7 @@ fn key_row(change: &KeyChange) -> [Cell; 3] {
             keys = keys.and_digest(what, key.to_string());
         }
     }
-    let event = Cell::strong(change.event.clone()).and_faint(facts.join("\n"));
+    let event = Cell::strong(kind_name(&change.event).to_owned()).and_faint(facts.join("\n"));
     [Cell::text(change.index.to_string()), event, keys]
 }
 
@@ -326,7 +328,8 @@ pub fn digests(document: &mut Document, dossier: &Dossier) {
         if let Some(received) = &event.received_by {
             cell = cell.and_digest("received by", received.key.clone());
         }
-        let mut event_cell = Cell::strong(event.event.clone())
+        let mut event_cell = Cell::strong(event_name(event).to_owned())
+            .and_faint(event.event.clone())
             .and_faint(format!("by the signer's clock:\n{}", utc(event.signed_at)));
         if let Some(tool) = &event.tool {
             event_cell = event_cell.and_faint(tool.clone());

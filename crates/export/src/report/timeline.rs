@@ -11,6 +11,7 @@ use super::facts::{Facts, missing, said, short, utc};
 use crate::{
     Dossier,
     pdf::{Color, Document, Drawing, Shape, Track, TrackRow},
+    timeline::{event_name, role_name},
 };
 
 /// Draws the timeline.
@@ -62,9 +63,9 @@ fn row(event: &CustodyEvent, facts: &Facts, lane: usize, chain: usize) -> TrackR
         },
         when: utc(event.logged_at),
         place: format!("entry {}", event.index),
-        what: event.event.clone(),
+        what: event_name(event).to_owned(),
         lines,
-        who: role.to_owned(),
+        who: role_name(role).to_owned(),
         key: format!("key {}", short(&by.key)),
     }
 }

@@ -75,7 +75,7 @@ function jsonOf(bytes, name) {
   } catch {
     fail(`${name} is not JSON`);
   }
-  require(!repeatsMember(text), `${name} says something twice`);
+  require(!repeatsMember(text), `${name} contains a duplicate key`);
   return value;
 }
 
@@ -83,7 +83,7 @@ function jsonOf(bytes, name) {
 function canonicalJsonOf(bytes, name) {
   const value = jsonOf(bytes, name);
   const again = utf8(`${JSON.stringify(value, null, 2)}\n`);
-  require(sameBytes(again, bytes), `${name} is not written the one way in which packs write it`);
+  require(sameBytes(again, bytes), `${name} is not in canonical form`);
   return value;
 }
 

@@ -46,26 +46,26 @@ class CborReader {
 
   head() {
     const initial = this.bytes[this.at++];
-    if (initial === undefined) this.refuse("it is cut short");
+    if (initial === undefined) this.refuse("it is truncated");
     const [major, info] = [initial >> 5, initial & 31];
     if (major === 7) {
-      if (info < 20 || info > 22) this.refuse("it holds a kind of value that is not used");
+      if (info < 20 || info > 22) this.refuse("it contains an unsupported value type");
       return [major, info];
     }
     if (info < 24) return [major, info];
     const width = { 24: 1, 25: 2, 26: 4, 27: 8 }[info];
-    if (width === undefined) this.refuse("a length is not definite");
-    if (this.at + width > this.bytes.length) this.refuse("it is cut short");
+    if (width === undefined) this.refuse("it contains an indefinite length");
+    if (this.at + width > this.bytes.length) this.refuse("it is truncated");
     let argument = 0n;
     for (let digit = 0; digit < width; digit++) argument = (argument << 8n) | BigInt(this.bytes[this.at++]);
     const smallest = { 1: 24n, 2: 1n << 8n, 4: 1n << 16n, 8: 1n << 32n }[width];
     if (argument < smallest) this.refuse("a number is not in its shortest form");
-    if (argument > BigInt(Number.MAX_SAFE_INTEGER)) this.refuse("a number is beyond 2^53");
+    if (argument > BigInt(Number.MAX_SAFE_INTEGER)) this.refuse("a number exceeds 2^53");
     return [major, Number(argument)];
   }
 
   string(length) {
-    if (length > this.bytes.length - this.at) this.refuse("it is cut short");
+    if (length > this.bytes.length - this.at) this.refuse("it is truncated");
     this.at += length;
     return this.bytes.slice(this.at - length, this.at);
   }
@@ -90,7 +90,7 @@ class CborReader {
       case 5:
         return this.map(argument, depth + 1);
       case 6:
-        if (argument === 2 || argument === 3) this.refuse("it holds a number of a second form");
+        if (argument === 2 || argument === 3) this.refuse("it contains a bignum");
         return new Tagged(argument, this.item(depth + 1));
       default:
         return { 20: false, 21: true, 22: null }[argument];
@@ -104,7 +104,7 @@ class CborReader {
       const start = this.at;
       const label = this.item(depth);
       const encoded = this.bytes.subarray(start, this.at);
-      if (before !== null && compareBytes(before, encoded) >= 0) this.refuse("labels are out of order or there twice");
+      if (before !== null && compareBytes(before, encoded) >= 0) this.refuse("map keys are unsorted or duplicated");
       before = encoded;
       pairs.push([label, this.item(depth)]);
     }
@@ -116,7 +116,7 @@ class CborReader {
 function decodeCbor(bytes, name) {
   const reader = new CborReader(bytes, name);
   const item = reader.item(0);
-  if (reader.at !== bytes.length) reader.refuse("bytes follow it");
+  if (reader.at !== bytes.length) reader.refuse("it has trailing bytes");
   return item;
 }
 

@@ -33,7 +33,7 @@ function checkEvent(event, statement) {
     event.signed_by?.key === statement.kid &&
     (event.signed_by.role ?? null) === (payload === null ? null : statedRole(payload)) &&
     event.signed_by.authentication === "signature";
-  require(isSame, `custody.json: the event at entry ${event.index} is not what its statement says`);
+  require(isSame, `custody.json: the event at entry ${event.index} does not match its statement`);
 }
 
 // Holds in force after an event, by those before it; null once something is not shown that may be about a hold.
@@ -50,35 +50,35 @@ function checkCustody(bytes, index, statements) {
   const isForm = hasMembers(record, ["schema", "subject", "size", "events"]) &&
     record.schema === "attestry/custody/v1" && Array.isArray(record.events) &&
     record.subject === `urn:uuid:${index.subject}` && record.size === index.size;
-  require(isForm, "custody.json is no custody record of this submission and position");
+  require(isForm, "custody.json is not a custody record for this submission and checkpoint");
   const byIndex = new Map(statements.map((statement) => [statement.index, statement]));
   const last = new Map();
   let before = -1;
   let holds = [];
   for (const event of record.events) {
-    require(hasMembers(event, CUSTODY_MEMBERS), "custody.json has an event that is not of the form of events");
+    require(hasMembers(event, CUSTODY_MEMBERS), "custody.json contains a malformed event");
     const statement = byIndex.get(event.index);
     require(statement !== undefined, `custody.json: there is no statement for the event at entry ${event.index}`);
     require(event.index > before, `custody.json: the event at entry ${event.index} is out of order`);
     before = event.index;
     checkEvent(event, statement);
     const isShown = event.payload !== "withheld" || !["legal", "auditor"].includes(index.reader);
-    require(isShown, `custody.json: entry ${event.index} is withheld from a reader who is shown all`);
+    require(isShown, `custody.json: entry ${event.index} is withheld, but this pack must be unredacted`);
     const previous = last.get(event.subject) ?? null;
     const isLinked = event.previous === previous;
-    require(isLinked, `custody.json: the event at entry ${event.index} is not linked to the one before it`);
+    require(isLinked, `custody.json: the event at entry ${event.index} is not linked to the previous event`);
     last.set(event.subject, event.leaf);
     holds = holdsAfter(event, holds, record.subject);
     const isDerived = JSON.stringify(event.holds_in_force) === JSON.stringify(holds) &&
       event.receipt === `statements/${String(event.index).padStart(10, "0")}.cose`;
-    require(isDerived, `custody.json: holds in force or receipt at entry ${event.index} are not what follows`);
+    require(isDerived, `custody.json: the active legal holds or the receipt at entry ${event.index} do not match the statements`);
     byIndex.delete(event.index);
   }
   const first = record.events.find(({ subject }) => subject === record.subject);
   const isCovered = first !== undefined && first.index < index.first_size;
   require(isCovered, "first.checkpoint does not cover the first statement about the submission");
   const left = [...byIndex.values()].find(isAboutMatter);
-  require(left === undefined, `custody.json leaves out the statement at entry ${left?.index}`);
+  require(left === undefined, `custody.json omits the statement at entry ${left?.index}`);
   return record;
 }
 
@@ -146,12 +146,12 @@ function checkPolicies(index, statements) {
   }
   for (const path of new Set([...named.keys(), ...found.keys()])) {
     const isNamed = named.get(path) === found.get(path);
-    require(isNamed, `${path} is not the file that the policy statement names, or is missing`);
+    require(isNamed, `${path} is missing or does not match the policy statement`);
   }
   const texts = new Set(found.values());
   for (const { index: at, payload } of statements) {
     const clauses = payload?.envelope?.clauses;
     const isThere = !clauses || texts.has(clauses.text_sha256);
-    require(isThere, `the clause text that the statement at entry ${at} names is not in the pack`);
+    require(isThere, `the clause text referenced by entry ${at} is not in the pack`);
   }
 }

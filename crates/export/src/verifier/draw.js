@@ -111,7 +111,7 @@ function drawCustody(record, statements, width) {
     if (before) links.push(svg("line", { x1: before.x, y1: before.y, x2: place.x, y2: place.y, class: "link" }));
     last.set(event.subject, place);
     const mark = eventMark(place.x, place.y, event.payload);
-    mark.prepend(svg("title", {}, `${say("entry", event)}: ${event.event}, ${event.logged_at}`));
+    mark.prepend(svg("title", {}, `${say("entry", event)}: ${kindName(event.event)}, ${event.logged_at}`));
     marks.push(mark);
   }
   const ends = [record.events[0], record.events.at(-1)].map((event) => event?.logged_at.slice(0, 10) ?? "");

@@ -35,14 +35,14 @@ const importedKeys = new Map();
 
 // A public key from its 32 bytes.
 async function keyOf(point, what) {
-  require(point instanceof Uint8Array && point.length === 32, `${what} is no Ed25519 key: it does not have 32 bytes`);
-  require(isReduced(point), `${what} is no Ed25519 key in canonical form`);
-  require(!isSmallOrder(point), `${what} is a key for which anybody can sign`);
+  require(point instanceof Uint8Array && point.length === 32, `${what} is not an Ed25519 key: it must be 32 bytes long`);
+  require(isReduced(point), `${what} is not a canonical Ed25519 key`);
+  require(!isSmallOrder(point), `${what} is a weak (small-order) key`);
   const id = hex(point);
   let key = importedKeys.get(id);
   if (key === undefined) {
     const handle = await crypto.subtle.importKey("raw", point, "Ed25519", false, ["verify"])
-      .catch(() => fail(`${what} is no Ed25519 key`));
+      .catch(() => fail(`${what} is not an Ed25519 key`));
     // The thumbprint of RFC 9679: the digest of {1: 1, -1: 6, -2: point}.
     const head = Uint8Array.of(0xa3, 0x01, 0x01, 0x20, 0x06, 0x21, 0x58, 0x20);
     key = { point, handle, thumbprint: base64url(await sha256(head, point)) };

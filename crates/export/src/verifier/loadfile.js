@@ -35,5 +35,5 @@ function checkLoadFile(bytes, index, lists, custody) {
       ]);
     }
   }
-  require(sameBytes(utf8(text), bytes), "loadfile.dat is not what follows from the lists of files");
+  require(sameBytes(utf8(text), bytes), "loadfile.dat does not match the manifests");
 }

@@ -19,18 +19,18 @@ async function readOpenings(list, path) {
     list.schema === "attestry/openings/v1" && ["request", "deliverable"].includes(list.role) &&
     Array.isArray(list.files) && list.files.length > 0 && list.files.length <= OPENINGS_MAX &&
     list.files.every(isFileRecord);
-  require(isForm, `${path} is no list of files`);
+  require(isForm, `${path} is not a valid manifest`);
   const files = [...list.files].sort((a, b) => compareText(a.path, b.path));
   const isDistinct = files.every((file, number) => number === 0 || files[number - 1].path !== file.path) &&
     new Set(files.map((file) => file.salt)).size === files.length;
-  require(isDistinct, `${path} has a file or a salt twice`);
+  require(isDistinct, `${path} contains a duplicate file or salt`);
   const total = files.reduce((sum, file) => sum + file.size, 0);
-  require(list.count === files.length && list.total_size === total, `${path} has another count or size than it says`);
+  require(list.count === files.length && list.total_size === total, `${path} states an incorrect file count or size`);
   const leaves = [];
   for (const file of files) leaves.push(await fileLeaf(file));
   const root = await batchRoot(leaves);
   const commitment = await sha256(utf8("attestry/manifest/v1"), u64(files.length), root);
-  require(hex(commitment) === list.commitment, `${path}: the files lead to another commitment than it says`);
+  require(hex(commitment) === list.commitment, `${path}: the files do not match the stated commitment`);
   return { path, role: list.role, count: list.count, total, commitment: list.commitment, files };
 }
 
@@ -45,18 +45,18 @@ function isCommittedTo(list, statements) {
 // Files of the submission in the pack are those of the lists, all of them.
 function checkNatives(index, lists) {
   const natives = new Map(index.files.filter(({ path }) => path.startsWith("files/")).map((file) => [file.path, file]));
-  require(index.natives || natives.size === 0, "the pack holds files though its index says that it has none");
+  require(index.natives || natives.size === 0, "the pack contains native files, but its index lists none");
   if (!index.natives) return;
   for (const { role, files } of lists) {
     for (const { path, size, sha256: digest } of files) {
       if (index.erased_files.includes(digest)) continue;
       const place = `files/${role}/${path}`;
       const found = natives.get(place);
-      require(found !== undefined, `${place} is in the list of files and not in the pack`);
-      require(found.size === size && found.sha256 === digest, `${place} is not the file that the list of files names`);
+      require(found !== undefined, `${place} is in the manifest but not in the pack`);
+      require(found.size === size && found.sha256 === digest, `${place} does not match the manifest`);
       natives.delete(place);
     }
   }
   const [more] = natives.keys();
-  require(more === undefined, `${more} is in no list of files`);
+  require(more === undefined, `${more} is not in any manifest`);
 }

@@ -19,19 +19,19 @@ async function parseVkey(text, what) {
   const isForm = isKeyName(name) && /^[0-9a-f]{8}$/.test(id ?? "") && bytes !== null && bytes.length > 0;
   require(isForm, `${what} is not of the form name+id+key`);
   const kind = bytes[0];
-  require(kind === LOG_KEY || kind === WITNESS_KEY, `${what} is of a type that is not verified here`);
+  require(kind === LOG_KEY || kind === WITNESS_KEY, `${what} has an unsupported type`);
   const key = await keyOf(bytes.slice(1), what);
   const digest = await sha256(utf8(`${name}\n`), bytes);
-  require(hex(digest.subarray(0, 4)) === id, `${what} does not have the id that its name and key give`);
+  require(hex(digest.subarray(0, 4)) === id, `${what} has an ID that does not match its name and key`);
   return { text, name, id, kind, key };
 }
 
 function parseNote(bytes, what) {
   require(bytes.length <= NOTE_MAX, `${what} is too long for a note`);
   const note = textOf(bytes, what);
-  require(!/[\u0000-\u0009\u000b-\u001f]/.test(note), `${what} has control characters`);
+  require(!/[\u0000-\u0009\u000b-\u001f]/.test(note), `${what} contains control characters`);
   const separator = note.lastIndexOf("\n\n");
-  require(separator >= 0 && note.endsWith("\n"), `${what} is no signed note`);
+  require(separator >= 0 && note.endsWith("\n"), `${what} is not a signed note`);
   const text = note.slice(0, separator + 1);
   const lines = note.slice(separator + 2, -1).split("\n");
   require(lines.length <= SIGNATURES_MAX, `${what} has more than ${SIGNATURES_MAX} signatures`);
@@ -50,7 +50,7 @@ function parseCheckpoint(bytes, what) {
   const [origin, size, root] = note.text.split("\n");
   const checkpoint = { note, origin, size: decimal(size ?? ""), root: bytesOfBase64(root ?? "!") };
   const isForm = origin !== "" && checkpoint.size !== null && checkpoint.root?.length === 32;
-  require(isForm, `${what} is no checkpoint: origin, size and root are not what they should be`);
+  require(isForm, `${what} is not a checkpoint: its origin, size or root hash is malformed`);
   return checkpoint;
 }
 
@@ -72,7 +72,7 @@ async function cosignedAt(note, witness, what) {
   for (const line of note.signatures.filter(({ name, id }) => name === vkey.name && id === vkey.id)) {
     require(line.bytes.length === 72, `${what}: the cosignature of ${witness.name} is malformed`);
     const time = Number(view(line.bytes).getBigUint64(0));
-    require(Number.isSafeInteger(time), `${what}: the cosignature of ${witness.name} has no possible time`);
+    require(Number.isSafeInteger(time), `${what}: the cosignature of ${witness.name} has an invalid timestamp`);
     const message = utf8(`cosignature/v1\ntime ${time}\n${note.text}`);
     const isValid = await verifies(vkey.key, message, line.bytes.subarray(8));
     require(isValid, `${what}: the cosignature of ${witness.name} does not verify`);
@@ -92,15 +92,15 @@ class PolicyReader {
   async line(words, at) {
     const [keyword, ...rest] = words;
     const counts = { log: [1, 2], witness: [2, 3], group: [3, Infinity], quorum: [1, 1] };
-    require(Object.hasOwn(counts, keyword), `${at}: a line begins with log, witness, group or quorum`);
+    require(Object.hasOwn(counts, keyword), `${at}: a line must begin with log, witness, group or quorum`);
     const [least, most] = counts[keyword];
-    require(rest.length >= least && rest.length <= most, `${at}: ${keyword} is followed by too few or too many words`);
+    require(rest.length >= least && rest.length <= most, `${at}: ${keyword} has the wrong number of arguments`);
     await this[keyword](rest, at);
   }
 
   async vkey(word, kind, at) {
     const vkey = await parseVkey(word, `${at}: the key`);
-    require(vkey.kind === kind, `${at}: a key of another type belongs here`);
+    require(vkey.kind === kind, `${at}: the key has the wrong type`);
     const id = `${kind} ${hex(vkey.key.point)}`;
     require(!this.keys.has(id), `${at}: an earlier line has the same key`);
     this.keys.add(id);
@@ -122,12 +122,12 @@ class PolicyReader {
   group([name, threshold, ...listed], at) {
     const members = listed.map((word) => this.resolve(word, at));
     for (const member of members) {
-      require(!this.members.has(member), `${at}: a member is in a group already`);
+      require(!this.members.has(member), `${at}: a member is already in a group`);
       this.members.add(member);
     }
     const needed = { any: 1, all: members.length }[threshold] ?? decimal(threshold);
     const fits = needed !== null && needed >= 1 && needed <= members.length;
-    require(fits, `${at}: the threshold is any, all or a number from 1 to ${members.length}`);
+    require(fits, `${at}: the threshold must be any, all or a number from 1 to ${members.length}`);
     require(this.policy.groups.length < POLICY_ITEMS_MAX, `${at}: the policy has too many groups`);
     const group = { name, threshold: needed, members };
     this.define(name, { group }, at);
@@ -135,12 +135,12 @@ class PolicyReader {
   }
 
   quorum([name], at) {
-    require(this.policy.quorum === undefined, `${at}: the quorum is defined already`);
+    require(this.policy.quorum === undefined, `${at}: the quorum is already defined`);
     this.policy.quorum = name === "none" ? null : this.resolve(name, at);
   }
 
   define(name, member, at) {
-    require(name !== "none" && !this.names.has(name), `${at}: the name is taken`);
+    require(name !== "none" && !this.names.has(name), `${at}: the name is already in use`);
     this.names.set(name, member);
   }
 
@@ -152,15 +152,15 @@ class PolicyReader {
 
 async function parsePolicy(text) {
   require(utf8(text).length <= POLICY_MAX, "the trust file is too long");
-  require(!/[\u0000-\u0008\u000b-\u001f\u007f]/.test(text), "the trust file has control characters");
-  require(text.endsWith("\n"), "the last line of the trust file does not end, so it may be cut off");
+  require(!/[\u0000-\u0008\u000b-\u001f\u007f]/.test(text), "the trust file contains control characters");
+  require(text.endsWith("\n"), "the trust file does not end with a newline and may be truncated");
   const reader = new PolicyReader();
   for (const [number, line] of text.slice(0, -1).split("\n").entries()) {
     const words = line.split(/[ \t]+/).filter((word) => word !== "");
     if (words.length === 0 || words[0].startsWith("#")) continue;
     await reader.line(words, `trust file, line ${number + 1}`);
   }
-  require(reader.policy.quorum !== undefined, "no line of the trust file defines the quorum");
+  require(reader.policy.quorum !== undefined, "the trust file does not define a quorum");
   return reader.policy;
 }
 
@@ -170,7 +170,7 @@ async function parseTrust(saved) {
   const words = text.trim().split(/\s+/);
   if (words.length > 1) return parsePolicy(text.endsWith("\n") ? text : `${text}\n`);
   const vkey = await parseVkey(words[0], "the key");
-  require(vkey.kind === LOG_KEY, "the key is that of a witness, not of a log");
+  require(vkey.kind === LOG_KEY, "this is a witness key, not a log key");
   return { logs: [vkey], witnesses: [], groups: [], quorum: null };
 }
 
@@ -195,11 +195,11 @@ async function judgeCheckpoint(checkpoint, policy, what) {
   if (log === null) {
     const isKnown = policy.logs.some((vkey) => vkey.name === origin);
     fail(isKnown
-      ? `${what} is signed by another key than the one that you trust for ${origin}`
-      : `${what} is of the log ${origin}, which is not the one that you trust`);
+      ? `${what} is not signed by the key that you trust for ${origin}`
+      : `${what} is from ${origin}, which is not your trusted log`);
   }
   const isMet = policy.quorum === null || isSatisfied(policy.quorum, times);
-  require(isMet, `${what} was not seen by the witnesses that your trust file demands`);
+  require(isMet, `${what} is not cosigned by the witnesses that your trust file requires`);
   const seen = [...times].map(([witness, time]) => ({ name: witness.name, time }));
   return { log, seen, isWitnessed: policy.quorum !== null };
 }

@@ -4,7 +4,7 @@ const MEMBER_MEMBERS = ["submission", "request", "deliverable"];
 
 async function wholeOf(file) {
   require(file.size <= FILE_MAX, `${file.name} has ${file.size} bytes, more than this page can hash; use attestry verify`);
-  const bytes = await file.arrayBuffer().catch(() => fail(`${file.name} cannot be read as a whole by this browser`));
+  const bytes = await file.arrayBuffer().catch(() => fail(`${file.name} is too large for this browser to read, or is unreadable`));
   return new Uint8Array(bytes);
 }
 
@@ -17,10 +17,10 @@ async function listsFor(digest, bytes) {
   const lists = [];
   for (const line of lines.length === 1 ? lines : lines.filter((line) => line.includes(digest))) {
     const member = jsonOf(utf8(line), what);
-    require(hasMembers(member, MEMBER_MEMBERS), `${what} is no list of files`);
+    require(hasMembers(member, MEMBER_MEMBERS), `${what} is not a valid manifest`);
     for (const role of ["request", "deliverable"]) {
       const list = await readOpenings(member[role], what);
-      require(list.role === role, `${what} has the lists of a submission the wrong way round`);
+      require(list.role === role, `${what} has the task request and deliverable manifests swapped`);
       lists.push(list);
     }
   }
@@ -39,9 +39,9 @@ async function openedBy(file, opening) {
   }
   const isNamed = lists.some(({ files }) => files.some(({ path }) => path.split("/").at(-1) === file.name));
   const why = isNamed
-    ? "the opening has a file of this name with other bytes, so it was changed or is another one"
-    : "the opening has no file with these bytes, so it was changed or the opening is of other files";
-  require(found.length > 0, `${file.name} is not what was committed to: ${why}`);
+    ? "the opening lists this name with different contents, so the file was modified or is a different file"
+    : "the opening lists no file with these contents, so the file was modified or belongs to a different opening";
+  require(found.length > 0, `${file.name} does not match the commitment: ${why}`);
   return found;
 }
 
@@ -82,7 +82,7 @@ function attachedFacts(statement) {
  */
 async function examineFacts(statement, { genesis }, policy) {
   const { message, byContractor, byService } = attachedFacts(statement);
-  const refusal = "the signature over the facts of the statement does not verify";
+  const refusal = "the signature on the statement's attached facts does not verify";
   if (byContractor !== null) {
     require(await verifies(await attachedKey(statement), message, byContractor), refusal);
     return say("passed-facts-signed");
@@ -92,7 +92,7 @@ async function examineFacts(statement, { genesis }, policy) {
   const payload = first.unprotected.get("attestry-payload");
   const isFirst = first.index === 0 && first.audience === statement.audience &&
     payload instanceof Uint8Array && sameBytes(await sha256(payload), first.digest);
-  require(isFirst, "the genesis statement is not the first entry of this log, with its payload");
+  require(isFirst, "the genesis statement is not the first entry of this log, or lacks its payload");
   const { serviceKey } = await identityOf(parsePayload(payload, first), first);
   require(byService !== null && (await verifies(serviceKey, message, byService)), refusal);
   return say("passed-facts-vouched");
@@ -119,13 +119,13 @@ async function committedBy(lists, { statement: bytes, payload: beside }) {
       continue;
     }
     const isSaid = sameBytes(await sha256(said), statement.digest);
-    require(isSaid, "the attached payload is not the one that the statement commits to");
+    require(isSaid, "the attached payload does not match the statement");
     statement.payload = parsePayload(said, statement);
     const list = lists.find((it) => isCommittedTo(it, [statement]));
     if (list !== undefined) return { bytes: one, list, kind: statement.payload.kind };
   }
   if (unread !== null) throw new Missing(say("need-payload", { digest: unread }));
-  return fail("the statement commits to other files than those of the opening");
+  return fail("the statement does not commit to this opening");
 }
 
 // From the bytes to the signed root. The first thing that fails, or is not there, ends it.
@@ -138,7 +138,7 @@ async function examineFile(given, policy, passed) {
   passed.push(say("passed-opening", { places }));
   need(statement, say("need-manifest"));
   const { bytes, list, kind, isByFacts } = await committedBy(opened, given);
-  passed.push(say("passed-commitment", { kind }));
+  passed.push(say("passed-commitment", { kind: kindName(kind) }));
   const found = await examineStatement(bytes, given, policy, passed);
   if (isByFacts) passed.push(await examineFacts(found, given, policy));
   return { ...found, list, file };

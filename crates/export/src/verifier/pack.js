@@ -6,23 +6,23 @@ const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
 function parseIndex(bytes) {
   const index = canonicalJsonOf(bytes, "pack.json");
-  require(index?.schema === "attestry/pack/v1", "pack.json is not the index of a pack, or of another version");
+  require(index?.schema === "attestry/pack/v1", "pack.json is not an audit pack index, or has an unsupported version");
   const isForm = hasMembers(index, PACK_MEMBERS) && typeof index.origin === "string" && UUID.test(index.subject) &&
     isSize(index.size) && isSize(index.first_size) && hashOfHex(index.root) !== null &&
     READERS.includes(index.reader) && typeof index.natives === "boolean" && Array.isArray(index.files) &&
     Array.isArray(index.erased_files) && index.erased_files.every((digest) => hashOfHex(digest) !== null);
-  require(isForm, "pack.json is not of the form that an index has");
-  require(index.first_size <= index.size, "pack.json: the first checkpoint is of a larger log than the newest");
+  require(isForm, "pack.json is malformed");
+  require(index.first_size <= index.size, "pack.json: the first checkpoint is larger than the latest");
   const isSorted = index.erased_files.every((digest, at, all) => at === 0 || compareText(all[at - 1], digest) < 0);
-  require(isSorted, "pack.json names erased files out of order or twice");
+  require(isSorted, "pack.json lists erased files out of order or more than once");
   let before = "";
   for (const file of index.files) {
     const isFile = hasMembers(file, ["path", "size", "sha256"]) && typeof file.path === "string" &&
       isSize(file.size) && hashOfHex(file.sha256) !== null;
-    require(isFile, "pack.json names something that is no file");
+    require(isFile, "pack.json contains a malformed file entry");
     const isPlace = isPath(file.path) && file.path !== "pack.json" && file.path !== "pack.cose";
-    require(isPlace, `pack.json names ${JSON.stringify(file.path)}, which is no path of a pack`);
-    require(compareText(before, file.path) < 0, `pack.json names ${file.path} out of order or twice`);
+    require(isPlace, `pack.json lists ${JSON.stringify(file.path)}, which is not a valid path in a pack`);
+    require(compareText(before, file.path) < 0, `pack.json lists ${file.path} out of order or twice`);
     before = file.path;
   }
   return index;
@@ -42,8 +42,8 @@ class Examination {
 
   async run() {
     const found = await openArchive(this.file);
-    require(found.has("pack.json"), "there is no pack.json in this archive: it is no audit pack. " +
-      "If it is a file of yours, choose its opening first");
+    require(found.has("pack.json"), "this archive is not an audit pack: it has no pack.json. " +
+      "To verify it as a submitted file, choose its opening first");
     require(found.has("pack.cose"), "pack.cose, the signature over the index, is missing");
     this.indexBytes = await readEntry(this.file, found.get("pack.json"));
     this.index = parseIndex(this.indexBytes);
@@ -76,10 +76,10 @@ class Examination {
       require(entry !== undefined, `${path} is missing`);
       const bytes = await readEntry(this.file, entry);
       const isSame = bytes.length === size && hex(await sha256(bytes)) === digest;
-      require(isSame, `${path} is not the file that the index names`);
+      require(isSame, `${path} does not match the index`);
       if (!path.startsWith("files/")) {
         kept += bytes.length;
-        require(kept <= TOTAL_MAX, "the archive expands to more than a pack may have");
+        require(kept <= TOTAL_MAX, "the archive exceeds the size limit for a pack when extracted");
         this.bytes.set(path, bytes);
       }
       if (number % 50 === 0) await this.progress("Reading files", number, files.length);
@@ -103,9 +103,9 @@ class Examination {
       const [, digits] = /^statements\/([0-9]{10,16})\.cose$/.exec(path) ?? [];
       const index = Number(digits);
       const isPlace = isSize(index) && path === `statements/${String(index).padStart(10, "0")}.cose`;
-      require(isPlace, `${path} is not named by the position of a statement`);
+      require(isPlace, `${path} is not named after a log entry`);
       const statement = await parseStatement(bytes, path);
-      require(statement.type !== PACK_TYPE, `${path} is a signature over a pack, which no log has`);
+      require(statement.type !== PACK_TYPE, `${path} is a pack signature, not a log entry`);
       require(statement.audience === this.index.origin, `${path} is for another log`);
       const payload = payloads.get(hex(statement.digest));
       statement.index = index;
@@ -116,8 +116,8 @@ class Examination {
     this.statements.sort((a, b) => a.index - b.index);
     const committed = new Set(this.statements.map(({ digest }) => hex(digest)));
     for (const [digest, { path }] of payloads) {
-      require(path === `payloads/${digest}.json`, `${path} does not have the digest that its name says`);
-      require(committed.has(digest), `${path} is the payload of no statement in the pack`);
+      require(path === `payloads/${digest}.json`, `${path} does not match the hash in its name`);
+      require(committed.has(digest), `${path} does not belong to any statement in the pack`);
     }
   }
 
@@ -125,7 +125,7 @@ class Examination {
   async adoptGenesis() {
     const [first] = this.statements;
     const isGenesis = first?.index === 0 && first.payload?.kind === "genesis";
-    require(isGenesis, "the log's first entry, which names its keys, is not in the pack");
+    require(isGenesis, "the genesis entry, which lists the log's keys, is not in the pack");
     this.identity = await identityOf(first.payload, first);
     // Without a trust file the log is taken at its word about who it is, and at that only.
     this.policy ??= { logs: [this.identity.noteKey], witnesses: [], groups: [], quorum: null };
@@ -137,9 +137,9 @@ class Examination {
     if (!this.judged.has(id)) {
       const checkpoint = parseCheckpoint(bytes, what);
       const verdict = await judgeCheckpoint(checkpoint, policy, what);
-      require(checkpoint.origin === this.index.origin, `${what} is of another log than pack.json says`);
+      require(checkpoint.origin === this.index.origin, `${what} is not from the log named in pack.json`);
       const isOwn = verdict.log.text === this.identity.noteKey.text;
-      require(isOwn, `${what} is signed by another key than the log's first entry names`);
+      require(isOwn, `${what} is not signed by the key in the genesis entry`);
       this.addRoot(checkpoint.size, checkpoint.root, what);
       this.judged.set(id, { ...checkpoint, ...verdict });
     }
@@ -148,7 +148,7 @@ class Examination {
 
   addRoot(size, root, what) {
     const known = this.roots.get(size);
-    require(known === undefined || known === hex(root), `${what}: the log signed two histories of ${size} entries`);
+    require(known === undefined || known === hex(root), `${what}: the log signed two conflicting histories of ${size} entries`);
     this.roots.set(size, hex(root));
   }
 
@@ -156,17 +156,17 @@ class Examination {
   async checkPosition() {
     const { size, root, first_size: firstSize } = this.index;
     const newest = await this.judge(this.fileAt("checkpoint"), "checkpoint");
-    require(newest.size === size && hex(newest.root) === root, "checkpoint is not of the size and root that pack.json names");
+    require(newest.size === size && hex(newest.root) === root, "checkpoint does not match the size and root hash in pack.json");
     // The newest one, which continues it, was seen by the witnesses that are asked for.
     const unwitnessed = { ...this.policy, quorum: null };
     const first = await this.judge(this.fileAt("first.checkpoint"), "first.checkpoint", unwitnessed);
-    require(first.size === firstSize, "first.checkpoint is not of the size that pack.json names");
+    require(first.size === firstSize, "first.checkpoint does not match the size in pack.json");
     const proof = canonicalJsonOf(this.fileAt("consistency.json"), "consistency.json");
     const path = Array.isArray(proof?.path) ? proof.path.map(hashOfHex) : [null];
     const isForm = hasMembers(proof, ["from", "path", "to"]) && proof.from === firstSize && proof.to === size &&
       !path.includes(null);
     const isOne = isForm && (await isConsistent(firstSize, first.root, size, newest.root, path));
-    require(isOne, "consistency.json does not show that the newest checkpoint continues the first one");
+    require(isOne, "consistency.json does not prove that the latest checkpoint extends the first");
     this.newest = newest;
     this.pass(say(newest.isWitnessed ? "passed-checkpoint-witnessed" : "passed-checkpoint", { size, first: firstSize }));
   }
@@ -183,13 +183,13 @@ class Examination {
   // Signature, path to the root of a checkpoint, receipts.
   async checkStatement(statement) {
     const { what, leaf, index, unprotected } = statement;
-    require(index < this.index.size, `${what} is beyond the position that the pack is of`);
+    require(index < this.index.size, `${what} is later than the pack's checkpoint`);
     await verifyStatement(statement, (await attachedKey(statement)) ?? this.knownKey(statement.kid));
     const proofBytes = unprotected.get("attestry-tlog-proof");
-    require(proofBytes instanceof Uint8Array, `${what} has no proof that it is in the log`);
+    require(proofBytes instanceof Uint8Array, `${what} has no inclusion proof`);
     const proof = parseLogProof(proofBytes, `the proof of ${what}`);
     const isHere = proof.index === index;
-    require(isHere, `${what} is not the statement at its position: its proof is for entry ${proof.index}`);
+    require(isHere, `${what} has the wrong entry number: its proof is for entry ${proof.index}`);
     const checkpoint = await this.judge(proof.checkpoint, `the checkpoint of ${what}`);
     const { root, steps } = await followPath(leaf, index, checkpoint.size, proof.path, `the proof of ${what}`);
     require(sameBytes(root, checkpoint.root), `${what}: the path does not lead to the root of the checkpoint`);
@@ -197,7 +197,7 @@ class Examination {
     statement.receipts = 0;
     for (const receipt of attachedReceipts(statement)) {
       const place = await verifyReceipt(receipt, statement, this.identity.receiptKey, this.index.origin);
-      require(place.index === index, `the receipt of ${what} is for another position`);
+      require(place.index === index, `the receipt of ${what} is for a different entry`);
       this.addRoot(place.size, place.root, `the receipt of ${what}`);
       statement.receipts += 1;
     }
@@ -212,12 +212,12 @@ class Examination {
   // The index is the service's.
   async checkSignature(bytes) {
     const signature = await parseStatement(bytes, "pack.cose");
-    require(signature.unprotected.size === 0, "pack.cose has something attached to it");
-    require(signature.type === PACK_TYPE, "pack.cose is of another type");
+    require(signature.unprotected.size === 0, "pack.cose has unexpected unprotected headers");
+    require(signature.type === PACK_TYPE, "pack.cose has the wrong content type");
     require(signature.audience === this.index.origin, "pack.cose is for another log");
-    require(signature.subject === `urn:uuid:${this.index.subject}`, "pack.cose is about something else");
+    require(signature.subject === `urn:uuid:${this.index.subject}`, "pack.cose is for a different submission");
     const isOver = sameBytes(signature.digest, await sha256(this.indexBytes));
-    require(isOver, "pack.cose is not the signature of the log's service over pack.json: it is over another index");
+    require(isOver, "pack.cose is not the service's signature on this pack.json");
     await verifyStatement(signature, this.identity.serviceKey);
     this.pass(say("passed-index"));
   }
@@ -227,7 +227,7 @@ class Examination {
     this.custody = checkCustody(this.fileAt("custody.json"), index, statements);
     const derived = { "custody.csv": custodyTable(this.custody), "keys.json": keysDocument(statements) };
     for (const [path, required] of Object.entries(derived)) {
-      require(sameBytes(required, this.fileAt(path)), `${path} is not what follows from the statements`);
+      require(sameBytes(required, this.fileAt(path)), `${path} does not match the statements`);
     }
     this.pass(say("passed-custody"));
     this.lists = [];
@@ -235,7 +235,7 @@ class Examination {
       if (!path.startsWith("openings/")) continue;
       const list = await parseOpenings(bytes, path);
       list.isCommitted = isCommittedTo(list, statements);
-      require(list.isCommitted !== false, `${path} is not the list of files that the statements commit to`);
+      require(list.isCommitted !== false, `${path} is not the manifest that the statements commit to`);
       this.lists.push(list);
     }
     checkNatives(index, this.lists);

@@ -70,7 +70,7 @@ function eventItem(event, statement) {
   const gutter = svg("svg", attributes, eventMark(10, 10, event.payload));
   const said = { readable: "", withheld: say("event-withheld"), erased: say("event-erased") }[event.payload];
   const lines = [
-    html("h3", {}, event.event === "unreadable" ? say("event-unreadable") : code(event.event)),
+    html("h3", {}, kindName(event.event)),
     html("p", { class: "meta" }, say("event-entry", { index: event.index }), " · ", times(event.logged_at)),
     html("p", {}, nameOfKey(statement)),
   ];
@@ -102,7 +102,7 @@ function custodySection({ custody, statements }) {
 
 function statementItem(statement) {
   const { index, payload, type, leaf, root, kid, issuedAt, receipts, provenAt } = statement;
-  const kind = payload?.kind ?? (type === SEALED_TYPE ? say("sealed") : type);
+  const kind = !payload && type === SEALED_TYPE ? say("sealed") : kindName(payload?.kind ?? type);
   const summary = html("summary", {}, html("span", { class: "kind" }, kind), html("span", { class: "meta" }, say("entry", { index })));
   const item = html("details", {}, summary);
   item.addEventListener("toggle", () => {
@@ -338,7 +338,7 @@ async function readTrust() {
   try {
     return await parseTrust(text);
   } catch (error) {
-    problem.textContent = error instanceof Fault ? `${error.message}.` : "This cannot be read.";
+    problem.textContent = error instanceof Fault ? `${error.message}.` : "The trust file or key could not be read.";
     return undefined;
   }
 }

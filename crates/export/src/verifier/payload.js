@@ -19,7 +19,7 @@ function parsePayload(bytes, statement) {
   require(bytes.length <= PAYLOAD_MAX, `${what} is too long`);
   const payload = jsonOf(bytes, what);
   const speaker = speakerOf(payload?.type);
-  require(speaker !== null, `${what} is of a kind that is not known here`);
+  require(speaker !== null, `${what} has an unknown type`);
   const kind = payload.type;
   const isPublic = PUBLIC_TYPES.includes(kind);
   const members = ["schema", "type", ...(isPublic ? [] : ["salt"]), ...(speaker === "service" ? [] : ["envelope"]), "body"];
@@ -29,9 +29,9 @@ function parsePayload(bytes, statement) {
     typeof payload.body === "object" && payload.body !== null &&
     (isPublic || hashOfBase64url(payload.salt) !== null) &&
     (speaker === "service" || (typeof payload.envelope === "object" && payload.envelope !== null));
-  require(isForm, `${what} is not of the form that ${kind} has`);
-  require(statement.type === (isPublic ? kind : SEALED_TYPE), `${what} is of another kind than the statement says`);
-  require(subjectOf(kind, payload, statement.kid) === statement.subject, `${what} is about something else than the statement`);
+  require(isForm, `${what} is not a valid ${kind} payload`);
+  require(statement.type === (isPublic ? kind : SEALED_TYPE), `${what} does not match the statement's type`);
+  require(subjectOf(kind, payload, statement.kid) === statement.subject, `${what} does not match the statement's subject`);
   return { kind, speaker, ...payload };
 }
 
@@ -41,18 +41,18 @@ async function identityOf(genesis, statement) {
   require(body.origin === statement.audience, "the genesis statement is for another log");
   const named = async (member) => {
     const key = await keyOf(hashOfBase64url(body[member]?.public_key), `the ${member} of genesis`);
-    require(key.thumbprint === body[member].thumbprint, `the ${member} of genesis has another thumbprint`);
+    require(key.thumbprint === body[member].thumbprint, `the ${member} in the genesis entry does not match its key ID`);
     return key;
   };
   const identity = {
     origin: body.origin,
-    noteKey: await parseVkey(String(body.note_vkey), "the checkpoint key of genesis"),
+    noteKey: await parseVkey(String(body.note_vkey), "the checkpoint key in the genesis entry"),
     receiptKey: await named("receipt_key"),
     serviceKey: await named("service_key"),
   };
   const keys = [identity.noteKey.key, identity.receiptKey, identity.serviceKey];
-  require(new Set(keys.map((key) => key.thumbprint)).size === 3, "genesis uses one key for two things");
-  require(identity.noteKey.name === body.origin, "the checkpoint key of genesis has another name than the log");
-  require(identity.serviceKey.thumbprint === statement.kid, "genesis is not signed by the service key that it names");
+  require(new Set(keys.map((key) => key.thumbprint)).size === 3, "the genesis entry uses the same key for two purposes");
+  require(identity.noteKey.name === body.origin, "the checkpoint key in the genesis entry does not match the log's name");
+  require(identity.serviceKey.thumbprint === statement.kid, "the genesis entry is not signed by the service key that it names");
   return identity;
 }

@@ -73,9 +73,9 @@ function checkSpeakers(statements, identity) {
     require(!change?.ended, `${what} is signed by a key that was revoked or rotated in entry ${change?.index}`);
     const bySpeaker = payload === null ? (type === SEALED_TYPE ? null : "service") : payload.speaker;
     const byService = kid === service;
-    require(bySpeaker !== "service" || byService, `${what} says what only the service says, with another key`);
+    require(bySpeaker !== "service" || byService, `${what} is a service statement but is not signed by the service key`);
     const isMembers = bySpeaker !== null && bySpeaker !== "service";
-    require(!byService || !isMembers, `${what} says what a member says, with the service's key`);
+    require(!byService || !isMembers, `${what} is a member's statement but is signed by the service key`);
     statement.roles = byService ? ["service"] : (change?.roles ?? []);
     if (byService || payload === null) continue;
     if (change !== null) checkRole(statement, change);
@@ -92,7 +92,7 @@ function checkRole({ what, payload }, { roles, index }) {
   const allowed = payload.kind === "review" ? [...ROLES.reviewer, ...ROLES.legal] : ROLES[payload.speaker];
   const fits = required.every((role) => allowed.includes(role)) &&
     required.some((role) => roles.includes(role));
-  require(fits, `${what} is signed by a key without the role for it; its roles were stated at entry ${index}`);
+  require(fits, `${what} is signed by a key without the required role; its roles were recorded in entry ${index}`);
 }
 
 function checkHolder({ what, kid, index, payload }, spoken, history) {
@@ -125,8 +125,8 @@ function checkErasures(statements) {
       ["upheld", "partly-upheld"].includes(decision.payload.body.to) &&
       [decision, approval].every((said) => said.payload.body.case === order.case) &&
       approval.payload.body.approves === order.decision;
-    require(isAgreed, `${what} rests on no decision with an approval of it`);
+    require(isAgreed, `${what} is not based on an approved decision`);
     const [first, second] = [decision, approval].map(({ kid, index }) => history.firstKey(kid, index));
-    require(first !== second, `${what} was decided and approved by one officer`);
+    require(first !== second, `${what} was decided and approved by the same legal officer`);
   }
 }

@@ -18,15 +18,15 @@ async function provenBy(statement, { proof: given, checkpoint: note }) {
     const place = await followReceipt(receipt, statement, statement.audience);
     const checkpoint = parseCheckpoint(note, "the checkpoint");
     const isOfSize = checkpoint.size === place.size;
-    require(isOfSize, `the checkpoint is of ${checkpoint.size} entries, and the statement was proven at ${place.size}`);
+    require(isOfSize, `the checkpoint has ${checkpoint.size} entries, but the statement's receipt is for size ${place.size}`);
     const isThere = checkpoint.origin === statement.audience && sameBytes(place.root, checkpoint.root);
     require(isThere, "the receipt of the statement does not lead to the root of the checkpoint");
     return { ...place, checkpoint };
   }
-  require(attached instanceof Uint8Array, "the proof that is attached to the statement is not in bytes");
+  require(attached instanceof Uint8Array, "the proof attached to the statement is not a byte string");
   const proof = parseLogProof(attached, "the proof");
   const checkpoint = parseCheckpoint(proof.checkpoint, "the checkpoint of the proof");
-  require(checkpoint.origin === statement.audience, "the proof is from another log than the statement is for");
+  require(checkpoint.origin === statement.audience, "the proof and the statement are from different logs");
   const { root, steps } = await followPath(statement.leaf, proof.index, checkpoint.size, proof.path, "the proof");
   const isThere = sameBytes(root, checkpoint.root);
   require(isThere, "the proof is for another statement: its path does not lead to the root of the checkpoint");
@@ -36,9 +36,9 @@ async function provenBy(statement, { proof: given, checkpoint: note }) {
 // Notes in `passed` what holds, so that it is known when something later does not.
 async function examineStatement(bytes, beside, policy, passed) {
   const statement = await parseStatement(bytes, "the statement");
-  require(statement.type !== PACK_TYPE, "this is the signature over a pack: choose the whole pack");
+  require(statement.type !== PACK_TYPE, "this is the signature of an audit pack: choose the whole pack");
   const key = await attachedKey(statement);
-  require(key !== null, "the key that signed the statement is not attached to it, so nothing can be checked");
+  require(key !== null, "the key that signed the statement is not attached to it, so it cannot be verified");
   await verifyStatement(statement, key);
   passed.push(say("passed-signature"));
   const { index, root, steps, checkpoint } = await provenBy(statement, beside);

@@ -24,7 +24,7 @@ function sidesOf(position, last) {
 async function followPath(leaf, index, size, path, what) {
   require(index < size, `${what}: entry ${index} cannot be in a log of ${size} entries`);
   const sides = sidesOf(BigInt(index), BigInt(size) - 1n);
-  require(path.length === sides.length, `${what}: the path has ${path.length} hashes, this position needs ${sides.length}`);
+  require(path.length === sides.length, `${what}: the path has ${path.length} hashes, but this entry requires ${sides.length}`);
   const steps = [];
   let node = leaf;
   for (const [level, sibling] of path.entries()) {

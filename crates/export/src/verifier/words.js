@@ -14,6 +14,15 @@ function say(id, blanks = {}) {
   return (chosen || forms.get("other") || message).replace(/\{ \$(\w+) \}/g, filled);
 }
 
+/**
+ * The display name of a statement type. An unknown type is shown as it is.
+ * @param {string} kind
+ * @returns {string}
+ */
+function kindName(kind) {
+  return kind === "unreadable" ? say("event-unreadable") : (MESSAGES.get(`kind-${kind}`) ?? kind);
+}
+
 function inWords(list) {
   return new Intl.ListFormat(LANGUAGE).format(list);
 }

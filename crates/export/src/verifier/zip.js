@@ -17,7 +17,7 @@ const STORED = 0;
 const DEFLATED = 8;
 
 async function slice(file, from, length) {
-  require(from >= 0 && length >= 0 && from + length <= file.size, "the archive is cut short");
+  require(from >= 0 && length >= 0 && from + length <= file.size, "the archive is truncated");
   return new Uint8Array(await file.slice(from, from + length).arrayBuffer());
 }
 
@@ -27,7 +27,7 @@ function view(bytes) {
 
 function wide(data, at) {
   const value = Number(data.getBigUint64(at, true));
-  require(Number.isSafeInteger(value), "the archive has sizes beyond what any file has");
+  require(Number.isSafeInteger(value), "the archive declares an invalid size");
   return value;
 }
 
@@ -46,7 +46,7 @@ async function findDirectory(file) {
   for (let at = length - END_BYTES; at >= 0; at--) {
     if (data.getUint32(at, true) !== 0x06054b50) continue;
     if (at + END_BYTES + data.getUint16(at + 20, true) !== length) continue;
-    require(data.getUint16(at + 4, true) === 0, "the archive is one part of several");
+    require(data.getUint16(at + 4, true) === 0, "multi-part archives are not supported");
     const end = file.size - length + at;
     const small = {
       entries: data.getUint16(at + 10, true),
@@ -58,7 +58,7 @@ async function findDirectory(file) {
       small.entries === 0xffff || small.bytes === 0xffffffff || small.start === 0xffffffff;
     return isLarge ? findLargeDirectory(file, small) : small;
   }
-  return fail("this is not a ZIP archive, or it is cut short");
+  return fail("this is not a ZIP archive, or it is truncated");
 }
 
 async function findLargeDirectory(file, small) {
@@ -66,7 +66,7 @@ async function findLargeDirectory(file, small) {
   if (locator.getUint32(0, true) !== 0x07064b50) return small;
   const at = wide(locator, 8);
   const record = view(await slice(file, at, 56));
-  require(record.getUint32(0, true) === 0x06064b50, "the archive's directory is not where it should be");
+  require(record.getUint32(0, true) === 0x06064b50, "the archive's directory is at the wrong offset");
   return { entries: wide(record, 32), bytes: wide(record, 40), start: wide(record, 48), end: at };
 }
 
@@ -108,7 +108,7 @@ function readDirectory(bytes, count) {
     const name = textOf(rawName, "the name of a file in the archive");
     const [flags, method] = [data.getUint16(at + 8, true), data.getUint16(at + 10, true)];
     require((flags & 1) === 0, `${name} is encrypted`);
-    require(method === STORED || method === DEFLATED, `${name} is compressed in a way not read here`);
+    require(method === STORED || method === DEFLATED, `${name} uses an unsupported compression method`);
     entries.push({ name, rawName, method, ...placeOf(data, at, lengths[0], lengths[1]) });
     at = next;
   }
@@ -119,13 +119,13 @@ function readDirectory(bytes, count) {
 // Where the bytes of an entry begin. Its own header must name it as the directory does.
 async function findData(file, entry, limit) {
   const header = view(await slice(file, entry.start, LOCAL_BYTES));
-  require(header.getUint32(0, true) === 0x04034b50, `${entry.name} is not where the archive's directory says`);
+  require(header.getUint32(0, true) === 0x04034b50, `${entry.name} is not at the offset given in the archive's directory`);
   const [nameBytes, extraBytes] = [header.getUint16(26, true), header.getUint16(28, true)];
   const name = await slice(file, entry.start + LOCAL_BYTES, nameBytes);
   const agrees = sameBytes(name, entry.rawName) && header.getUint16(8, true) === entry.method;
-  require(agrees, `${entry.name} has another name in its own header than in the archive's directory`);
+  require(agrees, `${entry.name} has different names in its local header and the archive's directory`);
   entry.data = entry.start + LOCAL_BYTES + nameBytes + extraBytes;
-  require(entry.data + entry.packed <= limit, `${entry.name} overlaps what comes after it`);
+  require(entry.data + entry.packed <= limit, `${entry.name} overlaps the next entry`);
 }
 
 // The files of an archive, by name, unread.
@@ -133,7 +133,7 @@ async function openArchive(file) {
   const directory = await findDirectory(file);
   const { entries: count, bytes, start, end } = directory;
   require(count <= ENTRIES_MAX, `the archive has ${count} entries, more than ${ENTRIES_MAX}`);
-  require(start + bytes === end, "the archive's directory is not where it should be");
+  require(start + bytes === end, "the archive's directory is at the wrong offset");
   const entries = readDirectory(await slice(file, start, bytes), count);
   const byPlace = [...entries].sort((a, b) => a.start - b.start);
   for (const [number, entry] of byPlace.entries()) {
@@ -143,8 +143,8 @@ async function openArchive(file) {
   for (const entry of entries) {
     const isFolder = entry.name.endsWith("/") && entry.size === 0;
     const path = isFolder ? entry.name.slice(0, -1) : entry.name;
-    require(isPath(path), `the archive holds ${JSON.stringify(entry.name)}, which is no path of a pack`);
-    require(!files.has(path), `the archive holds ${path} twice`);
+    require(isPath(path), `the archive contains ${JSON.stringify(entry.name)}, which is not a valid path in a pack`);
+    require(!files.has(path), `the archive contains ${path} twice`);
     files.set(path, isFolder ? null : entry);
   }
   for (const [path, entry] of files) if (entry === null) files.delete(path);
@@ -157,7 +157,7 @@ async function readEntry(file, entry) {
   require(size <= FILE_MAX, `${name} has ${size} bytes, more than this page can hash; use attestry verify`);
   require(size <= Math.max(FREE_BYTES, packed * RATIO_MAX), `${name} expands to more than ${RATIO_MAX} times its size`);
   if (method === STORED) {
-    require(size === packed, `${name} has another size than the archive's directory says`);
+    require(size === packed, `${name} does not match the size in the archive's directory`);
     return slice(file, data, size);
   }
   const blob = file.slice(data, data + packed);
@@ -170,10 +170,10 @@ async function readEntry(file, entry) {
     found += value.length;
     if (found > size) {
       await reader.cancel().catch(() => {});
-      fail(`${name} expands to more than the ${size} bytes that the archive's directory says`);
+      fail(`${name} expands to more than the ${size} bytes declared in the archive's directory`);
     }
     pieces.push(value);
   }
-  require(found === size, `${name} has another size than the archive's directory says`);
+  require(found === size, `${name} does not match the size in the archive's directory`);
   return concat(...pieces);
 }

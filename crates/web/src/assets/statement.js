@@ -59,7 +59,7 @@ async function register(statement, { audience, receiptKey, offline }) {
   const said = await answer.json().catch(() => ({}));
   if (!answer.ok) throw Object.assign(new Fault(problemText(said) ?? `${answer.status}`), { type: said.type });
   const parsed = await parseStatement(statement, "the statement");
-  const key = await keyOf(hashOfBase64url(receiptKey), "the key of receipts");
+  const key = await keyOf(hashOfBase64url(receiptKey), "the receipt key");
   const place = await verifyReceipt(bytesOfBase64(said.receipt), parsed, key, audience);
   require(place.index === said.index, "the receipt is for another entry");
   return said.index;

@@ -193,3 +193,44 @@ files-some-erased = { $count ->
     [one] { $count } Datei wurde gelöscht. Alle anderen sind im Paket und sind die der Liste.
    *[other] { $count } Dateien wurden gelöscht. Alle anderen sind im Paket und sind die der Liste.
 }
+
+## Statement types, named as on the pages. The PDFs and the custody page use the English names.
+
+kind-manifest = Manifest
+kind-agreement = Datennutzungsvereinbarung
+kind-agreement-accepted = Annahme der Vereinbarung
+kind-own-work = Erklärung zur Urheberschaft
+kind-nda-check = NDA-Prüfung
+kind-redaction-check = Schwärzungsprüfung
+kind-task-authority = Erklärung zum Auftrag
+kind-effort = Erklärung zum Aufwand
+kind-withdrawal = Widerruf der Einwilligung
+kind-review = Prüfung
+kind-key-approval = Genehmigung des Schlüsselersatzes
+kind-hold = Legal Hold
+kind-hold-release = Aufhebung des Legal Hold
+kind-hold-acknowledged = Bestätigung des Legal Hold
+kind-case-step = Verfahrensschritt
+kind-case-approval = Genehmigung der Löschung
+kind-case-extension = Fristverlängerung
+kind-counter-notice = Gegendarstellung
+kind-release-received = Empfangsbestätigung
+kind-purge-confirmed = Löschbestätigung
+kind-use = Nutzungsnachweis
+kind-scan = Scan
+kind-clearance = Freigabeentscheidung
+kind-access = Zugriffsvermerk
+kind-case-opened = Fall eröffnet
+kind-case-moved = Statusänderung im Fall
+kind-case-answer = Antwort des Antragstellers
+kind-case-searched = Suche im Fall
+kind-erasure-ordered = Löschanordnung
+kind-erased = Löschung
+kind-retention = Aufbewahrungsfrist
+kind-genesis = Genesis-Eintrag
+kind-policy = Richtlinienversion
+kind-key-enrolled = Schlüsselregistrierung
+kind-key-rotated = Schlüsselwechsel
+kind-key-revoked = Schlüsselwiderruf
+kind-status = Status der Einreichung
+kind-release = Release

@@ -193,3 +193,44 @@ files-some-erased = { $count ->
     [one] { $count } file was erased. All others are in the pack and match the manifest.
    *[other] { $count } files were erased. All others are in the pack and match the manifest.
 }
+
+## Statement types, named as on the pages. The PDFs and the custody page use the English names.
+
+kind-manifest = Manifest
+kind-agreement = Data use agreement
+kind-agreement-accepted = Agreement acceptance
+kind-own-work = Own-work attestation
+kind-nda-check = NDA check
+kind-redaction-check = Redaction check
+kind-task-authority = Task authority attestation
+kind-effort = Effort attestation
+kind-withdrawal = Consent withdrawal
+kind-review = Review
+kind-key-approval = Key replacement approval
+kind-hold = Legal hold
+kind-hold-release = Legal hold release
+kind-hold-acknowledged = Legal hold acknowledgment
+kind-case-step = Case step
+kind-case-approval = Erasure approval
+kind-case-extension = Deadline extension
+kind-counter-notice = Counter-notice
+kind-release-received = Release receipt
+kind-purge-confirmed = Deletion confirmation
+kind-use = Usage record
+kind-scan = Scan
+kind-clearance = Clearance decision
+kind-access = Access record
+kind-case-opened = Case opened
+kind-case-moved = Case status change
+kind-case-answer = Claimant response
+kind-case-searched = Case search
+kind-erasure-ordered = Erasure order
+kind-erased = Erasure
+kind-retention = Retention period
+kind-genesis = Genesis entry
+kind-policy = Policy version
+kind-key-enrolled = Key enrollment
+kind-key-rotated = Key rotation
+kind-key-revoked = Key revocation
+kind-status = Submission status
+kind-release = Release

@@ -48,7 +48,7 @@ function trackedIn(index, idBytes) {
     let dropped = version < 4 ? name.length : index[next] & 0x7f;
     while (version >= 4 && index[next++] & 0x80) dropped = (dropped + 1) * 128 + (index[next] & 0x7f);
     const end = index.indexOf(0, next);
-    if (end < 0) throw new RangeError("the index ends too early");
+    if (end < 0) throw new RangeError("the Git index is truncated");
     name = [...name.slice(0, name.length - dropped), ...index.subarray(next, end)];
     paths.push(new TextDecoder().decode(Uint8Array.from(name)).normalize("NFC"));
     start = version < 4 ? start + (Math.floor((end - start) / 8) + 1) * 8 : end + 1;

@@ -101,7 +101,7 @@ fn said(typed: &Typed) -> Result<Said, Problem> {
 fn failed(error: &dyn std::fmt::Display) -> Problem {
     tracing::error!(%error, "a certificate cannot be made");
     let detail = "the service failed; the operator's log says why";
-    Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Service failure", detail)
+    Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal error", detail)
 }
 
 #[cfg(test)]
