@@ -94,9 +94,9 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     }
     match gaps.is_empty() {
         true => {
-            output.line(format_args!("\n{} events, each linked to the one before it", events.len()))
+            output.line(format_args!("\n{} events, each linked to the previous one", events.len()))
         }
-        false => output.line(format_args!("\nnot linked to the event before it: entries {gaps:?}")),
+        false => output.line(format_args!("\nnot linked to the previous event: entries {gaps:?}")),
     }
     output.json(&told);
     Ok(ExitCode::from(if gaps.is_empty() { 0 } else { super::output::REFUSED }))
@@ -109,8 +109,9 @@ fn introduce(submission: &SubmissionInfo, output: &Output) {
         submission.owner, submission.opened_index
     ));
     for manifest in &submission.manifests {
+        let noun = if manifest.files == 1 { "file" } else { "files" };
         output.line(format_args!(
-            "  {:<11} {} files, {} bytes",
+            "  {:<11} {} {noun}, {} bytes",
             manifest.role, manifest.files, manifest.bytes
         ));
     }

@@ -176,10 +176,12 @@ pub(super) fn tell(decision: &ClearAnswer, output: &Output) {
     let rules = decision.deciding.join(", ");
     let (purpose, index) = (&decision.purpose, decision.registered.index);
     if decision.granted {
-        output.good(format_args!("cleared for {purpose}: entry {index}, by the rule {rules}"));
+        output.good(format_args!("cleared for {purpose}: entry {index} (rule: {rules})"));
     } else {
-        output
-            .line(format_args!("✗ not cleared for {purpose}: entry {index}, by the rules {rules}"));
-        output.line(format_args!("  missing: {}", decision.missing.join(", ")));
+        output.line(format_args!("✗ not cleared for {purpose}: entry {index} (rule: {rules})"));
+        // The code `other` adds nothing to the rule's name.
+        if decision.missing.iter().any(|reason| reason != "other") {
+            output.line(format_args!("  reason codes: {}", decision.missing.join(", ")));
+        }
     }
 }

@@ -189,7 +189,7 @@ fn the_file_goes_and_packs_of_the_rest_say_so(scene: &Scene, (case, id): (&str, 
     let text = std::process::Command::new("pdftotext").args([&report, "-"]).output().unwrap();
     let text = String::from_utf8(text.stdout).unwrap();
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(text.contains("but for those that were erased (1)"), "{text}");
+    assert!(text.contains("except those that were erased (1)"), "{text}");
 }
 
 #[test]

@@ -32,7 +32,7 @@ pub enum PackFault {
         path: String,
     },
     /// A file is not the one that the index names.
-    #[error("{path} is not the file that the index names: it has SHA-256 {found}")]
+    #[error("{path} does not match the index: it has SHA-256 {found}")]
     Changed {
         /// The file.
         path: String,
@@ -40,7 +40,7 @@ pub enum PackFault {
         found: Digest,
     },
     /// A statement stands under another position than it has.
-    #[error("{path} is not the statement at its position")]
+    #[error("{path} has the wrong entry number")]
     Position {
         /// The file.
         path: String,
@@ -54,19 +54,19 @@ pub enum PackFault {
         reason: String,
     },
     /// The custody record says something else than the statements.
-    #[error("custody.json: the event at entry {index} is not what its statement says")]
+    #[error("custody.json: the event at entry {index} does not match its statement")]
     Custody {
         /// Position.
         index: u64,
     },
     /// A statement about the subject is no event of the custody record.
-    #[error("custody.json leaves out the statement at entry {index}")]
+    #[error("custody.json omits the statement at entry {index}")]
     LeftOut {
         /// Position.
         index: u64,
     },
     /// An event does not name the one before it.
-    #[error("custody.json: the event at entry {index} is not linked to the one before it")]
+    #[error("custody.json: the event at entry {index} is not linked to the previous event")]
     Gap {
         /// Position.
         index: u64,
@@ -90,19 +90,19 @@ pub enum PackFault {
     #[error("first.checkpoint does not cover the first statement about the submission")]
     First,
     /// A list of files is not the newest that a statement commits to.
-    #[error("openings/{side}.json is not what the newest manifest statement commits to")]
+    #[error("openings/{side}.json does not match the latest manifest statement")]
     Openings {
         /// Which side.
         side: &'static str,
     },
     /// A file is there that no list has, or one of a list is not.
-    #[error("{path} is not the file that the lists of files name, or is missing")]
+    #[error("{path} is missing or does not match the manifest")]
     Native {
         /// The file.
         path: String,
     },
     /// The rules of a decision are not there.
-    #[error("the bundle {bundle} that the decision at entry {index} names is not in the pack")]
+    #[error("the policy bundle {bundle} referenced by entry {index} is not in the pack")]
     Bundle {
         /// Position of the decision.
         index: u64,
@@ -110,7 +110,7 @@ pub enum PackFault {
         bundle: Digest,
     },
     /// A policy file is not one that a policy statement names, or one is missing.
-    #[error("{path} is not the file that the policy statement names, or is missing")]
+    #[error("{path} is missing or does not match the policy statement")]
     Policy {
         /// The file.
         path: String,
@@ -128,7 +128,7 @@ pub enum PackFault {
         index: u64,
     },
     /// The clause text that a statement names is not there.
-    #[error("the clause text that the statement at entry {index} names is not in the pack")]
+    #[error("the clause text referenced by entry {index} is not in the pack")]
     ClauseText {
         /// Position.
         index: u64,

@@ -127,7 +127,7 @@ pub enum IndexError {
         column: usize,
     },
     /// It is of another schema or version.
-    #[error("the index is of another schema than {PACK_SCHEMA}")]
+    #[error("the index does not use the schema {PACK_SCHEMA}")]
     Schema,
     /// It names too many files.
     #[error("the index names {found} files, the limit is {limit}")]
@@ -153,7 +153,7 @@ pub enum IndexError {
     #[error("the index names erased files out of order or twice")]
     ErasedFiles,
     /// The first checkpoint is of a larger log than the last.
-    #[error("the first checkpoint is of {first} entries, the last of {last}")]
+    #[error("the first checkpoint has {first} entries, but the latest has {last}")]
     Sizes {
         /// Size of the first.
         first: u64,

@@ -1,18 +1,18 @@
 # Flags, waivers and bans.
 
 flags-title = Warnhinweise
-flags-blocked = Diese Arbeit kann erst freigegeben werden, wenn die Antwort berichtigt ist oder die Rechtsabteilung eine Ausnahme erteilt. Die Annahme allein gibt sie nicht frei.
-flags-blocked-own = Ihre Arbeit kann so nicht freigegeben werden. Berichtigen Sie eine falsche Antwort. Andernfalls entscheidet die Rechtsabteilung, oder Sie ziehen die Einreichung zurück.
+flags-blocked = Diese Arbeit kann erst freigegeben werden, wenn die Antwort berichtigt ist oder ein Rechtsbeauftragter eine Ausnahme erteilt. Die Annahme allein gibt sie nicht frei.
+flags-blocked-own = Ihre Arbeit kann so nicht freigegeben werden. Berichtigen Sie eine falsche Antwort. Andernfalls entscheidet ein Rechtsbeauftragter, oder Sie ziehen die Einreichung zurück.
 flags-blocks = Verhindert die Freigabe
 flags-waived = Ausnahme erteilt
 flags-weigh = Für die Prüfung
 flags-corrected = Berichtigt
 flags-corrected-hint = Eine frühere, inzwischen ersetzte Antwort besagte:
-flags-reason = Begründung der Rechtsabteilung:
+flags-reason = Begründung des Rechtsbeauftragten:
 flags-other = Auch in der Einreichung
 flags-refused = Nicht freigegeben:
 flags-warning = Bitte vor dem Signieren prüfen
-flags-warning-hint = Wegen dieser Antworten wird Ihre Arbeit nur freigegeben, wenn Sie eine irrtümliche Antwort berichtigen oder die Rechtsabteilung eine Ausnahme erteilt. Treffen die Antworten zu, kann die Einreichung Ihre Pflichten verletzen. Ihre Dateien werden erst mit der Signatur gespeichert.
+flags-warning-hint = Wegen dieser Antworten wird Ihre Arbeit nur freigegeben, wenn Sie eine irrtümliche Antwort berichtigen oder ein Rechtsbeauftragter eine Ausnahme erteilt. Treffen die Antworten zu, kann die Einreichung Ihre Pflichten verletzen. Ihre Dateien werden erst mit der Signatur gespeichert.
 flags-before-upload = Fahren Sie nicht fort, wenn eine Geheimhaltungsvereinbarung oder ein anderer Vertrag die Weitergabe verbietet, eine nötige Erlaubnis fehlt oder die Arbeit noch geheim ist. Solche Arbeit wird nicht freigegeben, und der Scan im nächsten Schritt lädt Ihre Dateien hoch.
 waiver-title = Ausnahme
 waiver-hint = Begründen Sie jede Ausnahme. Die einreichende Person und die Prüfung können die Begründung lesen. Die Arbeit muss weiterhin in der Prüfung angenommen werden.
@@ -20,7 +20,7 @@ waiver-go = Ausnahme erteilen
 waiver-no-reason = Begründen Sie mindestens eine Ausnahme.
 duplicates-title = Andere Einreichungen mit denselben Dateien
 duplicates-hint = Die Löschung hält diese aus Releases heraus. Löschen Sie sie ebenfalls in einem Fall, oder öffnen Sie eine und erteilen Sie eine Ausnahme.
-ban-refused = Diese Datei wurde nach einer Beanstandung gelöscht und kann nicht erneut eingereicht werden. Entfernen Sie sie, oder bitten Sie die Rechtsabteilung, die Sperre aufzuheben:
+ban-refused = Diese Datei wurde nach einer Beanstandung gelöscht und kann nicht erneut eingereicht werden. Entfernen Sie sie, oder bitten Sie einen Rechtsbeauftragten, die Sperre aufzuheben:
 ban-title = Sperre einer Datei aufheben
 ban-hint = Nach einer Beanstandung gelöschte Dateien können nicht erneut eingereicht werden. Die Ablehnungsmeldung nennt den SHA-256-Wert der Datei.
 ban-sha256 = SHA-256 der Datei
