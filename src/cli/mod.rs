@@ -48,6 +48,7 @@ pub use attestry_client as client;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+use futures_util::future::LocalBoxFuture;
 
 use self::output::{Failure, Output};
 
@@ -208,6 +209,16 @@ fn unusable(error: &clap::Error) -> ExitCode {
 
 /// Runs a future on a runtime of its own, with a thread for each core.
 fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    let mut output = None;
+    run_boxed(Box::pin(async {
+        output = Some(future.await?);
+        Ok(())
+    }))?;
+    output.ok_or_else(|| Failure::service("the command ended without a result"))
+}
+
+/// Not generic, so that the runtime's code is compiled once and not for every command.
+fn run_boxed(future: LocalBoxFuture<'_, Result<(), Failure>>) -> Result<(), Failure> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     runtime
         .map_err(|error| Failure::service(format!("cannot start the async runtime: {error}")))?

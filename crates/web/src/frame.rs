@@ -292,7 +292,11 @@ impl Frame {
     /// The same with another status or kept otherwise.
     #[must_use]
     pub fn show_as(&self, status: StatusCode, kept: Kept, page: &impl Template) -> Response {
-        let text = match page.render() {
+        self.respond(status, kept, page.render())
+    }
+
+    fn respond(&self, status: StatusCode, kept: Kept, page: askama::Result<String>) -> Response {
+        let text = match page {
             Ok(text) => text,
             Err(error) => {
                 tracing::error!(%error, "a page cannot be written");

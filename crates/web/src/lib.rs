@@ -14,6 +14,7 @@ mod fault;
 mod frame;
 mod identity;
 mod intake;
+mod layout;
 mod legal;
 mod packed;
 mod registration;

@@ -3,6 +3,7 @@
 #![allow(dead_code)]
 
 use std::io::{Cursor, Write as _};
+use std::sync::LazyLock;
 
 use attestry_scrub::{Finding, Report, RuleSet, Scanner};
 use zip::write::SimpleFileOptions;
@@ -22,7 +23,13 @@ pub fn rule_files() -> Vec<(String, Vec<u8>)> {
     files
 }
 
+/// Compiling the rules costs more than most tests, so it is done once.
 pub fn rules() -> RuleSet {
+    static RULES: LazyLock<RuleSet> = LazyLock::new(load_rules);
+    RULES.clone()
+}
+
+fn load_rules() -> RuleSet {
     let files = rule_files();
     let files: Vec<(&str, &[u8])> =
         files.iter().map(|(path, content)| (path.as_str(), content.as_slice())).collect();
