@@ -1,9 +1,4 @@
-//! Which log a key speaks to.
-//!
-//! A signature for a log that only the service names would be a consent given to nobody in
-//! particular: whoever answers at an address could name any log. So the log comes from a trust
-//! policy on this machine: the one given with `--trust`, else the pin beside the key, which
-//! `attestry enroll` writes.
+//! The flags that name a server, a key and its trust policy.
 
 use std::path::{Path, PathBuf};
 

@@ -45,9 +45,7 @@ impl Client {
         let path = format!("/api/v1/keys/{lost}/replacement");
         self.send_json(Method::POST, &path, &ReplaceRequest { public_key }).await
     }
-}
 
-impl Client {
     /// Opens a program.
     ///
     /// # Errors

@@ -163,9 +163,7 @@ impl Client {
     pub async fn attached_file(&self, case: Uuid, sha256: Hash) -> Result<Vec<u8>, Failure> {
         self.get_signed_bytes(&format!("/api/v1/cases/{case}/files/{sha256}")).await
     }
-}
 
-impl Client {
     /// Messages about a case.
     ///
     /// # Errors
@@ -173,9 +171,7 @@ impl Client {
     pub async fn case_messages(&self, id: Uuid) -> Result<Vec<MessageInfo>, Failure> {
         self.get_signed(&format!("/api/v1/cases/{id}/messages")).await
     }
-}
 
-impl Client {
     /// Takedown cases about a submission of the caller.
     ///
     /// # Errors
@@ -183,9 +179,7 @@ impl Client {
     pub async fn cases_about(&self, submission: Uuid) -> Result<Vec<OwnCaseInfo>, Failure> {
         self.get_signed(&format!("/api/v1/submissions/{submission}/cases")).await
     }
-}
 
-impl Client {
     /// What cases ask this key to remove.
     ///
     /// # Errors
@@ -211,9 +205,7 @@ impl Client {
         let request = EscalateRequest { reason: reason.to_owned() };
         self.send_json(Method::POST, &path, &request).await
     }
-}
 
-impl Client {
     /// One page of a search.
     ///
     /// # Errors

@@ -1,4 +1,9 @@
-//! The pinned trust policy that says which log a key signs for.
+//! Which log a key speaks to.
+//!
+//! A signature for a log that only the service names would be a consent given to nobody in
+//! particular: whoever answers at an address could name any log. So the log comes from a trust
+//! policy on this machine: the one given with `--trust`, else the pin beside the key, which
+//! `attestry enroll` writes.
 
 use std::path::{Path, PathBuf};
 

@@ -43,9 +43,7 @@ impl Client {
         let recipient = recipient.map(|key| key.to_string());
         self.send_json(Method::PUT, &path, &AgreementRequest { text, recipient }).await
     }
-}
 
-impl Client {
     /// Where a submission went, with every run.
     ///
     /// # Errors
@@ -63,9 +61,7 @@ impl Client {
         }
         Ok(found)
     }
-}
 
-impl Client {
     /// Releases what is cleared.
     ///
     /// # Errors

@@ -81,7 +81,7 @@ fn tell(out: &mut String, event: &CustodyEvent, bound: Option<&TimeBound>, gap: 
     }
     let texts = [
         ("Purpose", &event.purpose),
-        ("Authority", &event.authority),
+        ("Matter", &event.authority),
         ("Note", &event.note),
         ("Tool", &event.tool),
     ];

@@ -1,4 +1,4 @@
-//! The HTTP floor: authentication, limits, errors, and one file of routes for each resource.
+//! The API server: authentication, limits, errors, and routes by domain.
 
 #![forbid(unsafe_code)]
 

@@ -126,7 +126,7 @@ pub fn said(event: &CustodyEvent) -> Vec<String> {
         said.extend(text.map(|text| format!("{what}: {text}")));
     };
     add("purpose", event.purpose.as_deref());
-    add("authority", event.authority.as_deref());
+    add("matter", event.authority.as_deref());
     let received = event.received_by.as_ref();
     let received = received.map(|by| format!("{} ({})", short(&by.key), by.authentication));
     add("received by key", received.as_deref());

@@ -80,10 +80,10 @@ impl AuditService {
         self.chain(subject, from, &reader).await
     }
 
-    /// As [`Service::custody`], but the last events of a submission before position `before`.
+    /// As [`Self::custody`], but the last events of a submission before position `before`.
     ///
     /// # Errors
-    /// Those of [`Service::custody`].
+    /// Those of [`Self::custody`].
     pub(super) async fn last_custody(
         &self,
         caller: &KeyRecord,

@@ -69,7 +69,7 @@ impl ClearanceService {
     /// comes of it.
     ///
     /// # Errors
-    /// Those of [`Service::submission_for`], or a failing store, vault or log.
+    /// Those of [`crate::Service::submission_for`], or a failing store, vault or log.
     pub(super) async fn clear(
         &self,
         caller: &KeyRecord,

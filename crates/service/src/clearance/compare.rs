@@ -110,7 +110,7 @@ impl ClearanceService {
     /// The access is logged first.
     ///
     /// # Errors
-    /// Those of [`Service::open_sealed`], or a failing store or vault.
+    /// Those of [`crate::Service::open_sealed`], or a failing store or vault.
     pub(super) async fn compare_files(
         &self,
         caller: &KeyRecord,

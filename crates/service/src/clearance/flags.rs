@@ -155,7 +155,7 @@ impl ClearanceService {
         Ok(Obstacles { raised, corrected, refused_by })
     }
 
-    /// As [`Service::obstacles`]; the access is logged if there is a flag to show.
+    /// As [`Self::obstacles`]; the access is logged if there is a flag to show.
     pub(super) async fn open_obstacles(
         &self,
         caller: &KeyRecord,

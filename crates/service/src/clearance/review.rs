@@ -121,7 +121,7 @@ impl ClearanceService {
     /// Everything that a review rests on. The access is logged first.
     ///
     /// # Errors
-    /// Those of [`Service::open_sealed`], [`ServiceError::Busy`], or a failing store or vault.
+    /// Those of [`crate::Service::open_sealed`], [`ServiceError::Busy`], or a failing store or vault.
     pub(super) async fn for_review(
         &self,
         caller: &KeyRecord,
@@ -150,7 +150,7 @@ impl ClearanceService {
     /// The lists of files that count now, but for those that are not there any more. The access is logged first.
     ///
     /// # Errors
-    /// Those of [`Service::open_sealed`], [`ServiceError::Busy`], or a failing store or vault.
+    /// Those of [`crate::Service::open_sealed`], [`ServiceError::Busy`], or a failing store or vault.
     pub(super) async fn listed_files(
         &self,
         caller: &KeyRecord,

@@ -67,7 +67,7 @@ pub struct FileShown {
     pub is_pdf: bool,
     /// Whether it is a document whose pages are drawn if somebody asks for them.
     pub is_document: bool,
-    /// Its pages, if they can be drawn now: [`Service::page`].
+    /// Its pages, if they can be drawn now: [`Self::page`].
     pub pages: Option<Pages>,
 }
 
@@ -76,7 +76,7 @@ pub struct FileShown {
 pub enum Content {
     /// Its text.
     Text(Shown),
-    /// It is a picture: [`Service::picture`].
+    /// It is a picture: [`Self::picture`].
     Picture,
     /// Nothing that a page can show, or it is larger than [`SHOWN_FILE_BYTES_MAX`].
     Nothing,
@@ -89,7 +89,7 @@ impl ClearanceService {
     /// `with_pages`, since they take a while; that belongs to the look at the file, as pictures do.
     ///
     /// # Errors
-    /// Those of [`Service::open_sealed`]; [`ServiceError::Vault`] if there is no such file.
+    /// Those of [`crate::Service::open_sealed`]; [`ServiceError::Vault`] if there is no such file.
     pub(super) async fn show_file(
         &self,
         caller: &KeyRecord,
@@ -156,7 +156,7 @@ impl ClearanceService {
     /// file that was logged a short time ago.
     ///
     /// # Errors
-    /// As [`Service::show_file`].
+    /// As [`Self::show_file`].
     pub(super) async fn picture(
         &self,
         caller: &KeyRecord,
@@ -174,11 +174,11 @@ impl ClearanceService {
         Ok(png)
     }
 
-    /// A page of a PDF file or document as PNG, counted from 1; `None` as for [`Service::picture`], and logged as
+    /// A page of a PDF file or document as PNG, counted from 1; `None` as for [`Self::picture`], and logged as
     /// that is.
     ///
     /// # Errors
-    /// As [`Service::show_file`].
+    /// As [`Self::show_file`].
     pub(super) async fn page(
         &self,
         caller: &KeyRecord,

@@ -61,10 +61,10 @@ impl IdentityService {
         self.invite_unchecked(roles, program, Some(caller.key.thumbprint()), person).await
     }
 
-    /// As [`Service::invite`], for somebody who is known by name.
+    /// As [`Self::invite`], for somebody who is known by name.
     ///
     /// # Errors
-    /// Those, and those of [`Service::known_person`].
+    /// Those, and those of [`crate::Service::known_person`].
     pub(super) async fn invite_person(
         &self,
         caller: &KeyRecord,

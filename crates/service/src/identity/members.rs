@@ -93,7 +93,7 @@ impl IdentityService {
     /// Names of those who hold these keys, as far as they are members of the caller's program and have one.
     ///
     /// # Errors
-    /// As for [`Service::members`].
+    /// As for [`Self::members`].
     pub(super) async fn names_of(
         &self,
         caller: &KeyRecord,
@@ -118,7 +118,7 @@ impl IdentityService {
     /// each the one that took the place of those before it.
     ///
     /// # Errors
-    /// As for [`Service::members`].
+    /// As for [`Self::members`].
     pub(super) async fn keys_called(
         &self,
         caller: &KeyRecord,

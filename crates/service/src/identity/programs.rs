@@ -164,7 +164,7 @@ impl IdentityService {
     }
 
     /// Keys of a program with their roles, as the log shows them, for whoever oversees it: a page of those enrolled
-    /// at `from` or later. Whose they are is for offices ([`Service::members`]).
+    /// at `from` or later. Whose they are is for offices ([`crate::Service::members`]).
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
@@ -192,7 +192,7 @@ impl IdentityService {
         Ok([digest.0.as_slice(), &sealed].concat())
     }
 
-    /// Opens what [`Service::seal_profile`] sealed.
+    /// Opens what [`Self::seal_profile`] sealed.
     pub(super) async fn open_profile<T: serde::de::DeserializeOwned>(
         &self,
         id: Uuid,

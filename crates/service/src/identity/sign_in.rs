@@ -67,7 +67,7 @@ impl IdentityService {
         self.sign_in_claiming((identity, None), granted, program, known).await
     }
 
-    /// As [`Service::sign_in`], with an address that the provider gives but has not verified. It identifies
+    /// As [`Self::sign_in`], with an address that the provider gives but has not verified. It identifies
     /// no one, but a newcomer is refused if it is a member's.
     pub(super) async fn sign_in_claiming(
         &self,

@@ -32,9 +32,7 @@ impl IntakeService {
     ) -> Result<Vec<Hash>, ServiceError> {
         self.fingerprints(None, files).await
     }
-}
 
-impl IntakeService {
     /// Which of these files are banned from a submission, each given with whether it is common. A file that the
     /// submission has already is flagged instead, so that its contractor can still amend.
     pub(super) async fn banned_from(
@@ -76,9 +74,7 @@ impl IntakeService {
         let refused = self.kernel.ledger.legal().refused(fingerprints).await?;
         Ok(refused.into_iter().map(|fingerprint| Ban { fingerprint, case: None }).collect())
     }
-}
 
-impl IntakeService {
     pub(crate) fn duplicates(&self) -> Option<&dyn Duplicates> {
         self.kernel.ledger.legal().duplicates()
     }

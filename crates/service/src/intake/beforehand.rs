@@ -40,7 +40,7 @@ pub struct Turn {
 }
 
 impl Turn {
-    /// Waits in a process-wide queue. [`Service::scan_turn`] uses the queue of one service instead.
+    /// Waits in a process-wide queue. [`crate::Service::scan_turn`] uses the queue of one service instead.
     ///
     /// # Errors
     /// [`Busy`].

@@ -54,7 +54,7 @@ impl IntakeService {
         self.standing(caller, action, submission).await.map(drop)
     }
 
-    /// As [`Service::writable_submission`], and counts the submission among those the caller is
+    /// As [`Self::writable_submission`], and counts the submission among those the caller is
     /// preparing. To be called before anything is stored for it.
     ///
     /// # Errors

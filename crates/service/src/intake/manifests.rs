@@ -102,7 +102,7 @@ impl IntakeService {
     ///
     /// # Errors
     /// [`ServiceError::Openings`] if the openings do not give the commitment,
-    /// [`ServiceError::FilesMissing`], [`ServiceError::Busy`], and those of [`Service::writable_submission`].
+    /// [`ServiceError::FilesMissing`], [`ServiceError::Busy`], and those of [`crate::Service::writable_submission`].
     pub(super) async fn record_manifest(
         &self,
         caller: &KeyRecord,

@@ -42,7 +42,7 @@ impl Kernel {
     /// The payload of an entry about a submission, opened by the caller; `None` once erased.
     ///
     /// # Errors
-    /// Those of [`Service::open_sealed`]; [`ServiceError::Forbidden`] for a record of who read what, and
+    /// Those of [`Self::open_sealed`]; [`ServiceError::Forbidden`] for a record of who read what, and
     /// for what somebody else says against a case.
     pub(super) async fn open_payload(
         &self,
@@ -74,7 +74,7 @@ impl Kernel {
     /// logged first.
     ///
     /// # Errors
-    /// Those of [`Service::submission_for`], [`ServiceError::PurposeMissing`], or a failing log.
+    /// Those of [`crate::Service::submission_for`], [`ServiceError::PurposeMissing`], or a failing log.
     pub(crate) async fn open_sealed(
         &self,
         caller: &KeyRecord,

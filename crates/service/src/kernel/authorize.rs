@@ -65,7 +65,7 @@ impl Kernel {
         self.authorize_with(caller, action, thing, None)
     }
 
-    /// As [`Service::authorize`], for what needs a second officer.
+    /// As [`Self::authorize`], for what needs a second officer.
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`].

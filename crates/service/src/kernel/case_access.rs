@@ -54,9 +54,7 @@ impl Kernel {
         }
         Ok(false)
     }
-}
 
-impl Kernel {
     pub(crate) async fn case_record(&self, case: Uuid) -> Result<CaseRecord, ServiceError> {
         self.ledger.legal().case(case).await?.ok_or_else(|| no_case(case))
     }

@@ -29,10 +29,10 @@ impl Kernel {
         Ok(record)
     }
 
-    /// As [`Service::key`], but refuses a revoked one.
+    /// As [`Self::key`], but refuses a revoked one.
     ///
     /// # Errors
-    /// [`ServiceError::RevokedKey`] and those of [`Service::key`].
+    /// [`ServiceError::RevokedKey`] and those of [`Self::key`].
     pub(crate) async fn valid_key(
         &self,
         thumbprint: Thumbprint,

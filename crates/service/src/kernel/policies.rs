@@ -241,7 +241,7 @@ impl Kernel {
     /// stays.
     ///
     /// # Errors
-    /// As [`Service::register_policies`].
+    /// As [`Self::register_policies`].
     pub(super) async fn adopt_policies(
         &self,
         policies: impl Into<Arc<Policies>>,

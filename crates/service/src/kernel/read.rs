@@ -135,7 +135,7 @@ impl Kernel {
         Ok(self.payloads_of(submission, &[index]).await?.pop().flatten())
     }
 
-    /// As [`Service::payload_of`], for several entries in the order given.
+    /// As [`Self::payload_of`], for several entries in the order given.
     ///
     /// # Errors
     /// A failing store or vault.
@@ -171,9 +171,7 @@ impl Kernel {
         let not_found = ServiceError::NotFound { what: "published payload", id: digest.to_hex() };
         self.ledger.public_payload(digest).await?.ok_or(not_found)
     }
-}
 
-impl Kernel {
     /// The log as of a size; without one, as of now.
     pub(crate) async fn position(&self, at: Option<TreeSize>) -> Result<Snapshot, ServiceError> {
         let newest = self.log.head().size;

@@ -262,7 +262,7 @@ impl LegalService {
     /// Refuses files that were erased from this submission while the rest of it stayed.
     ///
     /// # Errors
-    /// As [`Service::refuse_erased`].
+    /// As [`Self::refuse_erased`].
     pub(super) async fn refuse_erased_here(
         &self,
         submission: Uuid,
@@ -276,7 +276,7 @@ impl LegalService {
     /// erased. Whoever asks too early for that has them destroyed by the order itself, which refuses them first.
     ///
     /// # Errors
-    /// As [`Service::refuse_erased`].
+    /// As [`Self::refuse_erased`].
     pub(super) async fn take_back_erased(
         &self,
         submission: Uuid,

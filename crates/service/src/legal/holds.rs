@@ -130,7 +130,7 @@ impl LegalService {
     /// Everything that a search finds now, for a hold to name; `query` says in words what was looked for.
     ///
     /// # Errors
-    /// Those of [`Service::search_sealed`]; [`ServiceError::Malformed`] if nothing was found, or more than
+    /// Those of [`crate::Service::search_sealed`]; [`ServiceError::Malformed`] if nothing was found, or more than
     /// one hold can name.
     pub(super) async fn found_to_hold(
         &self,

@@ -165,7 +165,7 @@ impl LegalService {
     /// Notes that somebody else deals with a recipient, in an officer's words, beside what was noted before.
     ///
     /// # Errors
-    /// As [`Service::case`]; [`ServiceError::NotFound`] if the case asks nothing of them, and
+    /// As [`crate::Service::case`]; [`ServiceError::NotFound`] if the case asks nothing of them, and
     /// [`ServiceError::CaseStep`] for somebody who has a part in it.
     pub(super) async fn escalate_recipient(
         &self,

@@ -179,7 +179,7 @@ impl NotificationsService {
     }
 }
 
-/// Opens what [`Service::seal_beside`] sealed.
+/// Opens what [`Self::seal_beside`] sealed.
 pub(crate) fn open_beside<T: for<'de> Deserialize<'de>>(
     key: &SubmissionKey,
     about: Uuid,

@@ -125,7 +125,7 @@ impl RegistrationService {
     ///
     /// # Errors
     /// [`ServiceError::DigestMismatch`], [`ServiceError::Payload`], a failing store, and those of
-    /// [`Service::prepare_submission`].
+    /// [`crate::Service::prepare_submission`].
     pub(super) async fn stage_payload(
         &self,
         caller: &KeyRecord,

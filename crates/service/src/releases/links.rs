@@ -49,7 +49,7 @@ impl ReleasesService {
     /// Makes a link to a release that the caller may take along now.
     ///
     /// # Errors
-    /// Those of [`Service::download_release`], and [`ServiceError::Malformed`] for a time that is too
+    /// Those of [`crate::Service::download_release`], and [`ServiceError::Malformed`] for a time that is too
     /// short or too long.
     pub(super) async fn link_release(
         &self,
@@ -102,7 +102,7 @@ impl ReleasesService {
     /// Lets whoever has a link take the release along, as its maker may now; that is logged first.
     ///
     /// # Errors
-    /// [`ServiceError::RevokedKey`], and those of [`Service::download_release`].
+    /// [`ServiceError::RevokedKey`], and those of [`crate::Service::download_release`].
     pub(super) async fn download_by_link(
         &self,
         link: OpenedLink,

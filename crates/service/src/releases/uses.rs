@@ -260,7 +260,7 @@ impl ReleasesService {
     /// The newest runs that used one release. Consumers see their own.
     ///
     /// # Errors
-    /// As [`Service::uses`].
+    /// As [`Self::uses`].
     pub(super) async fn uses_of_release(
         &self,
         caller: &KeyRecord,

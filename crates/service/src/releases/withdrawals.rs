@@ -88,7 +88,7 @@ impl ReleasesService {
     /// The newest of them before a position, newest first, and before which position there may be more.
     ///
     /// # Errors
-    /// As [`Service::withdrawals`].
+    /// As [`Self::withdrawals`].
     pub(super) async fn newest_withdrawals(
         &self,
         caller: &KeyRecord,

@@ -68,7 +68,7 @@ impl AuditService {
     /// Gathers a pack. What others than the owner take along is logged first.
     ///
     /// # Errors
-    /// Those of [`Service::open_sealed`], [`ServiceError::NoSuchPosition`], [`ServiceError::Busy`], or a failing store.
+    /// Those of [`crate::Service::open_sealed`], [`ServiceError::NoSuchPosition`], [`ServiceError::Busy`], or a failing store.
     pub(super) async fn audit_pack(
         &self,
         caller: &KeyRecord,

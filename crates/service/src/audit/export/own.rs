@@ -13,7 +13,7 @@ impl AuditService {
     /// sequence (RFC 8742) of transparent statements that verifies by itself.
     ///
     /// # Errors
-    /// Those of [`Service::submission_for`]; [`ServiceError::NotFound`] for whoever did not hand it in.
+    /// Those of [`crate::Service::submission_for`]; [`ServiceError::NotFound`] for whoever did not hand it in.
     pub(in crate::audit) async fn own_statements(
         &self,
         caller: &KeyRecord,

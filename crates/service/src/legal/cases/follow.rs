@@ -230,7 +230,7 @@ impl LegalService {
         self.state_moved(record, to, because).await
     }
 
-    /// As [`Service::follow_party`], for a case by id.
+    /// As [`Self::follow_party`], for a case by id.
     pub(crate) async fn follow_said_in(&self, case: Uuid) -> Result<(), ServiceError> {
         self.follow_party(&self.kernel.case_record(case).await?).await
     }

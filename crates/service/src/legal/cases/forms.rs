@@ -65,7 +65,7 @@ pub enum FieldFault {
 
 impl LegalService {
     /// Every field of a notice that has to be corrected, in the order of its form; none for a ground that
-    /// has no form, which [`Service::take_notice`] refuses.
+    /// has no form, which [`crate::Service::take_notice`] refuses.
     ///
     /// # Errors
     /// [`ServiceError::Malformed`] if the bundle in force has no takedown rules.
@@ -84,7 +84,7 @@ impl LegalService {
     /// The fields of a form by which somebody objects to a case; none if there is no such form.
     ///
     /// # Errors
-    /// As [`Service::faults_in`].
+    /// As [`Self::faults_in`].
     pub(in crate::legal) fn objection_fields(
         &self,
         form: &str,
@@ -95,10 +95,10 @@ impl LegalService {
         Ok(form.map_or_else(Vec::new, |form| fields_of(rules, form)))
     }
 
-    /// As [`Service::faults_in`], in such a form.
+    /// As [`Self::faults_in`], in such a form.
     ///
     /// # Errors
-    /// As [`Service::faults_in`].
+    /// As [`Self::faults_in`].
     pub(in crate::legal) fn faults_in_objection(
         &self,
         form: &str,
@@ -136,7 +136,7 @@ impl LegalService {
     /// Every ground with its title, also those that nobody can write a notice about.
     ///
     /// # Errors
-    /// As [`Service::notice_forms`].
+    /// As [`Self::notice_forms`].
     pub(in crate::legal) fn ground_titles(&self) -> Result<Vec<(String, String)>, ServiceError> {
         let policies = self.kernel.policies();
         let grounds = rules_of(&policies)?.grounds().iter();

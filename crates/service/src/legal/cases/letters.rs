@@ -141,7 +141,7 @@ impl LegalService {
     /// closed.
     ///
     /// # Errors
-    /// As [`Service::case`].
+    /// As [`crate::Service::case`].
     pub(in crate::legal) async fn link_to_pass_on(
         &self,
         caller: &KeyRecord,

@@ -75,7 +75,7 @@ impl LegalService {
     /// Keeps a list for a step to come; answers with what the step names.
     ///
     /// # Errors
-    /// [`ServiceError::ConcernedList`], and those of [`Service::case`].
+    /// [`ServiceError::ConcernedList`], and those of [`crate::Service::case`].
     pub(in crate::legal) async fn keep_list(
         &self,
         caller: &KeyRecord,

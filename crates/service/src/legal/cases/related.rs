@@ -110,7 +110,7 @@ impl LegalService {
     /// Messages to the parties of a case, for the officers who handle it: when and with what success, not to whom.
     ///
     /// # Errors
-    /// As [`Service::case`].
+    /// As [`crate::Service::case`].
     pub(in crate::legal) async fn messages_about_case(
         &self,
         caller: &KeyRecord,
@@ -121,9 +121,7 @@ impl LegalService {
         messages.retain(|message| !ALERTS.contains(&message.occasion.as_str()));
         Ok(messages)
     }
-}
 
-impl LegalService {
     /// Runs that used something which a case concerns, newest first: a page of those stated before `before`.
     ///
     /// # Errors

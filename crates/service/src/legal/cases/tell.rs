@@ -227,7 +227,7 @@ impl LegalService {
         Ok(notices.routed_to(program, before, limit).await?)
     }
 
-    /// As [`Service::cases`], each with the states it came to and the times that run.
+    /// As [`Self::cases`], each with the states it came to and the times that run.
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.

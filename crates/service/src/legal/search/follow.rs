@@ -120,7 +120,7 @@ impl LegalService {
         Ok(LeafIndex(0))
     }
 
-    /// As [`Service::follow_log_within`], before each search: nobody should miss what was stated a moment ago,
+    /// As [`Self::follow_log_within`], before each search: nobody should miss what was stated a moment ago,
     /// nor wait for long where much came at once.
     pub(super) async fn follow_newest(&self) -> Result<u64, ServiceError> {
         let following = self.follow_log_within(NEWEST_WITHIN);

@@ -78,7 +78,7 @@ impl RegistrationService {
     /// A submission that the caller may state anew: their own, and neither taken back nor locked.
     ///
     /// # Errors
-    /// Those of [`Service::submission_for`], [`ServiceError::Locked`].
+    /// Those of [`crate::Service::submission_for`], [`ServiceError::Locked`].
     pub(in crate::registration) async fn amendable(
         &self,
         caller: &KeyRecord,
@@ -94,7 +94,7 @@ impl RegistrationService {
     /// What the caller's next statements about a submission take the place of; nothing if it is new.
     ///
     /// # Errors
-    /// Those of [`Service::amendable`], and of [`Service::writable_submission`] for a new one.
+    /// Those of [`Self::amendable`], and of [`crate::Service::writable_submission`] for a new one.
     pub(in crate::registration) async fn newest_about(
         &self,
         caller: &KeyRecord,
@@ -121,7 +121,7 @@ impl RegistrationService {
     /// them.
     ///
     /// # Errors
-    /// Those of [`Service::amendable`], [`ServiceError::Busy`], or a failing vault.
+    /// Those of [`Self::amendable`], [`ServiceError::Busy`], or a failing vault.
     pub(in crate::registration) async fn said_before(
         &self,
         caller: &KeyRecord,
@@ -148,7 +148,7 @@ impl RegistrationService {
     /// if nothing of that is left. Nothing else is read: not for whoever lost the key that said it, nor during a hold.
     ///
     /// # Errors
-    /// Those of [`Service::submission_for`], or a failing vault.
+    /// Those of [`crate::Service::submission_for`], or a failing vault.
     pub(in crate::registration) async fn signed_last(
         &self,
         caller: &KeyRecord,
