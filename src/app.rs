@@ -203,7 +203,7 @@ async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
     Listener::bind(listen.address, listen.tls.as_ref(), listen.trusted_proxy).await
 }
 
-/// A running service, without a socket.
+/// A running service, without a socket. Its background jobs end when it is closed or dropped.
 pub struct Application {
     service: Arc<Service>,
     ledger: Arc<SqliteLedger>,

@@ -160,7 +160,7 @@ fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Fa
         arguments.caller.connect().await?.members(&arguments.name, arguments.from).await
     })?;
     for MemberInfo { key, name, email, .. } in &members {
-        let ended = key.revoked_index.map(|at| format!("  revoked at entry {at}"));
+        let ended = key.revoked_index.map(|at| format!("  revoked or rotated at entry {at}"));
         output.line(format_args!(
             "{}  {:<24} {} {}{}",
             key.thumbprint,

@@ -81,7 +81,7 @@ async fn health_says_in_fixed_words_what_is_wrong() {
     server.change("ALTER TABLE head RENAME TO elsewhere").await;
     let answer = server.get("/health").send().await.status(503).json();
     let expected = json!({
-        "status": "stopped", "entries": server.size().0, "reason": "the database is not responding",
+        "status": "stopped", "entries": server.size().0, "reason": "the database does not answer",
     });
     assert_eq!(answer, expected);
 }

@@ -150,7 +150,7 @@ async fn witnesses_that_fail_harm_nobody_and_nothing_false_is_kept() {
         assert_eq!(cosignatures[0]["witness"], honest.key.to_string());
     }
     let health = server.get("/health").send().await.status(200).json();
-    let warning = "a witness has seen a checkpoint that is inconsistent with this log";
+    let warning = "a witness saw something that is not in this log";
     assert_eq!((&health["status"], &health["warning"]), (&json!("ok"), &json!(warning)));
     // A database that does not answer is not asked once more.
     server.change("ALTER TABLE head RENAME TO elsewhere").await;

@@ -98,7 +98,7 @@ pub enum Shortfall {
     },
     /// The key is said to have ended before the statement was logged, and the service is unknown.
     #[error(
-        "entry {ended} says that the issuer's key was revoked before this statement at entry \
+        "entry {ended} says that the issuer's key was revoked or rotated before this statement at entry \
          {index}, but the inputs do not show whether the log's service signed that entry"
     )]
     KeyEndClaimed {
@@ -185,7 +185,7 @@ pub enum Fault {
     },
     /// The key was revoked or replaced before the statement was logged.
     #[error(
-        "the issuer's key was revoked at entry {ended}, before this statement at entry {index}"
+        "the issuer's key was revoked or rotated at entry {ended}, before this statement at entry {index}"
     )]
     KeyEnded {
         /// Position of the revocation or rotation.

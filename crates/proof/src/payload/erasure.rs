@@ -127,7 +127,7 @@ impl RecordBody for Erased {
         summary.add("Payloads deleted", self.payloads_deleted);
         summary.add("Key epoch", self.key_epoch);
         summary.add("Erased at", self.erased_at);
-        summary.add("Absent from backups as of", self.beyond_backups_from);
+        summary.add("Not recoverable from backups as of", self.beyond_backups_from);
     }
 }
 

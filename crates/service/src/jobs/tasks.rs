@@ -175,7 +175,12 @@ impl Task<Service> for Cosign {
     }
 
     fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
-        Box::pin(async { service.cosign_due(&self.0, &mut self.1).await.map(|()| Next::Tick) })
+        Box::pin(async {
+            if let Err(error) = service.cosign_due(&self.0, &mut self.1).await {
+                tracing::warn!(%error, witness = self.0.name(), "cosigning will be retried");
+            }
+            Ok(Next::Tick)
+        })
     }
 }
 

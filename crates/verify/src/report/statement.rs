@@ -133,11 +133,11 @@ fn reasons(verdict: &StatementVerdict) -> Vec<String> {
         reasons.push("a receipt was not checked: nothing vouches for its key".to_owned());
     }
     if let Some(at) = verdict.standing.key_ended {
-        reasons.push(format!("the issuer's key was revoked later, at entry {at}"));
+        reasons.push(format!("the issuer's key was revoked or rotated later, at entry {at}"));
     }
     if let Some(at) = verdict.standing.key_end_claimed {
         reasons.push(format!(
-            "entry {at} says that the issuer's key was revoked, but the inputs do not show that \
+            "entry {at} says that the issuer's key was revoked or rotated, but the inputs do not show that \
              the log's service signed that entry"
         ));
     }

@@ -18,9 +18,9 @@ use crate::{
 };
 
 const LOG_STOPPED: &str = "the log has stopped";
-const CONTRADICTED: &str = "a witness has seen a checkpoint that is inconsistent with this log";
+const CONTRADICTED: &str = "a witness saw something that is not in this log";
 const DISK_FULL: &str = "the disk is full";
-const DATABASE_SILENT: &str = "the database is not responding";
+const DATABASE_SILENT: &str = "the database does not answer";
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

@@ -111,7 +111,7 @@ removal-means-failed = Wir konnten Sie per E-Mail nicht erreichen. Sie müssen d
 removal-escalated = Eskaliert
 removal-means-escalated = Ein Rechtsbeauftragter fasst nach, weil Sie die Frist versäumt oder verbliebene Kopien gemeldet haben. Sie können die Löschung weiterhin bestätigen.
 
-# What was taken back
+# Withdrawals
 
 withdrawals = Rückrufe und Aussetzungen
 withdrawals-lead = Das darf nicht mehr so benutzt werden, wie es freigegeben wurde. Das Neueste steht oben und ersetzt frühere Einträge zur selben Einreichung.

@@ -111,7 +111,7 @@ removal-means-failed = We could not reach you by e-mail. You must still delete t
 removal-escalated = Escalated
 removal-means-escalated = A legal officer is following up because you missed the deadline or reported remaining copies. You can still confirm the deletion.
 
-# What was taken back
+# Withdrawals
 
 withdrawals = Recalls and suspensions
 withdrawals-lead = These submissions may no longer be used as released. The newest entry is first and supersedes earlier entries for the same submission.
