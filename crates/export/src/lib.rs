@@ -8,6 +8,8 @@ pub mod archive;
 pub mod card;
 pub mod certificate;
 pub mod croissant;
+#[doc(hidden)]
+pub mod diff;
 pub mod lineage;
 pub mod page;
 mod pdf;

@@ -1,6 +1,15 @@
 //! The API's description (OpenAPI 3.1) and a page to browse it.
 
-use axum::Router;
+use std::io::Read as _;
+
+use axum::{
+    Router,
+    body::to_bytes,
+    http::{StatusCode, header},
+    middleware::map_response,
+    response::{IntoResponse as _, Response},
+};
+use flate2::read::GzDecoder;
 use utoipa::{
     OpenApi,
     openapi::{
@@ -65,5 +74,25 @@ pub(super) fn document() -> Document {
 pub(super) fn browser(document: Document) -> Router<AppState> {
     // The page's own default sends every description to a validator on the network.
     let config = Config::default().validator_url("none");
-    SwaggerUi::new("/docs").config(config).url("/openapi.json", document).into()
+    let page = SwaggerUi::new("/docs").config(config).url("/openapi.json", document);
+    Router::from(page).route_layer(map_response(decompress))
+}
+
+/// Swagger UI's files are embedded with gzip, which saves 3 MB. It would send them that way to every client.
+async fn decompress(response: Response) -> Response {
+    let (mut head, body) = response.into_parts();
+    if head.headers.remove(header::CONTENT_ENCODING).is_none() {
+        return (head, body).into_response();
+    }
+    head.headers.remove(header::CONTENT_LENGTH);
+    let mut plain = Vec::new();
+    match to_bytes(body, usize::MAX).await {
+        // A response to HEAD has no body.
+        Ok(packed)
+            if packed.is_empty() || GzDecoder::new(&packed[..]).read_to_end(&mut plain).is_ok() =>
+        {
+            Response::from_parts(head, plain.into())
+        }
+        _ => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
+    }
 }

@@ -3,8 +3,8 @@
 use std::time::{Duration, Instant};
 
 use attestry_api::problem::Problem;
+use attestry_export::diff::{self, Change, ChangeTag};
 use axum::http::StatusCode;
-use similar::{ChangeTag, TextDiff};
 
 /// Lines shown around a change.
 const AROUND: usize = 3;
@@ -32,18 +32,19 @@ pub(super) async fn changes(texts: Vec<(String, String)>) -> Result<Vec<Changes>
     });
     compared.await.map_err(|error| {
         tracing::error!(%error, "texts cannot be compared");
-        let detail = "the service failed; the operator's log says why";
+        let detail =
+            "an internal error occurred; the operator can find the cause in the service log";
         Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal error", detail)
     })
 }
 
 /// Both texts the same give no changes.
 fn between(old: &str, new: &str, end: Instant) -> Changes {
-    let difference = TextDiff::configure().deadline(end).diff_lines(old, new);
+    let difference = diff::lines(old, new, end);
     let groups = difference.grouped_ops(AROUND);
     let lines = groups.iter().map(|group| {
         let changes = group.iter().flat_map(|part| difference.iter_changes(part));
-        let line = |change: similar::Change<&str>| Line {
+        let line = |change: Change<&str>| Line {
             mark: match change.tag() {
                 ChangeTag::Delete => "−",
                 ChangeTag::Insert => "+",

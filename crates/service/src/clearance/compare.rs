@@ -6,6 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_export::diff::{self, DiffTag};
 use attestry_proof::{
     hash::Hash,
     manifest::{FileRecord, Manifest, Role},
@@ -13,7 +14,6 @@ use attestry_proof::{
 };
 use attestry_store::ledger::KeyRecord;
 use attestry_vault::VaultError;
-use similar::{DiffTag, TextDiff};
 use uuid::Uuid;
 
 use super::{ClearanceService, review::Sides, show::failed};
@@ -319,7 +319,7 @@ fn outermost(file: &FileRecord) -> Option<&str> {
 
 /// `None` if there was no time to find out.
 fn lines_changed([before, now]: &[String; 2], end: Instant) -> Option<LinesChanged> {
-    let difference = TextDiff::configure().deadline(end).diff_lines(before.as_str(), now.as_str());
+    let difference = diff::lines(before, now, end);
     let changes = difference.ops().iter().filter(|part| part.tag() != DiffTag::Equal);
     let lines = changes.fold(LinesChanged::default(), |lines, part| LinesChanged {
         added: lines.added + part.new_range().len(),

@@ -107,7 +107,9 @@ impl<T: PartialOrd> Range<T> {
         self.from.as_ref().is_none_or(|from| from <= value)
             && self.until.as_ref().is_none_or(|until| value <= until)
     }
+}
 
+impl<T: FromStr + PartialOrd> Range<T> {
     fn parse(text: &str, expected: &'static str) -> Result<Self, SelectionError> {
         let wrong = || SelectionError::Value { found: text.to_owned(), expected };
         let end = |text: &str| match text {
