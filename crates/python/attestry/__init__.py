@@ -163,5 +163,5 @@ def _only(report: dict[str, Any], kind: str, path: _Path, none: str) -> Any:
     """The one thing of its kind: whoever asked about it takes its files for verified."""
     found = report[kind]
     if len(found) != 1:
-        raise UnusableInput(f"{os.fspath(path)}: {none} is there")
+        raise UnusableInput(f"{os.fspath(path)}: {none} found")
     return found[0]

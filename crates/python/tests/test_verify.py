@@ -87,7 +87,7 @@ def test_nothing_is_said_about_what_is_no_release(held: Path, tmp_path: Path) ->
 def test_a_pack_is_verified_as_a_whole(held: Path) -> None:
     pack = attestry.verify_pack("pack.zip", "log.policy")
     assert pack["readable"] > 5 and pack["erased"] == 0
-    with pytest.raises(attestry.UnusableInput, match="not an audit pack"):
+    with pytest.raises(attestry.UnusableInput, match="no audit pack"):
         attestry.verify_pack("receipt.cose", "log.policy")
     content = (held / "pack.zip").read_bytes()
     at = content.index(b'"origin"') + 12
