@@ -290,10 +290,21 @@ async fn faulty() -> (Rig, Arc<Fault>, Arc<Fault>) {
 async fn a_key_that_may_not_be_durable_is_not_handed_out() {
     for how in [NOT_PERSISTED, PERSISTED] {
         let (rig, keyring, _) = faulty().await;
-        keyring.set(how);
-        let both =
-            tokio::join!(rig.vault.submission_key(SUBJECT), rig.vault.submission_key(SUBJECT));
-        assert!(matches!(both, (Err(KeysError::Keyring(_)), Err(KeysError::Keyring(_)))));
+        // Another key's write waits until both requests are queued, so that they share the write that fails.
+        let ((entered, is_waiting), (release, released)) = (oneshot::channel(), oneshot::channel());
+        let (fault, failing) = (Arc::clone(&keyring), Arc::clone(&keyring));
+        keyring.before_next(async move {
+            entered.send(()).unwrap();
+            let () = released.await.unwrap();
+            fault.before_next(async move { failing.set(how) });
+        });
+        let ask = || rig.vault.submission_key(SUBJECT);
+        let (other, both) = tokio::join!(rig.vault.submission_key(Uuid::max()), async {
+            is_waiting.await.unwrap();
+            tokio::join!(ask(), ask(), async { release.send(()).unwrap() })
+        });
+        other.unwrap();
+        assert!(matches!(both, (Err(KeysError::Keyring(_)), Err(KeysError::Keyring(_)), ())));
         let key = rig.vault.submission_key(SUBJECT).await.unwrap();
         let rig = rig.restart().await;
         assert_eq!(rig.vault.existing_key(SUBJECT).await.unwrap().as_bytes(), key.as_bytes());
