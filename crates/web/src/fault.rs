@@ -5,6 +5,7 @@ use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, NO_ROUTE, wants_page};
 use attestry_policy::{access::Action, takedown::Need};
+use attestry_service::legal::causes;
 use axum::{
     extract::{Request, State},
     http::{StatusCode, header},
@@ -62,18 +63,17 @@ pub(super) const FOR_SCRIPTS: [&str; 7] = [
 ];
 /// Types whose detail says more than their message can, so that it is shown too.
 const SPECIFIC: [&str; 3] = ["malformed-request", "case-step", "concerned-list"];
-/// Causes that share a problem type, by a phrase of their detail. If the service rewords one, the
-/// page falls back to showing the detail.
+/// Causes that share a problem type, by a phrase of their detail.
 const CAUSES: [(&str, &str); 10] = [
-    ("excerpt is invalid: enter at least 12", "mend-excerpt"),
-    ("search is invalid: enter keywords", "mend-search-empty"),
-    ("the start date is after the end date", "mend-search-dates"),
-    ("covers one program; specify the program", "mend-search-program"),
-    ("nothing to place on legal hold", "mend-hold-empty"),
-    ("the limit for one legal hold", "mend-hold-many"),
-    ("the date of receipt is in the future", "mend-received"),
-    ("the date of receipt is too far in the past", "mend-received"),
-    ("who is a party to the case", "mend-party"),
+    (causes::EXCERPT_SHORT, "mend-excerpt"),
+    (causes::SEARCH_EMPTY, "mend-search-empty"),
+    (causes::SEARCH_DATES, "mend-search-dates"),
+    (causes::SEARCH_PROGRAM, "mend-search-program"),
+    (causes::HOLD_EMPTY, "mend-hold-empty"),
+    (causes::HOLD_LIMIT, "mend-hold-many"),
+    (causes::RECEIVED_IN_FUTURE, "mend-received"),
+    (causes::RECEIVED_LONG_AGO, "mend-received"),
+    (causes::PARTY, "mend-party"),
     (STEP_GONE, "problem-case-moved-on"),
 ];
 /// The detail of a case step that another officer's step has ruled out.

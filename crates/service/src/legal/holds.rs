@@ -19,7 +19,7 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::{
-    LegalService,
+    LegalService, causes,
     custodians::CustodianTold,
     search::{Found, LookedFor},
 };
@@ -150,9 +150,9 @@ impl LegalService {
             found.extend(answer.found.into_iter().map(|Found(record)| record.id));
             if found.len() > MAX_HELD {
                 return Err(malformed(format!(
-                    "more than {MAX_HELD} submissions match, which is the limit for one legal \
-                     hold; narrow the search, or place the hold on a contractor, a release or \
-                     the program"
+                    "more than {MAX_HELD} submissions match, which is {}; narrow the search, or \
+                     place the hold on a contractor, a release or the program",
+                    causes::HOLD_LIMIT
                 )));
             }
             if answer.next.is_none() || answer.next == looked_for.after {
@@ -161,9 +161,7 @@ impl LegalService {
             looked_for.after = answer.next;
         }
         if found.is_empty() {
-            return Err(malformed(
-                "no submissions match, so there is nothing to place on legal hold".into(),
-            ));
+            return Err(malformed(causes::HOLD_EMPTY.into()));
         }
         let submissions = found.into_iter().map(SubmissionId).collect();
         Ok(HoldScope::Query(HeldByQuery { query, submissions }))

@@ -1,6 +1,8 @@
 //! Takedown cases, legal holds, retention, search and erasure.
 
 pub mod cases;
+#[doc(hidden)]
+pub mod causes;
 pub mod custodians;
 pub mod erase;
 mod facade;

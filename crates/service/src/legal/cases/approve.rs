@@ -12,7 +12,7 @@ use crate::{
         authorize::{Action, Thing},
         judgement::Judgement,
     },
-    legal::LegalService,
+    legal::{LegalService, causes},
 };
 
 impl LegalService {
@@ -53,7 +53,7 @@ impl LegalService {
             _ => return Err(refused("the two officers must be on record as different people")),
         }
         if self.is_party(key, &self.concerned_by(case).await?).await? {
-            return Err(refused("an officer who is a party to the case cannot act on it"));
+            return Err(refused(causes::PARTY));
         }
         let unchanged = vec![
             Precondition::Case { case, at: record.step },

@@ -12,7 +12,11 @@ use attestry_store::{
 };
 
 use super::letters::Told;
-use crate::{ServiceError, kernel::judgement::Judgement, legal::LegalService};
+use crate::{
+    ServiceError,
+    kernel::judgement::Judgement,
+    legal::{LegalService, causes},
+};
 
 /// A time of a case that was made longer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +44,7 @@ impl LegalService {
         }
         let refused = |reason: String| ServiceError::CaseStep { case, state: record.state, reason };
         if self.is_party(key, &self.concerned_by(case).await?).await? {
-            return Err(refused("an officer who is a party to the case cannot act on it".into()));
+            return Err(refused(causes::PARTY.into()));
         }
         let (deadline, clocks) = (said.deadline.as_str(), self.clocks_of(&record).await?);
         let mut named = clocks.iter().filter(|clock| clock.name == deadline);

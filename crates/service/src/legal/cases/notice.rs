@@ -23,7 +23,7 @@ use crate::{
         authorize::{Action, Thing},
         case_access::OPERATIONS,
     },
-    legal::LegalService,
+    legal::{LegalService, causes},
 };
 
 /// Earliest year in which a notice came: a year that is typed in part is `0202`.
@@ -136,10 +136,8 @@ impl LegalService {
         // Somewhere it is tomorrow already.
         let latest = (self.kernel.clock.now() + TimeDelta::hours(14)).date_naive();
         match arrived_on {
-            Some(day) if day.0 > latest => Err(malformed("the date of receipt is in the future")),
-            Some(day) if day.0.year() < ARRIVED_IN_MIN => {
-                Err(malformed("the date of receipt is too far in the past; check the year"))
-            }
+            Some(day) if day.0 > latest => Err(malformed(causes::RECEIVED_IN_FUTURE)),
+            Some(day) if day.0.year() < ARRIVED_IN_MIN => Err(malformed(causes::RECEIVED_LONG_AGO)),
             _ => Ok(Entered { by: KeyId(officer.key.thumbprint()), means, arrived_on }),
         }
     }

@@ -7,7 +7,11 @@ use attestry_proof::hash::Hash;
 use attestry_scrub::{DenyList, Scanner};
 use uuid::Uuid;
 
-use crate::{ServiceError, kernel::policies::Policies, legal::LegalService};
+use crate::{
+    ServiceError,
+    kernel::policies::Policies,
+    legal::{LegalService, causes},
+};
 
 /// Fewest and most letters and digits of an excerpt that count: fewer stand everywhere.
 const LETTERS: (usize, usize) = (12, 120);
@@ -31,10 +35,7 @@ impl Excerpt {
             letters > LETTERS.1
         });
         if letters < LETTERS.0 {
-            let least = LETTERS.0;
-            return Err(malformed(format!(
-                "enter at least {least} letters or digits (it has {letters})"
-            )));
+            return Err(malformed(format!("{} (it has {letters})", causes::EXCERPT_SHORT)));
         }
         let text = &text[..end.map_or(text.len(), |(at, _)| at)];
         DenyList::new([text]).map(Self).map_err(|error| malformed(error.to_string()))
@@ -82,7 +83,8 @@ mod tests {
 
     #[test]
     fn an_excerpt_says_something_and_is_cut_where_it_says_enough() {
-        assert!(Excerpt::new("the rate is").is_err());
+        let short = Excerpt::new("the rate is").unwrap_err().to_string();
+        assert!(short.contains(&format!("at least {} letters", LETTERS.0)), "{short}");
         assert!(Excerpt::new("the rates are 14").is_ok());
         assert!(Excerpt::new(&"unpublished rates, ".repeat(99)).is_ok());
         assert!(Excerpt::new("- - - - - - - - - - - - - -").is_err());

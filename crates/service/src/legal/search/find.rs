@@ -32,7 +32,7 @@ use crate::{
         case_access::OPERATIONS,
         genesis::timestamp,
     },
-    legal::LegalService,
+    legal::{LegalService, causes},
 };
 
 /// Most submissions of one answer. Each is a statement in the log, whether or not the officer reads that far.
@@ -172,14 +172,12 @@ impl LegalService {
         let excerpt = looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?;
         let is_narrowed = looked_for.is_narrowed();
         if terms.is_empty() && (looked_for.words.is_some() || excerpt.is_none() && !is_narrowed) {
-            return Err(malformed(
-                "enter keywords of at least two letters, a file, an excerpt, a date or a status",
-            ));
+            return Err(malformed(causes::SEARCH_EMPTY));
         }
         if let (Some(from), Some(until)) = looked_for.begun
             && from > until
         {
-            return Err(malformed("the start date is after the end date"));
+            return Err(malformed(causes::SEARCH_DATES));
         }
         let mut search = Search {
             kept_by: self.keeper_in(looked_for).await?,
@@ -209,9 +207,7 @@ impl LegalService {
                 self.search_program(&mut search, &program, looked_for.after).await?;
             }
             (None, false) => {
-                return Err(malformed(
-                    "a search without keywords or a file covers one program; specify the program",
-                ));
+                return Err(malformed(causes::SEARCH_PROGRAM));
             }
         }
         let mut answer = search.answer;
