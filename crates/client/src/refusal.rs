@@ -1,5 +1,6 @@
 //! A refusal of the service or of a proxy before it, in the terms of the command line.
 
+use attestry_api::problem::Denial;
 use attestry_platform::clock::difference;
 use reqwest::{Response, StatusCode};
 
@@ -13,6 +14,9 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
     let body = response.bytes().await.unwrap_or_default();
     let problem: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
     let text = |member: &str| problem.get(member).and_then(|value| value.as_str());
+    if let Some(denial) = text("detail").and_then(Denial::parse) {
+        return Failure::refused(denied(denial)).with_status(status);
+    }
     let kind = text("type").and_then(|kind| kind.strip_prefix(PROBLEM));
     let detail = match (kind.and_then(|kind| reworded(kind, clock_ahead_s)), text("detail")) {
         (Some(detail), _) => detail,
@@ -31,6 +35,14 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
         Failure::refused(message)
     };
     failure.with_status(status)
+}
+
+/// A denial in plain words, then the identifiers that `attestry policy explain` uses.
+fn denied(Denial { action, rule_ids, says }: Denial<'_>) -> String {
+    format!(
+        "you are not allowed to do this. Access policy: {says} (action: {action}; rule IDs: \
+         {rule_ids})"
+    )
 }
 
 /// Problems whose own text tells a program what to send.
@@ -58,4 +70,21 @@ fn reworded(kind: &str, clock_ahead_s: i64) -> Option<String> {
 
 pub(super) fn wrong_clock(ahead_s: i64) -> String {
     format!("your clock is {} the service's; check the clock and try again", difference(ahead_s))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_denial_ends_with_its_identifiers() {
+        let detail = "createRelease is not allowed (default-deny): no rule allows it in this case; \
+                      relevant rules: administrators may create releases";
+        assert_eq!(
+            denied(Denial::parse(detail).unwrap()),
+            "you are not allowed to do this. Access policy: administrators may create releases \
+             (action: createRelease; rule IDs: default-deny)"
+        );
+        assert!(Denial::parse("the URL is not allowed (private): use another").is_none());
+    }
 }

@@ -2,9 +2,9 @@
 //! `/api/`, get problem details (RFC 9457).
 
 use askama::Template;
-use attestry_api::problem::Problem;
+use attestry_api::problem::{Denial, Problem};
 use attestry_http::{App, NO_ROUTE, wants_page};
-use attestry_policy::{access::Action, takedown::Need};
+use attestry_policy::takedown::Need;
 use attestry_service::legal::causes;
 use axum::{
     extract::{Request, State},
@@ -158,10 +158,10 @@ pub(super) fn explain(language: Language, problem: &Problem) -> Explanation {
         let technical = (detail != Language::English.say(id)).then(|| detail.to_owned());
         return Explanation { technical, ..said(language.say(id)) };
     }
-    if let Some((action, rules)) = denial(problem) {
+    if let Some(Denial { action, says, .. }) = Denial::parse(detail) {
         let action = language.say(&format!("action-{}", action.as_str()));
         let message = language.say_with("denied", "action", action);
-        return Explanation { reason: Some(Marked::sentence(rules)), ..said(message) };
+        return Explanation { reason: Some(Marked::sentence(says)), ..said(message) };
     }
     let is_unmet = |need: &&Need| problem.is("case-step") && detail.contains(&format!("({need})"));
     let unmet = Need::ALL.iter().filter(is_unmet);
@@ -188,14 +188,6 @@ pub(super) fn explain(language: Language, problem: &Problem) -> Explanation {
     }
 }
 
-/// The action that the access policy denied, and what its rules say.
-fn denial(problem: &Problem) -> Option<(Action, &str)> {
-    let (action, rest) = problem.detail().split_once(" is not allowed (")?;
-    let (_rule_ids, says) = rest.split_once("): ")?;
-    let says = says.split_once("relevant rules: ").map_or(says, |(_, rules)| rules);
-    Some((Action::parse(action)?, says))
-}
-
 /// The detail, without the states that precede and follow the reason for refusing a case step.
 fn reason_of(problem: &Problem) -> &str {
     let detail = problem.detail();
@@ -207,7 +199,10 @@ fn reason_of(problem: &Problem) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use attestry_policy::takedown::{self, StepRefused};
+    use attestry_policy::{
+        access::Action,
+        takedown::{self, StepRefused},
+    };
     use attestry_proof::{hash::Hash, payload::case::CaseState};
 
     use super::*;
