@@ -63,7 +63,12 @@ impl FieldText {
             FieldKind::Agreement => format!("enter {AGREED:?} to agree: {}", self.asks),
             FieldKind::Choice => {
                 let words: Vec<&str> = self.choices.iter().map(|(word, _)| &**word).collect();
-                format!("choose one of: {}", words.join(", "))
+                let meanings: Vec<String> = self
+                    .choices
+                    .iter()
+                    .map(|(word, means)| format!("{word} = \"{means}\""))
+                    .collect();
+                format!("enter one of {}, where {}", words.join(", "), meanings.join("; "))
             }
             FieldKind::Line | FieldKind::Text | FieldKind::File => "enter a single line".into(),
         })
@@ -185,7 +190,7 @@ mod tests {
         }
         assert_eq!(problem(Field::Explanation, "One.\nTwo."), None);
         let told = problem(Field::ErasureGround, "z").unwrap();
-        assert!(told.contains("a, b"), "{told}");
+        assert_eq!(told, r#"enter one of a, b, where a = "First"; b = "Second""#);
         assert!(problem(Field::GoodFaith, "on").unwrap().contains("It is so."));
     }
 }
