@@ -113,7 +113,7 @@ fn send(arguments: &SendArguments, output: &Output) -> Result<ExitCode, Failure>
         "  save this link and keep it private: it gives access to the case and cannot be \
          recovered:",
     );
-    output.line(format_args!("  {}", sent.link));
+    output.line(format_args!("  {}", page_of(&sent.link)));
     output.json(&sent);
     Ok(ExitCode::SUCCESS)
 }
@@ -163,6 +163,11 @@ fn attach(arguments: &AttachArguments, output: &Output) -> Result<ExitCode, Fail
     output.good("received: the legal officers can now open the file");
     output.json(&case);
     Ok(ExitCode::SUCCESS)
+}
+
+/// The case page behind a case link of the API.
+fn page_of(link: &str) -> String {
+    link.replacen("/api/v1/notices/", "/notices/", 1)
 }
 
 /// Service and secret of a case link.
@@ -249,5 +254,17 @@ pub(super) fn tell_fields(fields: &[AskedFieldInfo], output: &Output) {
     for field in fields {
         let required = if field.required { ", required" } else { "" };
         output.line(format_args!("    {} ({}{required}): {}", field.name, field.kind, field.asks));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_printed_link_opens_the_page_and_still_works_in_commands() {
+        let page = page_of("https://log.example/api/v1/notices/ab12");
+        assert_eq!(page, "https://log.example/notices/ab12");
+        assert_eq!(parts(&page).unwrap(), ("https://log.example", "ab12"));
     }
 }
