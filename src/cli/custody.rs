@@ -7,7 +7,11 @@ use attestry_api::{
     transparency::timestamps::TimeStampInfo,
 };
 use attestry_client::write;
-use attestry_export::{TimeBound, page::custody_page, timeline::timeline_file};
+use attestry_export::{
+    TimeBound,
+    page::custody_page,
+    timeline::{event_name, timeline_file},
+};
 use attestry_proof::{
     cose::Subject,
     custody::{CustodyEvent, CustodyRecord, to_csv},
@@ -76,8 +80,8 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         }
     }
     output.line("");
-    for event in &events {
-        let kind = event.kind.as_deref().unwrap_or("(payload erased)");
+    for (event, named) in events.iter().zip(&record.events) {
+        let kind = if event.kind.is_some() { event_name(named) } else { "(payload erased)" };
         output.line(format_args!("● entry {:<8} {}  {kind}", event.index, event.logged_at));
         output.line(format_args!(
             "│   signed by {}  at {} by the signer's clock",

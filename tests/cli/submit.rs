@@ -62,7 +62,9 @@ fn a_repository_is_submitted_with_its_history() {
     assert_eq!(custody["submission"]["manifests"].as_array().unwrap().len(), 2);
     let (url, key) = (scene.url(), scene.key("me"));
     let shown = attestry(&["custody", id, "--server", &url, "--key", &key, "--full"]).exits(DONE);
-    for words in ["7 events, each linked to the previous one", "Logistics manager", "own-work"] {
+    for words in
+        ["7 events, each linked to the previous one", "Logistics manager", "own-work", "NDA check"]
+    {
         assert!(shown.stdout.contains(words), "{words} is not in {shown:?}");
     }
 }

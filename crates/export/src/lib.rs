@@ -11,6 +11,8 @@ pub mod croissant;
 #[doc(hidden)]
 pub mod diff;
 pub mod lineage;
+#[doc(hidden)]
+pub mod names;
 pub mod page;
 mod pdf;
 pub mod provenance;

@@ -6,7 +6,7 @@ use attestry_proof::custody::{Content, CustodyEvent, CustodyRecord, Party};
 
 use super::{
     TimeBound,
-    timeline::{escape, event_name, role_name, timeline},
+    timeline::{authority_label, escape, event_name, event_note, role_name, timeline},
 };
 
 const STYLE: &str = include_str!("page.css");
@@ -79,10 +79,11 @@ fn tell(out: &mut String, event: &CustodyEvent, bound: Option<&TimeBound>, gap: 
     if let Some(received) = &event.received_by {
         row("Received by", &party(received));
     }
+    let note = event_note(event);
     let texts = [
         ("Purpose", &event.purpose),
-        ("Matter", &event.authority),
-        ("Note", &event.note),
+        (authority_label(event), &event.authority),
+        ("Note", &note),
         ("Tool", &event.tool),
     ];
     for (label, text) in texts {

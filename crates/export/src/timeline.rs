@@ -27,13 +27,23 @@ pub fn is_waiver(event: &CustodyEvent) -> bool {
 }
 
 /// The display name of an event, as on the pages.
-pub(crate) fn event_name(event: &CustodyEvent) -> &str {
+#[doc(hidden)]
+pub fn event_name(event: &CustodyEvent) -> &str {
     if is_waiver(event) { "Waiver" } else { crate::verifier::kind_name(&event.event) }
 }
 
-/// The note of an event, with a status under its display name.
-pub(crate) fn event_note(event: &CustodyEvent) -> Option<&str> {
-    event.note.as_deref().map(|note| if note == "uncleared" { "not cleared" } else { note })
+/// The note of an event, with display names in place of wire values.
+pub(crate) fn event_note(event: &CustodyEvent) -> Option<String> {
+    event.note.as_deref().map(|note| crate::names::note(&event.event, note))
+}
+
+/// The label of an event's `authority`, whose meaning depends on the statement type.
+pub(crate) fn authority_label(event: &CustodyEvent) -> &'static str {
+    match StatementKind::parse(&event.event) {
+        Some(StatementKind::Clearance) => "Rule IDs",
+        Some(StatementKind::CaseOpened | StatementKind::CaseStep) => "Ground ID",
+        _ => "Matter",
+    }
 }
 
 /// The display name of a role.

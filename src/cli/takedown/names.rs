@@ -1,18 +1,6 @@
 //! Names of states as the pages show them, for the wire values that differ from their name.
 
-/// The name of a case state.
-pub fn case(state: &str) -> &str {
-    match state {
-        "needs-info" => "information requested",
-        "triaged" => "triage",
-        "reviewing" => "under review",
-        "partly-upheld" => "partly upheld",
-        "remediating" => "erasing",
-        "propagating" => "notifying recipients",
-        "countered" => "counter-notice filed",
-        same => same,
-    }
-}
+pub use attestry_export::names::case;
 
 /// States as `case step` takes them, each with its name if that differs.
 pub fn steps(states: &[String]) -> String {

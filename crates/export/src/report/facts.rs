@@ -9,7 +9,10 @@ use attestry_proof::{
     payload::{StatementKind, key_event::MemberRole, kind::Speaker},
 };
 
-use crate::{Dossier, timeline::event_note};
+use crate::{
+    Dossier,
+    timeline::{authority_label, event_note},
+};
 
 /// Letters of a digest or key where it is not written out.
 const SHORT: usize = 10;
@@ -121,18 +124,18 @@ fn holder(roles: &[MemberRole]) -> Speaker {
 
 /// What an event says, line by line; empty if it cannot be read.
 pub fn said(event: &CustodyEvent) -> Vec<String> {
-    let mut said: Vec<String> = event_note(event).map(str::to_owned).into_iter().collect();
+    let mut said: Vec<String> = event_note(event).into_iter().collect();
     let mut add = |what: &str, text: Option<&str>| {
         said.extend(text.map(|text| format!("{what}: {text}")));
     };
-    add("purpose", event.purpose.as_deref());
-    add("matter", event.authority.as_deref());
+    add("Purpose", event.purpose.as_deref());
+    add(authority_label(event), event.authority.as_deref());
     let received = event.received_by.as_ref();
     let received = received.map(|by| format!("{} ({})", short(&by.key), by.authentication));
-    add("received by key", received.as_deref());
+    add("Received by key", received.as_deref());
     let holds = event.holds.join(", ");
-    add("hold", Some(holds.as_str()).filter(|holds| !holds.is_empty()));
+    add("Legal hold", Some(holds.as_str()).filter(|holds| !holds.is_empty()));
     let disposal = event.disposal.as_ref();
-    add("disposal", disposal.map(|disposal| disposal.method.as_str()));
+    add("Disposal", disposal.map(|disposal| disposal.method.as_str()));
     said
 }

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use attestry_api::problem::Problem;
-use attestry_export::timeline::is_waiver;
+use attestry_export::{names, timeline::is_waiver};
 use attestry_http::{
     App, AppState, auth::Caller, purpose::PurposeQuery, routes::intake::submissions::submission_id,
 };
@@ -382,7 +382,9 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
         },
         actor,
         at: f.time(event.logged_at.unix_seconds()),
-        note: note.filter(|_| outcome.is_none()).map(Marked::new),
+        note: note
+            .filter(|_| outcome.is_none())
+            .map(|note| Marked::new(&names::note(&event.event, note))),
         outcome,
         payload: match event.payload {
             PayloadState::Readable => "readable",
@@ -425,6 +427,11 @@ fn outcome(language: Language, kind: StatementKind, note: &str) -> Option<String
         Kind::Clearance | Kind::Status => language.find("work", note),
         Kind::Access => language.find("act", head),
         Kind::CaseStep | Kind::CaseMoved => language.find("case", head.split_once(" to ")?.1),
+        Kind::CounterNotice => Some(language.say("event-countered")),
+        Kind::ErasureOrdered => Some(match rest.strip_suffix(" files") {
+            Some(count) => language.say_with("files", "count", count),
+            None => language.say("event-erase-all"),
+        }),
         _ => None,
     }
 }
@@ -457,6 +464,21 @@ mod tests {
             "Zurückgeschickt"
         );
         assert_eq!(english(Kind::Clearance, "not cleared: unknown-word"), None);
+        assert_eq!(english(Kind::ErasureOrdered, "to be erased: 1 files").unwrap(), "1 file");
+        let all = english(Kind::ErasureOrdered, "to be erased: everything");
+        assert_eq!(all.unwrap(), "Entire submission");
+    }
+
+    #[test]
+    fn documents_name_what_the_pages_name() {
+        for state in attestry_policy::takedown::State::ALL {
+            let name = Language::English.find("case", state.as_str()).unwrap();
+            assert_eq!(names::case(state.as_str()), name.to_lowercase());
+        }
+        for missing in attestry_policy::clearance::Missing::ALL {
+            let note = names::note("clearance", &format!("not cleared: {}", missing.as_str()));
+            assert!(!note.contains("requirement ID"), "{note}");
+        }
     }
 
     #[test]

@@ -597,6 +597,8 @@ uncleared-other = Eine weitere Voraussetzung der Freigaberichtlinie ist nicht er
 
 # Events in a chain of custody
 
+event-countered = Eingereicht
+event-erase-all = Gesamte Einreichung
 event-risk = Restrisiko: { $risk }
 decided-training = Training
 decided-evaluation = Evaluierung

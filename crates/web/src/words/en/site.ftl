@@ -597,6 +597,8 @@ uncleared-other = Another requirement of the clearance policy is not met.
 
 # Events in a chain of custody
 
+event-countered = Filed
+event-erase-all = Entire submission
 event-risk = residual risk: { $risk }
 decided-training = Training
 decided-evaluation = Evaluation
