@@ -6,6 +6,7 @@ use std::{convert::Infallible, fmt::Display};
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{AppState, auth::Caller, session};
+use attestry_service::clearance::flags::Raised;
 use attestry_store::ledger::Role;
 use axum::{
     extract::FromRequestParts,
@@ -16,6 +17,7 @@ use flate2::Compression;
 
 use super::{
     asset,
+    clearance::flags,
     fault::{self, Explanation},
     packed,
     words::{Language, Marked, Time},
@@ -230,10 +232,12 @@ impl Frame {
         Marked::stated(label, value)
     }
 
-    /// English text from a statement, with its identifiers set as code.
+    /// The answers that raise a flag.
     #[must_use]
-    pub fn marked(&self, text: &str) -> Marked {
-        Marked::new(text)
+    pub fn flag_details(&self, raised: &Raised) -> Vec<Marked> {
+        let answers = raised.answers.iter();
+        let details = answers.filter_map(|it| flags::detail(self.language, raised.flag, it));
+        details.map(|detail| Marked::new(&detail)).collect()
     }
 
     /// What a rule says about itself, as a sentence.

@@ -333,7 +333,10 @@ mod tests {
         flags::Flag,
         key_approval::IdentityMethod,
         key_event::RevocationReason,
+        nda_check::AgreementKind,
+        own_work::Hire,
         review::{ReviewTopic, SendBackCode},
+        shared::Owner,
         withdrawal::WithdrawalReason,
     };
     use attestry_store::legal::recipients::RecipientState;
@@ -376,6 +379,10 @@ mod tests {
         add("work", words::State::ALL.iter().map(|it| it.as_str()).collect());
         add("access", vec!["legal", "case", "audit", "review", "support"]);
         add("flag", Flag::ALL.iter().map(|it| it.as_str()).collect());
+        add("flags-agreement", AgreementKind::ALL.iter().map(|it| it.as_str()).collect());
+        add("flags-owner", Owner::ALL.iter().map(|it| it.as_str()).collect());
+        add("flags-hire", Hire::ALL.iter().map(|it| it.as_str()).collect());
+        add("flags-consent", vec!["refused", "not-asked"]);
         for group in ["work", "state", "state-means"] {
             add(group, vec!["held"]);
         }
