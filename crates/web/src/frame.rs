@@ -202,6 +202,18 @@ impl Frame {
         title.unwrap_or_else(|| set.to_owned())
     }
 
+    /// The title of a takedown ground, translated if it is one of the default policy.
+    #[must_use]
+    pub fn ground(&self, title: &str) -> String {
+        self.language.ground(title).unwrap_or_else(|| title.to_owned())
+    }
+
+    /// The language tag of [`Self::ground`].
+    #[must_use]
+    pub fn ground_language(&self, title: &str) -> &'static str {
+        self.language.ground(title).map_or(Language::English, |_| self.language).code()
+    }
+
     /// The name of a clearance policy; its identifier if only the policy knows it.
     #[must_use]
     pub fn clearance_policy(&self, name: &str) -> Marked {

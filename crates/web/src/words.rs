@@ -42,6 +42,17 @@ const NAMED_VALUES: [(&str, &str); 8] = [
     ("Residual risk", "risk"),
     ("Fact, maximum residual risk", "risk"),
 ];
+/// The grounds of the default takedown policy, each with a message `ground-ID`.
+const GROUNDS: [&str; 8] = [
+    "dmca-notice",
+    "dsa-notice",
+    "gdpr-erasure",
+    "ccpa-deletion",
+    "trade-secret",
+    "withdrawal",
+    "court-order",
+    "retention",
+];
 
 /// A language that pages speak.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,6 +116,13 @@ impl Language {
     pub fn find(self, group: &str, word: &str) -> Option<String> {
         let id = format!("{group}-{word}");
         self.bundle().has_message(&id).then(|| self.say(&id))
+    }
+
+    /// The translation of a takedown ground's title, unless the operator's policy has its own title.
+    #[must_use]
+    pub fn ground(self, title: &str) -> Option<String> {
+        let has_title = |id: &&str| Self::English.find("ground", id).as_deref() == Some(title);
+        self.find("ground", GROUNDS.into_iter().find(has_title)?)
     }
 
     /// A message with one blank.
@@ -365,6 +383,7 @@ mod tests {
         add("case-means", takedown::State::ALL.iter().map(|it| it.as_str()).collect());
         add("class", takedown::PublicClass::ALL.iter().map(|it| it.as_str()).collect());
         add("class", vec!["other"]);
+        add("ground", GROUNDS.to_vec());
         add("said", AnswerSays::ALL.iter().map(|it| it.as_str()).collect());
         let questions = "what secret order why find who contact more sign";
         add("question", questions.split(' ').collect());
@@ -496,6 +515,17 @@ mod tests {
                 assert_ne!(say("step-to", state.as_str()), say("case", state.as_str()));
             }
         }
+    }
+
+    #[test]
+    fn default_grounds_are_translated_and_an_operator_s_titles_are_not() {
+        let policy = include_str!("../../../policies/takedown.toml");
+        let rules = takedown::Rules::parse(policy).unwrap();
+        for ground in rules.grounds() {
+            let german = Language::German.say(&format!("ground-{}", ground.as_str()));
+            assert_eq!(Language::German.ground(&ground.title), Some(german));
+        }
+        assert_eq!(Language::German.ground("Breach of our terms"), None);
     }
 
     #[test]

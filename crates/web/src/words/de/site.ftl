@@ -311,6 +311,14 @@ case-means-reopened = Der Fall wurde zur erneuten Prüfung wiedereröffnet.
 
 # Einwand erheben
 
+ground-dmca-notice = Urheberrecht: Meldung nach dem DMCA
+ground-dsa-notice = Rechtswidrige Inhalte: Meldung nach dem Gesetz über digitale Dienste
+ground-gdpr-erasure = Personenbezogene Daten: Löschung nach der DSGVO
+ground-ccpa-deletion = Personenbezogene Daten: Löschung nach kalifornischem Recht
+ground-trade-secret = Geschäftsgeheimnis oder Verletzung der Vertraulichkeit
+ground-withdrawal = Widerruf der Einwilligung durch den Auftragnehmer
+ground-court-order = Anordnung eines Gerichts oder einer Behörde
+ground-retention = Ablauf der Aufbewahrungsfrist
 grounds-title = Inhalt melden oder Löschung beantragen
 grounds-lead = Teilen Sie uns mit, welcher Inhalt entfernt werden soll und warum. Ein Rechtsbeauftragter prüft Ihre Meldung und begründet die Entscheidung.
 grounds-1 = Das Formular dauert etwa zehn Minuten. Sie brauchen weder ein Konto noch eine Einreichungs-ID.

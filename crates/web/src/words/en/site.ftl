@@ -311,6 +311,14 @@ case-means-reopened = The case has been reopened for another review.
 
 # Objecting
 
+ground-dmca-notice = Copyright: notice under the DMCA
+ground-dsa-notice = Illegal content: notice under the Digital Services Act
+ground-gdpr-erasure = Personal data: erasure under the GDPR
+ground-ccpa-deletion = Personal information: deletion under California law
+ground-trade-secret = Trade secret or breach of confidence
+ground-withdrawal = Consent withdrawal by the contractor
+ground-court-order = Court or government order
+ground-retention = Retention period expired
 grounds-title = Request a takedown or erasure
 grounds-lead = Tell us which content should be removed and why. A legal officer reviews your notice and gives reasons for the decision.
 grounds-1 = The form takes about ten minutes. You do not need an account or a submission ID.
