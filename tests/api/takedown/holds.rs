@@ -5,7 +5,7 @@ use attestry_proof::payload::{fields::KeyId, hold::HoldScope};
 use serde_json::json;
 use uuid::Uuid;
 
-use super::Scene;
+use super::{Scene, routing::page};
 use crate::{
     replacement::replace,
     support::{Member, Refusal, Step, Work, approval, hold, hold_on, hold_release, new_id, random},
@@ -38,7 +38,10 @@ async fn what_is_held_is_not_destroyed_until_the_hold_is_released() {
         server.send(&hold(server, first, id, on), first).await.status(201);
         let destroy = Step::new("remediating", "erasure-approved");
         server.try_step(first, case, &destroy).await.refused(CASE_STEP);
+        let (path, warning) = (format!("/cases/{case}"), "The content is under legal hold.");
+        assert!(page(server, first, &path).await.contains(warning), "{scope}");
         server.send(&hold_release(server, first, id), first).await.status(201);
+        assert!(!page(server, first, &path).await.contains(warning), "{scope}");
         server.step(first, case, &destroy).await;
         scene.reaches(case, "closed").await;
     }

@@ -40,7 +40,7 @@ async fn opens_work(server: &Server, by: &Member, work: &Work) -> bool {
     status(server, by, path).await == 200
 }
 
-async fn page(server: &Server, by: &Member, path: &str) -> String {
+pub(super) async fn page(server: &Server, by: &Member, path: &str) -> String {
     let call = sign_in(server, by).await.get(server, path);
     let page = call.header("accept", "text/html,application/xhtml+xml").send().await.status(200);
     String::from_utf8(page.body).unwrap()

@@ -16,14 +16,18 @@ use std::{any::Any, collections::BTreeMap, fmt::Display, str::FromStr};
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, routes::legal::attached::to_be_saved};
+use attestry_policy::takedown::Need;
 use attestry_proof::{
     hash::Hash,
     payload::{Official, OfficialBody, Payload, case::AnswerSays, text::ValueError},
     size::LeafIndex,
 };
 use attestry_service::{
+    ServiceError,
     identity::enroll::OPERATIONS,
-    legal::cases::{Answer, CaseClock, CaseOnBoard, CaseTold, Identity, Notice, StepTold},
+    legal::cases::{
+        Answer, CaseClock, CaseOnBoard, CaseTold, Identity, NextStep, Notice, StepTold,
+    },
 };
 use attestry_store::{ledger::KeyRecord, legal::CaseApprovalRecord};
 use axum::{
@@ -233,7 +237,8 @@ struct CasePage<'a> {
     state: &'static str,
     /// The statement that brought the case to where the reader sees it.
     after: String,
-    next: Vec<&'static str>,
+    /// The next steps, each with whether a legal hold blocks it.
+    next: Vec<(&'static str, bool)>,
     clocks: Vec<Clock>,
     /// Whether whoever objects is written to, or the reader has to tell them.
     has_address: bool,
@@ -328,6 +333,7 @@ async fn show_case(
 ) -> Result<Response, Problem> {
     let told = app.service.case(key, id).await?;
     let steps = app.service.next_steps(key, id).await?;
+    let is_held = steps.iter().any(needs_no_hold) && any_held(app, &told).await?;
     let officers = app.service.told_in_case(key, id).await?;
     let contractors = app.service.contractors_in(&told.record).await?;
     let titles = Titles::of(app)?;
@@ -364,7 +370,7 @@ async fn show_case(
         approvals: others.len(),
         has_agreed: !mine.is_empty(),
         approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },
-        next: steps.iter().map(|step| step.to.as_str()).collect(),
+        next: steps.iter().map(|step| (step.to.as_str(), is_held && needs_no_hold(step))).collect(),
         clocks: told
             .clocks
             .into_iter()
@@ -373,6 +379,21 @@ async fn show_case(
             .collect(),
     };
     Ok(f.show_as(status, Kept::No, &page))
+}
+
+fn needs_no_hold(step: &NextStep) -> bool {
+    step.needs.contains(&Need::NoHold)
+}
+
+/// Whether a submission that the case concerns is on legal hold.
+async fn any_held(app: &AppState, told: &CaseTold) -> Result<bool, ServiceError> {
+    for concerned in &told.concerned {
+        let record = app.service.ledger().submission(concerned.submission).await?;
+        if record.is_some_and(|record| record.held) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 const fn message_of(identity: Identity) -> &'static str {
