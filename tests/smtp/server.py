@@ -26,7 +26,7 @@ def tell(what):
 
 
 class Handler:
-    """`later…` is refused for now, `never…` for good, `stall…` is taken without an answer."""
+    """`later…` is refused for now, `never…` for good, `quota…` over a limit; `stall…` gets no answer."""
 
     async def handle_RCPT(self, server, session, envelope, address, options):
         tell({"rcpt": address})
@@ -34,6 +34,8 @@ class Handler:
             return "451 4.3.0 not now: " + address
         if address.startswith("never"):
             return "550 5.1.1 nobody here is " + address
+        if address.startswith("quota"):
+            return "550 5.4.5 daily limit reached before " + address
         envelope.rcpt_tos.append(address)
         return "250 OK"
 

@@ -165,8 +165,8 @@ async fn refused_for_now_is_tried_again_and_refused_for_good_is_not() {
     let expected = ["later@example.org", "never@example.org", "zephyrine@example.org"];
     assert_eq!(recipients, expected, "each once, and nobody else");
     for (case, state, problem) in [
-        (later, "due", "the server answered 451"),
-        (never, "failed", "the server answered 550"),
+        (later, "due", "the server answered 451 4.3.0"),
+        (never, "failed", "the server answered 550 5.1.1"),
         (odd, "failed", "the recipient's address is invalid"),
         (good, "sent", ""),
     ] {
@@ -190,8 +190,37 @@ async fn refused_for_now_is_tried_again_and_refused_for_good_is_not() {
     service.send_due(Some(&mut courier)).await.unwrap();
     let message = desk.only_message(later).await;
     assert_eq!(message["state"], "failed", "{message}");
-    assert_eq!(message["problem"], "gave up: the server answered 451");
+    assert_eq!(message["problem"], "gave up: the server answered 451 4.3.0");
     post.stop().await;
+}
+
+#[tokio::test]
+async fn a_message_outlasts_the_senders_quota_and_attempts_are_counted() {
+    let desk = Desk::new().await;
+    let service = &desk.server.service;
+    let (case, _) = desk.noticed(&[("contact-email", "quota@example.org")]).await;
+    let mut post = MailServer::start().await;
+    let mut courier = courier(post.port);
+    for attempts in 1..=2 {
+        assert_eq!(service.send_due(Some(&mut courier)).await.unwrap(), Round::Done);
+        assert_eq!(post.next().await["rcpt"], "quota@example.org");
+        let message = desk.only_message(case).await;
+        assert_eq!(message["state"], "due", "{message}");
+        assert_eq!(message["attempts"], attempts);
+        assert_eq!(message["problem"], "the server answered 550 5.4.5");
+        wait(&desk.server, 61);
+    }
+    post.stop().await;
+    wait(&desk.server, GIVE_UP_AFTER_S);
+    service.send_due(None).await.unwrap();
+    let metrics = desk.server.get("/metrics").send().await.status(200).body;
+    let metrics = String::from_utf8(metrics).unwrap();
+    // All tests of this process share the counters.
+    for (outcome, least) in [("sent", 0), ("deferred", 2), ("failed", 1)] {
+        let name = format!("attestry_messages_total{{channel=\"mail\",outcome=\"{outcome}\"}} ");
+        let count = metrics.lines().find_map(|line| line.strip_prefix(name.as_str()));
+        assert!(count.is_some_and(|it| it.parse::<u64>().unwrap() >= least), "{name}: {metrics}");
+    }
 }
 
 #[tokio::test]
@@ -284,8 +313,8 @@ async fn a_protected_server_gets_names_and_passwords_only_under_tls() {
     for (settings, problem) in [
         ("security = \"plain\"\n".to_owned(), "the server answered 530"),
         (format!("{starttls}{}", login("desk")), "cannot connect to the server"),
-        (format!("{starttls}{trust}"), "the server answered 530"),
-        (format!("{starttls}{trust}{}", login("nobody")), "the server answered 535"),
+        (format!("{starttls}{trust}"), "the server answered 530 5.7.0"),
+        (format!("{starttls}{trust}{}", login("nobody")), "the server answered 535 5.7.8"),
     ] {
         let mut courier = courier_with(post.port, &settings).unwrap();
         service.send_due(Some(&mut courier)).await.unwrap();

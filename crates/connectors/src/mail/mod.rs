@@ -2,6 +2,7 @@
 //!
 //! Not here: what is written to whom, and when it is tried again.
 
+mod reply;
 pub mod settings;
 mod smtp;
 

@@ -17,7 +17,10 @@ use lettre::{
 };
 use uuid::Uuid;
 
-use super::settings::{MailSettings, Security};
+use super::{
+    reply::Refusal,
+    settings::{MailSettings, Security},
+};
 
 /// Longest wait for the server to take the connection, and for each of its answers.
 const CONNECT_MAX: Duration = Duration::from_secs(20);
@@ -126,11 +129,7 @@ impl Courier {
                 Delivery::Taken
             }
             // From here on the library has closed the connection.
-            Ok(Err(error)) if is_about_us(&error) => Delivery::NoServer(problem(&error)),
-            Ok(Err(error)) if error.is_permanent() || error.is_client() => {
-                Delivery::Never(problem(&error))
-            }
-            Ok(Err(error)) => Delivery::Later(problem(&error)),
+            Ok(Err(error)) => failure(&error),
             Err(_) => Delivery::Later("the mail server timed out".into()),
         }
     }
@@ -188,10 +187,15 @@ impl Courier {
     }
 }
 
-/// Whether the server wants another login or protection (RFC 4954 §6, RFC 3207 §4): no message is at
-/// fault.
-fn is_about_us(error: &Error) -> bool {
-    error.status().is_some_and(|code| matches!(u16::from(code), 530 | 534 | 535 | 538))
+/// What an error while sending means for the message.
+fn failure(error: &Error) -> Delivery {
+    let problem = problem(error);
+    match Refusal::of(error) {
+        Some(refusal) if refusal.is_about_login() => Delivery::NoServer(problem),
+        Some(refusal) if refusal.is_final() => Delivery::Never(problem),
+        None if error.is_client() => Delivery::Never(problem),
+        _ => Delivery::Later(problem),
+    }
 }
 
 /// So that no program answers a program (RFC 3834 §5).
@@ -229,8 +233,8 @@ fn lines(text: &str) -> String {
 
 /// What was met, by code or kind: what servers write may repeat addresses.
 fn problem(error: &Error) -> String {
-    match error.status() {
-        Some(code) => format!("the server answered {code}"),
+    match Refusal::of(error) {
+        Some(refusal) => format!("the server answered {refusal}"),
         None if error.is_timeout() => "the mail server timed out".into(),
         None if error.is_tls() => "the TLS connection failed".into(),
         None if error.is_client() => "the server does not support a required feature".into(),

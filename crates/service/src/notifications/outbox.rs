@@ -118,6 +118,7 @@ impl NotificationsService {
         &self,
         mut courier: Option<&mut Courier>,
     ) -> Result<Round, ServiceError> {
+        register_counters(Channel::Mail);
         let due = self.kernel.ledger.outbox().due(Channel::Mail, self.kernel.now(), PAGE).await?;
         let mut round = Round::Done;
         for (record, sealed) in due {
@@ -214,17 +215,35 @@ pub(crate) fn wait(attempts: u32) -> i64 {
     (FIRST_WAIT_S << attempts.min(6)).min(LONGEST_WAIT_S)
 }
 
+fn counter(channel: Channel, outcome: &'static str) -> metrics::Counter {
+    metrics::counter!("attestry_messages_total", "channel" => channel.as_str(), "outcome" => outcome)
+}
+
+/// Exports the counters at zero, so that an alert sees the first failure as an increase.
+pub(crate) fn register_counters(channel: Channel) {
+    for outcome in ["sent", "deferred", "failed"] {
+        counter(channel, outcome).increment(0);
+    }
+}
+
+/// Logs and counts an attempt.
 pub(crate) fn noted(record: &MessageRecord, attempt: &Attempt) {
     let (id, occasion) = (record.id, record.occasion.as_str());
-    match attempt {
-        Attempt::Sent => tracing::info!(%id, occasion, "message sent"),
+    let outcome = match attempt {
+        Attempt::Sent => {
+            tracing::info!(%id, occasion, "message sent");
+            "sent"
+        }
         Attempt::Again { problem, .. } => {
             tracing::warn!(%id, occasion, problem, "message not sent; will retry");
+            "deferred"
         }
         Attempt::Failed { problem } => {
             tracing::error!(%id, occasion, problem, "message not sent; giving up");
+            "failed"
         }
-    }
+    };
+    counter(record.channel, outcome).increment(1);
 }
 
 /// Occasions of messages to the staff, as the outbox names them.

@@ -21,7 +21,7 @@ use uuid::Uuid;
 use super::{
     NotificationsService,
     notices::Copies,
-    outbox::{GIVE_UP_AFTER_S, noted, open_beside, wait},
+    outbox::{GIVE_UP_AFTER_S, noted, open_beside, register_counters, wait},
 };
 use crate::{
     ServiceError,
@@ -177,6 +177,7 @@ impl NotificationsService {
     /// # Errors
     /// A failing store.
     pub(super) async fn call_due(&self, caller: &Caller) -> Result<(), ServiceError> {
+        register_counters(Channel::Webhook);
         let due =
             self.kernel.ledger.outbox().due(Channel::Webhook, self.kernel.now(), PAGE).await?;
         let calls = due.iter().map(|(record, sealed)| self.call(caller, record, sealed));
