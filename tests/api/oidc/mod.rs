@@ -2,6 +2,7 @@
 
 mod addresses;
 mod driver;
+mod groups;
 mod hostile;
 mod issuer;
 mod outcomes;

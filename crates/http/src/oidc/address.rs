@@ -3,18 +3,9 @@
 //! Providers differ: OpenID Connect has `email_verified`, Microsoft Entra ID sends `xms_edov` instead,
 //! and Okta may send `email_verified` only from its UserInfo endpoint.
 
-use attestry_platform::outbound::reasons;
-use http::header;
-use openidconnect::{
-    AccessToken, AsyncHttpClient as _, SubjectIdentifier, UserInfoClaims, core::CoreGenderClaim,
-};
 use serde_json::Value;
 
-use super::{
-    Claims, MoreClaims,
-    fetch::{Fetch, FetchError},
-    provider::Metadata,
-};
+use super::{Claims, MoreClaims, user_info::UserInfo};
 
 /// Entra ID's claim that the owner of the address's domain is verified.
 const DOMAIN_OWNER_VERIFIED: &str = "xms_edov";
@@ -40,52 +31,21 @@ impl Address {
         }
     }
 
-    /// Fills in from UserInfo what the ID token left open, if the provider has that endpoint. If it fails, the ID
-    /// token alone counts, and the next sign-in asks again.
-    pub(super) async fn completed(
-        self,
-        fetch: &Fetch,
-        metadata: &Metadata,
-        (token, subject): (&AccessToken, &SubjectIdentifier),
-    ) -> Self {
-        let is_open = self.email.is_none() || self.verified.is_none();
-        let Some(endpoint) = metadata.userinfo_endpoint().filter(|_| is_open) else { return self };
-        match Self::of_user_info(fetch, endpoint.as_str(), token, subject).await {
-            // A verdict stays with the address that it was given for.
-            Ok(more)
-                if more.email.is_some() && (self.email.is_none() || more.verified.is_some()) =>
-            {
-                more
-            }
-            Ok(_) => self,
-            Err(error) => {
-                tracing::warn!(error, "the identity provider's UserInfo cannot be used");
-                self
-            }
-        }
+    /// Whether both the address and the verdict on it are known.
+    pub(super) const fn is_complete(&self) -> bool {
+        self.email.is_some() && self.verified.is_some()
     }
 
-    /// OpenID Connect Core 1.0 §5.3; an answer about another subject is refused.
-    async fn of_user_info(
-        fetch: &Fetch,
-        endpoint: &str,
-        token: &AccessToken,
-        subject: &SubjectIdentifier,
-    ) -> Result<Self, String> {
-        let request = http::Request::get(endpoint)
-            .header(header::ACCEPT, "application/json")
-            .header(header::AUTHORIZATION, format!("Bearer {}", token.secret()))
-            .body(Vec::new())
-            .map_err(|error| reasons(&error))?;
-        let answer = fetch.call(request).await.map_err(|error| reasons(&error))?;
-        if !answer.status().is_success() {
-            return Err(format!("it returned {}", answer.status()));
+    /// Fills in from UserInfo what the ID token left open.
+    pub(super) fn completed(self, info: Option<&UserInfo>) -> Self {
+        let Some(info) = info.filter(|_| !self.is_complete()) else { return self };
+        let email = info.email().map(|email| email.as_str());
+        let more = Self::new(email, info.email_verified(), info.additional_claims());
+        // A verdict stays with the address that it was given for.
+        match more.email.is_some() && (self.email.is_none() || more.verified.is_some()) {
+            true => more,
+            false => self,
         }
-        let claims: UserInfoClaims<MoreClaims, CoreGenderClaim> =
-            UserInfoClaims::from_json::<FetchError>(answer.body(), Some(subject))
-                .map_err(|error| reasons(&error))?;
-        let email = claims.email().map(|email| email.as_str());
-        Ok(Self::new(email, claims.email_verified(), claims.additional_claims()))
     }
 
     /// The address if it counts as verified, and the address if it does not. `is_trusted` decides where

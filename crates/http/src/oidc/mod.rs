@@ -6,8 +6,10 @@
 
 mod address;
 pub mod fetch;
+mod groups;
 mod provider;
 pub mod settings;
+mod user_info;
 
 use std::{collections::BTreeSet, num::NonZeroUsize};
 
@@ -51,8 +53,6 @@ const SIGN_INS_MAX: NonZeroUsize = NonZeroUsize::new(16_384).unwrap();
 const ISSUED_AGO_MAX: TimeDelta = TimeDelta::seconds(600);
 /// How far the provider's clock may be ahead.
 const ISSUED_AHEAD_MAX: TimeDelta = TimeDelta::seconds(60);
-/// Most groups that are looked at.
-const GROUPS_MAX: usize = 4096;
 
 /// Why nobody signs in.
 #[derive(Debug, thiserror::Error)]
@@ -335,9 +335,21 @@ impl Oidc {
             claims => claims?,
         };
         let address = Address::of_token(claims);
-        let asked = (answer.access_token(), claims.subject());
-        let address = address.completed(self.provider.fetch(), &metadata, asked).await;
-        let (email, unverified) = address.sorted(self.trusts_addresses);
+        let claim = self.settings.groups_claim.as_str();
+        let listed = groups::listed(claims.additional_claims(), claim);
+        let info = match address.is_complete() && listed.is_some() {
+            true => None,
+            false => {
+                let fetch = self.provider.fetch();
+                user_info::ask(fetch, &metadata, answer.access_token(), claims.subject()).await
+            }
+        };
+        let listed = listed.or_else(|| groups::listed(info.as_ref()?.additional_claims(), claim));
+        if listed.is_none() {
+            let advice = groups::advice(claims.additional_claims(), claim);
+            tracing::warn!(claim, advice, "the identity provider sent no groups claim");
+        }
+        let (email, unverified) = address.completed(info.as_ref()).sorted(self.trusts_addresses);
         let vouched = VouchedFor {
             identity: ProviderIdentity {
                 issuer: self.settings.issuer.clone(),
@@ -348,7 +360,7 @@ impl Oidc {
                     .and_then(|name| name.get(None))
                     .map(|name| name.as_str().to_owned()),
             },
-            groups: groups(claims, &self.settings.groups_claim),
+            groups: listed.unwrap_or_default(),
             wish: begun.wish,
         };
         Ok((vouched, unverified))
@@ -407,19 +419,5 @@ impl Oidc {
             }
             _ => Ok(claims),
         }
-    }
-}
-
-/// A list of words, or a single one. Whatever else is there gives no group.
-fn groups(claims: &Claims, name: &str) -> BTreeSet<String> {
-    use serde_json::Value;
-    match claims.additional_claims().0.get(name) {
-        Some(Value::String(group)) => BTreeSet::from([group.clone()]),
-        Some(Value::Array(groups)) => groups
-            .iter()
-            .take(GROUPS_MAX)
-            .filter_map(|group| group.as_str().map(str::to_owned))
-            .collect(),
-        _ => BTreeSet::new(),
     }
 }

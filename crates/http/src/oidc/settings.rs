@@ -30,7 +30,7 @@ pub struct OidcSettings {
     pub client_secret: Option<ClientSecret>,
     /// Scopes to ask for, `openid` not among them: it always is.
     pub scopes: Vec<String>,
-    /// Claim of the ID token that lists groups.
+    /// Claim of the ID token, or else of UserInfo, that lists groups.
     pub groups_claim: String,
     /// What groups give.
     pub grants: Vec<Grant>,

@@ -1,0 +1,53 @@
+//! The groups that a provider lists for someone.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use super::MoreClaims;
+
+/// Most groups that are looked at.
+const GROUPS_MAX: usize = 4096;
+/// Lists the claims that are kept elsewhere (OpenID Connect Core 1.0 §5.6.2).
+const CLAIM_NAMES: &str = "_claim_names";
+
+/// A list of strings, or a single one; any other value gives no group. `None` if the claim is absent.
+pub(super) fn listed(claims: &MoreClaims, name: &str) -> Option<BTreeSet<String>> {
+    match claims.0.get(name)? {
+        Value::Null => None,
+        Value::String(group) => Some(BTreeSet::from([group.clone()])),
+        Value::Array(groups) => {
+            let groups = groups.iter().take(GROUPS_MAX).filter_map(Value::as_str);
+            Some(groups.map(str::to_owned).collect())
+        }
+        _ => Some(BTreeSet::new()),
+    }
+}
+
+/// What the operator can do about an ID token without the claim.
+pub(super) fn advice(token: &MoreClaims, name: &str) -> &'static str {
+    match token.0.get(CLAIM_NAMES).and_then(|names| names.get(name)) {
+        Some(_) => {
+            "it sent a reference instead, as Microsoft Entra ID does beyond 200 groups; have it \
+             send app roles, or only the groups assigned to this application"
+        }
+        None => "if the user is in a group, check scopes, groups_claim and the provider's settings",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_reference_to_groups_is_told_from_no_groups() {
+        let claims = |value: Value| MoreClaims(value.as_object().unwrap().clone());
+        let overage = claims(json!({ "_claim_names": { "groups": "src1" } }));
+        assert_eq!(listed(&overage, "groups"), None);
+        assert!(advice(&overage, "groups").contains("200 groups"));
+        assert!(advice(&overage, "roles").contains("groups_claim"));
+        assert_eq!(listed(&claims(json!({ "groups": [] })), "groups"), Some(BTreeSet::new()));
+    }
+}
