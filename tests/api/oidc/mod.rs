@@ -8,6 +8,7 @@ mod issuer;
 mod outcomes;
 mod provider;
 mod real;
+mod refusals;
 
 use std::path::Path;
 

@@ -53,6 +53,8 @@ const SIGN_INS_MAX: NonZeroUsize = NonZeroUsize::new(16_384).unwrap();
 const ISSUED_AGO_MAX: TimeDelta = TimeDelta::seconds(600);
 /// How far the provider's clock may be ahead.
 const ISSUED_AHEAD_MAX: TimeDelta = TimeDelta::seconds(60);
+/// Most characters of a provider's error that are repeated.
+const ERROR_CHARS_MAX: usize = 500;
 
 /// Why nobody signs in.
 #[derive(Debug, thiserror::Error)]
@@ -172,6 +174,8 @@ pub struct Oidc {
     under_way: Tickets<UnderWay>,
     /// Whether an address counts as verified when the provider does not say.
     trusts_addresses: bool,
+    /// Audiences that an ID token may name besides this client.
+    audiences: Vec<String>,
 }
 
 /// Why sign-ins cannot be offered.
@@ -236,13 +240,27 @@ impl Oidc {
         let redirect = RedirectUrl::new(format!("{base_url}{CALLBACK_PATH}"))?;
         let provider = Provider::new(issuer.clone(), Fetch::new()?);
         let under_way = Tickets::new(SIGN_INS_MAX, SIGN_IN_SECONDS_MAX);
-        Ok(Self { settings, issuer, redirect, provider, under_way, trusts_addresses: false })
+        Ok(Self {
+            settings,
+            issuer,
+            redirect,
+            provider,
+            under_way,
+            trusts_addresses: false,
+            audiences: Vec::new(),
+        })
     }
 
     /// Counts the provider's addresses as verified unless it says that they are not.
     #[doc(hidden)]
     pub const fn trust_addresses(&mut self) {
         self.trusts_addresses = true;
+    }
+
+    /// Accepts ID tokens that name these audiences besides this client (OpenID Connect Core 1.0 §3.1.3.7).
+    #[doc(hidden)]
+    pub fn trust_audiences(&mut self, audiences: Vec<String>) {
+        self.audiences = audiences;
     }
 
     /// What the operator said.
@@ -318,6 +336,8 @@ impl Oidc {
         let answer =
             request.request_async(self.provider.fetch()).await.map_err(|error| match error {
                 RequestTokenError::ServerResponse(answer) => {
+                    let description = answer.error_description().map(String::as_str);
+                    log_refusal(&answer.error().to_string(), description);
                     OidcError::CodeRefused(answer.error().clone())
                 }
                 RequestTokenError::Request(error) => OidcError::Exchange(reasons(&error)),
@@ -405,6 +425,7 @@ impl Oidc {
         let verifier =
             IdTokenVerifier::new_public_client(id, self.issuer.clone(), metadata.jwks().clone())
                 .set_allowed_algs(provider::algorithms(metadata))
+                .set_other_audience_verifier_fn(|other| self.audiences.contains(other))
                 .set_time_fn(move || now)
                 .set_issue_time_verifier_fn(move |issued| {
                     match (now - ISSUED_AGO_MAX..=now + ISSUED_AHEAD_MAX).contains(&issued) {
@@ -420,4 +441,17 @@ impl Oidc {
             _ => Ok(claims),
         }
     }
+}
+
+/// Logs a provider's error response (RFC 6749 §4.1.2.1, §5.2), and returns its code in a form that can be shown.
+pub(crate) fn log_refusal(code: &str, description: Option<&str>) -> String {
+    let (code, description) = (printable(code), printable(description.unwrap_or_default()));
+    tracing::warn!(code, description, "the identity provider returned an error");
+    code
+}
+
+/// One line of bounded length, in the ASCII that the standard allows: anyone can send such a response.
+fn printable(text: &str) -> String {
+    let plain = |letter: char| if letter.is_ascii_graphic() { letter } else { ' ' };
+    text.chars().take(ERROR_CHARS_MAX).map(plain).collect()
 }

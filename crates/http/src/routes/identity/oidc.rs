@@ -24,7 +24,7 @@ use super::keys::enrolment_link;
 use crate::{
     App, AppState,
     auth::Caller,
-    oidc::{Oidc, OidcError, SIGN_IN_SECONDS_MAX, VouchedFor, Wish},
+    oidc::{Oidc, OidcError, SIGN_IN_SECONDS_MAX, VouchedFor, Wish, log_refusal},
     open::SignsIn,
     session::{SESSION_COOKIE, SameSite, cookie, session_cookie, set_cookie},
     wants_page,
@@ -114,6 +114,8 @@ struct Answer {
     iss: Option<String>,
     /// The provider's error code.
     error: Option<String>,
+    /// The provider's description of the error.
+    error_description: Option<String>,
 }
 
 /// Complete a sign-in when the identity provider redirects the browser back.
@@ -140,8 +142,14 @@ async fn callback(State(app): App, _: SignsIn, request: Request) -> Result<Respo
         .ok_or_else(|| {
             refused("this sign-in has expired or was started in another browser; start again")
         })?;
-    let code = answer.code.filter(|_| answer.error.is_none());
-    let code = code.ok_or_else(|| refused("the identity provider denied the sign-in"))?;
+    if let Some(error) = &answer.error {
+        let error = log_refusal(error, answer.error_description.as_deref());
+        return Err(refused(format!(
+            "the identity provider denied the sign-in ({error}); try again, or ask the operator, \
+             whose log has the details"
+        )));
+    }
+    let code = answer.code.ok_or_else(|| refused("the identity provider denied the sign-in"))?;
     let issuer = answer.iss.as_deref();
     let vouched = oidc.finish_with_unverified(returned, code, issuer, now).await;
     let (VouchedFor { identity, groups, wish }, unverified) =
