@@ -32,6 +32,7 @@ mod model;
 mod oidc;
 mod policies;
 mod programs;
+mod public_url;
 mod receipts;
 mod recipients;
 mod registration;

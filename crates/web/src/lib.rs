@@ -16,6 +16,7 @@ mod identity;
 mod intake;
 mod layout;
 mod legal;
+mod loopback;
 mod packed;
 mod registration;
 mod releases;
@@ -42,12 +43,13 @@ const FORM_BYTES_MAX: usize = 4 * NOTICE_BYTES_MAX;
 /// The pages and every route of the API, with these limits.
 pub fn router(app: AppState, limits: Limits) -> Router {
     let faults = middleware::from_fn_with_state(app.clone(), fault::for_people);
-    http::router_beside(
-        app,
-        limits,
-        [pages(), intake::submit::patient().merge(legal::notice::attach::patient())],
-    )
-    .layer(faults)
+    let is_plain_loopback = loopback::is_plain(&app.base_url);
+    let pages = [pages(), intake::submit::patient().merge(legal::notice::attach::patient())];
+    let router = http::router_beside(app, limits, pages).layer(faults);
+    match is_plain_loopback {
+        true => router.layer(middleware::from_fn(loopback::cookies)),
+        false => router,
+    }
 }
 
 fn pages() -> Router<AppState> {
