@@ -31,9 +31,7 @@ enum Named<'a> {
 
 pub(crate) struct Signer<'a> {
     named: Named<'a>,
-    digest: Digest,
-    /// As it is in the token, to be found in the token's list.
-    pub digest_algorithm: Item<'a>,
+    pub digest: Digest,
     attributes: Item<'a>,
     scheme: Scheme,
     signature: &'a [u8],
@@ -48,8 +46,7 @@ impl<'a> Signer<'a> {
             [3] => Named::KeyIdentifier(walk.take(plain(0))?.content),
             _ => return Err(walk.fault()),
         };
-        let digest_algorithm = walk.take(Tag::Sequence)?;
-        let digest = Digest::parse(digest_algorithm)?;
+        let digest = Digest::parse(walk.take(Tag::Sequence)?)?;
         // Signed attributes must be there, since the content is not plain data.
         let attributes = walk.take(inside(0))?;
         let scheme = Scheme::parse(walk.take(Tag::Sequence)?)?;
@@ -61,7 +58,7 @@ impl<'a> Signer<'a> {
             return Err(walk.fault());
         }
         walk.end()?;
-        Ok(Self { named, digest, digest_algorithm, attributes, scheme, signature })
+        Ok(Self { named, digest, attributes, scheme, signature })
     }
 
     /// The certificate that the signature names, among `candidates`; the signed attribute decides

@@ -6,6 +6,7 @@
 use der::Tag;
 use der::oid::ObjectIdentifier;
 
+use crate::algorithm::Digest;
 use crate::certificate::Certificate;
 use crate::fault::{Fault, Part};
 use crate::signer::Signer;
@@ -44,7 +45,7 @@ impl<'a> Token<'a> {
         let signers = data.take(Tag::Set)?;
         data.end()?;
         let signer = Signer::parse(only(signers)?)?;
-        if !contains(digests, signer.digest_algorithm)? {
+        if !contains(digests, signer.digest)? {
             return Err(Fault::Structure { part: PART });
         }
         Ok(Self { content, certificates, signer })
@@ -103,11 +104,13 @@ fn only(signers: Item<'_>) -> Result<Item<'_>, Fault> {
     }
 }
 
-fn contains(set: Item<'_>, wanted: Item<'_>) -> Result<bool, Fault> {
+/// Algorithms are compared, not bytes: parameters may be absent in one place and NULL in the other
+/// (RFC 5754 §2).
+fn contains(set: Item<'_>, wanted: Digest) -> Result<bool, Fault> {
     let mut walk = set.walk(PART)?;
     let mut is_there = false;
     while !walk.is_at_end() {
-        is_there |= walk.take(Tag::Sequence)?.bytes == wanted.bytes;
+        is_there |= Digest::parse(walk.take(Tag::Sequence)?) == Ok(wanted);
     }
     Ok(is_there)
 }

@@ -6,3 +6,4 @@ mod authority;
 mod chains;
 mod forged;
 mod genuine;
+mod variants;

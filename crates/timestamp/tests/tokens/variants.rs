@@ -1,0 +1,75 @@
+//! Encodings that the standards allow and public authorities use, but OpenSSL does not write.
+
+use attestry_timestamp::{Fault, Part, verify};
+
+use super::authority::{IMPRINT, NONCE, Workshop};
+
+const SEQUENCE: u8 = 0x30;
+const NULL: &[u8] = &[0x05, 0x00];
+/// The last numbers of two SHA-2 object identifiers.
+const SHA_256: u8 = 1;
+const SHA_384: u8 = 2;
+const MALFORMED: Result<(), Fault> = Err(Fault::Structure { part: Part::Token });
+
+/// One DER item of less than 64 KiB.
+fn item(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
+    let content = parts.concat();
+    let head = match u16::try_from(content.len()).expect("a short item").to_be_bytes() {
+        [0, low @ 0..=0x7f] => vec![tag, low],
+        [0, low] => vec![tag, 0x81, low],
+        [high, low] => vec![tag, 0x82, high, low],
+    };
+    [head, content].concat()
+}
+
+/// The lengths of the head and of the content of the first item.
+fn lengths(bytes: &[u8]) -> (usize, usize) {
+    match bytes[1] {
+        0x81 => (3, usize::from(bytes[2])),
+        0x82 => (4, usize::from(u16::from_be_bytes([bytes[2], bytes[3]]))),
+        short => (2, usize::from(short)),
+    }
+}
+
+/// An item in which `change` has edited the children of the descendant at `path`.
+fn edited(bytes: &[u8], path: &[usize], change: &dyn Fn(&mut Vec<Vec<u8>>)) -> Vec<u8> {
+    let (mut rest, mut children) = (&bytes[lengths(bytes).0..], Vec::new());
+    while !rest.is_empty() {
+        let (head, content) = lengths(rest);
+        let (child, after) = rest.split_at(head + content);
+        children.push(child.to_vec());
+        rest = after;
+    }
+    match path {
+        [] => change(&mut children),
+        [at, below @ ..] => children[*at] = edited(&children[*at], below, change),
+    }
+    item(bytes[0], &[&children.concat()])
+}
+
+fn sha_2(number: u8, parameters: &[u8]) -> Vec<u8> {
+    let identifier = [0x06, 0x09, 0x60, 0x86, 0x48, 0x01, 0x65, 0x03, 0x04, 0x02, number];
+    item(SEQUENCE, &[&identifier, parameters])
+}
+
+fn judged(workshop: &Workshop, token: &[u8]) -> Result<(), Fault> {
+    verify(token, &IMPRINT, Some(&NONCE), &[workshop.certificate("root")]).map(|_| ())
+}
+
+#[test]
+fn a_digest_is_the_same_with_null_parameters_and_without() {
+    let workshop = Workshop::new();
+    let token = workshop.stamp("stamper", &[]);
+    for of_signer in [NULL, &[]] {
+        let token = edited(&token, &[1, 0, 4, 0], &|signer| signer[2] = sha_2(SHA_384, of_signer));
+        for (listed, verdict) in [
+            (sha_2(SHA_384, NULL), Ok(())),
+            (sha_2(SHA_384, &[]), Ok(())),
+            (sha_2(SHA_384, &[0x02, 0x01, 0x00]), MALFORMED),
+            (sha_2(SHA_256, NULL), MALFORMED),
+        ] {
+            let token = edited(&token, &[1, 0, 1], &|list| list[0] = listed.clone());
+            assert_eq!(judged(&workshop, &token), verdict, "{of_signer:x?} {listed:x?}");
+        }
+    }
+}
