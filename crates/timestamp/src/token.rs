@@ -32,8 +32,11 @@ impl<'a> Token<'a> {
             return Err(Fault::TooLarge { found: bytes.len(), limit: TOKEN_BYTES_MAX });
         }
         let mut data = signed_data(bytes)?;
-        // Version 3, since the content is not plain data (RFC 5652 §5.1).
-        data.version(3)?;
+        // At least 3, since the content is not plain data; 4 or 5 if attribute certificates or OCSP
+        // responses are enclosed (RFC 5652 §5.1).
+        if !matches!(data.take(Tag::Integer)?.content, [3..=5]) {
+            return Err(data.fault());
+        }
         let digests = data.take(Tag::Set)?;
         let content = content(data.take(Tag::Sequence)?)?;
         let certificates = match data.optional(inside(0))? {
@@ -84,10 +87,18 @@ fn certificates(brought: Item<'_>) -> Result<Vec<Certificate>, Fault> {
     let mut walk = brought.walk(PART)?;
     let mut certificates = Vec::new();
     while !walk.is_at_end() {
+        let choice = walk.any()?;
+        // Attribute certificates and other formats are no part of a chain (RFC 5652 §10.2.2).
+        if [inside(1), inside(2), inside(3)].contains(&choice.tag) {
+            continue;
+        }
+        if choice.tag != Tag::Sequence {
+            return Err(walk.fault());
+        }
         if certificates.len() == CERTIFICATES_MAX {
             return Err(Fault::TooManyCertificates { limit: CERTIFICATES_MAX });
         }
-        certificates.push(Certificate::parse_der(walk.take(Tag::Sequence)?.bytes)?);
+        certificates.push(Certificate::parse_der(choice.bytes)?);
     }
     Ok(certificates)
 }

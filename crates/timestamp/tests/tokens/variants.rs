@@ -73,3 +73,26 @@ fn a_digest_is_the_same_with_null_parameters_and_without() {
         }
     }
 }
+
+#[test]
+fn ocsp_responses_and_attribute_certificates_raise_the_version() {
+    let workshop = Workshop::new();
+    let token = workshop.stamp("stamper", &[]);
+    // id-ri-ocsp-response (RFC 5940), with the status tryLater.
+    let format = [0x06, 0x08, 0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x10, 0x02];
+    let response = item(0xa1, &[&format, &item(SEQUENCE, &[&[0x0a, 0x01, 0x03]])]);
+    let with_ocsp = edited(&token, &[1, 0], &|data| data.insert(4, item(0xa1, &[&response])));
+    let with_choice = |tag: u8| edited(&token, &[1, 0, 3], &|all| all.push(item(tag, &[NULL])));
+    for (token, version, verdict) in [
+        (with_choice(0xa1), 3, Ok(())),
+        (with_choice(0xa2), 4, Ok(())),
+        (with_choice(0xa3), 5, Ok(())),
+        (with_ocsp.clone(), 5, Ok(())),
+        (with_ocsp, 6, MALFORMED),
+        (with_choice(0xa4), 5, MALFORMED),
+        (token.clone(), 2, MALFORMED),
+    ] {
+        let token = edited(&token, &[1, 0], &|data| data[0] = vec![0x02, 0x01, version]);
+        assert_eq!(judged(&workshop, &token), verdict, "version {version}");
+    }
+}
