@@ -2,9 +2,9 @@
 //!
 //! Only public keys are used, so timing tells nobody anything.
 
-use der::Tag;
 use der::asn1::AnyRef;
 use der::oid::ObjectIdentifier;
+use der::{Encode as _, Tag};
 use p256::ecdsa::signature::hazmat::PrehashVerifier;
 use rsa::{BoxedUint, Pkcs1v15Sign, Pss, PublicKey};
 use sha2::{Digest as _, Sha256, Sha384, Sha512};
@@ -165,6 +165,9 @@ pub(crate) fn is_signed(
     signature: &[u8],
 ) -> Result<bool, Fault> {
     let bits = key.subject_public_key.as_bytes().ok_or(Fault::Key)?;
+    if key.algorithm.oid == RSA_PSS {
+        check_pss_key(key, scheme)?;
+    }
     match (key.algorithm.oid, scheme) {
         (RSA, Scheme::Rsa(_)) => {
             let padding = match digest {
@@ -174,7 +177,7 @@ pub(crate) fn is_signed(
             };
             Ok(rsa_key(bits)?.verify(padding, hashed, signature).is_ok())
         }
-        (RSA, Scheme::Pss(_, salt)) => {
+        (RSA | RSA_PSS, Scheme::Pss(_, salt)) => {
             let (key, salt) = (rsa_key(bits)?, usize::from(salt));
             let verdict = match digest {
                 Digest::Sha256 => key.verify(Pss::<Sha256>::new_with_salt(salt), hashed, signature),
@@ -184,8 +187,25 @@ pub(crate) fn is_signed(
             Ok(verdict.is_ok())
         }
         (ELLIPTIC_CURVE, Scheme::Ecdsa(_)) => is_signed_on_curve(key, bits, hashed, signature),
-        (RSA | ELLIPTIC_CURVE, _) => Err(Fault::Key),
+        (RSA | RSA_PSS | ELLIPTIC_CURVE, _) => Err(Fault::Key),
         (found, _) => Err(Fault::Algorithm { found }),
+    }
+}
+
+/// A key for RSASSA-PSS alone may fix the digest and a least length of the salt (RFC 4055 §3.3).
+fn check_pss_key(key: &SubjectPublicKeyInfo, scheme: Scheme) -> Result<(), Fault> {
+    if key.algorithm.parameters.is_none() {
+        return Ok(());
+    }
+    let identifier = key.algorithm.to_der().map_err(|_| Fault::Key)?;
+    let allowed = Scheme::parse(Walk::over(&identifier, Part::Algorithm)?.any()?)?;
+    match (allowed, scheme) {
+        (Scheme::Pss(fixed, least), Scheme::Pss(digest, salt))
+            if digest == fixed && salt >= least =>
+        {
+            Ok(())
+        }
+        _ => Err(Fault::Key),
     }
 }
 

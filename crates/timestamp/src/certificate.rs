@@ -6,7 +6,8 @@ use chrono::{DateTime, Utc};
 use der::oid::{AssociatedOid, ObjectIdentifier};
 use der::{Decode, Tag, pem};
 use x509_cert::ext::pkix::{
-    BasicConstraints, ExtendedKeyUsage, KeyUsage, KeyUsages, SubjectKeyIdentifier,
+    BasicConstraints, CertificatePolicies, ExtendedKeyUsage, KeyUsage, KeyUsages,
+    SubjectKeyIdentifier,
 };
 use x509_cert::time::Time;
 
@@ -18,9 +19,15 @@ use crate::{CERTIFICATES_MAX, PINS_BYTES_MAX, TOKEN_BYTES_MAX};
 /// id-kp-timeStamping (RFC 3161 §2.3).
 const TIME_STAMPING: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.3.6.1.5.5.7.3.8");
 
-/// The extensions that may be critical, since they are judged here.
-const UNDERSTOOD: [ObjectIdentifier; 4] =
-    [BasicConstraints::OID, KeyUsage::OID, ExtendedKeyUsage::OID, SubjectKeyIdentifier::OID];
+/// The extensions that may be critical, since they are judged here. A pin accepts any policy, so
+/// policies reject no chain unless policy constraints demand one (RFC 5280 §6.1); those are not read.
+const UNDERSTOOD: [ObjectIdentifier; 5] = [
+    BasicConstraints::OID,
+    CertificatePolicies::OID,
+    KeyUsage::OID,
+    ExtendedKeyUsage::OID,
+    SubjectKeyIdentifier::OID,
+];
 
 const PEM_BEGIN: &str = "-----BEGIN CERTIFICATE-----";
 const PEM_END: &str = "-----END CERTIFICATE-----";

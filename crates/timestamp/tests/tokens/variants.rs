@@ -1,8 +1,8 @@
-//! Encodings that the standards allow and public authorities use, but OpenSSL does not write.
+//! Encodings that the standards allow and public authorities use, beyond the defaults of OpenSSL.
 
-use attestry_timestamp::{Fault, Part, verify};
+use attestry_timestamp::{Certificate, Fault, ObjectIdentifier, Part, verify};
 
-use super::authority::{IMPRINT, NONCE, Workshop};
+use super::authority::{IMPRINT, ISSUES, Key, NONCE, STAMPS, Wanted, Workshop};
 
 const SEQUENCE: u8 = 0x30;
 const NULL: &[u8] = &[0x05, 0x00];
@@ -94,5 +94,52 @@ fn ocsp_responses_and_attribute_certificates_raise_the_version() {
     ] {
         let token = edited(&token, &[1, 0], &|data| data[0] = vec![0x02, 0x01, version]);
         assert_eq!(judged(&workshop, &token), verdict, "version {version}");
+    }
+}
+
+/// id-RSASSA-PSS, with a digest and a length of the salt if they are given (RFC 4055 §3.1).
+fn pss(limits: Option<(u8, u8)>) -> Vec<u8> {
+    let pkcs_1 = |last: u8| [0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, last];
+    let parameters = limits.map(|(digest, salt)| {
+        let digest = sha_2(digest, &[]);
+        let mask = item(0xa1, &[&item(SEQUENCE, &[&pkcs_1(8), &digest])]);
+        item(SEQUENCE, &[&item(0xa0, &[&digest]), &mask, &item(0xa2, &[&[0x02, 0x01, salt]])])
+    });
+    item(SEQUENCE, &[&pkcs_1(10), &parameters.unwrap_or_default()])
+}
+
+#[test]
+fn a_key_for_pss_alone_signs_within_its_parameters() {
+    let workshop = Workshop::with_keys(Key::Rsa(2048), Key::P256);
+    let arguments = &["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:32"];
+    workshop.issue(Wanted { arguments, ..Wanted::new("by-pss", "root", STAMPS) });
+    let (by_pss, by_pkcs_1) = (workshop.stamp("by-pss", &[]), workshop.stamp("stamper", &[]));
+    let root = workshop.certificate("root");
+    for (token, limits, verdict) in [
+        (&by_pss, None, Ok(())),
+        (&by_pss, Some((SHA_256, 32)), Ok(())),
+        (&by_pss, Some((SHA_256, 24)), Ok(())),
+        (&by_pss, Some((SHA_256, 33)), Err(Fault::Key)),
+        (&by_pss, Some((SHA_384, 32)), Err(Fault::Key)),
+        (&by_pkcs_1, None, Err(Fault::Key)),
+    ] {
+        // The signature on a pin is not checked, so its key can be relabeled.
+        let pin = edited(root.der(), &[0, 6], &|key| key[0] = pss(limits));
+        let pins = [Certificate::parse_der(&pin).expect("a certificate")];
+        assert_eq!(verify(token, &IMPRINT, None, &pins).map(|_| ()), verdict, "{limits:?}");
+    }
+}
+
+#[test]
+fn policies_may_be_critical_and_their_constraints_may_not() {
+    let workshop = Workshop::new();
+    let policies = "certificatePolicies=critical,1.3.6.1.4.1.99999.2\n";
+    let constraints = "policyConstraints=critical,requireExplicitPolicy:0\n";
+    let found = ObjectIdentifier::new_unwrap("2.5.29.36");
+    for (more, verdict) in [("", Ok(())), (constraints, Err(Fault::CriticalExtension { found }))] {
+        workshop.issue(Wanted::new("middle", "root", &format!("{ISSUES}{policies}{more}")));
+        workshop.issue(Wanted::new("below", "middle", &format!("{STAMPS}{policies}")));
+        let token = workshop.stamp("below", &["-chain", "middle.pem"]);
+        assert_eq!(judged(&workshop, &token), verdict, "{more}");
     }
 }
