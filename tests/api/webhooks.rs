@@ -79,6 +79,45 @@ async fn a_recipient_is_called_again_until_they_take_it() {
 }
 
 #[tokio::test]
+async fn a_receiver_is_left_alone_as_long_as_it_asks_up_to_a_day() {
+    for (asked_s, waited_s) in [(1, 60), (7_200, 7_200), (u64::MAX, clock::DAY)] {
+        let taken = Taken::on(clock::start().await).await;
+        let server = taken.server();
+        let mut receiver = Receiver::asking_to_wait(&[429], asked_s).await;
+        asked(&taken, &receiver.url).await;
+        call(server, Reach::Loopback).await;
+        receiver.next().await;
+        clock::wait(server, waited_s - 30);
+        call(server, Reach::Loopback).await;
+        receiver.is_left_alone();
+        clock::wait(server, 31);
+        call(server, Reach::Loopback).await;
+        receiver.next().await;
+    }
+}
+
+#[tokio::test]
+async fn gone_ends_the_webhook_and_no_other_status_does() {
+    for (status, remaining) in [(410, 0), (404, 1)] {
+        let taken = Taken::on(clock::start().await).await;
+        let server = taken.server();
+        let mut receiver = Receiver::start(&[status]).await;
+        let (nameless, ..) = asked(&taken, &receiver.url).await;
+        call(server, Reach::Loopback).await;
+        receiver.next().await;
+        let listed = server.get(WEBHOOKS).by(&nameless).send().await.status(200).json();
+        assert_eq!(listed.as_array().unwrap().len(), remaining, "{status}");
+        taken.officers.withdraw(taken.works[0].id).await;
+        server.service.catch_up().await.unwrap();
+        call(server, Reach::Loopback).await;
+        match remaining {
+            0 => receiver.is_left_alone(),
+            _ => drop(receiver.next().await),
+        }
+    }
+}
+
+#[tokio::test]
 async fn whoever_loses_the_purpose_of_a_release_is_told_once() {
     let taken = Taken::new().await;
     let (server, work) = (taken.server(), taken.works[0].id);

@@ -2,7 +2,12 @@
 
 use std::time::Duration;
 
-use reqwest::{Client, ClientBuilder, Response, redirect::Policy};
+use chrono::DateTime;
+use reqwest::{
+    Client, ClientBuilder, Response,
+    header::{HeaderMap, RETRY_AFTER},
+    redirect::Policy,
+};
 
 /// Longest wait for a connection.
 const CONNECT_MAX: Duration = Duration::from_secs(5);
@@ -33,4 +38,37 @@ pub async fn body(mut answer: Response, limit: usize) -> Result<Option<Vec<u8>>,
 pub fn reasons(error: &(dyn std::error::Error + 'static)) -> String {
     let causes = std::iter::successors(Some(error), |error| error.source());
     causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
+}
+
+/// Seconds that a response asks to wait (`Retry-After`, RFC 9110 §10.2.3); `now` is in Unix seconds.
+#[must_use]
+pub fn retry_after_s(headers: &HeaderMap, now: i64) -> Option<u64> {
+    let value = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
+    value.parse().ok().or_else(|| {
+        let date = DateTime::parse_from_rfc2822(value).ok()?;
+        u64::try_from(date.timestamp().saturating_sub(now)).ok()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn retry_after_is_seconds_or_a_date() {
+        // 1994-11-06 08:49:37 UTC.
+        const NOW: i64 = 784_111_777;
+        for (value, seconds) in [
+            ("120", Some(120)),
+            ("Sun, 06 Nov 1994 08:59:37 GMT", Some(600)),
+            ("Sun, 06 Nov 1994 08:39:37 GMT", None),
+            ("-1", None),
+            ("soon", None),
+        ] {
+            let mut headers = HeaderMap::new();
+            headers.insert(RETRY_AFTER, value.parse().unwrap());
+            assert_eq!(retry_after_s(&headers, NOW), seconds, "{value}");
+        }
+        assert_eq!(retry_after_s(&HeaderMap::new(), NOW), None);
+    }
 }

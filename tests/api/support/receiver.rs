@@ -40,6 +40,11 @@ pub struct Called {
 impl Receiver {
     /// Answers with these statuses in turn, then always with 204.
     pub async fn start(answers: &[u16]) -> Self {
+        Self::asking_to_wait(answers, 0).await
+    }
+
+    /// The same, with `Retry-After` in each answer.
+    pub async fn asking_to_wait(answers: &[u16], seconds: u64) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/hook?for=lab", listener.local_addr().unwrap());
         let (sender, calls) = unbounded_channel();
@@ -48,8 +53,8 @@ impl Receiver {
         let answer = move |headers: HeaderMap, body: Bytes| {
             let status = answers.lock().unwrap().pop_front().unwrap_or(204);
             sender.send(Called { headers, body }).unwrap();
-            let answer = (StatusCode::from_u16(status).unwrap(), [("location", moved.clone())]);
-            std::future::ready(answer)
+            let headers = [("location", moved.clone()), ("retry-after", seconds.to_string())];
+            std::future::ready((StatusCode::from_u16(status).unwrap(), headers))
         };
         let router = Router::new().fallback(answer);
         let task = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });

@@ -84,6 +84,25 @@ pub enum Answer {
     Never(String),
 }
 
+/// An [`Answer`], and what the receiver asks of later calls.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Reply {
+    /// What became of this notice.
+    pub answer: Answer,
+    /// The receiver wants no further calls (410).
+    pub is_gone: bool,
+    /// Seconds that it asks to wait.
+    pub retry_after_s: Option<u64>,
+}
+
+impl From<Answer> for Reply {
+    fn from(answer: Answer) -> Self {
+        Self { answer, is_gone: false, retry_after_s: None }
+    }
+}
+
 /// Calls addresses.
 pub struct Caller {
     http: reqwest::Client,
@@ -101,12 +120,18 @@ impl Caller {
         Ok(Self { http, reach })
     }
 
-    /// Sends one notice. Nothing of the answer is read but its status.
+    /// Sends one notice. The body of the answer is not read.
     pub async fn call(&self, notice: &Notice) -> Answer {
+        self.exchange(notice).await.answer
+    }
+
+    /// As [`Caller::call`], with what the receiver asks of later calls.
+    #[doc(hidden)]
+    pub async fn exchange(&self, notice: &Notice) -> Reply {
         // What the operator allows may have changed since it was registered.
         let url = match self.reach.parse(&notice.url) {
             Ok(url) => url,
-            Err(error) => return Answer::Never(format!("the URL is not allowed: {error}")),
+            Err(error) => return Answer::Never(format!("the URL is not allowed: {error}")).into(),
         };
         let (id, timestamp) = (notice.id.to_string(), notice.at.to_string());
         let signature = notice.secret.sign(&id, &timestamp, notice.body.as_bytes());
@@ -118,20 +143,25 @@ impl Caller {
             .header("webhook-timestamp", timestamp)
             .header("webhook-signature", signature)
             .body(notice.body.clone());
-        match request.send().await.map(|answer| answer.status()) {
-            Ok(status) if status.is_success() => Answer::Taken,
-            // The receiver asks not to be called any more.
-            Ok(StatusCode::GONE) => Answer::Never("the receiver answered 410".into()),
-            Ok(status) => Answer::Later(format!("the receiver answered {}", status.as_u16())),
-            Err(error) => Answer::Later(problem(error)),
-        }
+        let response = match request.send().await {
+            Ok(response) => response,
+            Err(error) => return Answer::Later(problem(error)).into(),
+        };
+        let is_gone = response.status() == StatusCode::GONE;
+        let answer = match response.status() {
+            status if status.is_success() => Answer::Taken,
+            StatusCode::GONE => Answer::Never("the receiver answered 410".into()),
+            status => Answer::Later(format!("the receiver answered {}", status.as_u16())),
+        };
+        let retry_after_s = outbound::retry_after_s(response.headers(), notice.at);
+        Reply { answer, is_gone, retry_after_s }
     }
 }
 
 /// What happened, without the address, which may have a secret in it.
 fn problem(error: reqwest::Error) -> String {
     if error.is_timeout() {
-        return "the mail server timed out".into();
+        return "the receiver timed out".into();
     }
     let error = error.without_url();
     let mut cause: &dyn std::error::Error = &error;

@@ -6,4 +6,4 @@ mod address;
 mod caller;
 
 pub use self::address::{AddressError, Reach};
-pub use self::caller::{Answer, Caller, Notice, Secret};
+pub use self::caller::{Answer, Caller, Notice, Reply, Secret};

@@ -2,7 +2,7 @@
 //!
 //! A call is tried again like a letter, and is as little a proof: whoever gets one reads the log.
 
-use attestry_connectors::webhook::{Answer, Caller, Notice, Reach, Secret};
+use attestry_connectors::webhook::{Answer, Caller, Notice, Reach, Reply, Secret};
 use attestry_platform::entropy::random_uuid;
 use attestry_policy::letters::Occasion;
 use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint};
@@ -35,6 +35,8 @@ use crate::{
 const PAGE: u32 = 20;
 /// Submissions of one release that a call names; the standard wants calls small.
 const NAMED_MAX: usize = 100;
+/// Longest wait that a receiver can ask for, so that a call is still tried a few times before it is given up.
+const RETRY_AFTER_S_MAX: i64 = 24 * 3_600;
 
 /// What is sealed of a webhook.
 #[derive(Serialize, Deserialize)]
@@ -194,29 +196,49 @@ impl NotificationsService {
             let last = record.problem.as_deref().unwrap_or("no delivery was attempted");
             return Attempt::Failed { problem: format!("gave up: {last}") };
         }
-        let answer = match self.notice_of_call(record, sealed).await {
-            Ok(Some(notice)) => caller.call(&notice).await,
-            Ok(None) => Answer::Never("the webhook was removed".into()),
+        let reply: Reply = match self.notice_of_call(record, sealed).await {
+            Ok(Some((notice, webhook))) => {
+                let reply = caller.exchange(&notice).await;
+                if reply.is_gone
+                    && let Err(error) = self.end_webhook(&webhook).await
+                {
+                    tracing::warn!(%error, "the webhook will be removed after its next call");
+                }
+                reply
+            }
+            Ok(None) => Answer::Never("the webhook was removed".into()).into(),
             Err(error) => {
                 tracing::warn!(id = %record.id, %error, "a webhook delivery cannot be decrypted");
-                Answer::Never("it cannot be decrypted".into())
+                Answer::Never("it cannot be decrypted".into()).into()
             }
         };
-        match answer {
+        match reply.answer {
             Answer::Taken => Attempt::Sent,
             Answer::Never(problem) => Attempt::Failed { problem },
             Answer::Later(problem) => {
-                Attempt::Again { next_try: now.saturating_add(wait(record.attempts)), problem }
+                let asked_s = i64::try_from(reply.retry_after_s.unwrap_or(0)).unwrap_or(i64::MAX);
+                let wait_s = wait(record.attempts).max(asked_s.min(RETRY_AFTER_S_MAX));
+                Attempt::Again { next_try: now.saturating_add(wait_s), problem }
             }
         }
     }
 
-    /// The call, to where its recipient wants it now; `None` if they want none any more.
+    /// Removes a webhook whose receiver answered 410, unless another was registered during the call.
+    async fn end_webhook(&self, called: &WebhookRecord) -> Result<(), ServiceError> {
+        let webhooks = self.kernel.ledger.webhooks();
+        if webhooks.webhook(called.recipient).await?.as_ref() == Some(called) {
+            webhooks.drop_webhook(called.recipient).await?;
+            tracing::info!(key = %called.recipient, "webhook removed: its receiver answered 410");
+        }
+        Ok(())
+    }
+
+    /// The call, and the webhook that its recipient has now; `None` if they want none any more.
     async fn notice_of_call(
         &self,
         record: &MessageRecord,
         sealed: &[u8],
-    ) -> Result<Option<Notice>, ServiceError> {
+    ) -> Result<Option<(Notice, WebhookRecord)>, ServiceError> {
         let key = self.kernel.vault.existing_key(record.about).await?;
         let written: Written = open_beside(&key, record.about, &call_bound(record.id), sealed)?;
         let Some(recipient) = Thumbprint::from_base64url(&written.recipient) else {
@@ -234,7 +256,7 @@ impl NotificationsService {
             secret,
             body: written.body,
         };
-        Ok(Secret::parse(&secret).map(notice))
+        Ok(Secret::parse(&secret).map(notice).map(|notice| (notice, webhook)))
     }
 }
 
