@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use attestry::{service::timestamps::Attempts, witness::settings::WitnessSettings};
+use attestry::{
+    service::timestamps::Attempts,
+    witness::settings::{WitnessAddress, WitnessSettings},
+};
 use attestry_proof::{
     log::{
         proof_file::LogProof,
@@ -13,7 +16,8 @@ use attestry_proof::{
 use serde_json::json;
 
 use crate::{
-    support::{ORIGIN, Refusal, Server, findings, fsck, stopped},
+    clock,
+    support::{ORIGIN, Receiver, Refusal, Server, findings, fsck, stopped},
     witness::{Manner, Witness, quorum},
 };
 
@@ -116,6 +120,31 @@ async fn witnesses_that_are_asked_at_different_times_sign_the_same_checkpoint() 
     let path = format!("/api/v1/cosignatures/{}/checkpoint", listed[0]["size"]);
     let note = server.get(path).send().await.status(200).body;
     demands(&server, &both, 2).evaluate(&note).unwrap();
+}
+
+#[tokio::test]
+async fn a_witness_that_limits_the_rate_is_asked_less_and_less_often() {
+    let key = Witness::start("busy.example", Manner::Honest).key.clone();
+    for (status, waits_s) in [(429, [60, 120, 240]), (503, [30, 30, 30])] {
+        let server = clock::start().await;
+        server.service.log().checkpoint_beyond(TreeSize(server.size().0 - 1)).await;
+        let mut busy = Receiver::start(&[status; 4]).await;
+        let url = busy.url.parse().unwrap();
+        let witnesses = vec![WitnessAddress { name: "busy".into(), key: key.clone(), url }];
+        let settings = WitnessSettings { witnesses, every: Duration::from_secs(30) };
+        let asked = attestry::witness::Witness::all(settings).unwrap().remove(0);
+        let mut attempts = Attempts::default();
+        server.service.cosign_due(&asked, &mut attempts).await.unwrap();
+        busy.next().await;
+        for wait_s in waits_s {
+            clock::wait(&server, wait_s - 20);
+            server.service.cosign_due(&asked, &mut attempts).await.unwrap();
+            busy.is_left_alone();
+            clock::wait(&server, 21);
+            server.service.cosign_due(&asked, &mut attempts).await.unwrap();
+            busy.next().await;
+        }
+    }
 }
 
 #[tokio::test]

@@ -108,9 +108,16 @@ impl WitnessError {
     pub fn is_grave(&self) -> bool {
         match self {
             Self::Silent { .. } | Self::Overtaken { .. } => false,
-            Self::Status { found, .. } => !found.is_server_error(),
+            Self::Status { found, .. } => !found.is_server_error() && !self.is_rate_limit(),
             _ => true,
         }
+    }
+
+    /// Whether the witness wants fewer requests.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_rate_limit(&self) -> bool {
+        matches!(self, Self::Status { found, .. } if *found == StatusCode::TOO_MANY_REQUESTS)
     }
 
     /// Whether the witness saw or signed something that is not in this log: then entries were lost here, or
@@ -221,6 +228,7 @@ fn meaning(status: StatusCode) -> &'static str {
         404 => "it does not know this log; has its operator added the log's key?",
         409 => "it has seen a different history of this log, or did not report its size",
         422 => "it reports that the log is inconsistent with what it saw before",
+        429 => "it limits the rate of requests; if this persists, raise --witnesses-every",
         500.. => "it is unavailable",
         _ => "this is not a witness protocol response",
     }
@@ -258,6 +266,16 @@ mod tests {
         assert!(!overtaken.is_conflict() && !overtaken.is_grave(), "{overtaken}");
         let ahead = WitnessError::saw_more(TreeSize(10), published);
         assert!(ahead.is_conflict() && ahead.is_grave(), "{ahead}");
+    }
+
+    #[test]
+    fn a_rate_limit_is_named_and_is_not_grave() {
+        let status = |found| WitnessError::Status { found, means: meaning(found) };
+        let limited = status(StatusCode::TOO_MANY_REQUESTS);
+        assert!(limited.to_string().contains("limits the rate"), "{limited}");
+        assert!(limited.is_rate_limit() && !limited.is_grave() && !limited.is_conflict());
+        let refused = status(StatusCode::FORBIDDEN);
+        assert!(!refused.is_rate_limit() && refused.is_grave());
     }
 
     #[test]

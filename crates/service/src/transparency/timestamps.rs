@@ -35,7 +35,7 @@ pub struct Attempts {
 }
 
 impl Attempts {
-    /// Notes one that failed now. Nobody is asked less often than if all were well.
+    /// Notes one that failed now. The wait doubles each time, up to `every_s` or an hour.
     pub(crate) fn fail(&mut self, now: i64, every_s: i64) {
         // Six doublings are past the longest wait.
         let wait = (FIRST_WAIT_S << self.failed.min(6)).min(LONGEST_WAIT_S).min(every_s);

@@ -125,7 +125,8 @@ impl TransparencyService {
         match outcome {
             Ok(()) => *attempts = Attempts::default(),
             Err(problem) => {
-                attempts.fail(now, every_s);
+                // Under a rate limit, the waits grow beyond the interval.
+                attempts.fail(now, if problem.is_rate_limit() { i64::MAX } else { every_s });
                 if problem.is_grave() || is_late(witness, waiting_s) {
                     tracing::error!(%problem, witness = name, waiting_s, "no cosignature");
                 } else {
