@@ -123,6 +123,48 @@ async fn witnesses_that_are_asked_at_different_times_sign_the_same_checkpoint() 
 }
 
 #[tokio::test]
+async fn the_witnessed_prefix_has_a_cosigned_checkpoint_that_is_renewed() {
+    let (server, witness) = (clock::start().await, Witness::start("one.example", Manner::Honest));
+    let (log, policy) = (server.service.log(), demands(&server, &[&witness], 1));
+    witness.know(log.verifier_key());
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(file.path(), quorum(&[&witness], 1)).unwrap();
+    let settings = WitnessSettings::read(file.path(), Duration::from_secs(60)).unwrap();
+    let asked = attestry::witness::Witness::all(settings).unwrap().remove(0);
+    let note = async |path: &str| server.get(path).send().await.status(200).body;
+    let after_asking = async || {
+        server.service.cosign_due(&asked, &mut Attempts::default()).await.unwrap();
+        note("/witnessed/checkpoint").await
+    };
+    server.get("/witnessed/checkpoint").send().await.refused(NOT_FOUND);
+    let size = server.size();
+    log.checkpoint_beyond(TreeSize(size.0 - 1)).await;
+    // The witness keeps real time, from which the service's clock may be five minutes off either way.
+    clock::wait(&server, -200);
+    let first = after_asking().await;
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    clock::wait(&server, 200);
+    assert_eq!(after_asking().await, first, "it is too early");
+    clock::wait(&server, 101);
+    let renewed = after_asking().await;
+    let time = |note: &[u8]| policy.evaluate(note).unwrap().cosigners()[0].timestamp;
+    assert!(time(&renewed) > time(&first));
+    assert_eq!(note(&format!("/api/v1/cosignatures/{size}/checkpoint")).await, first);
+
+    // The log grows, and nobody has cosigned that yet.
+    clock::wait(&server, -101);
+    grow(&server).await;
+    log.checkpoint_beyond(TreeSize(server.size().0 - 1)).await;
+    assert!(policy.evaluate(&note("/checkpoint").await).is_err());
+    assert_eq!(note("/witnessed/checkpoint").await, renewed);
+    let tile = format!("/tile/0/000.p/{size}");
+    assert_eq!(note(&format!("/witnessed{tile}")).await, note(&tile).await);
+    clock::wait(&server, 60);
+    let next = policy.evaluate(&after_asking().await).unwrap();
+    assert_eq!(next.checkpoint().size(), server.size());
+}
+
+#[tokio::test]
 async fn a_witness_that_limits_the_rate_is_asked_less_and_less_often() {
     let key = Witness::start("busy.example", Manner::Honest).key.clone();
     for (status, waits_s) in [(429, [60, 120, 240]), (503, [30, 30, 30])] {

@@ -2,6 +2,7 @@
 
 mod facade;
 pub mod timestamps;
+mod witnessed;
 pub mod witnesses;
 
 use std::sync::{Arc, OnceLock};
@@ -17,6 +18,7 @@ pub(crate) struct TransparencyService {
     witnesses: OnceLock<Vec<Arc<Witness>>>,
     /// The checkpoint that they are all shown.
     witness_round: witnesses::Round,
+    renewals: witnessed::Renewals,
 }
 
 impl TransparencyService {
@@ -25,6 +27,7 @@ impl TransparencyService {
             kernel: Arc::clone(kernel),
             witnesses: OnceLock::new(),
             witness_round: witnesses::Round::default(),
+            renewals: witnessed::Renewals::default(),
         })
     }
 }

@@ -16,13 +16,13 @@ use attestry_proof::{
 };
 use attestry_store::transparency::cosignatures::{ConflictRecord, CosignatureRecord};
 
-use super::{TransparencyService, timestamps::Attempts};
+use super::{TransparencyService, timestamps::Attempts, witnessed::RENEW_AFTER_S};
 use crate::ServiceError;
 
 /// Intervals that an entry may wait for a cosignature before the witness is late.
 const INTERVALS_MAX: i64 = 3;
 /// Newest cosigned checkpoints among which one is chosen.
-const CHECKPOINTS_COMPARED: u32 = 10;
+pub(super) const CHECKPOINTS_COMPARED: u32 = 10;
 
 /// How it is with a witness.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,7 +94,7 @@ impl TransparencyService {
         Ok(false)
     }
 
-    /// Shows the checkpoint of this round to a witness, unless it has cosigned that or failed a moment ago.
+    /// Shows the checkpoint of this round to a witness, unless it cosigned that recently or failed a moment ago.
     ///
     /// # Errors
     /// A failing store. A witness that fails is noted, and asked again later.
@@ -115,7 +115,10 @@ impl TransparencyService {
             .set(f64::from(u8::from(conflict.is_some())));
         let every_s = every_s(witness);
         let checkpoint = self.witness_round.checkpoint(checkpoint, now, every_s);
-        if checkpoint.head.size <= covered || now < attempts.not_before() {
+        let age_s = last.map_or(0, |last| now - self.renewals.latest(last).stored_at);
+        let is_stale = checkpoint.head.size == covered && age_s >= RENEW_AFTER_S.max(every_s);
+        let is_due = checkpoint.head.size > covered || is_stale;
+        if !is_due || now < attempts.not_before() {
             return Ok(());
         }
         let outcome = self.cosign(witness, &checkpoint, covered).await?;
@@ -194,6 +197,7 @@ impl TransparencyService {
                         stored_at: self.kernel.now(),
                     };
                     self.kernel.ledger.cosignatures().keep(&record).await?;
+                    self.renewals.note(record);
                     tracing::info!(%size, witness = witness.name(), "checkpoint cosigned");
                     return Ok(Ok(()));
                 }
@@ -291,7 +295,7 @@ fn is_late(witness: &Witness, waiting_s: i64) -> bool {
 }
 
 /// A signed note with more signature lines.
-fn with_lines(note: &[u8], cosignatures: &[CosignatureRecord]) -> Vec<u8> {
+pub(super) fn with_lines(note: &[u8], cosignatures: &[CosignatureRecord]) -> Vec<u8> {
     let mut note = note.to_vec();
     // Whoever reads notes need not take more.
     for cosignature in cosignatures.iter().take(WITNESSES_MAX) {

@@ -31,10 +31,19 @@ pub(in crate::routes) fn routes() -> Router<AppState> {
         .route("/checkpoint", get(checkpoint))
         .route("/tile/entries/{*path}", get(entry_bundle))
         .route("/tile/{*path}", get(tile))
+        .route("/witnessed/checkpoint", get(witnessed_checkpoint))
+        .route("/witnessed/tile/entries/{*path}", get(entry_bundle))
+        .route("/witnessed/tile/{*path}", get(tile))
 }
 
 async fn checkpoint(State(app): App, _: ReadsLog) -> Response {
     note(app.service.checkpoint().await)
+}
+
+/// The same log under a second prefix, for clients that accept a checkpoint only with its quorum.
+async fn witnessed_checkpoint(State(app): App, _: ReadsLog) -> Result<Response, Problem> {
+    let missing = || Problem::not_found("no witness has cosigned a checkpoint; use /checkpoint");
+    Ok(note(app.service.witnessed_checkpoint().await?.ok_or_else(missing)?))
 }
 
 /// A checkpoint, which more witnesses may sign.
