@@ -64,6 +64,21 @@ async fn registration_answers_with_a_receipt_and_a_place() {
 }
 
 #[tokio::test]
+async fn a_statement_may_come_under_its_registered_media_type() {
+    let server = Server::start().await;
+    let member = server.contractor().await;
+    for path in ["/entries", "/api/v1/statements"] {
+        let statement = server.draft(&member).signed(&member).encode();
+        for (media_type, status) in
+            [("application/scitt-receipt+cose", 415), ("application/scitt-statement+cose", 201)]
+        {
+            let call = server.post(path).header("content-type", media_type);
+            call.body(statement.clone()).send().await.status(status);
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_receipt_counts_under_the_size_that_was_signed_and_no_other() {
     let server = Server::start().await;
     let member = server.contractor().await;

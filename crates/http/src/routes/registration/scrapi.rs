@@ -18,6 +18,8 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use crate::{App, AppState, open::ReadsLog};
 
 pub(in crate::routes) const COSE: &str = "application/cose";
+/// The media type that RFC 9943 registers for the same bytes.
+pub(super) const SCITT_STATEMENT: &str = "application/scitt-statement+cose";
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
@@ -31,7 +33,7 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 ///
 /// Put the payload in the unprotected header under `attestry-payload`, or stage it first. The
 /// response is the receipt. Registration is idempotent: sending the same statement again returns a
-/// receipt again.
+/// receipt again. The content type may also be `application/scitt-statement+cose`.
 #[utoipa::path(
     post, path = "/entries", operation_id = "register_signed_statement", tag = "SCRAPI",
     request_body(content = Vec<u8>, content_type = "application/cose"),
@@ -46,7 +48,8 @@ async fn register(
     headers: HeaderMap,
     body: Bytes,
 ) -> Result<Response, ConciseProblem> {
-    require_content_type(&headers, COSE)?;
+    require_content_type(&headers, SCITT_STATEMENT)
+        .or_else(|_| require_content_type(&headers, COSE))?;
     let logged = app.service.register(&body).await?;
     let location = format!("{}/entries/{}", app.base_url, logged.index);
     let location = HeaderValue::from_str(&location).unwrap_or(HeaderValue::from_static("/entries"));

@@ -16,7 +16,7 @@ use futures_util::{StreamExt as _, stream};
 use serde::de::DeserializeOwned;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use super::scrapi::COSE;
+use super::scrapi::{COSE, SCITT_STATEMENT};
 use crate::{App, AppState};
 
 /// Most statements in one request.
@@ -33,9 +33,9 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 
 /// Register statements, each authenticated by its own signature.
 ///
-/// `application/cose`: one statement; the response gives its position. `application/cose-seq`: a
-/// sequence of up to 256 statements (RFC 8742); the response has one result for each, in order. A
-/// rejected statement does not affect the others.
+/// `application/cose` or `application/scitt-statement+cose`: one statement; the response gives its
+/// position. `application/cose-seq`: a sequence of up to 256 statements (RFC 8742); the response has
+/// one result for each, in order. A rejected statement does not affect the others.
 #[utoipa::path(
     post, path = "/api/v1/statements", operation_id = "register_statements", tag = "Statements",
     request_body(content = Vec<u8>, content_type = "application/cose"),
@@ -53,7 +53,7 @@ async fn register(State(app): App, headers: HeaderMap, body: Bytes) -> Result<Re
     let content_type =
         headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     match content_type.split(';').next().unwrap_or_default().trim() {
-        COSE => {
+        COSE | SCITT_STATEMENT => {
             let logged = app.service.register(&body).await?;
             Ok((StatusCode::CREATED, Json(Registered::new(&logged))).into_response())
         }
