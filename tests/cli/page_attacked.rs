@@ -19,6 +19,7 @@ use attestry_proof::{
         proof_file::LogProof,
     },
 };
+use base64::{Engine as _, engine::general_purpose::STANDARD};
 use ed25519_dalek::{Signer as _, SigningKey, pkcs8::DecodePrivateKey as _};
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -325,7 +326,12 @@ fn witnesses_must_have_seen_what_the_trust_file_demands() {
     let trust = scene.at("trust.policy");
     let log = fs::read_to_string(&trust).unwrap();
     let log = log.lines().next().unwrap();
-    let policy = format!("{log}\nwitness one {vkey}\ngroup some any one\nquorum some\n");
+    // A witness with an ML-DSA-44 key never counts, and is no obstacle.
+    let ml_dsa = [vec![0x06], vec![7; 1312]].concat();
+    let id = Hash::of_parts(&[b"q.example\n", &ml_dsa]).to_string();
+    let silent = format!("witness two q.example+{}+{}", &id[..8], STANDARD.encode(&ml_dsa));
+    let policy =
+        format!("{log}\nwitness one {vkey}\n{silent}\ngroup some any one two\nquorum some\n");
     fs::write(&trust, policy).unwrap();
     let mut page = Page::open();
     page.trust(&trust);

@@ -7,6 +7,9 @@ const POLICY_MAX = 256 * 1024;
 const POLICY_ITEMS_MAX = 256;
 const LOG_KEY = 0x01;
 const WITNESS_KEY = 0x04;
+// Witnesses may have such a key; their cosignatures are not verified, and never count.
+const ML_DSA_KEY = 0x06;
+const ML_DSA_KEY_BYTES = 1312;
 
 function isKeyName(name) {
   return name !== "" && !/[\s+\u0000-\u001f]/u.test(name);
@@ -19,8 +22,9 @@ async function parseVkey(text, what) {
   const isForm = isKeyName(name) && /^[0-9a-f]{8}$/.test(id ?? "") && bytes !== null && bytes.length > 0;
   require(isForm, `${what} is not of the form name+id+key`);
   const kind = bytes[0];
-  require(kind === LOG_KEY || kind === WITNESS_KEY, `${what} has an unsupported type`);
-  const key = await keyOf(bytes.slice(1), what);
+  const isMlDsa = kind === ML_DSA_KEY && bytes.length === 1 + ML_DSA_KEY_BYTES;
+  require(kind === LOG_KEY || kind === WITNESS_KEY || isMlDsa, `${what} has an unsupported type`);
+  const key = isMlDsa ? { point: bytes.slice(1) } : await keyOf(bytes.slice(1), what);
   const digest = await sha256(utf8(`${name}\n`), bytes);
   require(hex(digest.subarray(0, 4)) === id, `${what} has an ID that does not match its name and key`);
   return { text, name, id, kind, key };
@@ -100,7 +104,8 @@ class PolicyReader {
 
   async vkey(word, kind, at) {
     const vkey = await parseVkey(word, `${at}: the key`);
-    require(vkey.kind === kind, `${at}: the key has the wrong type`);
+    const fits = vkey.kind === kind || (kind === WITNESS_KEY && vkey.kind === ML_DSA_KEY);
+    require(fits, `${at}: the key has the wrong type`);
     const id = `${kind} ${hex(vkey.key.point)}`;
     require(!this.keys.has(id), `${at}: an earlier line has the same key`);
     this.keys.add(id);
@@ -116,7 +121,7 @@ class PolicyReader {
     const vkey = await this.vkey(word, WITNESS_KEY, at);
     const witness = { name, vkey };
     this.define(name, { witness }, at);
-    this.policy.witnesses.push(witness);
+    if (vkey.kind === WITNESS_KEY) this.policy.witnesses.push(witness);
   }
 
   group([name, threshold, ...listed], at) {
@@ -160,7 +165,10 @@ async function parsePolicy(text) {
     if (words.length === 0 || words[0].startsWith("#")) continue;
     await reader.line(words, `trust file, line ${number + 1}`);
   }
-  require(reader.policy.quorum !== undefined, "the trust file does not define a quorum");
+  const { quorum, witnesses } = reader.policy;
+  require(quorum !== undefined, "the trust file does not define a quorum");
+  const canBeMet = quorum === null || isSatisfied(quorum, new Set(witnesses));
+  require(canBeMet, "the quorum needs a witness with an ML-DSA-44 key, which cannot be verified; ask it for an Ed25519 key");
   return reader.policy;
 }
 

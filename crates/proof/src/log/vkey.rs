@@ -6,6 +6,11 @@ use crate::hash::Hash;
 use crate::key::{PublicKey, PublicKeyError};
 use crate::log::text::{from_base64, to_base64};
 
+/// The signature type of ML-DSA-44 cosignatures (C2SP tlog-cosignature), which are not verified here.
+pub(crate) const ML_DSA_44: u8 = 0x06;
+/// Bytes of such a public key.
+const ML_DSA_44_KEY_BYTES: usize = 1312;
+
 /// What signatures a key makes. Two of the assigned types; every other is refused when parsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum KeyKind {
@@ -48,7 +53,11 @@ impl fmt::Display for KeyId {
 /// `SHA-256(name ‖ 0x0A ‖ type ‖ public key)[:4]` (C2SP signed-note, tlog-cosignature).
 #[must_use]
 pub fn key_id(name: &str, kind: KeyKind, key: &PublicKey) -> KeyId {
-    let hash = Hash::of_parts(&[name.as_bytes(), b"\n", &[kind.byte()], key.as_bytes()]);
+    id_of(name, kind.byte(), key.as_bytes())
+}
+
+fn id_of(name: &str, kind: u8, key: &[u8]) -> KeyId {
+    let hash = Hash::of_parts(&[name.as_bytes(), b"\n", &[kind], key]);
     let [a, b, c, d, ..] = hash.0;
     KeyId(u32::from_be_bytes([a, b, c, d]))
 }
@@ -78,7 +87,7 @@ pub enum VerifierKeyError {
     #[error("the key is not standard base64")]
     Base64,
     /// The signature type is none that this crate verifies.
-    #[error("signature type {found:?} is not one that can be verified here (1 or 4)")]
+    #[error("{}", unknown_kind(*found))]
     UnknownKind {
         /// The type byte; `None` if even that is missing.
         found: Option<u8>,
@@ -94,6 +103,42 @@ pub enum VerifierKeyError {
         /// Key id computed.
         required: KeyId,
     },
+}
+
+fn unknown_kind(found: Option<u8>) -> String {
+    match found {
+        None => "the key is empty".to_owned(),
+        Some(ML_DSA_44) => {
+            "ML-DSA-44 signatures (type 0x06) cannot be verified, so no log or quorum \
+            can depend on this key; ask its operator for an Ed25519 key"
+                .to_owned()
+        }
+        Some(byte) => format!("signature type {byte:#04x} is not supported; use 0x01 or 0x04"),
+    }
+}
+
+/// The name, the key id, and the bytes of type and key.
+fn parts(text: &str) -> Result<(&str, KeyId, Vec<u8>), VerifierKeyError> {
+    let (name, rest) = text.split_once('+').ok_or(VerifierKeyError::Form)?;
+    let (id, key) = rest.split_once('+').ok_or(VerifierKeyError::Form)?;
+    let id = hex_id(id).ok_or(VerifierKeyError::Id)?;
+    Ok((name, id, from_base64(key).ok_or(VerifierKeyError::Base64)?))
+}
+
+/// The public key in an ML-DSA-44 verifier key; `None` for another type.
+pub(crate) fn ml_dsa_key(text: &str) -> Result<Option<Vec<u8>>, VerifierKeyError> {
+    let (name, found, bytes) = parts(text)?;
+    let [ML_DSA_44, key @ ..] = bytes.as_slice() else { return Ok(None) };
+    let required = id_of(name, ML_DSA_44, key);
+    if !is_key_name(name) {
+        Err(VerifierKeyError::Name)
+    } else if found != required {
+        Err(VerifierKeyError::IdMismatch { found, required })
+    } else if key.len() != ML_DSA_44_KEY_BYTES {
+        Err(VerifierKeyError::Form)
+    } else {
+        Ok(Some(key.to_vec()))
+    }
 }
 
 impl VerifierKey {
@@ -113,10 +158,7 @@ impl VerifierKey {
     /// # Errors
     /// See [`VerifierKeyError`].
     pub fn parse(text: &str) -> Result<Self, VerifierKeyError> {
-        let (name, rest) = text.split_once('+').ok_or(VerifierKeyError::Form)?;
-        let (id, key) = rest.split_once('+').ok_or(VerifierKeyError::Form)?;
-        let found = hex_id(id).ok_or(VerifierKeyError::Id)?;
-        let bytes = from_base64(key).ok_or(VerifierKeyError::Base64)?;
+        let (name, found, bytes) = parts(text)?;
         let unknown = VerifierKeyError::UnknownKind { found: bytes.first().copied() };
         let (byte, key) = bytes.split_first().ok_or(unknown)?;
         let kind = KeyKind::from_byte(*byte).ok_or(unknown)?;

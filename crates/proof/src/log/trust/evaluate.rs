@@ -123,7 +123,7 @@ impl TrustPolicy {
         }
     }
 
-    fn check_quorum(&self, timestamps: &[Option<u64>]) -> Result<QuorumMet, TrustError> {
+    pub(super) fn check_quorum(&self, timestamps: &[Option<u64>]) -> Result<QuorumMet, TrustError> {
         let Some(member) = self.quorum else {
             return Ok(QuorumMet::NotAsked);
         };
@@ -131,6 +131,7 @@ impl TrustPolicy {
         let mut groups: Vec<usize> = Vec::with_capacity(self.groups.len());
         let satisfied = |member: &Member, groups: &[usize]| match *member {
             Member::Witness(place) => timestamps[place].is_some(),
+            Member::Silent(_) => false,
             Member::Group(place) => groups[place] >= self.groups[place].threshold,
         };
         for group in &self.groups {
@@ -138,6 +139,7 @@ impl TrustPolicy {
         }
         let (found, required) = match member {
             Member::Witness(place) => (usize::from(timestamps[place].is_some()), 1),
+            Member::Silent(_) => (0, 1),
             Member::Group(place) => (groups[place], self.groups[place].threshold),
         };
         if found < required {
@@ -155,6 +157,8 @@ impl TrustPolicy {
             match member {
                 Member::Witness(place) if timestamps[place].is_some() => {}
                 Member::Witness(place) => missing.push(self.witnesses[place].name.clone()),
+                // Its cosignature would not help.
+                Member::Silent(_) => {}
                 Member::Group(place) => pending.extend(self.groups[place].members.iter().rev()),
             }
         }
@@ -228,6 +232,48 @@ mod tests {
 
     fn names(trusted: &TrustedCheckpoint) -> Vec<String> {
         trusted.cosigners().iter().map(|cosigner| cosigner.name.to_string()).collect()
+    }
+
+    #[test]
+    fn a_witness_with_an_ml_dsa_key_counts_as_silent() {
+        use crate::log::note::VerifierKeyError as E;
+        use crate::log::text::to_base64;
+        use crate::log::trust::{LineError, PolicyError};
+        let ml_dsa = |name: &str, key_bytes: usize| {
+            let bytes = [vec![0x06], vec![7; key_bytes]].concat();
+            let id = Hash::of_parts(&[name.as_bytes(), b"\n", &bytes]).to_string();
+            format!("{name}+{}+{}", &id[..8], to_base64(&bytes))
+        };
+        let parse = |key: &str, rest: &str| {
+            let (log, known) = (log_key(ORIGIN, 1), witness_key(11));
+            let text = format!("log {log}\nwitness Q {key} https://q\nwitness X {known}\n{rest}\n");
+            TrustPolicy::parse(text.as_bytes())
+        };
+        let (key, either) = (ml_dsa("q.example", 1312), "group g any Q X\nquorum g");
+        let policy = parse(&key, either).unwrap();
+        assert_eq!(TrustPolicy::parse(&policy.to_bytes()).as_ref(), Ok(&policy));
+        let judged = |lines: Vec<NoteSignature>| {
+            policy.evaluate(&Note::new(text(ORIGIN), lines).unwrap().to_bytes())
+        };
+        assert!(judged(vec![log_line(ORIGIN, ORIGIN, 1), cosign(11)]).unwrap().witnessed());
+        let missing = vec![PolicyName(b"X".to_vec())];
+        let unmet = TrustError::QuorumNotMet { found: 0, required: 1, missing };
+        assert_eq!(judged(vec![log_line(ORIGIN, ORIGIN, 1)]), Err(unmet));
+
+        let at = |line: usize, error: LineError| Err(PolicyError::Line { line, error });
+        for needed in ["quorum Q", "group g all Q X\nquorum g"] {
+            let refused = parse(&key, needed);
+            assert_eq!(refused, at(2, LineError::Key(E::UnknownKind { found: Some(6) })));
+            assert!(refused.unwrap_err().to_string().contains("ML-DSA-44"));
+        }
+        let twice = format!("witness R {}\n{either}", ml_dsa("r.example", 1312));
+        assert_eq!(parse(&key, &twice), at(4, LineError::DuplicateKey));
+        assert_eq!(parse(&ml_dsa("q.example", 1311), either), at(2, LineError::Key(E::Form)));
+        let renamed = parse(&format!("x{key}"), either);
+        assert!(matches!(
+            renamed,
+            Err(PolicyError::Line { line: 2, error: LineError::Key(E::IdMismatch { .. }) })
+        ));
     }
 
     #[test]

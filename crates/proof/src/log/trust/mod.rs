@@ -3,7 +3,8 @@
 //!
 //! A policy judges checkpoints, nothing else. Names of witnesses and groups are octets that mean
 //! something in the policy only. Logs sign with Ed25519 notes (type 0x01), witnesses with Ed25519
-//! cosignatures (type 0x04); other types are refused when the policy is read.
+//! cosignatures (type 0x04). A witness with an ML-DSA-44 key (type 0x06) counts as one that never
+//! cosigns, and a quorum that needs it is refused when the policy is read, as are all other types.
 
 mod error;
 mod evaluate;
@@ -97,10 +98,20 @@ impl Witness {
     }
 }
 
-/// What a group or the quorum refers to: a place in the list of witnesses or of groups.
+/// A witness whose cosignatures cannot be verified.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct SilentWitness {
+    name: PolicyName,
+    /// Its verifier key, as it was written.
+    key: Vec<u8>,
+    url: Option<Vec<u8>>,
+}
+
+/// What a group or the quorum refers to: a place in one of the policy's lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Member {
     Witness(usize),
+    Silent(usize),
     Group(usize),
 }
 
@@ -117,6 +128,7 @@ struct Group {
 pub struct TrustPolicy {
     logs: Vec<TrustedLog>,
     witnesses: Vec<Witness>,
+    silent: Vec<SilentWitness>,
     groups: Vec<Group>,
     quorum: Option<Member>,
 }
@@ -140,7 +152,7 @@ impl TrustPolicy {
         &self.logs
     }
 
-    /// The witnesses it knows, whether the quorum needs them or not.
+    /// The witnesses whose cosignatures it can verify, whether the quorum needs them or not.
     #[must_use]
     pub fn witnesses(&self) -> &[Witness] {
         &self.witnesses
@@ -171,6 +183,10 @@ impl TrustPolicy {
             let words = [b"witness", name, key.as_bytes()].into_iter();
             line(&words.chain(witness.url.as_deref()).collect::<Vec<_>>());
         }
+        for witness in &self.silent {
+            let words = [b"witness", witness.name.as_bytes(), witness.key.as_slice()].into_iter();
+            line(&words.chain(witness.url.as_deref()).collect::<Vec<_>>());
+        }
         for group in &self.groups {
             let threshold = group.threshold.to_string();
             let words = [b"group", group.name.as_bytes(), threshold.as_bytes()].into_iter();
@@ -184,6 +200,7 @@ impl TrustPolicy {
     fn name_of(&self, member: Member) -> &PolicyName {
         match member {
             Member::Witness(place) => &self.witnesses[place].name,
+            Member::Silent(place) => &self.silent[place].name,
             Member::Group(place) => &self.groups[place].name,
         }
     }

@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     Group, LineError, MAX_POLICY_BYTES, MAX_POLICY_ITEMS, Member, PolicyError, PolicyName,
-    TrustPolicy, TrustedLog, Witness,
+    SilentWitness, TrustPolicy, TrustedLog, Witness,
 };
-use crate::log::note::{KeyKind, VerifierKey};
+use crate::log::note::{KeyKind, VerifierKey, VerifierKeyError};
 use crate::log::text::decimal;
+use crate::log::vkey::{ML_DSA_44, ml_dsa_key};
 
 /// The predefined name: a quorum that asks for nobody.
 const NONE: &[u8] = b"none";
@@ -36,6 +37,9 @@ impl TrustPolicy {
             let words = line.split(|octet| matches!(octet, b' ' | b'\t'));
             let words: Vec<&[u8]> = words.filter(|word| !word.is_empty()).collect();
             reader.line(&words).map_err(|error| PolicyError::Line { line: place + 1, error })?;
+            if !reader.silent.is_empty() {
+                reader.first_silent_line.get_or_insert(place + 1);
+            }
         }
         reader.finish()
     }
@@ -45,6 +49,9 @@ impl TrustPolicy {
 struct Reader {
     logs: Vec<TrustedLog>,
     witnesses: Vec<Witness>,
+    silent: Vec<SilentWitness>,
+    silent_keys: BTreeSet<Vec<u8>>,
+    first_silent_line: Option<usize>,
     groups: Vec<Group>,
     names: BTreeMap<PolicyName, Member>,
     /// Whoever is a member of some group.
@@ -86,6 +93,15 @@ impl Reader {
             [name, key, url] => (name, key, Some(url.to_vec())),
             _ => return Err(LineError::Words { found: words.len(), min: 2, max: 3 }),
         };
+        if let Some(public) = ml_dsa_key(key_text(key)?).map_err(LineError::Key)? {
+            if !self.silent_keys.insert(public) {
+                return Err(LineError::DuplicateKey);
+            }
+            check_room(&self.silent)?;
+            let name = self.define(name, Member::Silent(self.silent.len()))?;
+            self.silent.push(SilentWitness { name, key: key.to_vec(), url });
+            return Ok(());
+        }
         let key = verifier_key(key, KeyKind::Cosignature)?;
         if self.witnesses.iter().any(|witness| witness.key.public_key() == key.public_key()) {
             return Err(LineError::DuplicateKey);
@@ -157,14 +173,26 @@ impl Reader {
 
     fn finish(self) -> Result<TrustPolicy, PolicyError> {
         let quorum = self.quorum.ok_or(PolicyError::NoQuorum)?;
-        let Self { logs, witnesses, groups, .. } = self;
-        Ok(TrustPolicy { logs, witnesses, groups, quorum })
+        let Self { logs, witnesses, silent, groups, first_silent_line, .. } = self;
+        let all_cosign = vec![Some(0); witnesses.len()];
+        let policy = TrustPolicy { logs, witnesses, silent, groups, quorum };
+        match first_silent_line {
+            // No checkpoint could ever meet the quorum.
+            Some(line) if policy.check_quorum(&all_cosign).is_err() => {
+                let error = VerifierKeyError::UnknownKind { found: Some(ML_DSA_44) };
+                Err(PolicyError::Line { line, error: LineError::Key(error) })
+            }
+            _ => Ok(policy),
+        }
     }
 }
 
+fn key_text(word: &[u8]) -> Result<&str, LineError> {
+    std::str::from_utf8(word).map_err(|_| LineError::KeyEncoding)
+}
+
 fn verifier_key(word: &[u8], required: KeyKind) -> Result<VerifierKey, LineError> {
-    let text = std::str::from_utf8(word).map_err(|_| LineError::KeyEncoding)?;
-    let key = VerifierKey::parse(text).map_err(LineError::Key)?;
+    let key = VerifierKey::parse(key_text(word)?).map_err(LineError::Key)?;
     let found = key.kind();
     if found == required { Ok(key) } else { Err(LineError::WrongKind { found, required }) }
 }
@@ -181,7 +209,6 @@ mod tests {
 
     use super::*;
     use crate::key::PublicKey;
-    use crate::log::note::VerifierKeyError;
 
     fn key(seed: u8, kind: KeyKind) -> VerifierKey {
         let public = SigningKey::from_bytes(&[seed; 32]).verifying_key();
