@@ -326,11 +326,11 @@ impl Client {
     /// The answer to a request, whatever its status.
     async fn exchange(&self, request: RequestBuilder) -> Result<Response, Failure> {
         let response = transfer::exchange(request, SILENCE_MAX).await.map_err(|error| {
-            Failure::service(format!(
-                "{} cannot be reached: {}; is the service running there?",
-                self.base,
-                root_cause(&*error)
-            ))
+            let cause = root_cause(&*error);
+            let advice = attestry_platform::outbound::certificate_advice(&cause).unwrap_or(
+                "is the service running there? If you use a proxy, check HTTPS_PROXY and NO_PROXY",
+            );
+            Failure::service(format!("{} cannot be reached: {cause}; {advice}", self.base))
         })?;
         let date = response.headers().get(DATE).and_then(|date| date.to_str().ok());
         if let Some(date) = date.and_then(|date| chrono::DateTime::parse_from_rfc2822(date).ok()) {

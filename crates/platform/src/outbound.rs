@@ -34,10 +34,24 @@ pub async fn body(mut answer: Response, limit: usize) -> Result<Option<Vec<u8>>,
     Ok(Some(body))
 }
 
-/// What went wrong, and why, and why that.
+/// What to do about a failure with this text, if it is about the server's certificate.
+#[must_use]
+pub fn certificate_advice(reason: &str) -> Option<&'static str> {
+    // I/O errors hide the rustls error inside them from `source`, so only its text is left.
+    reason.contains("invalid peer certificate").then_some(
+        "check the server's certificate; to trust a private certificate authority, add it to the \
+         system's store or, on Linux, set SSL_CERT_FILE",
+    )
+}
+
+/// What went wrong, and why, and why that; then what to do, if that is known.
 pub fn reasons(error: &(dyn std::error::Error + 'static)) -> String {
     let causes = std::iter::successors(Some(error), |error| error.source());
-    causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
+    let reasons = causes.map(ToString::to_string).collect::<Vec<_>>().join(": ");
+    match certificate_advice(&reasons) {
+        Some(advice) => format!("{reasons}; {advice}"),
+        None => reasons,
+    }
 }
 
 /// Seconds that a response asks to wait (`Retry-After`, RFC 9110 §10.2.3); `now` is in Unix seconds.
@@ -53,6 +67,15 @@ pub fn retry_after_s(headers: &HeaderMap, now: i64) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_untrusted_certificate_comes_with_advice() {
+        use std::io;
+        let untrusted = rustls::Error::InvalidCertificate(rustls::CertificateError::UnknownIssuer);
+        let said = reasons(&io::Error::other(untrusted));
+        assert!(said.contains("UnknownIssuer") && said.ends_with("SSL_CERT_FILE"), "{said}");
+        assert_eq!(reasons(&io::Error::other("connection refused")), "connection refused");
+    }
 
     #[test]
     fn retry_after_is_seconds_or_a_date() {
