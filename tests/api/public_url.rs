@@ -76,3 +76,29 @@ async fn a_browser_that_drops_secure_cookies_signs_in_on_plain_loopback_only() {
     let ended = sign_out().header("x-csrf-token", &browser.csrf).send().await.status(204);
     assert_eq!(plain_cookies(&ended), [format!("attestry-loopback-attestry=; {attributes}=0")]);
 }
+
+#[tokio::test]
+async fn under_a_path_the_api_works_and_pages_say_why_they_are_off() {
+    let mut server = Server::start().await;
+    let member = server.contractor().await;
+    let html = "text/html,application/xhtml+xml";
+    server.get("/sign-in").header("accept", html).send().await.status(200);
+    // Nesting strips the path, as a proxy does.
+    let proxy =
+        |url: &str| Router::new().nest_service("/work", router(&server, &format!("{url}/work")));
+    let url = serve(proxy).await;
+    server.url = format!("{url}/work");
+
+    server.submission(&member).await;
+    server.get("/api/v1/submissions").by(&member).send().await.status(200);
+    for path in ["/checkpoint", "/verify.html"] {
+        server.get(path).header("accept", html).send().await.status(200);
+    }
+    for path in ["/", "/sign-in", "/enroll", "/notices/new"] {
+        let page = server.get(path).header("accept", html).send().await.status(404);
+        let page = String::from_utf8(page.body).unwrap();
+        assert!(page.contains("--public-url") && !page.contains("href"), "{page}");
+        let problem = server.get(path).send().await.refused((404, "not-found", "Not found"));
+        assert!(problem["detail"].as_str().unwrap().contains("--public-url"), "{problem}");
+    }
+}

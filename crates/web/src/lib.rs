@@ -18,6 +18,7 @@ mod layout;
 mod legal;
 mod loopback;
 mod packed;
+mod prefix;
 mod registration;
 mod releases;
 mod start;
@@ -42,9 +43,13 @@ const FORM_BYTES_MAX: usize = 4 * NOTICE_BYTES_MAX;
 
 /// The pages and every route of the API, with these limits.
 pub fn router(app: AppState, limits: Limits) -> Router {
+    let pages = [pages(), intake::submit::patient().merge(legal::notice::attach::patient())];
+    if prefix::has_path(&app.base_url) {
+        let refused = pages.map(|it| it.route_layer(middleware::from_fn(prefix::refuse_page)));
+        return http::router_beside(app, limits, refused);
+    }
     let faults = middleware::from_fn_with_state(app.clone(), fault::for_people);
     let is_plain_loopback = loopback::is_plain(&app.base_url);
-    let pages = [pages(), intake::submit::patient().merge(legal::notice::attach::patient())];
     let router = http::router_beside(app, limits, pages).layer(faults);
     match is_plain_loopback {
         true => router.layer(middleware::from_fn(loopback::cookies)),
