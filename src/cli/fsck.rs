@@ -2,7 +2,7 @@
 //!
 //! Exit codes: 0 clean, 1 something is wrong, 2 there is nothing to check or it is in use.
 
-use std::{io::IsTerminal as _, path::PathBuf, process::ExitCode};
+use std::{io::IsTerminal as _, process::ExitCode};
 
 use attestry_log::fsck::Finding;
 use attestry_platform::{
@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 use super::{
     block_on,
     output::{Failure, Output, REFUSED},
+    storage::StorageArguments,
 };
 use crate::{
     app::fsck::{Report, fsck},
@@ -25,19 +26,15 @@ use crate::{
 /// What to check.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Data directory of the service.
-    #[arg(long, value_name = "DIR", default_value = "attestry-data")]
-    data: PathBuf,
-    /// Directory that records the latest log head. Default: DATA.guard.
-    #[arg(long, value_name = "DIR")]
-    guard: Option<PathBuf>,
+    #[command(flatten)]
+    storage: StorageArguments,
     /// Also decrypt and hash every stored file.
     #[arg(long)]
     files: bool,
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let storage = Storage::new(arguments.data, arguments.guard);
+    let storage = arguments.storage.into_storage();
     let bar = progress_bar(output);
     let report = block_on(async {
         fsck(&storage, arguments.files, &|progress| show(&bar, progress))

@@ -7,6 +7,7 @@ mod agreement;
 pub mod answers;
 mod ban;
 mod bench;
+mod configuration;
 mod custody;
 mod demo;
 mod draw;
@@ -33,6 +34,7 @@ mod review;
 mod scrub;
 mod selection;
 mod serve;
+mod storage;
 pub mod submit;
 mod sync;
 mod takedown;
@@ -69,7 +71,7 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     /// Run the service.
-    Serve(serve::Arguments),
+    Serve(Box<serve::Arguments>),
     /// Create, inspect, rotate and revoke keys.
     #[command(subcommand)]
     Key(key::Command),
@@ -149,13 +151,13 @@ enum Command {
 
 /// Runs the command of this process's arguments.
 pub fn run() -> ExitCode {
-    let Arguments { json, command } = match Arguments::try_parse() {
+    let Arguments { json, command } = match configuration::parse::<Arguments>() {
         Ok(arguments) => arguments,
         Err(error) => return unusable(&error),
     };
     let output = Output::new(json);
     let result = match command {
-        Command::Serve(arguments) => serve::run(arguments, &output),
+        Command::Serve(arguments) => serve::run(*arguments, &output),
         Command::Key(command) => key::run(command, &output),
         Command::Trust(arguments) => trust::run(arguments, &output),
         Command::Enroll(arguments) => enroll::run(arguments, &output),

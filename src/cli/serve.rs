@@ -17,30 +17,27 @@ use attestry_service::{ServiceError, jobs::Tick};
 use super::{
     block_on,
     output::{Failure, Output},
+    storage::StorageArguments,
 };
 use crate::{
     app::{
         self, Listening, StartError,
         reload::{Reloaded, Reloader},
     },
-    config::{Identity, Listen, Storage},
+    config::{Identity, Listen},
 };
 
 /// Settings of the service.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Directory for the ledger, keyring, keys and files.
-    #[arg(long, value_name = "DIR", default_value = "attestry-data")]
-    data: PathBuf,
+    #[command(flatten)]
+    storage: StorageArguments,
     /// Address to listen on. Port 0 picks a free port.
     #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:8080")]
     listen: SocketAddr,
     /// Name of a new log, such as log.example.com/attestry.
     #[arg(long, value_name = "NAME")]
     origin: Option<String>,
-    /// Directory that records the latest log head; put it on a separate disk. Default: DATA.guard.
-    #[arg(long, value_name = "DIR")]
-    guard: Option<PathBuf>,
     /// Who may read entry bundles.
     #[arg(long, value_enum, default_value = "members")]
     entries: EntriesAccess,
@@ -120,7 +117,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 async fn open(arguments: Arguments) -> Result<Listening, StartError> {
-    let storage = Storage::new(arguments.data, arguments.guard);
+    let storage = arguments.storage.into_storage();
     let identity = Identity {
         origin: arguments.origin,
         entries: arguments.entries,

@@ -23,6 +23,7 @@ mod time_server;
 mod witness;
 
 mod agreements;
+mod configuration;
 mod demo;
 mod docs;
 mod export;

@@ -10,7 +10,7 @@ use std::{
 
 use serde::Deserialize;
 
-use crate::cli::output::Failure;
+use crate::cli::{configuration, output::Failure};
 
 /// How long the service may take to stop once it was told to.
 const STOP_WITHIN: Duration = Duration::from_secs(60);
@@ -40,6 +40,10 @@ impl ServiceProcess {
         let program = std::env::current_exe().map_err(Failure::service)?;
         let mut command = Command::new(program);
         command.args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"]).arg(data);
+        // The operator's variables would point it at the real service's guard and mail server.
+        for variable in configuration::variables() {
+            command.env_remove(variable);
+        }
         if std::env::var_os("RUST_LOG").is_none() {
             command.env("RUST_LOG", "warn");
         }
