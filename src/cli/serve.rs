@@ -1,6 +1,13 @@
 //! `attestry serve`: the service, until it is told to stop.
 
-use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf, process::ExitCode, time::Duration};
+use std::{
+    net::SocketAddr,
+    num::NonZeroU32,
+    path::PathBuf,
+    process::ExitCode,
+    sync::{Arc, Weak},
+    time::Duration,
+};
 
 use attestry_connectors::{
     mail::settings::MailSettings, timestamp::settings::TimestampSettings, webhook::Reach,
@@ -12,7 +19,7 @@ use attestry_http::{
     server::{ListenError, TlsFiles},
 };
 use attestry_log::OpenError;
-use attestry_service::{ServiceError, jobs::Tick};
+use attestry_service::{Service, ServiceError, jobs::Tick};
 
 use super::{
     block_on,
@@ -76,6 +83,10 @@ pub struct Arguments {
     /// Milliseconds between runs of the background jobs (scans, clearance decisions, e-mail, erasure).
     #[arg(long, value_name = "MS", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(10..=60_000))]
     job_interval: u64,
+    /// Seconds to keep serving after SIGTERM or SIGINT while /health/ready fails, so that a load
+    /// balancer can stop sending requests. A second signal ends the delay.
+    #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=300))]
+    shutdown_delay: u64,
     /// Allow webhooks on this machine, including plain http. For testing and development only.
     #[arg(long)]
     webhooks_to_loopback: bool,
@@ -100,13 +111,15 @@ pub struct Arguments {
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     trace();
     allow_more_files();
+    let delay = Duration::from_secs(arguments.shutdown_delay);
     block_on(async {
         let listening = open(arguments).await.map_err(start_failure)?;
         let (stop, reloads) = (stop_signal()?, reloads(listening.reloader())?);
         announce(&listening, output).await?;
-        let stop = async {
+        let service = Arc::downgrade(listening.service());
+        let stop = async move {
             tokio::select! {
-                () = stop => {}
+                () = stop => drain(service, delay).await,
                 () = reloads => {}
             }
         };
@@ -114,6 +127,16 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         output.line("stopped; everything acknowledged is on disk");
         Ok(ExitCode::SUCCESS)
     })
+}
+
+/// Fails readiness checks, then waits for `delay` or a second signal.
+async fn drain(service: Weak<Service>, delay: Duration) {
+    // First, so that no signal is missed once readiness fails.
+    let Ok(again) = stop_signal() else { return };
+    if let Some(service) = service.upgrade() {
+        service.announce_shutdown();
+    }
+    let _elapsed = tokio::time::timeout(delay, again).await;
 }
 
 async fn open(arguments: Arguments) -> Result<Listening, StartError> {

@@ -87,6 +87,22 @@ async fn health_says_in_fixed_words_what_is_wrong() {
 }
 
 #[tokio::test]
+async fn a_failing_database_ends_readiness_until_it_is_back_but_not_liveness() {
+    let server = Server::start().await;
+    let ok = json!({ "status": "ok" });
+    assert_eq!(server.get("/health/ready").send().await.status(200).json(), ok);
+    server.change("ALTER TABLE head RENAME TO elsewhere").await;
+    let answer = server.get("/health/ready").send().await.status(503).json();
+    assert_eq!(
+        answer,
+        json!({ "status": "unavailable", "reason": "the database does not answer" })
+    );
+    assert_eq!(server.get("/health/live").send().await.status(200).json(), ok);
+    server.change("ALTER TABLE elsewhere RENAME TO head").await;
+    server.get("/health/ready").send().await.status(200);
+}
+
+#[tokio::test]
 async fn metrics_count_by_route_and_name_nobody() {
     let server = Server::start().await;
     let member = server.contractor().await;

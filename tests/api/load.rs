@@ -123,6 +123,7 @@ async fn readers_without_room_are_told_soon() {
     let limits = Limits { without_body_max: 0, wait_max: WAIT, ..Limits::default() };
     let scene = Scene::new(limits).await;
     scene.get("/health").await.refused(BUSY);
+    scene.get("/health/live").await.status(200);
     scene.post(vec![b'x'; 10]).await.status(400);
 }
 

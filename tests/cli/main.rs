@@ -25,6 +25,7 @@ mod witness;
 mod agreements;
 mod configuration;
 mod demo;
+mod deploy;
 mod docs;
 mod export;
 mod help;

@@ -12,6 +12,7 @@ pub mod notice_rate;
 pub mod oidc;
 pub mod open;
 mod openapi;
+mod probes;
 mod problem;
 pub mod purpose;
 pub mod routes;

@@ -116,6 +116,9 @@ pub(super) async fn admit(
     next: Next,
 ) -> Response {
     if request.body().is_end_stream() {
+        if request.uri().path() == crate::probes::LIVE {
+            return next.run(request).await;
+        }
         let Some(_room) = admission.room(&admission.without_body, 1).await else {
             return busy().into_response();
         };

@@ -38,7 +38,10 @@ pub mod registration;
 pub mod releases;
 pub mod transparency;
 
-use std::sync::Arc;
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering},
+};
 
 use attestry_connectors::raster::{OfficeProgram, PageDrawer};
 use attestry_log::Log;
@@ -78,6 +81,7 @@ pub struct Service {
     registration: Arc<RegistrationService>,
     /// Runs the one job that every service has: deleting abandoned drafts.
     sweeper: Runner,
+    is_shutting_down: AtomicBool,
 }
 
 impl Service {
@@ -125,6 +129,7 @@ impl Service {
             audit,
             registration,
             sweeper,
+            is_shutting_down: AtomicBool::new(false),
         }
     }
 
@@ -185,6 +190,19 @@ impl Service {
     #[must_use]
     pub fn random<const N: usize>(&self) -> [u8; N] {
         self.kernel.random()
+    }
+
+    /// Makes readiness checks fail from now on. Requests and jobs continue.
+    #[doc(hidden)]
+    pub fn announce_shutdown(&self) {
+        self.is_shutting_down.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether a shutdown was announced or has begun.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_shutting_down(&self) -> bool {
+        self.is_shutting_down.load(Ordering::Relaxed) || self.kernel.is_closing()
     }
 
     /// Lets no further job run begin. Runs under way finish by themselves, with nothing half done.

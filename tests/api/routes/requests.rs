@@ -27,6 +27,8 @@ const SESSIONS: &[&str] = &["by token", "by session"];
 /// Every route, with what it can be about. Those above the line of dots are in the description.
 pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /health", LOG),
+    ("GET /health/live", LOG),
+    ("GET /health/ready", LOG),
     ("GET /metrics", LOG),
     ("GET /api/v1/log", LOG),
     ("GET /api/v1/consistency", LOG),

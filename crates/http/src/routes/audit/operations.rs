@@ -15,16 +15,17 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use crate::{
     App, AppState,
     open::{Probes, ReadsLog},
+    probes::{self, DATABASE_SILENT, LOG_STOPPED},
 };
 
-const LOG_STOPPED: &str = "the log has stopped";
 const CONTRADICTED: &str = "a witness saw something that is not in this log";
 const DISK_FULL: &str = "the disk is full";
-const DATABASE_SILENT: &str = "the database does not answer";
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(health))
+        .routes(routes!(live))
+        .routes(routes!(ready))
         .routes(routes!(metrics))
         .route("/verify.html", routing::get(verifier_page))
 }
@@ -96,6 +97,48 @@ async fn is_contradicted(app: &AppState) -> bool {
         tracing::warn!(%error, "could not check whether a witness contradicts the log");
         false
     })
+}
+
+/// The result of a liveness or readiness check.
+#[derive(Serialize, ToSchema)]
+struct ProbeResult {
+    /// `ok` or `unavailable`.
+    status: &'static str,
+    /// What is wrong. The service log has the details.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<&'static str>,
+}
+
+fn probed(reason: Option<&'static str>) -> Response {
+    let (code, status) = match reason {
+        None => (StatusCode::OK, "ok"),
+        Some(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
+    };
+    (code, Json(ProbeResult { status, reason })).into_response()
+}
+
+/// Check whether the process needs a restart. Does not query the database.
+#[utoipa::path(
+    get, path = "/health/live", tag = "Operations",
+    responses(
+        (status = 200, body = ProbeResult, description = "Live"),
+        (status = 503, body = ProbeResult, description = "The log has stopped; restart the service"),
+    )
+)]
+async fn live(State(app): App, _: Probes) -> Response {
+    probed(probes::not_live(&app))
+}
+
+/// Check whether the service should receive requests.
+#[utoipa::path(
+    get, path = "/health/ready", tag = "Operations",
+    responses(
+        (status = 200, body = ProbeResult, description = "Ready"),
+        (status = 503, body = ProbeResult, description = "Not ready, with the reason"),
+    )
+)]
+async fn ready(State(app): App, _: Probes) -> Response {
+    probed(probes::not_ready(&app).await)
 }
 
 /// Get metrics in the Prometheus text format.
