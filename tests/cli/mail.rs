@@ -64,7 +64,7 @@ impl Drop for MailServer {
     }
 }
 
-fn notice(url: &str, address: &str) {
+pub fn notice(url: &str, address: &str) {
     let field = |name: &str, value: &str| format!("{name}={value}");
     let fields = [
         field("claimant", "Zephyrine Q."),

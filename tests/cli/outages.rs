@@ -36,6 +36,8 @@ fn work_goes_on_once_a_full_disk_has_room_again() {
         (&health["status"], &health["reason"]),
         (&"stopped".into(), &"the disk is full".into())
     );
+    assert_eq!(scene.metric("attestry_disk_full"), Some(1));
+    assert_eq!(scene.get_json("/health/ready")["status"], "ok", "reads still work");
     fs::remove_file(scene.path("full")).unwrap();
     assert_eq!(scene.get_json("/health")["status"], "ok");
     submit("during").exits(DONE);
@@ -63,8 +65,11 @@ fn a_guard_without_room_is_waited_for() {
             assert!(!enrolling.is_finished(), "acknowledged without the guard");
             std::thread::sleep(std::time::Duration::from_millis(20));
         }
+        let pending = scene.metric("attestry_batch_pending_entries");
         fs::remove_file(scene.path("full")).unwrap();
+        assert!(pending > Some(0), "{pending:?}");
     });
+    assert!(scene.metric("attestry_batches_total{outcome=\"committed\"}") > Some(0));
     assert_eq!(scene.get_json("/health")["status"], "ok");
 }
 

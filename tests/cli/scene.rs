@@ -243,6 +243,12 @@ impl Scene {
         serde_json::from_str(&self.get(path)).unwrap()
     }
 
+    /// The value of one series in `/metrics`, named with its labels.
+    pub fn metric(&self, series: &str) -> Option<u64> {
+        let metrics = self.get("/metrics");
+        metrics.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok())
+    }
+
     /// Entries in the log.
     pub fn entries(&self) -> u64 {
         self.get_json("/health")["entries"].as_u64().unwrap()

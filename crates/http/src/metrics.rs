@@ -13,7 +13,7 @@ use axum::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
-use super::{AppState, route_of};
+use super::{AppState, probes, route_of};
 
 /// Upper bounds of the buckets for durations, in seconds.
 const SECONDS: [f64; 12] =
@@ -39,12 +39,31 @@ pub fn install() -> Result<PrometheusHandle, BuildError> {
         .set_buckets_for_metric(Matcher::Suffix("_seconds".into()), &SECONDS)?
         .set_buckets_for_metric(Matcher::Suffix("_entries".into()), &ENTRIES)?
         .install_recorder()?;
+    register_zeros();
     Ok(recorder.insert(handle).clone())
+}
+
+/// Exports the series that alerts watch from the start: Prometheus sees no increase in a counter that first appears at 1.
+fn register_zeros() {
+    metrics::gauge!("attestry_batch_pending_entries").increment(0.0);
+    for outcome in ["committed", "failed"] {
+        metrics::counter!("attestry_batches_total", "outcome" => outcome).increment(0);
+    }
 }
 
 /// All metrics as text. How it is with checkpoints is looked up now: where none is signed any more, nothing happens
 /// that would be counted.
-pub(super) fn render(app: &AppState) -> String {
+pub(super) async fn render(app: &AppState) -> String {
+    let is_ready = probes::not_ready(app).await.is_none();
+    let is_disk_full = app.service.is_disk_full(0).await;
+    // Without the database, the last count stays.
+    match tokio::time::timeout(probes::DATABASE_WAIT_MAX, app.service.overdue_cases()).await {
+        Ok(Ok(overdue)) => metrics::gauge!("attestry_cases_overdue").set(overdue as f64),
+        Ok(Err(error)) => tracing::warn!(%error, "overdue cases could not be counted"),
+        Err(_) => tracing::warn!("overdue cases could not be counted in time"),
+    }
+    metrics::gauge!("attestry_ready").set(f64::from(u8::from(is_ready)));
+    metrics::gauge!("attestry_disk_full").set(f64::from(u8::from(is_disk_full)));
     let log = app.service.log();
     // The checkpoint first, for the log only grows.
     let checkpoint = log.checkpoint();

@@ -38,7 +38,11 @@ pub(super) async fn run(shared: Arc<Shared>, mut queue: mpsc::Receiver<Waiting>)
     while queue.recv_many(&mut waiting, BATCH_ENTRIES_MAX).await > 0 {
         let (candidates, answers): (Vec<_>, Vec<_>) =
             waiting.drain(..).map(|one| (one.candidate, one.answer)).unzip();
+        metrics::gauge!("attestry_batch_pending_entries").set(candidates.len() as f64);
         let results = commit(&shared, &candidates).await;
+        metrics::gauge!("attestry_batch_pending_entries").set(0.0);
+        let outcome = if results.is_ok() { "committed" } else { "failed" };
+        metrics::counter!("attestry_batches_total", "outcome" => outcome).increment(1);
         let stopped = matches!(&results, Err(LogError::Stopped(_)));
         deliver(results, answers);
         if stopped {

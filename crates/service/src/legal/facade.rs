@@ -44,6 +44,8 @@ delegate! {
     async fn unhandled_notices(&'a self, caller: &'a KeyRecord) -> Result<u32, ServiceError>;
     #[doc(hidden)]
     async fn lacks_notice_officer(&'a self) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
+    async fn overdue_cases(&'a self) -> Result<usize, ServiceError>;
     async fn attach_by_link(
         &'a self,
         secret: &'a str,

@@ -260,18 +260,27 @@ impl LegalService {
             let notices = self.kernel.ledger.legal().open_cases(Some(OPERATIONS)).await?;
             open.extend(notices.into_iter().filter(|it| referred.contains(&it.record.id)));
         }
-        let mut board = Vec::new();
-        for OpenCase { record, history, countered, extensions } in open {
-            let clocks = times_of(history.clone(), countered)
-                .and_then(|times| self.clocks(&record, &times, &extensions));
-            board.push(CaseOnBoard { record, history, clocks: running(clocks)? });
-        }
+        let mut board = self.with_deadlines(open)?;
         board.sort_unstable_by_key(|case| {
             let due = case.clocks.iter().map(|clock| clock.due).min();
             (due.is_none(), due, case.record.opened, case.record.id)
         });
         let has_more = board.len() > from.saturating_add(OPEN_MAX);
         Ok((board.into_iter().skip(from).take(OPEN_MAX).collect(), has_more))
+    }
+
+    /// Open cases, each with its running deadlines.
+    pub(super) fn with_deadlines(
+        &self,
+        open: Vec<OpenCase>,
+    ) -> Result<Vec<CaseOnBoard>, ServiceError> {
+        let mut board = Vec::with_capacity(open.len());
+        for OpenCase { record, history, countered, extensions } in open {
+            let clocks = times_of(history.clone(), countered)
+                .and_then(|times| self.clocks(&record, &times, &extensions));
+            board.push(CaseOnBoard { record, history, clocks: running(clocks)? });
+        }
+        Ok(board)
     }
 
     async fn on_board(&self, records: Vec<CaseRecord>) -> Result<Vec<CaseOnBoard>, ServiceError> {

@@ -41,8 +41,16 @@ pub struct YearOfCases {
     pub decided_after_s_median: Option<i64>,
 }
 
+/// Seconds for which the number of overdue cases is reused.
+const OVERDUE_COUNTED_EVERY_S: i64 = 15;
+
 /// Counts, and when they were made.
-pub(crate) type Counted = Option<(Instant, Arc<Vec<YearOfCases>>)>;
+#[derive(Default)]
+pub(crate) struct Counted {
+    years: Option<(Instant, Arc<Vec<YearOfCases>>)>,
+    /// By the service's clock, which decides what is overdue.
+    overdue: Option<(i64, usize)>,
+}
 
 impl LegalService {
     /// Counts of all cases, by year and class; at most a minute old.
@@ -53,14 +61,33 @@ impl LegalService {
         &self,
     ) -> Result<Arc<Vec<YearOfCases>>, ServiceError> {
         let mut counted = self.counted_cases.lock().await;
-        if let Some((at, years)) = &*counted
+        if let Some((at, years)) = &counted.years
             && at.elapsed() < COUNTED_EVERY
         {
             return Ok(Arc::clone(years));
         }
         let years = Arc::new(self.count_cases().await?);
-        *counted = Some((Instant::now(), Arc::clone(&years)));
+        counted.years = Some((Instant::now(), Arc::clone(&years)));
         Ok(years)
+    }
+
+    /// The number of open cases, in all programs, that have missed a deadline.
+    ///
+    /// # Errors
+    /// A failing store.
+    pub(in crate::legal) async fn overdue_cases(&self) -> Result<usize, ServiceError> {
+        let mut counted = self.counted_cases.lock().await;
+        let now = self.kernel.now();
+        if let Some((at, overdue)) = counted.overdue
+            && (0..OVERDUE_COUNTED_EVERY_S).contains(&(now - at))
+        {
+            return Ok(overdue);
+        }
+        let open = self.kernel.ledger.legal().open_cases(None).await?;
+        let board = self.with_deadlines(open)?;
+        let overdue = board.iter().filter(|case| case.clocks.iter().any(|it| it.overdue)).count();
+        counted.overdue = Some((now, overdue));
+        Ok(overdue)
     }
 
     async fn count_cases(&self) -> Result<Vec<YearOfCases>, ServiceError> {

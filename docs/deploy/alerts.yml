@@ -1,0 +1,73 @@
+# Prometheus alert rules for Attestry. Add this file to rule_files, and name the scrape job "attestry".
+groups:
+  - name: attestry
+    rules:
+      - alert: AttestryDown
+        expr: up{job="attestry"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. Read its service log."
+
+      - alert: AttestryNotReady
+        expr: attestry_ready == 0
+        for: 6m  # longer than any shutdown delay
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is not ready. GET /health/ready gives the reason."
+
+      - alert: AttestryDiskFull
+        expr: attestry_disk_full == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The data disk of {{ $labels.instance }} is full. Free space; no restart is needed."
+
+      # An idle log commits nothing either, so this needs a batch that is waiting.
+      - alert: AttestryAppendsStalled
+        expr: >-
+          attestry_batch_pending_entries > 0
+          unless ignoring (outcome) increase(attestry_batches_total{outcome="committed"}[2m]) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Entries are waiting on {{ $labels.instance }}, and none are committed. Check the database and the guard's disk."
+
+      - alert: AttestryAppendsFailing
+        expr: increase(attestry_batches_total{outcome="failed"}[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} could not commit a batch. Read its service log."
+
+      - alert: AttestryCheckpointsStalled
+        expr: attestry_checkpoint_waiting_entries > 0 and changes(attestry_checkpoint_timestamp_seconds[2m]) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} signs no checkpoint for new entries. Read its service log."
+
+      - alert: AttestryWitnessConflict
+        expr: attestry_witness_conflict == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The witness {{ $labels.witness }} contradicts the log. See docs/WITNESSES.md."
+
+      - alert: AttestryCasesOverdue
+        expr: max by (job) (attestry_cases_overdue) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Open cases past a deadline: {{ $value }}. Tell the legal officers."
+
+      - alert: AttestryMailFailed
+        expr: increase(attestry_messages_total{channel="mail", outcome="failed"}[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} gave up on an e-mail. Find it in the service log, and reach the recipient another way."
+
+      # Retries are up to an hour apart. A single one leaves the window before the alert fires.
+      - alert: AttestryMailDelayed
+        expr: increase(attestry_messages_total{channel="mail", outcome="deferred"}[70m]) > 0
+        for: 90m
+        labels: { severity: warning }
+        annotations:
+          summary: "E-mail from {{ $labels.instance }} keeps being deferred. Check the mail server."
