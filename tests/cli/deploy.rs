@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::{
     mail::{MailServer, notice},
     scene::Scene,
-    support::{DONE, text},
+    support::{DONE, Service, text},
     takedown::until,
     witness::{Manner, Witness, quorum},
 };
@@ -86,4 +86,15 @@ fn refused_and_deferred_mail_is_counted() {
         notice(&scene.url(), address);
         until(&series, || scene.metric(&series).filter(|count| *count > 0));
     }
+}
+
+#[test]
+fn the_service_starts_with_the_shipped_settings() {
+    let directory = tempfile::tempdir().unwrap();
+    let settings = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/deploy/attestry.toml");
+    let guard = directory.path().join("guard");
+    let local = ["--config", settings, "--guard", text(&guard)];
+    let service = Service::start_with(&directory.path().join("log"), &local);
+    assert_eq!(service.url(), "https://log.example.com");
+    assert_eq!(service.announced()["origin"], "log.example.com/work");
 }

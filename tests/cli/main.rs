@@ -37,6 +37,7 @@ mod links;
 mod mail;
 mod members;
 mod membership;
+mod nginx;
 mod outages;
 mod page;
 mod page_attacked;

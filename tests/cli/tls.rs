@@ -29,7 +29,7 @@ pkcs8 = serialization.PrivateFormat.PKCS8
 open(folder + "/tls.pem", "wb").write(key.private_bytes(pem, pkcs8, plain))
 "#;
 
-fn certificate(folder: &Path) {
+pub fn certificate(folder: &Path) {
     let python = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/.tools/venv/bin/python");
     let made = Command::new(&python).args(["-c", MAKE_CERTIFICATE, text(folder)]).output();
     let made = made.unwrap_or_else(|error| {

@@ -1,0 +1,34 @@
+# Untested: this file has not been run.
+# One node on SQLite, published on loopback for the proxy in nginx.conf. Set the origin and the URL, then:
+#   docker compose -f docs/deploy/compose.yaml up --detach --build
+name: attestry
+
+services:
+  attestry:
+    build:
+      context: ../..
+      dockerfile: docs/deploy/Dockerfile
+    environment:
+      ATTESTRY_ORIGIN: log.example.com/work
+      ATTESTRY_PUBLIC_URL: https://log.example.com
+      ATTESTRY_TRUSTED_PROXY: "true"
+    ports:
+      - 127.0.0.1:8080:8080
+    volumes:
+      - data:/var/lib/attestry
+      - guard:/mnt/attestry-guard
+    init: true
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    ulimits:
+      core: 0
+    restart: unless-stopped
+    stop_grace_period: 45s
+
+volumes:
+  data:
+  # A directory on another disk, owned by user 10001.
+  guard:
+    driver_opts: { type: none, o: bind, device: /mnt/attestry-guard }
