@@ -132,6 +132,9 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /checkpoint", LOG),
     ("GET /tile/{*path}", LOG),
     ("GET /tile/entries/{*path}", LOG),
+    ("GET /witnessed/checkpoint", LOG),
+    ("GET /witnessed/tile/{*path}", LOG),
+    ("GET /witnessed/tile/entries/{*path}", LOG),
     ("GET /api/v1/submissions/{id}/files/{sha256}", OPENED),
     ("HEAD /api/v1/submissions/{id}/files/{sha256}", WRITTEN),
     ("PUT /api/v1/submissions/{id}/files/{sha256}", WRITTEN),
@@ -309,6 +312,8 @@ async fn log(world: &World, route: &str, target: &str, caller: &Caller) -> Optio
         "/entries/{id}" => "/entries/3".to_owned(),
         "/tile/{*path}" => "/tile/0/000.p/3".to_owned(),
         "/tile/entries/{*path}" => "/tile/entries/000.p/3".to_owned(),
+        "/witnessed/tile/{*path}" => "/witnessed/tile/0/000.p/3".to_owned(),
+        "/witnessed/tile/entries/{*path}" => "/witnessed/tile/entries/000.p/3".to_owned(),
         "/api/v1/downloads/{secret}" => {
             let consumer = world.callers.iter().find(|caller| caller.name == "consumer");
             release_link(server, &consumer.unwrap().key()).await
