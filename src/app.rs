@@ -417,6 +417,15 @@ impl Listening {
         self
     }
 
+    /// Accepts ID tokens that name these audiences besides the service's client ID.
+    #[must_use]
+    pub fn trusting_provider_audiences(mut self, audiences: Vec<String>) -> Self {
+        if let Some(oidc) = self.state.oidc.as_mut().and_then(Arc::get_mut) {
+            oidc.trust_audiences(audiences);
+        }
+        self
+    }
+
     /// The invitation for the first administrator, while nobody is enrolled.
     ///
     /// # Errors

@@ -77,6 +77,9 @@ pub struct Arguments {
     /// users cannot choose their own address.
     #[arg(long, requires = "oidc")]
     oidc_trust_email: bool,
+    /// Audiences that ID tokens may name besides the client ID, separated by commas.
+    #[arg(long, value_name = "LIST", requires = "oidc", value_delimiter = ',')]
+    oidc_audiences: Vec<String>,
     /// TOML file that configures the mail server. Without it, no e-mail is sent.
     #[arg(long, value_name = "FILE")]
     mail: Option<PathBuf>,
@@ -167,6 +170,7 @@ async fn open(arguments: Arguments) -> Result<Listening, StartError> {
     };
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
     let listening = app::start_with_tick(&storage, identity, &listen, tick).await?;
+    let listening = listening.trusting_provider_audiences(arguments.oidc_audiences);
     Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }
 
