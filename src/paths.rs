@@ -286,7 +286,7 @@ pub mod store {
         keyring, ledger,
         legal::{self, custodians, parties, recipients, retention, search},
         notifications::{outbox, webhooks},
-        records,
+        postgres, records,
         releases::{self, agreements, notices, uses},
         sqlite,
         transparency::{cosignatures, timestamps},

@@ -348,7 +348,7 @@ fn the_picture_rule_can_fail() {
 
 // --- migrations ---------------------------------------------------------------------------------
 
-/// Numbers start at one without gaps or repetition, and every engine has the same ones.
+/// Numbers start at one without gaps or repetition. `tests/store/postgres.rs` compares the engines.
 fn migrations(paths: &[String]) -> Vec<Violation> {
     let mut folders: BTreeMap<&str, BTreeSet<usize>> = BTreeMap::new();
     let mut found = Vec::new();
@@ -367,10 +367,6 @@ fn migrations(paths: &[String]) -> Vec<Violation> {
     for (folder, numbers) in &folders {
         if numbers.iter().copied().ne(1..=numbers.len()) {
             report(folder, "migration numbers have no gaps", format!("{numbers:?}"));
-        }
-        let twin = folder.replacen("/sqlite/", "/postgres/", 1);
-        if folders.get(twin.as_str()).is_some_and(|other| other != numbers) {
-            report(folder, "engines have the same migrations", twin);
         }
     }
     found
@@ -392,7 +388,6 @@ fn the_migration_rule_can_fail() {
     assert_eq!(check(&["sqlite/a/0001_x.sql", "sqlite/a/0003_y.sql"]), 1);
     assert_eq!(check(&["sqlite/a/0001_x.sql", "sqlite/a/0001_y.sql"]), 1);
     assert_eq!(check(&["sqlite/a/0001_x.sql", "sqlite/a/1_y.sql"]), 1);
-    assert_eq!(check(&["sqlite/a/0001_x.sql", "sqlite/a/0002_y.sql", "postgres/a/0001_x.sql"]), 1);
 }
 
 #[test]

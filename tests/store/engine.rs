@@ -5,9 +5,12 @@ use std::sync::Arc;
 use attestry::store::{
     audit::LedgerAudit,
     ledger::Ledger,
+    postgres::Database,
     sqlite::{audit::SqliteLedgerAudit, ledger::SqliteLedger},
 };
 use tempfile::TempDir;
+
+use crate::cluster::Schema;
 
 /// A database of its own for one test.
 pub trait Engine: Sized + Send + Sync {
@@ -74,5 +77,43 @@ impl Engine for Sqlite {
         };
         let (one, other) = (one as i64, other as i64);
         self.execute([renumber(one, -1), renumber(other, one), renumber(-1, other)].concat()).await;
+    }
+}
+
+/// A schema in a PostgreSQL server.
+pub struct Postgres {
+    pub schema: Schema,
+    pub database: Database,
+    directory: TempDir,
+}
+
+impl Engine for Postgres {
+    async fn fresh() -> Self {
+        let schema = Schema::create();
+        let database = Database::claim(&schema.address()).await.unwrap();
+        Self { schema, database, directory: tempfile::tempdir().unwrap() }
+    }
+
+    async fn open(&self) -> Arc<dyn Ledger> {
+        self.database.open(self.directory.path()).await.unwrap().ledger()
+    }
+
+    async fn audit(&self) -> Box<dyn LedgerAudit> {
+        self.database.audit().ledger
+    }
+
+    async fn flip_tile(&self, level: u8, index: u64) {
+        self.schema.execute(&format!(
+            "UPDATE tiles SET hashes = set_bit(hashes, 800, 1 - get_bit(hashes, 800))
+             WHERE level = {level} AND tile_index = {index}"
+        ));
+    }
+
+    async fn swap_tiles(&self, level: u8, one: u64, other: u64) {
+        self.schema.execute(&format!(
+            "UPDATE tiles SET hashes = theirs.hashes FROM tiles AS theirs
+             WHERE tiles.level = {level} AND theirs.level = {level}
+             AND (tiles.tile_index, theirs.tile_index) IN (({one}, {other}), ({other}, {one}))"
+        ));
     }
 }

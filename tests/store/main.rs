@@ -6,10 +6,13 @@
 
 mod append;
 mod candidates;
+#[path = "../support/postgres.rs"]
+mod cluster;
 mod cosignatures;
 mod engine;
 mod growth;
 mod matters;
+mod postgres;
 mod preconditions;
 mod records;
 mod releases;
@@ -17,10 +20,14 @@ mod sessions;
 mod standings;
 mod timestamps;
 
-use engine::{Engine, Sqlite};
+use engine::{Engine, Postgres, Sqlite};
 
 /// Makes a test of each function for each engine.
 macro_rules! suite {
+    (both: $($tests:tt)+) => {
+        suite! { on_sqlite, Sqlite: $($tests)+ }
+        suite! { on_postgres, Postgres: $($tests)+ }
+    };
     ($engine:ident, $type:ty: $($module:ident { $($test:ident),+ $(,)? })+) => {
         mod $engine {
             use super::*;
@@ -37,7 +44,7 @@ macro_rules! suite {
     };
 }
 
-suite! { sqlite, Sqlite:
+suite! { both:
     append {
         an_empty_ledger_has_no_head,
         entries_get_positions_in_order,

@@ -119,6 +119,14 @@ pub enum FilesError {
     },
 }
 
+impl FilesError {
+    /// Whether the database is out of reach for now.
+    #[must_use]
+    pub fn is_unavailable(&self) -> bool {
+        matches!(self, Self::Engine(error) if crate::db::is_unavailable(error))
+    }
+}
+
 /// What the database must do for files. Every change is durable when its future resolves.
 pub trait Files: Send + Sync {
     /// Which of these files are stored, in no particular order.

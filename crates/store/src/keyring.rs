@@ -109,6 +109,14 @@ pub enum KeyringError {
     NotSettled,
 }
 
+impl KeyringError {
+    /// Whether the database is out of reach for now.
+    #[must_use]
+    pub fn is_unavailable(&self) -> bool {
+        matches!(self, Self::Engine(error) if crate::db::is_unavailable(error))
+    }
+}
+
 /// What the keyring must do. Every change is durable when its future resolves.
 pub trait Keyring: Send + Sync {
     /// The same keyring, with its "submission keys" being files keys: a separate namespace, in which an id never

@@ -152,6 +152,14 @@ pub enum StoreError {
     },
 }
 
+impl StoreError {
+    /// Whether the database is out of reach for now.
+    #[must_use]
+    pub fn is_unavailable(&self) -> bool {
+        matches!(self, Self::Engine(error) if crate::db::is_unavailable(error))
+    }
+}
+
 /// One stored entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EntryRecord {

@@ -1,4 +1,4 @@
-//! Where the ledger is kept: port traits in domain words, and one folder per database engine.
+//! Where the ledger is kept: port traits, their queries in `sql/`, and one folder per database engine.
 //!
 //! SQL lives here and nowhere else.
 
@@ -6,6 +6,7 @@
 
 pub mod audit;
 pub mod clearance;
+mod db;
 pub mod effects;
 pub mod files;
 pub mod identity;
@@ -13,7 +14,9 @@ pub mod keyring;
 pub mod ledger;
 pub mod legal;
 pub mod notifications;
+pub mod postgres;
 pub mod records;
 pub mod releases;
+mod sql;
 pub mod sqlite;
 pub mod transparency;

@@ -16,7 +16,7 @@ macro_rules! steps {
 }
 
 /// Steps of `ledger.db`.
-pub(super) fn ledger() -> Migrator {
+pub(crate) fn ledger() -> Migrator {
     steps!("ledger":
         "0001_ledger",
         "0002_files",
@@ -52,22 +52,22 @@ pub(super) fn ledger() -> Migrator {
 }
 
 /// Steps of `keyring.db`.
-pub(super) fn keyring() -> Migrator {
+pub(crate) fn keyring() -> Migrator {
     steps!("keyring": "0001_keyring", "0002_files_keys")
 }
 
 /// Steps of `tokens.db`.
-pub(super) fn tokens() -> Migrator {
+pub(crate) fn tokens() -> Migrator {
     steps!("tokens": "0001_tokens")
 }
 
 /// Steps of `search.db`.
-pub(super) fn search() -> Migrator {
+pub(crate) fn search() -> Migrator {
     steps!("search": "0001_search", "0002_numbers", "0003_blocks")
 }
 
 /// A step has the number of its file.
-fn migrator(steps: &[(&'static str, &'static str)]) -> Migrator {
+pub(crate) fn migrator(steps: &[(&'static str, &'static str)]) -> Migrator {
     let migrations = steps.iter().filter_map(|(name, sql)| {
         let (number, about) = name.split_once('_')?;
         let (number, sql) = (number.parse().ok()?, sql.into_sql_str());

@@ -8,7 +8,7 @@ use sqlx::{
     sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous},
 };
 
-use crate::ledger::StoreError;
+use crate::{db::Pool, ledger::StoreError};
 
 /// How long a writer waits for another process before it gives up.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
@@ -47,6 +47,8 @@ pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error
         .create_if_missing(!matches!(role, PoolRole::Readers { .. }))
         .journal_mode(SqliteJournalMode::Wal)
         .synchronous(SqliteSynchronous::Full)
+        // On macOS, a plain fsync does not reach the disk.
+        .pragma("fullfsync", "on")
         .busy_timeout(BUSY_TIMEOUT)
         .foreign_keys(true)
         .statement_cache_capacity(STATEMENTS_KEPT)
@@ -77,6 +79,13 @@ pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error
         .await
 }
 
+/// The driver's pool of a store that callers know by its SQLite name.
+pub(super) fn driver(pool: &Pool) -> &SqlitePool {
+    pool.sqlite().unwrap_or_else(|| {
+        unreachable!("stores on PostgreSQL leave this crate only as trait objects")
+    })
+}
+
 /// On a full disk or an I/O error SQLite rolls a transaction back by itself. The driver's own rollback then fails, and
 /// it believes ever after that the transaction is open. Such a connection is replaced.
 async fn is_reusable(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
@@ -89,7 +98,9 @@ async fn is_reusable(connection: &mut SqliteConnection) -> Result<bool, sqlx::Er
 
 /// Makes sure that nothing deleted is left in the files of a database. Every lesser checkpoint leaves old pages in the log file; readers of one moment can keep it from
 /// being emptied.
-pub(super) async fn settle(writer: &SqlitePool) -> Result<(), StoreError> {
+pub(crate) async fn settle(writer: &Pool) -> Result<(), StoreError> {
+    // PostgreSQL has no such step.
+    let Some(writer) = writer.sqlite() else { return Ok(()) };
     for _ in 0..SETTLE_TRIES {
         let (busy, _, _): (i64, i64, i64) =
             sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(writer).await?;
@@ -99,4 +110,22 @@ pub(super) async fn settle(writer: &SqlitePool) -> Result<(), StoreError> {
         tokio::time::sleep(SETTLE_PAUSE).await;
     }
     Err(StoreError::NotSettled)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn commits_are_flushed_to_the_disk_on_every_system() {
+        let directory = tempfile::tempdir().unwrap();
+        for role in [PoolRole::Writer, PoolRole::Keyring, PoolRole::Tokens] {
+            let pool = open(&directory.path().join("any.db"), role).await.unwrap();
+            for (pragma, expected) in [("PRAGMA synchronous", 2), ("PRAGMA fullfsync", 1)] {
+                let found: i64 = sqlx::query_scalar(pragma).fetch_one(&pool).await.unwrap();
+                assert_eq!(found, expected, "{pragma}");
+            }
+            pool.close().await;
+        }
+    }
 }

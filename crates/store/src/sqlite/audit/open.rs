@@ -22,7 +22,7 @@ use super::{
 const CONNECTIONS: u32 = 3;
 
 /// A migrated copy of a database in a private temporary folder, deleted on drop.
-pub(super) struct UpgradedCopy {
+pub(crate) struct UpgradedCopy {
     path: PathBuf,
     _folder: TempDir,
 }

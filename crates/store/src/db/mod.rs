@@ -1,0 +1,125 @@
+//! One way to run SQL on either engine, so that each query is written once.
+//!
+//! The types mirror those of sqlx without being generic over the driver. [`dialect`] says how to write a shared query.
+
+mod dialect;
+mod query;
+mod row;
+mod value;
+
+use std::ops::{Deref, DerefMut};
+
+use sqlx::{PgPool, Postgres, Sqlite, SqlitePool, pool::PoolConnection};
+
+pub(crate) use self::{
+    query::{Query, query, query_as, query_scalar},
+    row::{Columns, FromRow, Row, from_sqlite_row},
+    value::Value,
+};
+
+/// Connections to one database.
+#[derive(Clone, Debug)]
+pub(crate) enum Pool {
+    Sqlite(SqlitePool),
+    Postgres {
+        pool: PgPool,
+        /// For a pool that writes: the statement that takes its lock. Writes are serial, as they are on SQLite,
+        /// because the queries check a condition and then act on it.
+        write_lock: Option<&'static str>,
+    },
+}
+
+/// One connection, perhaps in a transaction.
+pub(crate) enum Connection {
+    Sqlite(PoolConnection<Sqlite>),
+    SqliteTransaction(sqlx::Transaction<'static, Sqlite>),
+    Postgres(PoolConnection<Postgres>),
+    PostgresTransaction(sqlx::Transaction<'static, Postgres>),
+}
+
+/// A connection taken from a pool. If it is in a transaction, dropping it rolls back.
+pub(crate) struct Session(Connection);
+
+impl Pool {
+    /// A connection for reading.
+    pub(crate) async fn acquire(&self) -> Result<Session, sqlx::Error> {
+        Ok(Session(match self {
+            Self::Sqlite(pool) => Connection::Sqlite(pool.acquire().await?),
+            Self::Postgres { pool, .. } => Connection::Postgres(pool.acquire().await?),
+        }))
+    }
+
+    /// Begins a transaction that no other writer overlaps.
+    pub(crate) async fn begin(&self) -> Result<Session, sqlx::Error> {
+        match self {
+            Self::Sqlite(pool) => Ok(Session(Connection::SqliteTransaction(
+                pool.begin_with("BEGIN IMMEDIATE").await?,
+            ))),
+            Self::Postgres { pool, write_lock } => {
+                // At this level, each statement after the lock sees what the previous holder committed.
+                let mut transaction =
+                    pool.begin_with("BEGIN ISOLATION LEVEL READ COMMITTED").await?;
+                // Not sent with BEGIN: the driver rolls back only a transaction whose BEGIN it saw succeed.
+                if let Some(lock) = write_lock {
+                    sqlx::query(*lock).execute(&mut *transaction).await?;
+                }
+                Ok(Session(Connection::PostgresTransaction(transaction)))
+            }
+        }
+    }
+
+    /// The driver's pool, if the engine is SQLite.
+    pub(crate) const fn sqlite(&self) -> Option<&SqlitePool> {
+        match self {
+            Self::Sqlite(pool) => Some(pool),
+            Self::Postgres { .. } => None,
+        }
+    }
+
+    /// Waits for every connection to close.
+    pub(crate) async fn close(&self) {
+        match self {
+            Self::Sqlite(pool) => pool.close().await,
+            Self::Postgres { pool, .. } => pool.close().await,
+        }
+    }
+}
+
+impl Session {
+    /// Commits the transaction, if there is one.
+    pub(crate) async fn commit(self) -> Result<(), sqlx::Error> {
+        match self.0 {
+            Connection::SqliteTransaction(transaction) => transaction.commit().await,
+            Connection::PostgresTransaction(transaction) => transaction.commit().await,
+            Connection::Sqlite(_) | Connection::Postgres(_) => Ok(()),
+        }
+    }
+}
+
+impl Deref for Session {
+    type Target = Connection;
+
+    fn deref(&self) -> &Connection {
+        &self.0
+    }
+}
+
+impl DerefMut for Session {
+    fn deref_mut(&mut self) -> &mut Connection {
+        &mut self.0
+    }
+}
+
+/// Whether the database is out of reach for now, so that the same request may succeed later.
+pub(crate) fn is_unavailable(error: &sqlx::Error) -> bool {
+    // SQLSTATE classes: connection exception, refused login, too many connections, server shutting down or starting,
+    // idle transaction ended, and a write on a standby.
+    const STATES: [&str; 6] = ["08", "28", "53300", "57P", "25P03", "25006"];
+    match error {
+        sqlx::Error::Io(_) | sqlx::Error::Tls(_) | sqlx::Error::PoolTimedOut => true,
+        sqlx::Error::Database(error) => error
+            .try_downcast_ref::<sqlx::postgres::PgDatabaseError>()
+            .is_some_and(|error| STATES.iter().any(|state| error.code().starts_with(state))),
+        _ => false,
+    }
+}

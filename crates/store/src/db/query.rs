@@ -1,0 +1,183 @@
+//! A statement with its parameters, and how it is run.
+
+use futures_util::{FutureExt as _, future::BoxFuture};
+use sqlx::{AssertSqlSafe, Error, PgConnection, SqlSafeStr, SqlStr, SqliteConnection};
+
+use super::{Connection, FromRow, Pool, Row, Value, dialect, row::Column, value::Parameter};
+
+/// A statement whose rows are read as `T`.
+#[must_use]
+pub(crate) struct Query<T = Row> {
+    statement: Statement,
+    read: fn(Row) -> Result<T, Error>,
+}
+
+struct Statement {
+    sql: SqlStr,
+    values: Vec<Value>,
+    is_cached: bool,
+}
+
+/// A statement that yields whole rows.
+pub(crate) fn query(sql: impl SqlSafeStr) -> Query {
+    Query::new(sql.into_sql_str(), Ok)
+}
+
+/// A statement whose rows are tuples or records.
+pub(crate) fn query_as<T: FromRow>(sql: impl SqlSafeStr) -> Query<T> {
+    Query::new(sql.into_sql_str(), |row| T::from_row(&*row))
+}
+
+/// A statement of which only the first column is read.
+pub(crate) fn query_scalar<T>(sql: impl SqlSafeStr) -> Query<T>
+where
+    T: for<'r> Column<'r> + Send + 'static,
+{
+    Query::new(sql.into_sql_str(), |row| T::read(&*row, 0))
+}
+
+/// Where a statement runs.
+pub(crate) enum Executor<'c> {
+    Pool(&'c Pool),
+    Connection(&'c mut Connection),
+}
+
+impl<'c> From<&'c Pool> for Executor<'c> {
+    fn from(pool: &'c Pool) -> Self {
+        Self::Pool(pool)
+    }
+}
+
+impl<'c> From<&'c mut Connection> for Executor<'c> {
+    fn from(connection: &'c mut Connection) -> Self {
+        Self::Connection(connection)
+    }
+}
+
+/// What a statement produced.
+pub(crate) struct Outcome {
+    affected: u64,
+    rows: Vec<Row>,
+}
+
+impl Outcome {
+    pub(crate) const fn rows_affected(&self) -> u64 {
+        self.affected
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Wanted {
+    Count,
+    FirstRow,
+    AllRows,
+}
+
+type Answer<'c, T> = BoxFuture<'c, Result<T, Error>>;
+
+impl<T: Send + 'static> Query<T> {
+    fn new(sql: SqlStr, read: fn(Row) -> Result<T, Error>) -> Self {
+        Self { statement: Statement { sql, values: Vec::new(), is_cached: true }, read }
+    }
+
+    /// Adds the next parameter.
+    pub(crate) fn bind(self, value: impl Parameter) -> Self {
+        self.bind_value(value.into_value())
+    }
+
+    pub(crate) fn bind_value(mut self, value: Value) -> Self {
+        self.statement.values.push(value);
+        self
+    }
+
+    /// Whether the connection keeps the prepared statement. It does by default.
+    pub(crate) fn persistent(mut self, is_cached: bool) -> Self {
+        self.statement.is_cached = is_cached;
+        self
+    }
+
+    pub(crate) fn execute<'c>(self, on: impl Into<Executor<'c>>) -> Answer<'c, Outcome> {
+        self.statement.run(on.into(), Wanted::Count)
+    }
+
+    pub(crate) fn fetch_all<'c>(self, on: impl Into<Executor<'c>>) -> Answer<'c, Vec<T>> {
+        let (running, read) = (self.statement.run(on.into(), Wanted::AllRows), self.read);
+        running.map(move |outcome| outcome?.rows.into_iter().map(read).collect()).boxed()
+    }
+
+    pub(crate) fn fetch_optional<'c>(self, on: impl Into<Executor<'c>>) -> Answer<'c, Option<T>> {
+        let (running, read) = (self.statement.run(on.into(), Wanted::FirstRow), self.read);
+        running.map(move |outcome| outcome?.rows.pop().map(read).transpose()).boxed()
+    }
+
+    pub(crate) fn fetch_one<'c>(self, on: impl Into<Executor<'c>>) -> Answer<'c, T> {
+        self.fetch_optional(on).map(|row| row?.ok_or(Error::RowNotFound)).boxed()
+    }
+}
+
+/// The same steps for each driver, whose types have no common bound that is short to write.
+macro_rules! run_on {
+    ($connection:ident, $sql:expr, $statement:ident, $wanted:ident, $text:expr) => {{
+        let mut query = sqlx::query($sql).persistent($statement.is_cached);
+        for value in $statement.values {
+            query = match value {
+                Value::Integer(integer) => query.bind(integer),
+                Value::Text(text) => query.bind(text.map($text)),
+                Value::Bytes(bytes) => query.bind(bytes),
+            };
+        }
+        let (affected, rows) = match $wanted {
+            Wanted::Count => (query.execute($connection).await?.rows_affected(), Vec::new()),
+            Wanted::FirstRow => (0, Vec::from_iter(query.fetch_optional($connection).await?)),
+            Wanted::AllRows => (0, query.fetch_all($connection).await?),
+        };
+        Ok(Outcome { affected, rows: rows.into_iter().map(|row| Row(Box::new(row))).collect() })
+    }};
+}
+
+impl Statement {
+    fn run(self, on: Executor<'_>, wanted: Wanted) -> Answer<'_, Outcome> {
+        async move {
+            match on {
+                Executor::Connection(connection) => self.on(connection, wanted).await,
+                Executor::Pool(pool) => {
+                    let mut session = match pool {
+                        Pool::Postgres { write_lock: Some(_), .. } => pool.begin().await?,
+                        _ => pool.acquire().await?,
+                    };
+                    let outcome = self.on(&mut session, wanted).await?;
+                    session.commit().await?;
+                    Ok(outcome)
+                }
+            }
+        }
+        .boxed()
+    }
+
+    fn on(self, connection: &mut Connection, wanted: Wanted) -> Answer<'_, Outcome> {
+        match connection {
+            Connection::Sqlite(it) => self.on_sqlite(it, wanted).boxed(),
+            Connection::SqliteTransaction(it) => self.on_sqlite(it, wanted).boxed(),
+            Connection::Postgres(it) => self.on_postgres(it, wanted).boxed(),
+            Connection::PostgresTransaction(it) => self.on_postgres(it, wanted).boxed(),
+        }
+    }
+
+    async fn on_sqlite(
+        self,
+        connection: &mut SqliteConnection,
+        wanted: Wanted,
+    ) -> Result<Outcome, Error> {
+        run_on!(connection, self.sql, self, wanted, std::convert::identity)
+    }
+
+    async fn on_postgres(
+        self,
+        connection: &mut PgConnection,
+        wanted: Wanted,
+    ) -> Result<Outcome, Error> {
+        let sql = AssertSqlSafe(dialect::for_postgres(self.sql.as_str()));
+        // PostgreSQL refuses NUL in text. A name that contains one must be "not found", not an error.
+        run_on!(connection, sql, self, wanted, |text| text.replace('\0', "\u{fffd}"))
+    }
+}

@@ -1,0 +1,171 @@
+//! Where a database is, and how to sign in to it.
+
+use std::{fmt, net::IpAddr, time::Duration};
+
+use sqlx::{
+    ConnectOptions as _, PgConnection,
+    postgres::{PgConnectOptions, PgSslMode},
+};
+
+use super::PostgresError;
+
+/// Prepared statements that a connection keeps: an append has several for each number of rows from 1 to 64.
+const STATEMENTS_KEPT: usize = 768;
+
+const CONNECT_WITHIN: Duration = Duration::from_secs(15);
+
+/// The driver ignores other parameters, and logs their values. A mistyped `sslmode` must not be ignored.
+const PARAMETERS: [&str; 12] = [
+    "application_name",
+    "dbname",
+    "host",
+    "hostaddr",
+    "options",
+    "password",
+    "port",
+    "sslcert",
+    "sslkey",
+    "sslmode",
+    "sslrootcert",
+    "user",
+];
+
+/// A PostgreSQL database and its credentials. It displays without them.
+#[derive(Clone)]
+pub struct Address(PgConnectOptions);
+
+impl Address {
+    /// Reads a `postgres://` URL. `password` replaces any in the URL. Unless `sslmode` or `PGSSLMODE` says otherwise,
+    /// a server on another machine must present a valid certificate.
+    ///
+    /// # Errors
+    /// [`PostgresError::Url`].
+    pub fn parse(url: &str, password: Option<&str>) -> Result<Self, PostgresError> {
+        let url = url.trim();
+        if !url.starts_with("postgres://") && !url.starts_with("postgresql://") {
+            return Err(PostgresError::Url("it does not start with postgres://".to_owned()));
+        }
+        let parameters = url.split_once('?').map_or("", |(_, parameters)| parameters);
+        let names: Vec<&str> =
+            parameters.split('&').filter_map(|it| Some(it.split_once('=')?.0)).collect();
+        if !names.iter().all(|name| PARAMETERS.contains(name)) {
+            let known = PARAMETERS.join(", ");
+            return Err(PostgresError::Url(format!("it has a parameter other than {known}")));
+        }
+        let mut options: PgConnectOptions = url.parse().map_err(|error| match error {
+            sqlx::Error::Configuration(cause) => PostgresError::Url(cause.to_string()),
+            error => PostgresError::Url(error.to_string()),
+        })?;
+        // The driver keeps the brackets of an IPv6 address, and then cannot resolve it.
+        if let Some(host) = options.get_host().strip_prefix('[').and_then(|it| it.strip_suffix(']'))
+        {
+            options = options.clone().host(host);
+        }
+        let has_mode =
+            names.contains(&"sslmode") || !matches!(options.get_ssl_mode(), PgSslMode::Prefer);
+        if !has_mode && !is_local(&options) {
+            options = options.ssl_mode(PgSslMode::VerifyFull);
+        }
+        if let Some(password) = password {
+            options = options.password(password);
+        }
+        if options.get_application_name().is_none() {
+            options = options.application_name("attestry");
+        }
+        Ok(Self(options.statement_cache_capacity(STATEMENTS_KEPT)))
+    }
+
+    pub(super) const fn options(&self) -> &PgConnectOptions {
+        &self.0
+    }
+
+    pub(super) async fn connect(&self) -> Result<PgConnection, PostgresError> {
+        let reason = match tokio::time::timeout(CONNECT_WITHIN, self.0.connect()).await {
+            Ok(Ok(connection)) => return Ok(connection),
+            Ok(Err(error)) => explain(&error),
+            Err(_) => "no answer; check the host, the port and any firewall".to_owned(),
+        };
+        Err(PostgresError::Connect { database: self.to_string(), reason })
+    }
+}
+
+fn is_local(options: &PgConnectOptions) -> bool {
+    let host = options.get_host();
+    options.get_socket().is_some()
+        || host.starts_with('/')
+        || host == "localhost"
+        || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
+}
+
+fn explain(error: &sqlx::Error) -> String {
+    match error {
+        sqlx::Error::Database(refusal) if refusal.code().as_deref() == Some("28P01") => format!(
+            "{}; give the password with --database-password-file or ATTESTRY_DATABASE_PASSWORD",
+            refusal.message()
+        ),
+        sqlx::Error::Database(refusal) => refusal.message().to_owned(),
+        sqlx::Error::Io(cause) if cause.kind() == std::io::ErrorKind::InvalidData => {
+            format!(
+                "{cause}; name the server's certificate authority with sslrootcert=FILE in the URL"
+            )
+        }
+        sqlx::Error::Io(cause) => {
+            format!("{cause}; check the host, the port and any file that the URL names")
+        }
+        sqlx::Error::Tls(cause) => {
+            format!("{cause}; set up TLS on the server, or choose an sslmode in the URL")
+        }
+        error => error.to_string(),
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let options = &self.0;
+        let database = options.get_database().unwrap_or(options.get_username());
+        write!(formatter, "PostgreSQL database \"{database}\" at ")?;
+        match options.get_socket() {
+            Some(socket) => write!(formatter, "{}", socket.display()),
+            None => write!(formatter, "{} port {}", options.get_host(), options.get_port()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_remote_server_needs_a_certificate_by_default() {
+        for (url, is_verified) in [
+            ("postgres://a@db.example.com/ledger", true),
+            ("postgresql://a@10.0.0.7:6432/ledger", true),
+            ("postgres://a@db.example.com/ledger?sslmode=prefer", false),
+            ("postgres://a@localhost/ledger", false),
+            ("postgres://a@[::1]/ledger", false),
+            ("postgres:///ledger?host=/run/postgresql", false),
+        ] {
+            let mode = Address::parse(url, None).unwrap().0.get_ssl_mode();
+            assert_eq!(matches!(mode, PgSslMode::VerifyFull), is_verified, "{url}");
+        }
+    }
+
+    #[test]
+    fn no_message_contains_the_password() {
+        let address = Address::parse("postgres://a:s3cret@db.example.com/ledger", None).unwrap();
+        assert_eq!(
+            address.to_string(),
+            "PostgreSQL database \"ledger\" at db.example.com port 5432"
+        );
+        for url in [
+            "mysql://a:s3cret@db/ledger",
+            "host=db password=s3cret",
+            "postgres://a:s3cret@db:port/ledger",
+            "postgres://a:s3cret@db/ledger?ssl_mode=verify-full",
+            "postgres://a@db/ledger?passwd=s3cret",
+        ] {
+            let message = Address::parse(url, None).err().unwrap().to_string();
+            assert!(message.contains("URL is invalid") && !message.contains("s3cret"), "{message}");
+        }
+    }
+}

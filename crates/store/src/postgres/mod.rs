@@ -1,0 +1,210 @@
+//! PostgreSQL: the ledger, the keyring and spent tokens in one schema. The search index stays in a local SQLite file,
+//! because its terms must not reach a backup.
+
+mod address;
+mod import;
+mod pools;
+pub(crate) mod schema;
+
+use std::{path::Path, sync::Arc};
+
+use sqlx::{PgConnection, postgres::PgConnectOptions};
+
+use self::pools::Role;
+pub use self::{address::Address, import::Imported, schema::Contents};
+use crate::{
+    audit::{KeyringAudit, LedgerAudit},
+    db::Pool,
+    files::Files,
+    keyring::{Keyring, KeyringError},
+    ledger::{Ledger, StoreError},
+    sql::{
+        audit::{SqlKeyringAudit, SqlLedgerAudit},
+        files::SqlFiles,
+        identity::tokens::SpentTokens,
+        keyring::SqlKeyring,
+        ledger::SqlLedger,
+    },
+    sqlite::search::SearchTerms,
+};
+
+/// Why a database cannot be used.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum PostgresError {
+    /// The URL cannot be used. It is not repeated, because it may contain a password.
+    #[error("the database URL is invalid: {0}; expected postgres://USER@HOST:PORT/DATABASE")]
+    Url(String),
+    /// No connection could be made.
+    #[error("cannot connect to {database}: {reason}")]
+    Connect {
+        /// Which database.
+        database: String,
+        /// What went wrong, and what to check.
+        reason: String,
+    },
+    /// The server's settings or the database's contents rule it out.
+    #[error("{database} cannot be used: {reason}")]
+    Unsuitable {
+        /// Which database.
+        database: String,
+        /// Why, and what to do.
+        reason: String,
+    },
+    /// A copied table differs from its source.
+    #[error("the copy of table {0} differs from its source; run the migration again")]
+    Differs(String),
+    /// A statement failed.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// The keyring to copy cannot be opened.
+    #[error(transparent)]
+    Keyring(#[from] KeyringError),
+}
+
+impl From<sqlx::Error> for PostgresError {
+    fn from(error: sqlx::Error) -> Self {
+        Self::Store(error.into())
+    }
+}
+
+/// A database that no other Attestry process is using.
+pub struct Database {
+    name: String,
+    options: PgConnectOptions,
+    contents: Contents,
+    /// Keeps other processes out while no pool is connected. In a mutex only to be `Sync`.
+    _claim: std::sync::Mutex<PgConnection>,
+}
+
+impl Database {
+    /// Connects, checks the server and the schema, and keeps other processes out. Nothing is written.
+    ///
+    /// # Errors
+    /// [`PostgresError::Connect`], [`PostgresError::Unsuitable`].
+    pub async fn claim(address: &Address) -> Result<Self, PostgresError> {
+        let name = address.to_string();
+        let unsuitable = |reason: &str| PostgresError::Unsuitable {
+            database: name.clone(),
+            reason: reason.to_owned(),
+        };
+        let mut connection = address.connect().await?;
+        schema::check_server(&mut connection).await?.map_err(unsuitable)?;
+        if !pools::claim(&mut connection).await? {
+            return Err(unsuitable(
+                "another Attestry process is using it; stop that process first",
+            ));
+        }
+        let contents = schema::contents(&mut connection).await?.map_err(unsuitable)?;
+        let options = address.options().clone();
+        Ok(Self { name, options, contents, _claim: std::sync::Mutex::new(connection) })
+    }
+
+    /// Host and database name, without credentials.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// What the database held when it was claimed.
+    #[must_use]
+    pub const fn contents(&self) -> Contents {
+        self.contents
+    }
+
+    /// Brings the schema up to date and opens the stores. The search index is kept in the directory `local`.
+    ///
+    /// # Errors
+    /// The schema cannot be created, or the search index cannot be opened.
+    pub async fn open(&self, local: &Path) -> Result<Stores, StoreError> {
+        self.upgrade().await?;
+        let search = SearchTerms::beside(&local.join("ledger.db")).await?;
+        let (writer, readers) = (self.pool(Role::Ledger), self.pool(Role::Readers));
+        let tokens = SpentTokens { writer: self.pool(Role::Tokens) };
+        Ok(Stores {
+            files: Arc::new(SqlFiles { writer: writer.clone(), readers: readers.clone() }),
+            keyring: Arc::new(SqlKeyring::new(self.pool(Role::Keyring), readers.clone())),
+            ledger: Arc::new(SqlLedger::new(writer, readers, tokens, search)),
+        })
+    }
+
+    /// Opens the tables for checking, on connections that cannot write.
+    #[must_use]
+    pub fn audit(&self) -> Audit {
+        let pool = self.pool(Role::Audit);
+        Audit {
+            ledger: Box::new(SqlLedgerAudit { pool: pool.clone(), _copy: None }),
+            keyring: Box::new(SqlKeyringAudit { pool: pool.clone(), copy: None }),
+            keys: Arc::new(SqlKeyring::new(pool.clone(), pool.clone())),
+            files: Arc::new(SqlFiles { writer: pool.clone(), readers: pool.clone() }),
+            pool,
+        }
+    }
+
+    async fn upgrade(&self) -> Result<(), StoreError> {
+        let pool = pools::connections(&self.options, Role::Ledger);
+        let upgraded = schema::migrations().run(&pool).await;
+        pool.close().await;
+        Ok(upgraded?)
+    }
+
+    fn pool(&self, role: Role) -> Pool {
+        Pool::Postgres {
+            pool: pools::connections(&self.options, role),
+            write_lock: role.write_lock(),
+        }
+    }
+}
+
+/// The stores of a running service.
+pub struct Stores {
+    ledger: Arc<SqlLedger>,
+    files: Arc<SqlFiles>,
+    keyring: Arc<SqlKeyring>,
+}
+
+impl Stores {
+    /// The ledger.
+    #[must_use]
+    pub fn ledger(&self) -> Arc<dyn Ledger> {
+        Arc::clone(&self.ledger) as _
+    }
+
+    /// The records of files.
+    #[must_use]
+    pub fn files(&self) -> Arc<dyn Files> {
+        Arc::clone(&self.files) as _
+    }
+
+    /// The keyring.
+    #[must_use]
+    pub fn keyring(&self) -> Arc<dyn Keyring> {
+        Arc::clone(&self.keyring) as _
+    }
+
+    /// Waits for every connection to close.
+    pub async fn close(&self) {
+        self.keyring.close().await;
+        self.ledger.close().await;
+    }
+}
+
+/// The stores as a check reads them.
+pub struct Audit {
+    /// The ledger's rows.
+    pub ledger: Box<dyn LedgerAudit>,
+    /// The keyring's rows.
+    pub keyring: Box<dyn KeyringAudit>,
+    /// The keyring, for decrypting.
+    pub keys: Arc<dyn Keyring>,
+    /// The records of files.
+    pub files: Arc<dyn Files>,
+    pool: Pool,
+}
+
+impl Audit {
+    /// Waits for every connection to close.
+    pub async fn close(&self) {
+        self.pool.close().await;
+    }
+}

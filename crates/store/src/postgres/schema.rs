@@ -1,0 +1,118 @@
+//! The schema's steps, and what is checked before a database is used.
+
+use std::collections::BTreeSet;
+
+use sqlx::{PgConnection, migrate::Migrator};
+
+use crate::{
+    db::{self, Pool},
+    ledger::StoreError,
+    sqlite::migrations::migrator,
+};
+
+/// A step that has run never changes. Each later SQLite step needs one here.
+const STEPS: [(&str, &str); 1] =
+    [("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql"))];
+
+/// Also tells Attestry's schema from another program's.
+const STEPS_TABLE: &str = "attestry_migrations";
+
+/// What a usable database holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Contents {
+    /// No log: no tables, or empty ones.
+    Nothing,
+    /// Part of a log that is being copied from SQLite.
+    Import,
+    /// A log.
+    Log,
+}
+
+/// A failed statement, or else the result of a check with the reason for a refusal.
+type Checked<T> = Result<Result<T, &'static str>, sqlx::Error>;
+
+pub(super) fn migrations() -> Migrator {
+    let mut migrator = migrator(&STEPS);
+    migrator.dangerous_set_table_name(STEPS_TABLE);
+    migrator
+}
+
+pub(super) async fn check_server(connection: &mut PgConnection) -> Checked<()> {
+    const FAULTS: [(&str, &str); 5] = [
+        (
+            "SELECT current_setting('server_version_num')::int < 140000",
+            "Attestry needs PostgreSQL 14 or newer",
+        ),
+        ("SELECT pg_is_in_recovery()", "it is a read-only standby; connect to the primary"),
+        (
+            "SELECT current_setting('fsync') = 'off'",
+            "the server has fsync off, so a power cut would lose acknowledged entries; turn it on",
+        ),
+        (
+            "SELECT current_setting('server_encoding') <> 'UTF8'",
+            "its encoding is not UTF-8; create it with ENCODING 'UTF8'",
+        ),
+        (
+            "SELECT NOT coalesce(has_schema_privilege(quote_ident(current_schema())::regnamespace, 'CREATE'), false)",
+            "the user cannot create tables in any schema of the search path; make the user the database's owner",
+        ),
+    ];
+    for (is_faulty, reason) in FAULTS {
+        if holds(connection, is_faulty).await? {
+            return Ok(Err(reason));
+        }
+    }
+    Ok(Ok(()))
+}
+
+pub(super) async fn contents(connection: &mut PgConnection) -> Checked<Contents> {
+    const TABLES: &str =
+        "SELECT tablename::text FROM pg_tables WHERE schemaname = current_schema()";
+    const APPLIED: &str = "SELECT version, checksum FROM attestry_migrations ORDER BY version";
+    let tables: Vec<String> = sqlx::query_scalar(TABLES).fetch_all(&mut *connection).await?;
+    if tables.iter().all(|table| table == STEPS_TABLE) {
+        return Ok(Ok(Contents::Nothing));
+    }
+    if !tables.iter().any(|table| table == STEPS_TABLE) {
+        return Ok(Err("it holds another program's tables; use an empty database or schema"));
+    }
+    let applied: Vec<(i64, Vec<u8>)> = sqlx::query_as(APPLIED).fetch_all(&mut *connection).await?;
+    let known: Vec<_> =
+        migrations().iter().map(|step| (step.version, step.checksum.to_vec())).collect();
+    if !known.starts_with(&applied) {
+        return Ok(Err("its schema is from a newer version of Attestry; run that version"));
+    }
+    if holds(connection, "SELECT EXISTS (SELECT 1 FROM pending_import)").await? {
+        return Ok(Ok(Contents::Import));
+    }
+    let has_log =
+        holds(connection, "SELECT EXISTS (SELECT 1 FROM head) OR EXISTS (SELECT 1 FROM entries)")
+            .await?;
+    Ok(Ok(if has_log { Contents::Log } else { Contents::Nothing }))
+}
+
+async fn holds(
+    connection: &mut PgConnection,
+    condition: &'static str,
+) -> Result<bool, sqlx::Error> {
+    sqlx::query_scalar(condition).fetch_one(connection).await
+}
+
+/// The tables, views, indexes and triggers that the steps create but that are missing, invalid or disabled.
+pub(crate) async fn integrity(pool: &Pool) -> Result<Vec<String>, StoreError> {
+    const WORKING: &str = "WITH own AS (SELECT oid, relname FROM pg_class
+            WHERE relnamespace = quote_ident(current_schema())::regnamespace)
+        SELECT relname::text FROM own WHERE oid NOT IN (SELECT indexrelid FROM pg_index WHERE NOT indisvalid)
+        UNION SELECT tgname::text FROM pg_trigger JOIN own ON own.oid = tgrelid WHERE tgenabled IN ('O', 'A')";
+    let working: Vec<String> = db::query_scalar(WORKING).fetch_all(pool).await?;
+    let working = BTreeSet::from_iter(working);
+    let lines = STEPS.iter().flat_map(|(_, sql)| sql.lines());
+    let created = lines.filter_map(|line| {
+        let kinds = ["TABLE ", "VIEW ", "INDEX ", "UNIQUE INDEX ", "TRIGGER "];
+        let definition = line.strip_prefix("CREATE ")?;
+        kinds.into_iter().find_map(|kind| definition.strip_prefix(kind))?.split(' ').next()
+    });
+    let broken = created.filter(|name| !working.contains(*name));
+    Ok(broken.map(|name| format!("{name} is missing, invalid or disabled")).collect())
+}

@@ -1,0 +1,247 @@
+//! Duplicates and bans in SQLite.
+
+use std::collections::{BTreeSet, HashSet};
+
+use attestry_proof::{hash::Hash, payload::flags::Flag};
+use futures_util::{FutureExt as _, future::BoxFuture};
+use uuid::Uuid;
+
+use super::super::{
+    append::{distinct, placeholders, row_groups, upsert_rows},
+    ledger::SqlLedger,
+    read::{corrupt, index_of, number},
+};
+use crate::{
+    clearance::duplicates::{Ban, Duplicates, FlaggedFile},
+    db::{self, Connection},
+    ledger::StoreError,
+};
+
+type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
+type FlaggedRow = (Vec<u8>, Vec<u8>, String, Option<Vec<u8>>, i64);
+
+impl Duplicates for SqlLedger {
+    fn may_be_flagged(&self, submission: Uuid) -> Answer<'_, bool> {
+        const SQL: &str = "SELECT EXISTS (SELECT 1 FROM refused_files)
+            OR EXISTS (SELECT 1 FROM flagged_files WHERE submission = ?1 OR other = ?1)
+            OR EXISTS (SELECT 1 FROM files AS own CROSS JOIN files AS theirs ON theirs.sha256 = own.sha256
+                WHERE own.subject = ?1 AND theirs.subject <> ?1)";
+        let query = db::query_scalar(SQL).bind(submission.as_bytes().to_vec());
+        async move { Ok(query.fetch_one(&self.readers).await?) }.boxed()
+    }
+
+    fn holders<'a>(
+        &'a self,
+        submission: Uuid,
+        files: &'a [Hash],
+        limit: u32,
+    ) -> Answer<'a, Vec<(Uuid, Hash)>> {
+        holders(self, submission, files, limit).boxed()
+    }
+
+    fn flag<'a>(&'a self, files: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>> {
+        flag(self, files).boxed()
+    }
+
+    fn unflag_duplicates<'a>(&'a self, other: Uuid, current: &'a [Hash]) -> Answer<'a, Vec<Uuid>> {
+        async move {
+            let current: HashSet<&Hash> = current.iter().collect();
+            let mut gone = self.flagged_for(other).await?;
+            gone.retain(|file| file.flag == Flag::Duplicate && !current.contains(&file.sha256));
+            if gone.is_empty() {
+                return Ok(Vec::new());
+            }
+            let mut transaction = self.writer.begin().await?;
+            for file in &gone {
+                const SQL: &str = "DELETE FROM flagged_files
+                    WHERE submission = ? AND sha256 = ? AND flag = 'duplicate'";
+                let query = db::query(SQL).bind(file.submission.as_bytes().as_slice());
+                query.bind(file.sha256.as_bytes().as_slice()).execute(&mut *transaction).await?;
+            }
+            let due =
+                make_due(&mut transaction, gone.iter().map(|it| it.submission).collect()).await?;
+            transaction.commit().await?;
+            Ok(due)
+        }
+        .boxed()
+    }
+
+    fn flagged(&self, submission: Uuid) -> Answer<'_, Vec<FlaggedFile>> {
+        flagged_where(self, "submission", submission).boxed()
+    }
+
+    fn flagged_for(&self, other: Uuid) -> Answer<'_, Vec<FlaggedFile>> {
+        flagged_where(self, "other", other).boxed()
+    }
+
+    fn decide_again(&self, submission: Uuid) -> Answer<'_, ()> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            make_due(&mut transaction, BTreeSet::from([submission])).await?;
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+
+    fn ban<'a>(&'a self, case: Uuid, fingerprints: &'a [Hash]) -> Answer<'a, ()> {
+        const INTO: (&str, &str) = (
+            "INSERT INTO refused_files (fingerprint, case_id) VALUES ",
+            " ON CONFLICT (fingerprint) DO UPDATE SET case_id = coalesce(refused_files.case_id, excluded.case_id)",
+        );
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            upsert_rows(
+                &mut transaction,
+                INTO,
+                2,
+                &distinct(fingerprints),
+                |query, fingerprint| {
+                    query.bind(fingerprint.as_bytes().as_slice()).bind(case.as_bytes().to_vec())
+                },
+            )
+            .await?;
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+
+    fn bans<'a>(&'a self, fingerprints: &'a [Hash]) -> Answer<'a, Vec<Ban>> {
+        async move {
+            let mut bans = Vec::new();
+            for group in row_groups(fingerprints) {
+                let sql = format!(
+                    "SELECT fingerprint, case_id FROM refused_files WHERE fingerprint IN {}",
+                    placeholders(group.len(), 1)
+                );
+                let query =
+                    group.iter().fold(db::query_as(sqlx::AssertSqlSafe(sql)), |query, it| {
+                        query.bind(it.as_bytes().as_slice())
+                    });
+                let rows: Vec<(Vec<u8>, Option<Vec<u8>>)> = query.fetch_all(&self.readers).await?;
+                for (fingerprint, case) in rows {
+                    let case = case.as_deref().map(id).transpose()?;
+                    bans.push(Ban { fingerprint: digest(&fingerprint)?, case });
+                }
+            }
+            Ok(bans)
+        }
+        .boxed()
+    }
+
+    fn lift(&self, fingerprint: Hash, sha256: Hash) -> Answer<'_, Vec<Uuid>> {
+        const UNBAN: &str = "DELETE FROM refused_files WHERE fingerprint = ?";
+        const UNFLAG: &str =
+            "DELETE FROM flagged_files WHERE sha256 = ? AND flag = 'erased-content'
+            RETURNING submission";
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            db::query(UNBAN).bind(fingerprint.0.to_vec()).execute(&mut *transaction).await?;
+            let unflag = db::query_scalar(UNFLAG).bind(sha256.0.to_vec());
+            let unflagged: Vec<Vec<u8>> = unflag.fetch_all(&mut *transaction).await?;
+            let unflagged = unflagged.iter().map(|it| id(it)).collect::<Result<_, _>>()?;
+            let due = make_due(&mut transaction, unflagged).await?;
+            transaction.commit().await?;
+            Ok(due)
+        }
+        .boxed()
+    }
+}
+
+async fn holders(
+    ledger: &SqlLedger,
+    submission: Uuid,
+    files: &[Hash],
+    limit: u32,
+) -> Result<Vec<(Uuid, Hash)>, StoreError> {
+    let mut holders = Vec::new();
+    for group in row_groups(files) {
+        let sql = format!(
+            "SELECT subject, sha256 FROM (
+                 SELECT subject, sha256, row_number() OVER (PARTITION BY sha256
+                     ORDER BY owner = (SELECT owner FROM submissions WHERE id = ?), opened_index) AS place
+                 FROM files INDEXED BY files_by_digest CROSS JOIN submissions ON submissions.id = subject
+                 WHERE subject <> ? AND ordered_index IS NULL AND sha256 IN {}) AS ranked
+             WHERE place <= ?",
+            placeholders(group.len(), 1)
+        );
+        let own = submission.as_bytes().as_slice();
+        let query = db::query_as(sqlx::AssertSqlSafe(sql)).bind(own).bind(own);
+        let query = group.iter().fold(query, |query, it| query.bind(it.as_bytes().as_slice()));
+        let rows: Vec<(Vec<u8>, Vec<u8>)> = query.bind(limit).fetch_all(&ledger.readers).await?;
+        for (holder, sha256) in rows {
+            holders.push((id(&holder)?, digest(&sha256)?));
+        }
+    }
+    Ok(holders)
+}
+
+async fn flag(ledger: &SqlLedger, files: &[FlaggedFile]) -> Result<Vec<Uuid>, StoreError> {
+    const SQL: &str = "INSERT INTO flagged_files (submission, sha256, flag, other, since_index)
+        SELECT subject, sha256, ?3, ?4, ?5 FROM files WHERE subject = ?1 AND sha256 = ?2
+        ON CONFLICT (submission, sha256, flag) DO UPDATE SET other = excluded.other, since_index = excluded.since_index
+            WHERE flagged_files.flag = 'erased-content' AND excluded.other IS NOT NULL
+            AND flagged_files.other IS DISTINCT FROM excluded.other";
+    if files.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut transaction = ledger.writer.begin().await?;
+    let mut changed = BTreeSet::new();
+    for file in files {
+        let written = db::query(SQL)
+            .bind(file.submission.as_bytes().as_slice())
+            .bind(file.sha256.as_bytes().as_slice())
+            .bind(file.flag.as_str())
+            .bind(file.other.map(|other| other.as_bytes().to_vec()))
+            .bind(number(file.since.0))
+            .execute(&mut *transaction)
+            .await?;
+        changed.extend((written.rows_affected() > 0).then_some(file.submission));
+    }
+    let due = make_due(&mut transaction, changed).await?;
+    transaction.commit().await?;
+    Ok(due)
+}
+
+async fn flagged_where(
+    ledger: &SqlLedger,
+    column: &'static str,
+    value: Uuid,
+) -> Result<Vec<FlaggedFile>, StoreError> {
+    let sql = format!(
+        "SELECT submission, sha256, flag, other, since_index FROM flagged_files WHERE {column} = ?"
+    );
+    let query = db::query_as(sqlx::AssertSqlSafe(sql)).bind(value.as_bytes().to_vec());
+    let rows: Vec<FlaggedRow> = query.fetch_all(&ledger.readers).await?;
+    let file = |(submission, sha256, flag, other, since): FlaggedRow| {
+        Ok(FlaggedFile {
+            submission: id(&submission)?,
+            sha256: digest(&sha256)?,
+            flag: Flag::parse(&flag).ok_or_else(|| corrupt("flag", 0))?,
+            other: other.as_deref().map(id).transpose()?,
+            since: index_of(since)?,
+        })
+    };
+    rows.into_iter().map(file).collect()
+}
+
+/// A submission without an accepting review is decided about when it gets one.
+async fn make_due(
+    connection: &mut Connection,
+    submissions: BTreeSet<Uuid>,
+) -> Result<Vec<Uuid>, StoreError> {
+    const SQL: &str = "UPDATE submissions SET decision_due = 1
+        WHERE id = ? AND withdrawn = 0 AND ordered_index IS NULL
+            AND (cleared <> 0 OR (review_accepted = 1 AND review_index > attested_index))";
+    for submission in &submissions {
+        db::query(SQL).bind(submission.as_bytes().as_slice()).execute(&mut *connection).await?;
+    }
+    Ok(Vec::from_iter(submissions))
+}
+
+fn id(bytes: &[u8]) -> Result<Uuid, StoreError> {
+    Uuid::from_slice(bytes).map_err(|_| corrupt("id", 0))
+}
+
+fn digest(bytes: &[u8]) -> Result<Hash, StoreError> {
+    Hash::from_slice(bytes).ok_or_else(|| corrupt("digest", 0))
+}

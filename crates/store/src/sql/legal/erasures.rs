@@ -1,0 +1,194 @@
+//! Orders to erase, and deleting what they are about.
+
+use attestry_proof::{hash::Hash, size::LeafIndex};
+use uuid::Uuid;
+
+use super::{
+    super::{
+        append::{placeholders, row_groups, upsert_rows},
+        read::{corrupt, index_of, number},
+    },
+    files_of, submission_of,
+};
+use crate::{
+    db::{self, Connection, Pool, Row},
+    ledger::StoreError,
+    legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
+};
+
+pub(super) async fn pending(
+    connection: &mut Connection,
+    after: Option<LeafIndex>,
+    limit: u32,
+) -> Result<Vec<ErasureRecord>, StoreError> {
+    let rows = db::query(
+        "SELECT ordered_index, order_leaf, case_id, submission, files, journalled, keys, objects, payloads
+         FROM erasures WHERE erased_index IS NULL AND ordered_index > ? ORDER BY ordered_index LIMIT ?",
+    )
+    .bind(after.map_or(-1, |index| number(index.0)))
+    .bind(limit)
+    .fetch_all(connection)
+    .await?;
+    rows.iter().map(erasure_of).collect()
+}
+
+fn erasure_of(row: &Row) -> Result<ErasureRecord, StoreError> {
+    let ordered = index_of(row.try_get(0)?)?;
+    let bad = || corrupt("erasure order", ordered.0);
+    let count = |column: usize| -> Result<Option<u64>, StoreError> {
+        Ok(row.try_get::<Option<i64>, _>(column)?.map(index_of).transpose()?.map(|it| it.0))
+    };
+    let counted = match (count(6)?, count(7)?, count(8)?) {
+        (Some(keys), Some(objects), Some(payloads)) => {
+            Some(ErasureCounts { keys, objects, payloads })
+        }
+        _ => None,
+    };
+    Ok(ErasureRecord {
+        ordered,
+        leaf: Hash::from_slice(row.try_get(1)?).ok_or_else(bad)?,
+        case: Uuid::from_slice(row.try_get(2)?).map_err(|_| bad())?,
+        target: ConcernedSubmission {
+            submission: submission_of(row.try_get(3)?)?,
+            files: files_of(row.try_get(4)?)?,
+        },
+        journalled: row.try_get(5)?,
+        counted,
+    })
+}
+
+/// Orders about submissions; one about a person is not counted.
+pub(super) async fn of_case(
+    connection: &mut Connection,
+    case: Uuid,
+) -> Result<(u64, u64), StoreError> {
+    let (ordered, erased): (i64, i64) = db::query_as(
+        "SELECT count(*), count(erased_index) FROM erasures
+             WHERE case_id = ? AND NOT EXISTS (SELECT 1 FROM persons WHERE id = submission)",
+    )
+    .bind(case.as_bytes().as_slice())
+    .fetch_one(connection)
+    .await?;
+    Ok((index_of(ordered)?.0, index_of(erased)?.0))
+}
+
+pub(super) async fn journalled(
+    connection: &mut Connection,
+    after: i64,
+    limit: u32,
+) -> Result<Vec<(LeafIndex, Hash)>, StoreError> {
+    let rows: Vec<(i64, Vec<u8>)> = db::query_as(
+        "SELECT ordered_index, order_leaf FROM erasures WHERE journalled = 1 AND ordered_index > ?
+         ORDER BY ordered_index LIMIT ?",
+    )
+    .bind(after)
+    .bind(limit)
+    .fetch_all(connection)
+    .await?;
+    rows.into_iter()
+        .map(|(index, leaf)| {
+            let index = index_of(index)?;
+            let leaf = Hash::from_slice(&leaf).ok_or_else(|| corrupt("erasure order", index.0))?;
+            Ok((index, leaf))
+        })
+        .collect()
+}
+
+pub(super) async fn note_journalled(writer: &Pool, orders: &[LeafIndex]) -> Result<(), StoreError> {
+    let mut transaction = writer.begin().await?;
+    for order in orders {
+        db::query("UPDATE erasures SET journalled = 1 WHERE ordered_index = ?")
+            .bind(number(order.0))
+            .execute(&mut *transaction)
+            .await?;
+    }
+    Ok(transaction.commit().await?)
+}
+
+pub(super) async fn note_counted(
+    writer: &Pool,
+    counts: &[(LeafIndex, ErasureCounts)],
+) -> Result<(), StoreError> {
+    let mut transaction = writer.begin().await?;
+    for (order, counts) in counts {
+        db::query(
+            "UPDATE erasures SET keys = ?, objects = ?, payloads = ? WHERE ordered_index = ? AND keys IS NULL",
+        )
+        .bind(number(counts.keys))
+        .bind(number(counts.objects))
+        .bind(number(counts.payloads))
+        .bind(number(order.0))
+        .execute(&mut *transaction)
+        .await?;
+    }
+    Ok(transaction.commit().await?)
+}
+
+/// Payloads about a submission that are under its own key. Entries are found by subject, so the
+/// order's and the record's payloads, which are under other keys, are told apart by their column.
+const UNDER_OWN_KEY: &str = "sealed = 1 AND (sealed_under IS NULL OR sealed_under = ?1)
+    AND leaf_index IN (SELECT leaf_index FROM entries WHERE subject = ?1)";
+
+pub(super) async fn payloads_under(
+    connection: &mut Connection,
+    submissions: &[Uuid],
+) -> Result<Vec<u64>, StoreError> {
+    let sql = format!("SELECT count(*) FROM payloads WHERE {UNDER_OWN_KEY}");
+    let mut counts = Vec::with_capacity(submissions.len());
+    for submission in submissions {
+        let count: i64 = db::query_scalar(sqlx::AssertSqlSafe(sql.clone()))
+            .bind(submission.as_bytes().as_slice())
+            .fetch_one(&mut *connection)
+            .await?;
+        counts.push(index_of(count)?.0);
+    }
+    Ok(counts)
+}
+
+pub(super) async fn refuse_files(writer: &Pool, fingerprints: &[Hash]) -> Result<(), StoreError> {
+    const INTO: (&str, &str) =
+        ("INSERT INTO refused_files (fingerprint) VALUES ", " ON CONFLICT DO NOTHING");
+    let mut transaction = writer.begin().await?;
+    upsert_rows(&mut transaction, INTO, 1, fingerprints, |query, fingerprint| {
+        query.bind(fingerprint.as_bytes().as_slice())
+    })
+    .await?;
+    Ok(transaction.commit().await?)
+}
+
+pub(super) async fn refused(
+    connection: &mut Connection,
+    fingerprints: &[Hash],
+) -> Result<Vec<Hash>, StoreError> {
+    let mut found = Vec::new();
+    for group in row_groups(fingerprints) {
+        let sql = format!(
+            "SELECT fingerprint FROM refused_files WHERE fingerprint IN {}",
+            placeholders(group.len(), 1)
+        );
+        let query = group.iter().fold(db::query_scalar(sqlx::AssertSqlSafe(sql)), |query, it| {
+            query.bind(it.as_bytes().as_slice())
+        });
+        let rows: Vec<Vec<u8>> = query.fetch_all(&mut *connection).await?;
+        found.extend(rows.iter().filter_map(|row| Hash::from_slice(row)));
+    }
+    Ok(found)
+}
+
+pub(super) async fn forget_content(writer: &Pool, submissions: &[Uuid]) -> Result<(), StoreError> {
+    let mut transaction = writer.begin().await?;
+    for submission in submissions {
+        let payloads = format!("DELETE FROM payloads WHERE {UNDER_OWN_KEY}");
+        for sql in [
+            payloads.as_str(),
+            "DELETE FROM staged_payloads WHERE subject = ?1",
+            "DELETE FROM manifests WHERE submission = ?1",
+        ] {
+            db::query(sqlx::AssertSqlSafe(sql.to_owned()))
+                .bind(submission.as_bytes().as_slice())
+                .execute(&mut *transaction)
+                .await?;
+        }
+    }
+    Ok(transaction.commit().await?)
+}

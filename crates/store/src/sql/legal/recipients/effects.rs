@@ -1,0 +1,245 @@
+//! What statements, and messages that went out, change about recipients.
+
+use attestry_proof::{key::Thumbprint, size::LeafIndex};
+use uuid::Uuid;
+
+use crate::{
+    db::{self, Connection},
+    ledger::StoreError,
+    legal::recipients::RecipientState,
+    notifications::outbox::Attempt,
+    sql::{
+        append::{distinct, placeholders, row_groups, upsert_rows},
+        read::number,
+    },
+};
+
+/// Whoever took a release along before the case locked what it concerns there has a copy, and is asked to
+/// remove it; or has confirmed that since they last took it along. Of everybody, or of one recipient (?5)
+/// of one release (?4).
+pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
+         SELECT submission, 
+            iif(locked_index < from_index, from_index, coalesce(locked_index, 9223372036854775807)) AS locked
+         FROM case_spans CROSS JOIN cases ON cases.id = case_id
+         WHERE case_id = ?1 AND until_index IS NULL),
+     taken AS (
+         SELECT release_downloads.release, recipient, max(leaf_index) AS last
+         FROM (SELECT release, max(locked) AS locked FROM concerned
+               CROSS JOIN release_members ON release_members.submission = concerned.submission
+                   AND (?4 IS NULL OR release = ?4)
+               GROUP BY release) AS among
+         CROSS JOIN release_downloads ON release_downloads.release = among.release AND leaf_index < locked
+             AND (?4 IS NULL OR (release_downloads.release = ?4 AND recipient = ?5))
+         GROUP BY release_downloads.release, recipient),
+     told AS MATERIALIZED (
+         SELECT release, recipient, CASE WHEN EXISTS (SELECT 1 FROM release_purges AS any_purge
+                 WHERE any_purge.release = taken.release AND any_purge.recipient = taken.recipient)
+             THEN (SELECT iif(count(*) = count(purge.leaf_index), max(purge.leaf_index), NULL)
+                 FROM concerned
+                 CROSS JOIN release_members AS member
+                     ON member.release = taken.release AND member.submission = concerned.submission
+                 LEFT JOIN release_purges AS purge ON purge.release = taken.release
+                     AND purge.recipient = taken.recipient AND purge.submission = concerned.submission
+                     AND purge.leaf_index > taken.last) END AS confirmed
+         FROM taken)
+     INSERT INTO case_recipients (case_id, release, recipient, state, asked_index, changed_at, confirmed)
+     SELECT ?1, release, recipient, iif(confirmed IS NULL, 'due', 'purge-confirmed'), ?2, ?3, confirmed
+     FROM told WHERE TRUE
+     ON CONFLICT (case_id, release, recipient) DO UPDATE SET
+         asked_index = iif(excluded.confirmed IS NULL, excluded.asked_index, case_recipients.asked_index),
+         state = excluded.state, changed_at = excluded.changed_at, confirmed = excluded.confirmed,
+         is_written = 0, problem = NULL, remains = NULL
+     WHERE (excluded.confirmed IS NULL) <> (case_recipients.confirmed IS NULL)
+         -- The case concerns more of the release than it did when they were asked.
+         OR (?4 IS NULL AND excluded.confirmed IS NULL AND EXISTS (SELECT 1 FROM case_spans
+             CROSS JOIN release_members AS more ON more.submission = case_spans.submission
+                 AND more.release = excluded.release
+             WHERE case_id = ?1 AND until_index IS NULL AND from_index > case_recipients.asked_index))";
+
+/// Of releases that have nothing of what a case concerns any more, nothing need be removed for it.
+pub(super) const FORGET: &str =
+    "DELETE FROM case_recipients WHERE case_id = ?1 AND release NOT IN (
+         SELECT release_members.release FROM case_spans
+         CROSS JOIN release_members ON release_members.submission = case_spans.submission
+         WHERE case_id = ?1 AND until_index IS NULL)";
+
+/// Asks everybody who has a copy of what a case concerns to remove it.
+pub(in crate::sql) async fn ask(
+    connection: &mut Connection,
+    case: Uuid,
+    (index, at): (i64, i64),
+) -> Result<(), StoreError> {
+    db::query(FORGET).bind(case.as_bytes().as_slice()).execute(&mut *connection).await?;
+    ask_of(connection, case, (index, at), None).await
+}
+
+async fn ask_of(
+    connection: &mut Connection,
+    case: Uuid,
+    (index, at): (i64, i64),
+    only: Option<(Uuid, Thumbprint)>,
+) -> Result<(), StoreError> {
+    db::query(ASK)
+        .bind(case.as_bytes().as_slice())
+        .bind(index)
+        .bind(at)
+        .bind(only.map(|(release, _)| release.as_bytes().to_vec()))
+        .bind(only.map(|(_, recipient)| recipient.0.0.to_vec()))
+        .execute(connection)
+        .await?;
+    Ok(())
+}
+
+/// Nothing is taken down any more: nobody need remove anything.
+pub(in crate::sql) async fn let_go(
+    connection: &mut Connection,
+    case: Uuid,
+) -> Result<(), StoreError> {
+    db::query("DELETE FROM case_recipients WHERE case_id = ?")
+        .bind(case.as_bytes().as_slice())
+        .execute(connection)
+        .await?;
+    Ok(())
+}
+
+pub(in crate::sql) async fn note_downloads(
+    connection: &mut Connection,
+    release: Uuid,
+    downloads: &[(Thumbprint, LeafIndex)],
+) -> Result<(), StoreError> {
+    const INTO: &str = "INSERT INTO release_downloads (release, recipient, leaf_index) VALUES ";
+    const KNOWN: &str = " ON CONFLICT DO NOTHING";
+    upsert_rows(connection, (INTO, KNOWN), 3, downloads, |query, (recipient, index)| {
+        query
+            .bind(release.as_bytes().to_vec())
+            .bind(recipient.0.as_bytes().as_slice())
+            .bind(number(index.0))
+    })
+    .await
+}
+
+/// Notes what a recipient confirmed to be gone. Cases that ask for nothing else are done with them.
+pub(in crate::sql) async fn purge(
+    connection: &mut Connection,
+    (release, recipient): (Uuid, Thumbprint),
+    submissions: &[Uuid],
+    (index, at): (LeafIndex, i64),
+) -> Result<(), StoreError> {
+    let index = number(index.0);
+    const INTO: &str =
+        "INSERT INTO release_purges (release, recipient, submission, leaf_index) VALUES ";
+    const AGAIN: &str = " ON CONFLICT (release, recipient, submission) DO UPDATE SET leaf_index = excluded.leaf_index";
+    upsert_rows(connection, (INTO, AGAIN), 4, &distinct(submissions), |query, submission| {
+        query
+            .bind(release.as_bytes().to_vec())
+            .bind(recipient.0.0.to_vec())
+            .bind(submission.as_bytes().as_slice())
+            .bind(index)
+    })
+    .await?;
+    let cases: Vec<Vec<u8>> = db::query_scalar(
+        "SELECT case_id FROM case_recipients WHERE recipient = ? AND release = ? AND confirmed IS NULL",
+    )
+    .bind(recipient.0.as_bytes().as_slice())
+    .bind(release.as_bytes().as_slice())
+    .fetch_all(&mut *connection)
+    .await?;
+    for case in cases {
+        let case = super::id_of(&case)?;
+        ask_of(connection, case, (index, at), Some((release, recipient))).await?;
+    }
+    Ok(())
+}
+
+/// Something remains at a recipient, as they say themselves: an officer decides what follows, in each case
+/// that asks for any of it.
+pub(in crate::sql) async fn leave_to_officers(
+    connection: &mut Connection,
+    (release, recipient): (Uuid, Thumbprint),
+    submissions: &[Uuid],
+    (index, at): (LeafIndex, i64),
+) -> Result<(), StoreError> {
+    for group in row_groups(submissions) {
+        // They may have said before that it is gone.
+        let sql = format!(
+            "DELETE FROM release_purges WHERE release = ? AND recipient = ? AND submission IN (VALUES {})",
+            placeholders(1, group.len())
+        );
+        let query = db::query(sqlx::AssertSqlSafe(sql))
+            .bind(release.as_bytes().as_slice())
+            .bind(recipient.0.as_bytes().as_slice());
+        let query = group.iter().fold(query, |query, id| query.bind(id.as_bytes().as_slice()));
+        query.execute(&mut *connection).await?;
+        let sql = format!(
+            "UPDATE case_recipients SET state = ?, changed_at = ?, problem = NULL, remains = ?, confirmed = NULL
+             WHERE recipient = ? AND release = ? AND case_id IN
+                 (SELECT case_id FROM case_spans WHERE until_index IS NULL AND submission IN (VALUES {}))",
+            placeholders(1, group.len())
+        );
+        let query = db::query(sqlx::AssertSqlSafe(sql))
+            .bind(RecipientState::Escalated.as_str())
+            .bind(at)
+            .bind(number(index.0))
+            .bind(recipient.0.as_bytes().as_slice())
+            .bind(release.as_bytes().as_slice());
+        let query = group.iter().fold(query, |query, id| query.bind(id.as_bytes().as_slice()));
+        query.execute(&mut *connection).await?;
+    }
+    Ok(())
+}
+
+/// States from which a recipient can come to this one, for SQL.
+pub(super) fn before(next: RecipientState) -> String {
+    let states = RecipientState::ALL.into_iter().filter(|state| state.may_become(next));
+    states.map(|state| format!("'{}'", state.as_str())).collect::<Vec<_>>().join(", ")
+}
+
+/// Everybody in a case who did not confirm is left to its officers.
+pub(super) fn escalate_rest() -> String {
+    let states = before(RecipientState::Escalated);
+    format!(
+        "UPDATE case_recipients SET state = ?, changed_at = ?, problem = ?
+         WHERE case_id = ? AND state IN ({states})"
+    )
+}
+
+/// A message that was sent, or given up, may have been a notice to a recipient.
+pub(in crate::sql) async fn note_tried(
+    connection: &mut Connection,
+    message: Uuid,
+    at: i64,
+    attempt: &Attempt,
+) -> Result<(), StoreError> {
+    let (state, problem) = match attempt {
+        Attempt::Sent => (RecipientState::Sent, None),
+        Attempt::Failed { problem } => (RecipientState::Failed, Some(problem.as_str())),
+        Attempt::Again { .. } => return Ok(()),
+    };
+    db::query(sqlx::AssertSqlSafe(tried(state)))
+        .bind(state.as_str())
+        .bind(at)
+        .bind(problem)
+        .bind(message.as_bytes().as_slice())
+        .execute(connection)
+        .await?;
+    Ok(())
+}
+
+/// While another notice to the same recipient may still arrive, one that did not is no failure.
+pub(super) fn tried(state: RecipientState) -> String {
+    let others = match state {
+        RecipientState::Failed => {
+            "AND NOT EXISTS (SELECT 1 FROM recipient_notices AS other
+                 CROSS JOIN outbox ON outbox.id = other.message AND outbox.state = 'due'
+                 WHERE other.case_id = case_recipients.case_id AND other.recipient = case_recipients.recipient)"
+        }
+        _ => "",
+    };
+    format!(
+        "UPDATE case_recipients SET state = ?1, changed_at = ?2, problem = ?3
+         WHERE recipient = (SELECT recipient FROM recipient_notices WHERE message = ?4)
+             AND case_id = (SELECT case_id FROM recipient_notices WHERE message = ?4)
+             AND is_written = 1 AND state IN ({}) {others}",
+        before(state)
+    )
+}

@@ -1,0 +1,173 @@
+//! What suspensions and recalls follow from, and how far consumers have been notified.
+
+use std::collections::BTreeSet;
+
+use attestry_proof::size::LeafIndex;
+use futures_util::{FutureExt as _, future::BoxFuture};
+use uuid::Uuid;
+
+use super::super::{
+    ledger::SqlLedger,
+    read::{corrupt, index_of, number},
+};
+use crate::{
+    db::{self, Connection},
+    ledger::{Ledger as _, PurposeSet, StoreError, StoredPayload},
+    notifications::outbox::{NewMessage, OutboxChange},
+    releases::recalls::{Recalls, ReleasedFor, Unnotified},
+    sql::notifications::outbox,
+};
+
+/// A takedown removes files by erasing them, or by asking recipients to while the content stays locked; the latter
+/// ends when the content is restored. Neither counts against files that were attested and cleared again since.
+const RELEASED_FOR: &str = "WITH removed (at) AS MATERIALIZED (
+         SELECT max(at) FROM (
+             SELECT erased_index AS at FROM erasures WHERE submission = ?1
+             UNION ALL
+             SELECT asked.leaf_index FROM case_submissions
+             CROSS JOIN case_history AS asked ON asked.case_id = case_submissions.case_id
+             WHERE submission = ?1 AND asked.state = 'propagating' AND NOT EXISTS (
+                 SELECT 1 FROM case_history AS later
+                 WHERE later.case_id = asked.case_id AND later.leaf_index > asked.leaf_index
+                     AND later.state = 'restored')) AS removals)
+     SELECT releases.purpose, max(releases.leaf_index), max(iif(releases.leaf_index < removed.at AND NOT EXISTS (
+             SELECT 1 FROM submissions CROSS JOIN clearances ON clearances.submission = submissions.id
+             WHERE submissions.id = ?1 AND attested_index > removed.at AND clearances.purpose = releases.purpose
+                 AND clearances.request = member.request AND clearances.deliverable = member.deliverable),
+         releases.leaf_index, NULL))
+     FROM release_members AS member
+     CROSS JOIN releases ON releases.id = member.release AND releases.leaf_index IS NOT NULL
+     CROSS JOIN removed ON TRUE
+     WHERE member.submission = ?1 GROUP BY releases.purpose ORDER BY releases.purpose";
+
+const STATUS_BEFORE: &str = "SELECT leaf_index FROM entries INDEXED BY entries_by_subject
+     WHERE subject = ? AND leaf_index < ? AND content_type = 'application/vnd.attestry.status+json'
+     ORDER BY leaf_index DESC LIMIT 1";
+
+const UNNOTIFIED: &str = "SELECT leaf_index, subject, EXISTS (SELECT 1 FROM release_members WHERE submission = subject)
+     FROM entries INDEXED BY entries_status
+     WHERE content_type = 'application/vnd.attestry.status+json' AND leaf_index >= ? ORDER BY leaf_index LIMIT ?";
+
+fn submission_of(bytes: &[u8]) -> Result<Uuid, StoreError> {
+    Uuid::from_slice(bytes).map_err(|_| corrupt("submission", 0))
+}
+
+async fn released_for(
+    ledger: &SqlLedger,
+    submission: Uuid,
+) -> Result<Vec<ReleasedFor>, StoreError> {
+    let query = db::query_as(RELEASED_FOR).bind(submission.as_bytes().as_slice());
+    let rows: Vec<(u8, i64, Option<i64>)> = query.fetch_all(&ledger.readers).await?;
+    let released = |(bit, newest, taken_down): (u8, i64, Option<i64>)| {
+        let purpose = PurposeSet::from_bits(bit).and_then(|set| set.iter().next());
+        Ok(ReleasedFor {
+            purpose: purpose.ok_or_else(|| corrupt("release", 0))?,
+            newest: index_of(newest)?,
+            taken_down: taken_down.map(index_of).transpose()?,
+        })
+    };
+    rows.into_iter().map(released).collect()
+}
+
+async fn status_before(
+    ledger: &SqlLedger,
+    submission: Uuid,
+    before: LeafIndex,
+) -> Result<Option<Vec<u8>>, StoreError> {
+    let query = db::query_scalar(STATUS_BEFORE).bind(submission.as_bytes().as_slice());
+    let found: Option<i64> = query.bind(number(before.0)).fetch_optional(&ledger.readers).await?;
+    let Some(index) = found.map(index_of).transpose()? else { return Ok(None) };
+    match ledger.payload(index).await? {
+        Some((_, StoredPayload::Public(bytes))) => Ok(Some(bytes)),
+        _ => Err(corrupt("status", index.0)),
+    }
+}
+
+async fn unnotified(ledger: &SqlLedger, limit: u32) -> Result<Option<Unnotified>, StoreError> {
+    let from: i64 = db::query_scalar("SELECT next_index FROM status_notices")
+        .fetch_one(&ledger.readers)
+        .await?;
+    let rows: Vec<(i64, Vec<u8>, bool)> =
+        db::query_as(UNNOTIFIED).bind(from).bind(limit).fetch_all(&ledger.readers).await?;
+    let Some((last, ..)) = rows.last() else { return Ok(None) };
+    let released = rows.iter().filter(|(.., is_released)| *is_released);
+    let released: BTreeSet<Uuid> =
+        released.map(|(_, id, _)| submission_of(id)).collect::<Result<_, _>>()?;
+    Ok(Some(((index_of(from)?, index_of(last + 1)?), released.into_iter().collect())))
+}
+
+async fn note_notified(
+    connection: &mut Connection,
+    (from, until): (LeafIndex, LeafIndex),
+    messages: &[NewMessage],
+) -> Result<(), StoreError> {
+    let moved = db::query("UPDATE status_notices SET next_index = ? WHERE next_index = ?")
+        .bind(number(until.0))
+        .bind(number(from.0))
+        .execute(&mut *connection)
+        .await?;
+    if moved.rows_affected() == 0 {
+        return Ok(());
+    }
+    for message in messages {
+        let queued = OutboxChange::Queue(Box::new(message.clone()));
+        outbox::apply(connection, LeafIndex(until.0.saturating_sub(1)), &queued).await?;
+    }
+    Ok(())
+}
+
+impl Recalls for SqlLedger {
+    fn released_for(
+        &self,
+        submission: Uuid,
+    ) -> BoxFuture<'_, Result<Vec<ReleasedFor>, StoreError>> {
+        released_for(self, submission).boxed()
+    }
+
+    fn status_before(
+        &self,
+        submission: Uuid,
+        before: LeafIndex,
+    ) -> BoxFuture<'_, Result<Option<Vec<u8>>, StoreError>> {
+        status_before(self, submission, before).boxed()
+    }
+
+    fn status_checks(&self, limit: u32) -> BoxFuture<'_, Result<Vec<(i64, Uuid)>, StoreError>> {
+        async move {
+            let query =
+                db::query_as("SELECT id, submission FROM status_checks ORDER BY id LIMIT ?");
+            let rows: Vec<(i64, Vec<u8>)> = query.bind(limit).fetch_all(&self.readers).await?;
+            rows.iter().map(|(id, submission)| Ok((*id, submission_of(submission)?))).collect()
+        }
+        .boxed()
+    }
+
+    fn note_checked<'a>(&'a self, requests: &'a [i64]) -> BoxFuture<'a, Result<(), StoreError>> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            for id in requests {
+                let query = db::query("DELETE FROM status_checks WHERE id = ?").bind(*id);
+                query.execute(&mut *transaction).await?;
+            }
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+
+    fn unnotified(&self, limit: u32) -> BoxFuture<'_, Result<Option<Unnotified>, StoreError>> {
+        unnotified(self, limit).boxed()
+    }
+
+    fn note_notified<'a>(
+        &'a self,
+        range: (LeafIndex, LeafIndex),
+        messages: &'a [NewMessage],
+    ) -> BoxFuture<'a, Result<(), StoreError>> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            note_notified(&mut transaction, range, messages).await?;
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+}

@@ -1,6 +1,0 @@
-//! People, keys, programs and sessions.
-
-pub(super) mod invitations;
-pub(super) mod people;
-pub(super) mod sessions;
-pub(super) mod tokens;

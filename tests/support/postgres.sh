@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# A throwaway PostgreSQL server. Usage: postgres.sh [PORT]
+#
+# Prints the directory of its Unix socket. With PORT it also listens on 127.0.0.1, for TLS only, with the certificate
+# server.crt in that directory. It then reads `stop`, `start` or SQL from standard input, a line each, and answers `done`.
+# At the end of input, which includes the death of its parent, it stops the server and deletes everything.
+set -euo pipefail
+
+bin=$(find /usr/lib/postgresql -path '*/bin/initdb' 2>/dev/null | sort -V | tail -n 1 || true)
+bin=${bin:-$(command -v initdb)} || { echo "missing: initdb. Install PostgreSQL (Debian: postgresql)." >&2; exit 1; }
+bin=$(dirname "$bin")
+# Not inside TMPDIR, which the server's user may be unable to enter.
+case "${TMPDIR:-}" in /dev/shm/*) parent=/dev/shm ;; *) parent=/tmp ;; esac
+home=$(mktemp -d "$parent/attestry-postgres.XXXXXX")
+# PostgreSQL refuses to run as root.
+owner=()
+if [ "$(id -u)" = 0 ]; then
+    owner=(setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups)
+    chown nobody "$home"
+fi
+cd "$home"
+control() { "${owner[@]}" "$bin/pg_ctl" -D data -l log -w -t 120 "$@" >/dev/null </dev/null; }
+trap 'control stop -m immediate 2>/dev/null || true; rm -rf "$home"' EXIT
+trap 'exit 1' INT TERM PIPE
+
+"${owner[@]}" "$bin/initdb" -D data -U postgres -E UTF8 --locale C --no-sync --auth-local trust --auth-host reject >/dev/null
+settings=("unix_socket_directories = '$home'" "listen_addresses = ''" "max_connections = 300" "max_wal_size = 256MB")
+if [ $# -gt 0 ]; then
+    "${owner[@]}" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=postgres.test \
+        -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE -keyout server.key -out server.crt 2>/dev/null
+    settings+=("listen_addresses = '127.0.0.1'" "port = $1" "ssl = on" "ssl_cert_file = '$home/server.crt'" "ssl_key_file = '$home/server.key'")
+    printf '%s\n' "local all all trust" "hostssl all all 127.0.0.1/32 scram-sha-256" >data/pg_hba.conf
+fi
+printf '%s\n' "${settings[@]}" >>data/postgresql.conf
+control start || { cat log >&2; exit 1; }
+echo "$home"
+
+while read -r line; do
+    case "$line" in
+        stop) control stop -m immediate ;;
+        start) control start ;;
+        *) "$bin/psql" -Xq -v ON_ERROR_STOP=1 -h "$home" -p "${1:-5432}" -U postgres -c "$line" >/dev/null </dev/null ;;
+    esac
+    echo done
+done
