@@ -233,6 +233,7 @@ async fn a_ledger_that_fails_loses_nothing() {
         (LedgerFault::NotWritten, Then::GoesOn),
         (LedgerFault::LostBeforeCommit, Then::GoesOn),
         (LedgerFault::LostAfterCommit, Then::AllAcknowledged),
+        (LedgerFault::OutageAfterCommit, Then::AllAcknowledged),
         (LedgerFault::SilentBeforeCommit, Then::Stops),
         (LedgerFault::SilentAfterCommit, Then::Stops),
     ] {

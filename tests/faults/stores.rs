@@ -4,7 +4,7 @@ use std::{
     collections::VecDeque,
     sync::{
         Arc, Mutex,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicU8, Ordering},
     },
 };
 
@@ -49,6 +49,8 @@ pub enum LedgerFault {
     SilentBeforeCommit,
     /// It is written, and from then on the ledger answers nothing.
     SilentAfterCommit,
+    /// It is written, and the database is then out of reach for a few questions.
+    OutageAfterCommit,
 }
 
 /// A ledger with faults ahead.
@@ -56,15 +58,25 @@ pub struct FaultyLedger<L> {
     inner: L,
     faults: Mutex<VecDeque<LedgerFault>>,
     silent: AtomicBool,
+    outage: AtomicU8,
 }
 
 fn broken() -> StoreError {
     StoreError::Engine(sqlx::Error::WorkerCrashed)
 }
 
+fn unreachable_database() -> StoreError {
+    StoreError::Engine(sqlx::Error::PoolTimedOut)
+}
+
 impl<L: Ledger> FaultyLedger<L> {
     pub fn new(inner: L) -> Self {
-        Self { inner, faults: Mutex::default(), silent: AtomicBool::new(false) }
+        Self {
+            inner,
+            faults: Mutex::default(),
+            silent: AtomicBool::new(false),
+            outage: AtomicU8::new(0),
+        }
     }
 
     /// The next batch meets this fault.
@@ -91,6 +103,11 @@ impl<L: Ledger> FaultyLedger<L> {
             Some(LedgerFault::SilentBeforeCommit) => {
                 self.silent.store(true, Ordering::SeqCst);
                 Err(AppendError::Unknown(broken()))
+            }
+            Some(LedgerFault::OutageAfterCommit) => {
+                append.await?;
+                self.outage.store(3, Ordering::SeqCst);
+                Err(AppendError::Unknown(unreachable_database()))
             }
             Some(fault @ (LedgerFault::LostAfterCommit | LedgerFault::SilentAfterCommit)) => {
                 append.await?;
@@ -191,6 +208,10 @@ impl<L: Ledger> Ledger for FaultyLedger<L> {
     }
 
     fn find_batch(&self, batch: BatchId) -> Answer<'_, Option<Head>> {
+        let count_down = |left: u8| left.checked_sub(1);
+        if self.outage.fetch_update(Ordering::SeqCst, Ordering::SeqCst, count_down).is_ok() {
+            return std::future::ready(Err(unreachable_database())).boxed();
+        }
         self.ask(self.inner.find_batch(batch))
     }
 

@@ -1,14 +1,21 @@
 //! Group commit with natural batching: the next batch is whatever queued while the last one was
 //! being committed.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use attestry_proof::{cose::receipt::RootSignature, log::edge::Growth, size::LeafIndex};
-use attestry_store::ledger::{AppendError, Appended, BATCH_ENTRIES_MAX, Candidate, Outcome};
+use attestry_store::ledger::{
+    AppendError, Appended, BATCH_ENTRIES_MAX, Candidate, Outcome, StoreError,
+};
 use tokio::sync::{mpsc, oneshot};
 use uuid::Uuid;
 
 use super::{LogError, Shared, Stopped};
+
+/// Pause between questions to a database that is out of reach.
+const RETRY_AFTER: Duration = Duration::from_millis(200);
+
+type Queue = mpsc::Receiver<Waiting>;
 
 /// A candidate and whoever waits for it.
 pub(super) struct Waiting {
@@ -32,14 +39,14 @@ impl Waiting {
 }
 
 /// Runs until every sender is gone or the log stops.
-pub(super) async fn run(shared: Arc<Shared>, mut queue: mpsc::Receiver<Waiting>) {
+pub(super) async fn run(shared: Arc<Shared>, mut queue: Queue) {
     let _ending = Ending(Arc::clone(&shared));
     let mut waiting = Vec::with_capacity(BATCH_ENTRIES_MAX);
     while queue.recv_many(&mut waiting, BATCH_ENTRIES_MAX).await > 0 {
         let (candidates, answers): (Vec<_>, Vec<_>) =
             waiting.drain(..).map(|one| (one.candidate, one.answer)).unzip();
         metrics::gauge!("attestry_batch_pending_entries").set(candidates.len() as f64);
-        let results = commit(&shared, &candidates).await;
+        let results = commit(&shared, &queue, &candidates).await;
         metrics::gauge!("attestry_batch_pending_entries").set(0.0);
         let outcome = if results.is_ok() { "committed" } else { "failed" };
         metrics::counter!("attestry_batches_total", "outcome" => outcome).increment(1);
@@ -66,11 +73,11 @@ impl Drop for Ending {
 
 type BatchResult = Result<Vec<Result<Placed, LogError>>, LogError>;
 
-async fn commit(shared: &Arc<Shared>, candidates: &[Candidate]) -> BatchResult {
+async fn commit(shared: &Arc<Shared>, queue: &Queue, candidates: &[Candidate]) -> BatchResult {
     shared.refuse_if_stopped()?;
     metrics::histogram!("attestry_batch_entries").record(candidates.len() as f64);
     let started = std::time::Instant::now();
-    let appended = append(shared, candidates).await?;
+    let appended = append(shared, queue, candidates).await?;
     metrics::histogram!("attestry_batch_commit_seconds").record(started.elapsed());
     let Some(growth) = appended.growth else {
         return Ok(appended.outcomes.into_iter().map(|outcome| place(outcome, None)).collect());
@@ -83,7 +90,11 @@ async fn commit(shared: &Arc<Shared>, candidates: &[Candidate]) -> BatchResult {
 
 /// Commits, and settles an unknown outcome by asking the database what it holds. If it cannot say,
 /// the log stops: going on might give the same positions twice.
-async fn append(shared: &Arc<Shared>, candidates: &[Candidate]) -> Result<Appended, LogError> {
+async fn append(
+    shared: &Arc<Shared>,
+    queue: &Queue,
+    candidates: &[Candidate],
+) -> Result<Appended, LogError> {
     let mut name = [0; 16];
     shared.entropy.fill(&mut name);
     let batch = uuid::Builder::from_random_bytes(name).into_uuid();
@@ -97,25 +108,27 @@ async fn append(shared: &Arc<Shared>, candidates: &[Candidate]) -> Result<Append
         Err(AppendError::Unknown(doubt)) => doubt,
     };
     tracing::warn!(%doubt, %batch, "a commit has an unknown outcome; reading the head again");
-    settle(shared, batch, candidates, &doubt.to_string()).await
+    settle(shared, queue, batch, candidates, &doubt.to_string()).await
 }
 
 async fn settle(
     shared: &Arc<Shared>,
+    queue: &Queue,
     batch: Uuid,
     candidates: &[Candidate],
     doubt: &str,
 ) -> Result<Appended, LogError> {
     let stop = |reason: String| LogError::from(shared.stop(Stopped::UnknownOutcome(reason)));
-    match shared.ledger.find_batch(batch).await {
+    match once_reachable(queue, || shared.ledger.find_batch(batch)).await {
         Ok(None) => Err(LogError::NotCommitted(doubt.to_owned())),
         Ok(Some(head)) => {
             // It is there. What is missing is only the answer: which position each candidate has.
             shared.acknowledge(head)?;
             let mut outcomes = Vec::with_capacity(candidates.len());
             for candidate in candidates {
-                let found =
-                    shared.ledger.find_statement(candidate.issued_at, candidate.leaf_hash).await;
+                let find =
+                    || shared.ledger.find_statement(candidate.issued_at, candidate.leaf_hash);
+                let found = once_reachable(queue, find).await;
                 outcomes.push(match found.map_err(|error| stop(error.to_string()))? {
                     Some(index) => Outcome::AlreadyLogged(index),
                     // Which precondition failed is not recorded; whoever judges again finds out.
@@ -128,6 +141,20 @@ async fn settle(
             Ok(Appended { head, outcomes, growth: None })
         }
         Err(error) => Err(stop(format!("{doubt}; then: {error}"))),
+    }
+}
+
+/// Asks until the database can be reached, or the log is closed.
+async fn once_reachable<T, F: Future<Output = Result<T, StoreError>>>(
+    queue: &Queue,
+    ask: impl Fn() -> F,
+) -> Result<T, StoreError> {
+    loop {
+        match ask().await {
+            Err(error) if error.is_unavailable() && !queue.is_closed() => {}
+            answer => return answer,
+        }
+        tokio::time::sleep(RETRY_AFTER).await;
     }
 }
 

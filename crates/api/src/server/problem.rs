@@ -166,6 +166,7 @@ impl From<ServiceError> for Problem {
             let detail = match status {
                 // It may have stopped between the commit and the answer.
                 _ if kind == "stopped" => STOPPED_DETAIL,
+                _ if title == DATABASE_DOWN.2 => DATABASE_DOWN_DETAIL,
                 _ if kind == "busy" => "the service is busy; try again in a moment",
                 StatusCode::SERVICE_UNAVAILABLE => {
                     "the service cannot write right now and stored nothing; try again"
@@ -190,6 +191,20 @@ impl From<VaultError> for Problem {
 const UNPROCESSABLE: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
 
 const NOT_FOUND: (StatusCode, &str, &str) = (StatusCode::NOT_FOUND, "not-found", "Not found");
+
+const DATABASE_DOWN: (StatusCode, &str, &str) =
+    (StatusCode::SERVICE_UNAVAILABLE, "unavailable", "Database unavailable");
+
+const DATABASE_DOWN_DETAIL: &str = "the service cannot reach its database; try again";
+
+fn is_database_down(error: &VaultError) -> bool {
+    match error {
+        VaultError::Keyring(error) => error.is_unavailable(),
+        VaultError::Keys(KeysError::Keyring(error)) => error.is_unavailable(),
+        VaultError::Files(error) => error.is_unavailable(),
+        _ => false,
+    }
+}
 
 impl From<UploadError> for Problem {
     fn from(error: UploadError) -> Self {
@@ -258,6 +273,8 @@ fn classify(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
         E::NotFound { .. } | E::Beyond { .. } | E::NoSuchPosition { .. } => NOT_FOUND,
         E::Malformed { .. } => (S::BAD_REQUEST, "malformed-request", "Malformed request"),
         E::TooLarge { .. } => (S::PAYLOAD_TOO_LARGE, "too-large", "Too large"),
+        E::Store(error) if error.is_unavailable() => DATABASE_DOWN,
+        E::Files(error) if error.is_unavailable() => DATABASE_DOWN,
         E::Log(error) => log(error),
         E::Vault(error) => vault(error),
         E::Busy => (S::SERVICE_UNAVAILABLE, "busy", "Busy"),
@@ -324,6 +341,7 @@ fn vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
         VaultError::ObjectKeyGone { .. } | VaultError::Keys(KeysError::Destroyed { .. }) => {
             (S::GONE, "erased", "Erased")
         }
+        _ if is_database_down(error) => DATABASE_DOWN,
         _ => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
     }
 }
@@ -350,6 +368,11 @@ pub(crate) fn upload_problem(error: &UploadError) -> Problem {
 fn vault_problem(error: &VaultError) -> Problem {
     match error {
         VaultError::FileUnknown { .. } => Problem::not_found(error.to_string()),
+        _ if is_database_down(error) => {
+            tracing::error!(%error, "the vault failed");
+            let (status, kind, title) = DATABASE_DOWN;
+            Problem::new(status, kind, title, DATABASE_DOWN_DETAIL)
+        }
         _ => {
             tracing::error!(%error, "the vault failed");
             Problem::new(
