@@ -1,7 +1,9 @@
 //! The composition root: alone in naming concrete stores, keys, clocks and randomness.
 
+pub mod database;
 pub mod fsck;
 pub mod reload;
+mod stores;
 
 use std::{
     path::{Path, PathBuf},
@@ -41,16 +43,16 @@ use attestry_service::{
     kernel::{genesis, policies::Policies},
 };
 use attestry_store::{
-    files::Files,
     keyring::KeyringError,
     ledger::{Ledger, StoreError},
-    sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
+    postgres::{Contents, Database},
 };
 use attestry_vault::{
     FileKek, KekError, KeysError, Vault, VaultParts, local_objects, remove_unfinished,
 };
 use attestry_web as web;
 
+use self::stores::Stores;
 use crate::{
     assets,
     config::{DEFAULT_ORIGIN, Identity, Listen, Storage},
@@ -178,18 +180,19 @@ pub async fn start(
     identity: Identity,
     listen: &Listen,
 ) -> Result<Listening, StartError> {
-    start_with_tick(storage, identity, listen, Tick::default()).await
+    start_on(storage, None, identity, listen, Tick::default()).await
 }
 
-/// As [`start`], with the tick that drives background jobs.
-pub(crate) async fn start_with_tick(
+/// As [`start`], with the database and the tick that drives background jobs.
+pub(crate) async fn start_on(
     storage: &Storage,
+    database: Option<Database>,
     identity: Identity,
     listen: &Listen,
     tick: Tick,
 ) -> Result<Listening, StartError> {
     let listener = bind(listen).await?;
-    Application::open_with_tick(storage, identity, tick).await?.on(listener, listen)
+    Application::open_on(storage, database, identity, tick).await?.on(listener, listen)
 }
 
 async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
@@ -206,8 +209,7 @@ async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
 /// A running service, without a socket. Its background jobs end when it is closed or dropped.
 pub struct Application {
     service: Arc<Service>,
-    ledger: Arc<SqliteLedger>,
-    keyring: Arc<SqliteKeyring>,
+    stores: Stores,
     identity: Identity,
     jobs: Runner,
     /// Held so that no second process uses the data directory.
@@ -232,32 +234,60 @@ impl Application {
         identity: Identity,
         tick: Tick,
     ) -> Result<Self, StartError> {
-        refuse_lost_ledger(storage, identity.origin.as_deref())?;
+        Self::open_on(storage, None, identity, tick).await
+    }
+
+    /// As [`Application::open_with_tick`], on the database that [`database::connect`] returned; `None` is SQLite.
+    ///
+    /// # Errors
+    /// See [`StartError`].
+    pub async fn open_on(
+        storage: &Storage,
+        database: Option<Database>,
+        identity: Identity,
+        tick: Tick,
+    ) -> Result<Self, StartError> {
+        let is_empty = match &database {
+            Some(database) => database.contents() == Contents::Nothing,
+            None => lacks_ledger(storage),
+        };
+        if is_empty {
+            refuse_second_log(storage, identity.origin.as_deref())?;
+        }
         make_private(&storage.data)?;
         let lock = lock_directory(&storage.data)?;
         let policies = load_policies(&identity)?;
         let office = identity.office_program.as_deref();
         let office =
             office.map(|program| OfficeProgram::open(program, &storage.data)).transpose()?;
-        let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await?);
-        let opened =
-            Self::open_on(storage, identity, &ledger, (policies, office), lock, tick).await;
-        if opened.is_err() {
-            // Closing removes the write-ahead log, which would mask a ledger that is copied here afterwards.
-            ledger.close().await;
+        if let Some(database) = &database
+            && is_empty
+        {
+            database::record(storage, database)?;
         }
-        opened
+        let mut stores = Stores::open(storage, database).await?;
+        match Self::service_on(&mut stores, storage, &identity, policies).await {
+            Ok(service) => {
+                let service = Arc::new(service.with_office_program(office));
+                Self { service, stores, identity, jobs: Runner::new(tick), _lock: lock }
+                    .prepared()
+                    .await
+            }
+            Err(error) => {
+                // Closing removes the write-ahead log, which would mask a ledger that is copied here afterwards.
+                stores.close().await;
+                Err(error)
+            }
+        }
     }
 
-    async fn open_on(
+    async fn service_on(
+        stores: &mut Stores,
         storage: &Storage,
-        identity: Identity,
-        ledger: &Arc<SqliteLedger>,
-        (policies, office): (Arc<Policies>, Option<OfficeProgram>),
-        lock: std::fs::File,
-        tick: Tick,
-    ) -> Result<Self, StartError> {
-        let ledger = Arc::clone(ledger);
+        identity: &Identity,
+        policies: Arc<Policies>,
+    ) -> Result<Service, StartError> {
+        let ledger = stores.ledger();
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
         let origin = origin(&*ledger, identity.origin.as_deref()).await?;
@@ -271,7 +301,7 @@ impl Application {
         }
         let log = Open {
             origin: origin.clone(),
-            ledger: Arc::clone(&ledger) as Arc<dyn Ledger>,
+            ledger: Arc::clone(&ledger),
             guard: Arc::new(guard),
             signers: signers.clone(),
             clock: Arc::clone(&clock),
@@ -279,20 +309,11 @@ impl Application {
         };
         let first = genesis::genesis(&signers, &origin, policies.files(), clock.now())?;
         let log = log.run(|| first).await?;
-        let keyring = Arc::new(SqliteKeyring::open(&storage.keyring()).await?);
-        let vault = open_vault(storage, &ledger, &keyring, &entropy).await;
-        if vault.is_err() {
-            keyring.close().await;
-        }
-        let vault = vault?;
-        let port = Arc::clone(&ledger) as Arc<dyn Ledger>;
+        let vault = open_vault(storage, stores, &entropy).await?;
         let public_entries = identity.entries == EntriesAccess::Public;
-        let service = Service::new(log, port, vault, policies, clock, entropy, public_entries);
+        let service = Service::new(log, ledger, vault, policies, clock, entropy, public_entries);
         let service = service.with_picture_reader(ocr::engine()).with_disk(Disk::of(&storage.data));
-        let service = service.with_page_drawer(PageDrawer::of_this_program());
-        let service = Arc::new(service.with_office_program(office));
-        let jobs = Runner::new(tick);
-        Self { service, ledger, keyring, identity, jobs, _lock: lock }.prepared().await
+        Ok(service.with_page_drawer(PageDrawer::of_this_program()))
     }
 
     /// Does what comes before anything is served; if it cannot be done, closes every file, so that the
@@ -366,14 +387,13 @@ impl Application {
 
     /// Finishes what is queued and closes every file.
     pub async fn close(self) {
-        let Self { service, ledger, keyring, jobs, .. } = self;
+        let Self { service, stores, jobs, .. } = self;
         service.end_rounds();
         jobs.join_within(JOBS_END_WITHIN).await;
         if let Ok(service) = Arc::try_unwrap(service) {
             service.close().await;
         }
-        keyring.close().await;
-        ledger.close().await;
+        stores.close().await;
     }
 }
 
@@ -455,13 +475,15 @@ impl Listening {
     }
 }
 
-/// Refuses to start without a ledger where there was one, before any file is made.
-fn refuse_lost_ledger(storage: &Storage, origin: Option<&str>) -> Result<(), StartError> {
+fn lacks_ledger(storage: &Storage) -> bool {
     match std::fs::metadata(storage.ledger()) {
-        Ok(file) if file.len() == 0 => {}
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
-        _ => return Ok(()),
+        Ok(file) => file.len() == 0,
+        Err(error) => error.kind() == std::io::ErrorKind::NotFound,
     }
+}
+
+/// Refuses to begin a log where there was one, before any file is made.
+fn refuse_second_log(storage: &Storage, origin: Option<&str>) -> Result<(), StartError> {
     if let Some(head) = guard::remembered(&storage.guard, origin)? {
         // Another service's guard is in use, not ahead.
         lock_directory(&storage.guard)?;
@@ -490,19 +512,18 @@ fn begin(storage: &Storage, guard: &FileGuard) -> Result<(), StartError> {
 
 async fn open_vault(
     storage: &Storage,
-    ledger: &Arc<SqliteLedger>,
-    keyring: &Arc<SqliteKeyring>,
+    stores: &mut Stores,
     entropy: &Arc<dyn Entropy>,
 ) -> Result<Vault, StartError> {
+    let keyring = stores.open_keyring(storage).await?;
     let path = storage.vault();
     make_private(&path)?;
     let objects = remove_unfinished(&path).and_then(|()| local_objects(&path));
     let objects = objects.map_err(|source| StartError::Vault { path, source })?;
-    let files: Arc<dyn Files> =
-        Arc::new(SqliteFiles::new(ledger.writer().clone(), ledger.readers().clone()));
+
     let parts = VaultParts {
-        keyring: Arc::clone(keyring) as _,
-        files,
+        keyring,
+        files: stores.files(),
         kek: Arc::new(FileKek::open(&storage.key_encryption_keys(), Arc::clone(entropy))?),
         objects,
         entropy: Arc::clone(entropy),

@@ -16,8 +16,11 @@ use attestry_platform::{
 use attestry_proof::cose::SignedStatement;
 use attestry_service::audit::fsck::{Checked, LogKeys, Progress, Subject, check};
 use attestry_store::{
-    audit::{KeyringAudit as _, LedgerAudit as _, Place},
+    audit::{KeyringAudit, LedgerAudit, Place},
+    files::Files,
+    keyring::Keyring as Keys,
     ledger::{Head, StoreError},
+    postgres::{Contents, Database},
     sqlite::{
         audit::{AuditError, SqliteKeyringAudit, SqliteLedgerAudit},
         files::SqliteFiles,
@@ -90,25 +93,73 @@ pub async fn fsck(
         }
         Err(source) => return Err(FsckError::Database { path, source }),
     };
-    let settled = run(storage, &ledger, open_files, progress, &mut report).await;
+    let settled = async {
+        let keyring = Keyring::open(storage, &ledger, &mut report).await?;
+        let files = Arc::new(SqliteFiles::new(ledger.pool().clone(), ledger.pool().clone()));
+        let stores = Stores {
+            ledger: &ledger,
+            keyring: keyring.audit.as_ref().map(|audit| audit as _),
+            keys: keyring.keys.clone().map(|keys| keys as _),
+            files,
+        };
+        let settled = run(storage, stores, open_files, progress, &mut report).await;
+        keyring.close().await;
+        settled
+    };
+    let settled = settled.await;
     ledger.close().await;
     settled.map(|()| report)
 }
 
+/// As [`fsck`], on the database that [`connect`](super::database::connect) returned; `None` is SQLite.
+///
+/// # Errors
+/// See [`fsck`].
+pub async fn fsck_on(
+    storage: &Storage,
+    database: Option<Database>,
+    open_files: bool,
+    progress: &(dyn Fn(Progress) + Sync),
+) -> Result<Report, FsckError> {
+    let Some(database) = database else { return fsck(storage, open_files, progress).await };
+    if database.contents() != Contents::Log {
+        return Err(FsckError::NoLedger { path: database.name().into() });
+    }
+    let _lock = lock_directory(&storage.data)?;
+    let (audit, mut report) = (database.audit(), Report::default());
+    let stores = Stores {
+        ledger: &*audit.ledger,
+        keyring: Some(&*audit.keyring),
+        keys: Some(Arc::clone(&audit.keys)),
+        files: Arc::clone(&audit.files),
+    };
+    let settled = run(storage, stores, open_files, progress, &mut report).await;
+    audit.close().await;
+    settled.map(|()| report)
+}
+
+/// What is read from either engine. A keyring that cannot be opened is `None`.
+struct Stores<'a> {
+    ledger: &'a dyn LedgerAudit,
+    keyring: Option<&'a dyn KeyringAudit>,
+    keys: Option<Arc<dyn Keys>>,
+    files: Arc<dyn Files>,
+}
+
 async fn run(
     storage: &Storage,
-    ledger: &SqliteLedgerAudit,
+    stores: Stores<'_>,
     open_files: bool,
     progress: &(dyn Fn(Progress) + Sync),
     report: &mut Report,
 ) -> Result<(), FsckError> {
+    let ledger = stores.ledger;
     report.origin = origin(ledger).await;
     // Its findings are made again by the check itself.
     report.size = extent(ledger, &mut Findings::default()).await.map_or(0, |extent| extent.size);
     let guard = open_guard(storage, report)?;
     let remembered = remembered(guard.as_ref(), ledger, report).await;
-    let keyring = Keyring::open(storage, ledger, report).await?;
-    let vault = keyring.vault(storage, ledger, report).await;
+    let vault = vault(storage, &stores, report).await;
     let journal = guard.as_ref().and_then(|guard| {
         let place = Place::whole("erasure journal");
         let records = guard.journal().records();
@@ -116,7 +167,7 @@ async fn run(
     });
     let subject = Subject {
         ledger,
-        keyring: keyring.audit.as_ref().map(|audit| audit as _),
+        keyring: stores.keyring,
         vault: vault.as_ref(),
         origin: report.origin.as_deref(),
         log_keys: log_keys(storage, report.size, &mut report.findings),
@@ -128,8 +179,6 @@ async fn run(
         Ok(checked) => report.checked = checked,
         Err(error) => report.findings.report(Place::whole("ledger.db"), error),
     }
-    drop(vault);
-    keyring.close().await;
     Ok(())
 }
 
@@ -143,7 +192,7 @@ fn is_damage(error: &sqlx::Error) -> bool {
 }
 
 /// The log's name, from the first entry that can be read.
-async fn origin(ledger: &SqliteLedgerAudit) -> Option<String> {
+async fn origin(ledger: &dyn LedgerAudit) -> Option<String> {
     let first = ledger.entries(0, ORIGIN_ENTRIES).await.ok()?;
     let mut statements =
         first.iter().filter_map(|row| SignedStatement::parse_entry(&row.entry).ok());
@@ -179,7 +228,7 @@ fn open_guard(storage: &Storage, report: &mut Report) -> Result<Option<FileGuard
 
 async fn remembered(
     guard: Option<&FileGuard>,
-    ledger: &SqliteLedgerAudit,
+    ledger: &dyn LedgerAudit,
     report: &mut Report,
 ) -> Option<Head> {
     let guard = guard?;
@@ -259,37 +308,6 @@ impl Keyring {
         }
     }
 
-    /// The vault, unless its keys are lost.
-    async fn vault(
-        &self,
-        storage: &Storage,
-        ledger: &SqliteLedgerAudit,
-        report: &mut Report,
-    ) -> Option<Vault> {
-        let (audit, keys) = (self.audit.as_ref()?, self.keys.as_ref()?);
-        let place = || Place::whole("kek");
-        if !has_key_file(&storage.key_encryption_keys()) {
-            // Opening a vault would make the first key-encryption key.
-            if audit.submission_keys(None, 1).await.map_or(true, |keys| !keys.is_empty()) {
-                report
-                    .findings
-                    .report(place(), "is missing; encrypted content cannot be decrypted");
-            }
-            return None;
-        }
-        let kek = FileKek::open(&storage.key_encryption_keys(), Arc::new(OsEntropy));
-        let kek = kek.map_err(|error| report.findings.report(place(), error)).ok()?;
-        let parts = VaultParts {
-            keyring: Arc::clone(keys) as _,
-            files: Arc::new(SqliteFiles::new(ledger.pool().clone(), ledger.pool().clone())),
-            kek: Arc::new(kek),
-            objects: objects(&storage.vault(), &mut report.findings),
-            entropy: Arc::new(OsEntropy),
-        };
-        let vault = Vault::open(parts).await;
-        vault.map_err(|error| report.findings.report(place(), error)).ok()
-    }
-
     async fn close(self) {
         if let Some(audit) = self.audit {
             audit.close().await;
@@ -298,6 +316,30 @@ impl Keyring {
             keys.close().await;
         }
     }
+}
+
+/// The vault, unless its keys are lost.
+async fn vault(storage: &Storage, stores: &Stores<'_>, report: &mut Report) -> Option<Vault> {
+    let (audit, keys) = (stores.keyring?, stores.keys.as_ref()?);
+    let place = || Place::whole("kek");
+    if !has_key_file(&storage.key_encryption_keys()) {
+        // Opening a vault would make the first key-encryption key.
+        if audit.submission_keys(None, 1).await.map_or(true, |keys| !keys.is_empty()) {
+            report.findings.report(place(), "is missing; encrypted content cannot be decrypted");
+        }
+        return None;
+    }
+    let kek = FileKek::open(&storage.key_encryption_keys(), Arc::new(OsEntropy));
+    let kek = kek.map_err(|error| report.findings.report(place(), error)).ok()?;
+    let parts = VaultParts {
+        keyring: Arc::clone(keys),
+        files: Arc::clone(&stores.files),
+        kek: Arc::new(kek),
+        objects: objects(&storage.vault(), &mut report.findings),
+        entropy: Arc::new(OsEntropy),
+    };
+    let vault = Vault::open(parts).await;
+    vault.map_err(|error| report.findings.report(place(), error)).ok()
 }
 
 async fn anything_sealed(ledger: &SqliteLedgerAudit) -> Result<bool, StoreError> {

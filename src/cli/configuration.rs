@@ -27,7 +27,7 @@ const PREFIX: &str = "ATTESTRY_";
 /// ID and long name of the option that names the file.
 const CONFIG: &str = "config";
 /// Variables that have no flag, because other users can read a command line.
-const SECRET_VARIABLES: [&str; 1] = ["ATTESTRY_DATABASE_PASSWORD"];
+const SECRET_VARIABLES: [&str; 1] = [super::storage::PASSWORD_VARIABLE];
 
 /// The checked value of one option.
 struct Setting {

@@ -19,7 +19,7 @@ use super::{
     storage::StorageArguments,
 };
 use crate::{
-    app::fsck::{Report, fsck},
+    app::fsck::{Report, fsck_on},
     config::Storage,
 };
 
@@ -34,17 +34,17 @@ pub struct Arguments {
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let storage = arguments.storage.into_storage();
     let bar = progress_bar(output);
     let report = block_on(async {
-        fsck(&storage, arguments.files, &|progress| show(&bar, progress))
+        let (storage, database) = arguments.storage.connect().await?;
+        fsck_on(&storage, database, arguments.files, &|progress| show(&bar, progress))
             .await
             .map_err(Failure::usage)
     });
     bar.finish_and_clear();
     let report = report?;
     print(&report, arguments.files, output);
-    note(&storage, &report, output);
+    note(&arguments.storage.storage(), &report, output);
     output.json(&as_json(&report));
     Ok(if report.findings.total() == 0 { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) })
 }

@@ -20,6 +20,7 @@ mod held;
 mod key;
 mod key_changes;
 mod lineage;
+mod migrate;
 mod newest;
 mod office;
 pub mod output;
@@ -138,6 +139,8 @@ enum Command {
     Program(program::Command),
     /// Check the integrity of a data directory while the service is stopped.
     Fsck(fsck::Arguments),
+    /// Move a stopped service from SQLite to PostgreSQL, and verify the copy.
+    Migrate(migrate::Arguments),
     /// Validate policies, explain access decisions and replay clearance decisions.
     #[command(subcommand)]
     Policy(policy::Command),
@@ -186,6 +189,7 @@ pub fn run() -> ExitCode {
         Command::Demo(arguments) => demo::run(arguments, &output),
         Command::Program(command) => program::run(command, &output),
         Command::Fsck(arguments) => fsck::run(arguments, &output),
+        Command::Migrate(arguments) => migrate::run(&arguments, &output),
         Command::Policy(command) => policy::run(command, &output),
         Command::Bench(command) => bench::run(command, &output),
         Command::DrawPage(arguments) => draw::run(&arguments),

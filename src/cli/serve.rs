@@ -20,6 +20,7 @@ use attestry_http::{
 };
 use attestry_log::OpenError;
 use attestry_service::{Service, ServiceError, jobs::Tick};
+use attestry_store::postgres::Database;
 
 use super::{
     block_on,
@@ -31,7 +32,7 @@ use crate::{
         self, Listening, StartError,
         reload::{Reloaded, Reloader},
     },
-    config::{Identity, Listen},
+    config::{Identity, Listen, Storage},
 };
 
 /// Settings of the service.
@@ -116,7 +117,8 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     allow_more_files();
     let delay = Duration::from_secs(arguments.shutdown_delay);
     block_on(async {
-        let listening = open(arguments).await.map_err(start_failure)?;
+        let (storage, database) = arguments.storage.connect().await?;
+        let listening = open(arguments, &storage, database).await.map_err(start_failure)?;
         let (stop, reloads) = (stop_signal()?, reloads(listening.reloader())?);
         announce(&listening, output).await?;
         let service = Arc::downgrade(listening.service());
@@ -142,8 +144,11 @@ async fn drain(service: Weak<Service>, delay: Duration) {
     let _elapsed = tokio::time::timeout(delay, again).await;
 }
 
-async fn open(arguments: Arguments) -> Result<Listening, StartError> {
-    let storage = arguments.storage.into_storage();
+async fn open(
+    arguments: Arguments,
+    storage: &Storage,
+    database: Option<Database>,
+) -> Result<Listening, StartError> {
     let identity = Identity {
         origin: arguments.origin,
         entries: arguments.entries,
@@ -169,7 +174,7 @@ async fn open(arguments: Arguments) -> Result<Listening, StartError> {
         witnesses: witnesses.transpose()?,
     };
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
-    let listening = app::start_with_tick(&storage, identity, &listen, tick).await?;
+    let listening = app::start_on(storage, database, identity, &listen, tick).await?;
     let listening = listening.trusting_provider_audiences(arguments.oidc_audiences);
     Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }

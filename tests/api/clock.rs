@@ -23,8 +23,8 @@ use attestry::{
         policies::Policies,
         register::{ISSUED_AT_AGE_MAX_S, ISSUED_AT_AHEAD_MAX_S},
     },
-    store::ledger::Ledger as _,
     store::sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
+    store::{files::Files, keyring::Keyring, ledger::Ledger, postgres::Stores},
     vault::{FileKek, Vault, VaultParts, local_objects},
     webhook::Reach,
 };
@@ -32,7 +32,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
 use tokio::sync::oneshot;
 
-use crate::support::{Member, ORIGIN, Refusal, Server, Token};
+use crate::support::{Member, ORIGIN, Refusal, Server, Token, engine};
 
 const STALE: Refusal = (400, "stale-iat", "Issue time out of range");
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
@@ -51,12 +51,28 @@ impl Clock for Ahead {
 static POLICIES: LazyLock<Arc<Policies>> =
     LazyLock::new(|| Arc::new(Policies::load(assets::policies()).unwrap()));
 
-async fn service(directory: &Path, clock: Arc<dyn Clock>) -> Arc<Service> {
+async fn service(directory: &Path, clock: Arc<dyn Clock>) -> (Arc<Service>, Option<Stores>) {
     let storage = Storage::new(directory.join("data"), None);
     std::fs::create_dir_all(storage.vault()).unwrap();
     let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
     let policies = Arc::clone(&POLICIES);
-    let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.unwrap());
+    let stores = match engine::database(&storage).await {
+        Some(database) => Some(database.open(&storage.data).await.unwrap()),
+        None => None,
+    };
+    let (ledger, files, keyring) = match &stores {
+        Some(stores) => (stores.ledger(), stores.files(), stores.keyring()),
+        None => {
+            let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.unwrap());
+            let files = SqliteFiles::new(ledger.writer().clone(), ledger.readers().clone());
+            let keyring = SqliteKeyring::open(&storage.keyring()).await.unwrap();
+            (
+                ledger as Arc<dyn Ledger>,
+                Arc::new(files) as Arc<dyn Files>,
+                Arc::new(keyring) as Arc<dyn Keyring>,
+            )
+        }
+    };
     let signers = match ledger.head().await.unwrap() {
         Some(_) => LogSigners::read(&storage.log_keys()).unwrap(),
         None => LogSigners::create(&storage.log_keys(), &*entropy).unwrap(),
@@ -64,7 +80,7 @@ async fn service(directory: &Path, clock: Arc<dyn Clock>) -> Arc<Service> {
     let first = genesis(&signers, ORIGIN, policies.files(), clock.now()).unwrap();
     let log = Open {
         origin: ORIGIN.to_owned(),
-        ledger: Arc::clone(&ledger) as _,
+        ledger: Arc::clone(&ledger),
         guard: Arc::new(FileGuard::open(&storage.guard, ORIGIN).unwrap()),
         signers,
         clock: Arc::clone(&clock),
@@ -72,8 +88,8 @@ async fn service(directory: &Path, clock: Arc<dyn Clock>) -> Arc<Service> {
     };
     let log = log.run(|| first).await.unwrap();
     let parts = VaultParts {
-        keyring: Arc::new(SqliteKeyring::open(&storage.keyring()).await.unwrap()),
-        files: Arc::new(SqliteFiles::new(ledger.writer().clone(), ledger.readers().clone())),
+        keyring,
+        files,
         kek: Arc::new(FileKek::open(&storage.key_encryption_keys(), Arc::clone(&entropy)).unwrap()),
         objects: local_objects(&storage.vault()).unwrap(),
         entropy: Arc::clone(&entropy),
@@ -82,7 +98,7 @@ async fn service(directory: &Path, clock: Arc<dyn Clock>) -> Arc<Service> {
     let service = Service::new(log, ledger, vault, policies, clock, entropy, true);
     service.replay_journal().await.unwrap();
     service.register_policies().await.unwrap();
-    Arc::new(service)
+    (Arc::new(service), stores)
 }
 
 /// A service whose clock is `server.clock_ahead` ahead, with one administrator.
@@ -95,7 +111,9 @@ pub async fn start() -> Server {
 
 /// The same without administrator, and the code that makes one.
 pub async fn unopened() -> (Server, String) {
-    let server = serve(tempfile::tempdir().unwrap(), Arc::default()).await;
+    let directory = tempfile::tempdir().unwrap();
+    engine::assign(directory.path()).await;
+    let server = serve(directory, Arc::default()).await;
     let code = server.service.invite_first_admin().await.unwrap().unwrap().code;
     (server, code)
 }
@@ -107,7 +125,7 @@ pub async fn restarted(server: Server) -> Server {
 }
 
 async fn serve(directory: tempfile::TempDir, ahead: Arc<AtomicI64>) -> Server {
-    let service = service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead)))).await;
+    let (service, stores) = service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead)))).await;
     let address = SocketAddr::from(([127, 0, 0, 1], 0));
     let listener = Listener::bind(address, None, false).await.unwrap();
     let url = listener.base_url();
@@ -128,6 +146,9 @@ async fn serve(directory: tempfile::TempDir, ahead: Arc<AtomicI64>) -> Server {
         // Whoever checks the directory next waits until nobody uses it.
         if let Some(service) = Arc::into_inner(own) {
             service.close().await;
+        }
+        if let Some(stores) = stores {
+            stores.close().await;
         }
         served
     });

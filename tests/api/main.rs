@@ -7,6 +7,8 @@
 
 #[path = "../support/kept.rs"]
 mod kept;
+#[path = "../support/postgres.rs"]
+mod postgres;
 mod support;
 #[path = "../support/witness.rs"]
 mod witness;

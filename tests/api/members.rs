@@ -153,6 +153,7 @@ async fn invitations_name_people_properly_or_not_at_all() {
 
 #[tokio::test]
 async fn nothing_of_names_is_on_disk_in_the_clear() {
+    crate::support::stay_on_sqlite();
     let server = Server::start().await;
     let body = json!({
         "name": "sealed-titles", "title": "Quokka memoranda", "client": "Wombat Holdings",

@@ -347,6 +347,7 @@ const CHANGES: [(&str, &str); 9] = [
 
 #[tokio::test]
 async fn every_change_to_who_has_copies_is_named() {
+    crate::support::stay_on_sqlite();
     let taken = Taken::new().await;
     let Taken { officers, lab, works, release } = &taken;
     let other = taken.server().person(&["consumer"], "other@example.org").await;

@@ -430,6 +430,7 @@ async fn a_key_has_so_many_sessions_and_the_oldest_makes_room() {
 
 #[tokio::test]
 async fn a_session_is_kept_by_digest_only() {
+    crate::support::stay_on_sqlite();
     let server = Server::start().await;
     let member = server.contractor().await;
     let browser = sign_in(&server, &member).await;

@@ -191,6 +191,7 @@ async fn a_witness_that_limits_the_rate_is_asked_less_and_less_often() {
 
 #[tokio::test]
 async fn witnesses_that_fail_harm_nobody_and_nothing_false_is_kept() {
+    crate::support::stay_on_sqlite();
     let honest = Witness::start("honest.example", Manner::Honest);
     let failing = [
         ("forged.example", Manner::Forged),

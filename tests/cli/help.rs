@@ -2,11 +2,11 @@
 
 use crate::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 31] = [
+const COMMANDS: [&str; 32] = [
     "serve", "key", "trust", "enroll", "invite", "scrub", "submit", "review", "clear", "withdraw",
     "custody", "verify", "fsck", "bench", "demo", "program", "policy", "notice", "case", "hold",
     "export", "search", "sync", "release", "use", "lineage", "purge", "removals", "webhook",
-    "waive", "ban",
+    "waive", "ban", "migrate",
 ];
 
 /// Commands that have commands of their own.

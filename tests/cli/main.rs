@@ -8,6 +8,8 @@
 #[path = "../../crates/timestamp/tests/tokens/authority.rs"]
 mod authority;
 mod browser;
+#[path = "../support/postgres.rs"]
+mod cluster;
 mod folder;
 #[path = "../support/kept.rs"]
 mod kept;
@@ -43,6 +45,7 @@ mod page;
 mod page_attacked;
 mod pins;
 mod policy;
+mod postgres;
 mod programs;
 mod purge;
 mod readme;

@@ -47,13 +47,15 @@ pub fn read<T: DeserializeOwned>(path: &Path) -> Result<T, SettingsFault> {
     toml::from_str(&text(path)?).map_err(|source| malformed(Box::new(source)))
 }
 
-/// Reads a secret from a file of its own: without the end of its line, and not empty.
+/// Reads a secret from a file of its own: without a byte order mark or the end of its line, and not empty.
 ///
 /// # Errors
 /// [`SettingsFault::Unreadable`], [`SettingsFault::Empty`].
 pub fn secret(path: &Path, what: &'static str) -> Result<Zeroizing<String>, SettingsFault> {
     let text = Zeroizing::new(text(path)?);
-    let text = Zeroizing::new(text.trim_end_matches(['\r', '\n']).to_owned());
+    let text = Zeroizing::new(
+        text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned(),
+    );
     filled(path, what, &text)?;
     Ok(text)
 }

@@ -52,6 +52,9 @@ pub struct Arguments {
     /// New data directory to use and keep. Default: a temporary one.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
+    /// Empty PostgreSQL database to fill instead of SQLite. Its password is read from ATTESTRY_DATABASE_PASSWORD.
+    #[arg(long, value_name = "URL")]
+    database: Option<String>,
 }
 
 /// What was found.
@@ -72,7 +75,8 @@ struct Report {
     entries_per_second_shared_roots: f64,
     latency_ms_p50_shared_roots: f64,
     latency_ms_p99_shared_roots: f64,
-    bytes_per_entry: f64,
+    /// Measured only on SQLite.
+    bytes_per_entry: Option<f64>,
     memory_peak_bytes: Option<u64>,
     service_processor_us_per_entry: Option<f64>,
     strict_verify_per_second_per_core: f64,
@@ -100,7 +104,7 @@ fn measure(arguments: &Arguments, data: &Path) -> Result<Report, Failure> {
     let entries = arguments.entries as usize;
     let connections = usize::from(arguments.connections);
     let shape = arguments.bulk.map_or(Shape::Single, |bulk| Shape::Bulk(bulk.into()));
-    let service = ServiceProcess::start(data)?;
+    let service = ServiceProcess::start_on(data, arguments.database.as_deref())?;
     let (about, contractors) = block_on(enrol(service.url(), service.admin_code()?))?;
     let batch = statements::prepare(2 * entries, &contractors, &about.origin, &about.clause_sets)?;
     let Batch { mut statements, payload_bytes, signed_bytes } = batch;
@@ -121,6 +125,7 @@ fn measure(arguments: &Arguments, data: &Path) -> Result<Report, Failure> {
     let memory_peak_bytes = service.memory_peak_bytes();
     service.stop()?;
 
+    let stored = arguments.database.is_none().then(|| stored_bytes(data)).transpose()?;
     let machine = Machine::this();
     let per_second = |taken: &Taken| entries as f64 / taken.elapsed.as_secs_f64();
     let (each_rate, shared_rate) = (per_second(&each), per_second(&shared));
@@ -144,7 +149,7 @@ fn measure(arguments: &Arguments, data: &Path) -> Result<Report, Failure> {
         entries_per_second_shared_roots: shared_rate,
         latency_ms_p50_shared_roots: shared_p50,
         latency_ms_p99_shared_roots: shared_p99,
-        bytes_per_entry: stored_bytes(data)? as f64 / (2 * entries) as f64,
+        bytes_per_entry: stored.map(|bytes| bytes as f64 / (2 * entries) as f64),
         memory_peak_bytes,
         service_processor_us_per_entry: processor
             .map(|(after, before)| (after - before) * 1e6 / entries as f64),
@@ -266,7 +271,9 @@ fn print(report: &Report, output: &Output) {
     output.row("latency p50, ms", report.latency_ms_p50_shared_roots, 1);
     output.row("latency p99, ms", report.latency_ms_p99_shared_roots, 1);
     output.heading("both");
-    output.row("bytes stored per entry", report.bytes_per_entry, 0);
+    if let Some(bytes) = report.bytes_per_entry {
+        output.row("bytes stored per entry", bytes, 0);
+    }
     if let Some(bytes) = report.memory_peak_bytes {
         output.row("service peak memory, MiB", bytes as f64 / f64::from(1 << 20), 1);
     }

@@ -37,12 +37,23 @@ impl ServiceProcess {
     /// # Errors
     /// The service does not start; its reasons are on standard error.
     pub fn start(data: &Path) -> Result<Self, Failure> {
+        Self::start_on(data, None)
+    }
+
+    /// As [`ServiceProcess::start`], on the PostgreSQL database at this URL.
+    ///
+    /// # Errors
+    /// See [`ServiceProcess::start`].
+    pub fn start_on(data: &Path, database: Option<&str>) -> Result<Self, Failure> {
         let program = std::env::current_exe().map_err(Failure::service)?;
         let mut command = Command::new(program);
         command.args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"]).arg(data);
         // The operator's variables would point it at the real service's guard and mail server.
         for variable in configuration::variables() {
             command.env_remove(variable);
+        }
+        if let Some(url) = database {
+            command.env("ATTESTRY_DATABASE", url);
         }
         if std::env::var_os("RUST_LOG").is_none() {
             command.env("RUST_LOG", "warn");

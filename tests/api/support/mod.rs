@@ -6,6 +6,7 @@
 mod call;
 mod cases;
 mod dossier;
+pub mod engine;
 mod member;
 mod office;
 mod payload;
@@ -23,12 +24,13 @@ pub use cases::{
     hold_acknowledged, hold_in, hold_on, hold_release, hold_telling,
 };
 pub use dossier::{Files, Work};
+pub use engine::stay_on_sqlite;
 pub use member::Member;
 pub use office::{approval, review, waiver};
 pub use payload::{effort, manifest, withdrawal};
 pub use post::{MailServer, courier, courier_with};
 pub use receiver::Receiver;
-pub use server::{ORIGIN, Server, findings, fsck, stopped};
+pub use server::{ORIGIN, Server, findings, fsck, fsck_of_a_copy, stopped};
 pub use statement::{Draft, Message, cbor};
 pub use token::Token;
 pub use uses::{accepts, arrived, purged, purged_but, used};

@@ -3,7 +3,7 @@
 use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
 
 use attestry::{
-    app::{Application, Listening, fsck::fsck as check},
+    app::{Application, Listening, fsck::fsck_on as check},
     config::{Identity, Listen, Storage},
     http::{EntriesAccess, oidc::settings::OidcSettings},
     log::guard::lock_directory,
@@ -21,7 +21,7 @@ use tempfile::TempDir;
 use tokio::sync::{OnceCell, oneshot};
 use uuid::Uuid;
 
-use super::{Call, Draft, Member, effort, new_id};
+use super::{Call, Draft, Member, effort, engine, new_id};
 use crate::kept::Kept;
 
 /// The log's name in every test.
@@ -219,7 +219,9 @@ impl Server {
 async fn begun() -> (TempDir, Member) {
     static BEGUN: OnceCell<(Kept, Member)> = OnceCell::const_new();
     let (directory, admin) = BEGUN.get_or_init(begin).await;
-    (directory.copy(), admin.clone())
+    let directory = directory.copy();
+    engine::assign(directory.path()).await;
+    (directory, admin.clone())
 }
 
 async fn begin() -> (Kept, Member) {
@@ -255,13 +257,22 @@ async fn open(directory: &Path, entries: EntriesAccess) -> (Application, Tick) {
         office_program: None,
     };
     let tick = Tick::default();
-    (Application::open_with_tick(&storage, identity, tick.clone()).await.unwrap(), tick)
+    let database = engine::database(&storage).await;
+    (Application::open_on(&storage, database, identity, tick.clone()).await.unwrap(), tick)
 }
 
 /// Stops the service, checks everything it wrote, and requires that nothing is wrong.
 pub async fn fsck(server: Server) {
     let directory = stopped(server).await;
     let found = findings(&Storage::new(directory.path().join("data"), None)).await;
+    assert!(found.is_empty(), "fsck finds:\n{}", found.join("\n"));
+}
+
+/// Requires that nothing is wrong in a copy of a running service's directory.
+pub async fn fsck_of_a_copy(copy: &Path) {
+    let storage = Storage::new(copy.join("data"), None);
+    engine::copy_database(&storage).await;
+    let found = findings(&storage).await;
     assert!(found.is_empty(), "fsck finds:\n{}", found.join("\n"));
 }
 
@@ -278,7 +289,7 @@ impl Server {
 
 /// What is wrong in a directory that no service uses, a line each.
 pub async fn findings(storage: &Storage) -> Vec<String> {
-    let report = check(storage, true, &|_| {}).await.unwrap();
+    let report = check(storage, engine::database(storage).await, true, &|_| {}).await.unwrap();
     report.findings.kept().iter().map(ToString::to_string).collect()
 }
 

@@ -68,6 +68,7 @@ async fn a_withdrawal_opens_a_case_and_two_officers_destroy_what_it_concerns() {
 
 #[tokio::test]
 async fn what_is_due_first_comes_first_and_what_is_closed_is_not_there() {
+    crate::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let work = Work::attested(server, &scene.owner).await;

@@ -261,6 +261,7 @@ async fn letters_that_nobody_takes_tell_nobody() {
 
 #[tokio::test]
 async fn a_hold_of_which_nobody_was_told_is_told_after_all() {
+    crate::support::stay_on_sqlite();
     let mut office = Office::new().await;
     let editor = office.server.person(&["reviewer"], "editor@example.org").await;
     let id = office.holds(HoldScope::Program, &[&editor]).await;

@@ -210,6 +210,7 @@ pub(super) fn require_all(storehouse: &Storehouse, needles: &Needles) {
 
 #[tokio::test]
 async fn nothing_of_what_was_erased_is_in_any_file() {
+    crate::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let storehouse = Storehouse::of(&scene.server);
     let (work, needles) = planted(&scene).await;
@@ -278,6 +279,7 @@ async fn what_somebody_objected_to_is_refused_when_it_comes_back() {
 
 #[tokio::test]
 async fn whoever_took_back_their_own_may_think_again() {
+    crate::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, owner) = (&scene.server, &scene.owner);
     let (work, _) = planted(&scene).await;
@@ -295,6 +297,7 @@ async fn downloaded(scene: &Scene, work: &Work) -> Vec<u8> {
 
 #[tokio::test]
 async fn one_file_can_be_erased_and_the_rest_stays() {
+    crate::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let (work, _) = planted(&scene).await;
@@ -374,6 +377,7 @@ async fn a_case_that_is_opened_again_destroys_what_it_names_then() {
 
 #[tokio::test]
 async fn a_backup_does_not_bring_it_back() {
+    crate::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (work, needles) = planted(&scene).await;
     let (kept, _) = planted(&scene).await;
@@ -413,6 +417,7 @@ async fn a_backup_does_not_bring_it_back() {
 
 #[tokio::test]
 async fn a_backup_does_not_bring_back_a_single_file() {
+    crate::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (work, _) = planted(&scene).await;
     let storehouse = Storehouse::of(&scene.server);
@@ -445,6 +450,7 @@ async fn a_backup_does_not_bring_back_a_single_file() {
 
 #[tokio::test]
 async fn with_all_current_keys_no_earlier_copy_opens_what_was_erased() {
+    crate::support::stay_on_sqlite();
     const EVERYTHING: [&str; 3] = ["payload", "file", "openings"];
     let scene = Scene::new().await;
     let (work, _) = planted(&scene).await;

@@ -130,6 +130,7 @@ fn serve(data: &Path) -> Child {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "exhaustive: tests/run --deep"]
 async fn an_erasure_that_is_killed_at_any_step_comes_to_its_end() {
+    crate::support::stay_on_sqlite();
     let decided = loop {
         if let Some(decided) = Decided::make().await {
             break decided;

@@ -1,18 +1,13 @@
 //! Letters about cases, by way of a real mail server.
 
-use attestry::{
-    config::Storage,
-    service::outbox::{GIVE_UP_AFTER_S, Round},
-};
+use attestry::service::outbox::{GIVE_UP_AFTER_S, Round};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{erasure::copy_tree, notices::notice};
 use crate::{
     clock::{self, wait},
-    support::{
-        MailServer, Member, Server, Step, Work, case_approval, courier, courier_with, findings,
-    },
+    support::{MailServer, Member, Server, Step, Work, case_approval, courier, courier_with},
 };
 
 const QUESTION: &str = "Who are you, and which text do you mean?";
@@ -67,8 +62,7 @@ impl Desk {
     pub async fn fsck(&self) {
         let copy = tempfile::tempdir().unwrap();
         copy_tree(self.server.directory.path(), copy.path());
-        let found = findings(&Storage::new(copy.path().join("data"), None)).await;
-        assert!(found.is_empty(), "fsck finds:\n{}", found.join("\n"));
+        crate::support::fsck_of_a_copy(copy.path()).await;
     }
 
     /// Whether anything under the data directory has these bytes.

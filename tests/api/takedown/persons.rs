@@ -83,7 +83,7 @@ async fn a_contractors_own_notice_erases_who_they_are() {
     assert!(unsent.iter().all(|it| ["closed", "notice-to-handle"].contains(it)), "{unsent:?}");
     let copy = tempfile::tempdir().unwrap();
     copy_tree(server.directory.path(), copy.path());
-    assert_eq!(findings(&Storage::new(copy.path().join("data"), None)).await, [""; 0]);
+    crate::support::fsck_of_a_copy(copy.path()).await;
 }
 
 #[tokio::test]
@@ -150,6 +150,7 @@ async fn a_legal_hold_keeps_the_name_and_the_case_open() {
 
 #[tokio::test]
 async fn a_restored_keyring_does_not_bring_a_person_back() {
+    crate::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let Scene { server, first, owner, .. } = &scene;
     let noted = approval(server, (first, MemberRole::Legal), owner, &Member::new());

@@ -21,6 +21,7 @@ const NO_CASE: &str = "DROP TRIGGER no_answer;
 
 #[tokio::test]
 async fn files_that_no_statement_names_are_destroyed_at_the_next_start() {
+    crate::support::stay_on_sqlite();
     let server = Server::start().await;
     let storage = Storage::new(server.directory.path().join("data"), None);
     let sent = server.post("/api/v1/notices").json(&notice(&server, "dsa-notice")).send().await;

@@ -76,7 +76,14 @@ impl Tesseract {
     }
 
     fn run(&self, picture: Vec<u8>) -> Result<String, OcrError> {
-        let mut child = Command::new(&self.program)
+        let mut command = Command::new(&self.program);
+        // It reads untrusted images, so it does not get the service's settings or database password.
+        for (name, _) in std::env::vars_os() {
+            if ["ATTESTRY_", "PG"].iter().any(|start| name.to_string_lossy().starts_with(*start)) {
+                command.env_remove(name);
+            }
+        }
+        let mut child = command
             .args(["stdin", "stdout", "-l", &self.languages, "--psm", "3", "tsv"])
             // One thread: more do not pay for one picture, and several pictures run at once.
             .env("OMP_THREAD_LIMIT", "1")

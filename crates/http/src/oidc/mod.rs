@@ -337,7 +337,7 @@ impl Oidc {
             request.request_async(self.provider.fetch()).await.map_err(|error| match error {
                 RequestTokenError::ServerResponse(answer) => {
                     let description = answer.error_description().map(String::as_str);
-                    log_refusal(&answer.error().to_string(), description);
+                    log_refusal(answer.error().as_ref(), description);
                     OidcError::CodeRefused(answer.error().clone())
                 }
                 RequestTokenError::Request(error) => OidcError::Exchange(reasons(&error)),

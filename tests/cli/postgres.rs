@@ -1,0 +1,136 @@
+//! The service on PostgreSQL as an operator runs it: over TLS, with a password, as a user without special rights.
+
+use std::{fs, net::TcpListener, time::Duration};
+
+use crate::{
+    cluster::Cluster,
+    scene::Scene,
+    support::{DONE, SERVICE, Service, USAGE, attestry, finish, names, program, text},
+    takedown::until,
+};
+
+const PASSWORD: &str = "p@ss word/#1";
+
+struct Server {
+    cluster: Cluster,
+    port: u16,
+    /// As Windows editors save it.
+    password: tempfile::NamedTempFile,
+}
+
+impl Server {
+    fn start() -> Self {
+        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+        let cluster = Cluster::start(Some(port));
+        cluster.run(&format!("CREATE ROLE attestry LOGIN PASSWORD '{PASSWORD}'"));
+        for database in ["ledger", "empty"] {
+            cluster.run(&format!("CREATE DATABASE {database} OWNER attestry"));
+        }
+        let password = tempfile::NamedTempFile::new().unwrap();
+        fs::write(password.path(), format!("\u{feff}{PASSWORD}\r\n")).unwrap();
+        Self { cluster, port, password }
+    }
+
+    fn url(&self, database: &str) -> String {
+        let (port, home) = (self.port, &self.cluster.home);
+        format!(
+            "postgres://attestry@127.0.0.1:{port}/{database}?sslmode=verify-full&sslrootcert={home}/server.crt"
+        )
+    }
+
+    fn options(&self, database: &str) -> Vec<String> {
+        let options = [
+            "--database",
+            &self.url(database),
+            "--database-password-file",
+            text(self.password.path()),
+        ];
+        options.map(str::to_owned).into()
+    }
+}
+
+fn with<'a>(command: &[&'a str], options: &'a [String]) -> Vec<&'a str> {
+    command.iter().copied().chain(options.iter().map(String::as_str)).collect()
+}
+
+#[test]
+fn a_migrated_log_keeps_its_history_and_goes_on() {
+    let (server, scene) = (Server::start(), Scene::with(&[]));
+    let submission = scene.submission_of("me");
+    let (custody, entries, data) = (scene.custody(&submission), scene.entries(), scene.at("log"));
+    let (options, empty) = (server.options("ledger"), server.options("empty"));
+    let serve = ["serve", "--listen", "127.0.0.1:0", "--data", &data];
+    let migrate = with(&["--json", "migrate", "--data", &data], &options);
+    attestry(&migrate).exits(USAGE);
+    let (directory, settings) = scene.killed();
+    attestry(&with(&serve, &options)).exits(USAGE).says("attestry migrate");
+
+    let migrated = attestry(&migrate).exits(DONE).json();
+    assert_eq!(migrated["copied"]["entries"], entries, "{migrated}");
+    assert!(attestry(&migrate).exits(DONE).json()["copied"].is_null());
+    assert!(!directory.path().join("log/ledger.db").exists());
+    attestry(&serve).exits(USAGE).says("--database URL");
+    attestry(&["fsck", "--data", &data]).exits(USAGE).says("--database URL");
+    attestry(&with(&serve, &empty)).exits(USAGE).says("holds no log");
+
+    let scene = Scene::resumed(directory, [settings, options.clone()].concat());
+    assert_eq!(scene.custody(&submission)["events"], custody["events"]);
+    assert!(custody["events"].is_array(), "{custody}");
+    scene.amend("me", &submission, "amended").exits(DONE);
+    assert!(scene.entries() > entries);
+    let (_directory, _) = scene.killed();
+    let mut fsck = program(&["--json", "fsck", "--files", "--data", &data]);
+    fsck.env("ATTESTRY_DATABASE", server.url("ledger")).env("ATTESTRY_DATABASE_PASSWORD", PASSWORD);
+    let checked = finish(fsck).exits(DONE).json();
+    assert!(checked["checked"]["files_opened"].as_u64().unwrap() > 0, "{checked}");
+}
+
+#[test]
+fn an_outage_is_answered_with_503_and_needs_no_restart() {
+    let server = Server::start();
+    let scene = Scene::with(&with(&[], &server.options("ledger")));
+    let submission = scene.submission_of("me");
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    let get = |path: &str| {
+        let request = reqwest::Client::new().get(format!("{}{path}", scene.url()));
+        let answer = runtime
+            .block_on(async { request.timeout(Duration::from_secs(60)).send().await })
+            .unwrap();
+        (answer.status().as_u16(), answer.headers().contains_key("retry-after"))
+    };
+    let tile = "/tile/0/000.p/1";
+    assert_eq!(get(tile), (200, false));
+
+    server.cluster.run("stop");
+    assert_eq!(get(tile), (503, true));
+    assert_eq!((get("/health/ready").0, get("/health/live").0), (503, 200));
+
+    server.cluster.run("start");
+    until("readiness", || (get("/health/ready").0 == 200).then_some(()));
+    scene.amend("me", &submission, "amended").exits(DONE);
+    assert!(!scene.service.operators_log().contains(PASSWORD));
+}
+
+#[test]
+fn a_wrong_database_is_refused_before_anything_is_written() {
+    let (server, directory) = (Server::start(), tempfile::tempdir().unwrap());
+    let data = directory.path().join("data");
+    let serve = ["serve", "--listen", "127.0.0.1:0", "--data", text(&data)];
+    let url = server.url("ledger");
+    let untrusted = url.split_once("&sslrootcert").unwrap().0;
+    for (url, code, says) in [
+        ("mysql://attestry@127.0.0.1/ledger", USAGE, "postgres://"),
+        (url.as_str(), SERVICE, "--database-password-file"),
+        (untrusted, SERVICE, "sslrootcert"),
+    ] {
+        attestry(&[&serve[..], &["--database", url]].concat()).exits(code).says(says);
+    }
+    attestry(&with(&serve, &server.options("absent"))).exits(SERVICE).says("does not exist");
+
+    let (elsewhere, options) = (tempfile::tempdir().unwrap(), server.options("ledger"));
+    let first = Service::start_with(&elsewhere.path().join("data"), &with(&[], &options));
+    attestry(&with(&serve, &options)).exits(USAGE).says("another Attestry process");
+    assert_eq!(first.stop().0, DONE);
+    attestry(&with(&serve, &options)).exits(USAGE).says("its keys are not in");
+    assert_eq!(names(directory.path()), [""; 0]);
+}
