@@ -171,10 +171,12 @@ fn two_officers_decide_a_case_and_nobody_alone() {
 /// The page to sign came by a form, and so another language leads to the case, where it is sent again.
 fn another_language_leads_back(site: &Site) {
     site.shows("Review and sign");
-    for language in ["de", "en"] {
+    for (language, title) in
+        [("de", "Widerruf der Einwilligung durch den Auftragnehmer"), ("en", WITHDRAWAL)]
+    {
         site.browser.click(&format!("button[value={language}]"));
         site.browser.wait(&format!("return document.documentElement.lang === '{language}'"));
-        site.shows(WITHDRAWAL);
+        site.shows(title);
     }
     site.browser.write("#note", HOSTILE);
     site.browser.click("form[action$='/approval'] button");
