@@ -304,7 +304,9 @@ pub fn people(fixture: &Fixture) -> Vec<Damage> {
 
 pub fn files(fixture: &Fixture) -> Vec<Damage> {
     let (id, large, small) = (fixture.with_files, fixture.large, fixture.small);
-    let of = |digest: Hash| format!("WHERE sha256 = x'{}'", digest.to_hex());
+    // Records have keyed names, and sizes with padding.
+    let of =
+        |digest: Hash| format!("WHERE size = {}", if digest == large { 151_552 } else { 3072 });
     let name = |digest: Hash| format!("{id}/{digest}");
     let mut found = vec![
         damage("files", name(large), format!("UPDATE files SET size = size + 1 {}", of(large))),
@@ -316,7 +318,7 @@ pub fn files(fixture: &Fixture) -> Vec<Damage> {
         ),
         damage(
             "files",
-            name(large),
+            "*",
             format!("UPDATE files SET object = {} {}", flipped("object", 2), of(large)),
         ),
         damage(
@@ -366,6 +368,10 @@ pub fn files(fixture: &Fixture) -> Vec<Damage> {
 pub fn keyring(fixture: &Fixture) -> Vec<Damage> {
     let subject = format!("x'{}'", fixture.with_files.simple());
     let of = format!("WHERE subject = {subject}");
+    let node = |level: u8| {
+        let wrapped = flipped("wrapped", 40);
+        format!("UPDATE key_nodes SET wrapped = {wrapped} WHERE level = {level} AND number = 0")
+    };
     vec![
         damage("submission_keys", fixture.with_files, format!("DELETE FROM submission_keys {of}")),
         damage(
@@ -378,8 +384,17 @@ pub fn keyring(fixture: &Fixture) -> Vec<Damage> {
             fixture.with_files,
             format!("UPDATE submission_keys SET wrapped = NULL, epoch = NULL {of}"),
         ),
-        damage("kek", "", format!("UPDATE submission_keys SET epoch = 9 {of}")),
-        // Not the first: that one is the sample by which the key-encryption key is checked.
+        damage("kek", "", "UPDATE key_nodes SET epoch = 9 WHERE level = 2"),
+        damage("kek", "", node(2)),
+        damage("key_nodes", "1/0", node(1)),
+        damage("key_nodes", "0/0", node(0)),
+        damage("key_nodes", "1/0", "DELETE FROM key_nodes WHERE level = 2"),
+        damage("key_nodes", "0/0", "DELETE FROM key_nodes WHERE level = 1"),
+        damage(
+            "submission_keys",
+            fixture.with_files,
+            format!("UPDATE submission_keys SET leaf = 900 {of}"),
+        ),
         damage(
             "files_keys",
             "*",

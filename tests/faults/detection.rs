@@ -113,11 +113,14 @@ async fn every_kind_of_damage_is_found_and_named() {
     fixture.workshop.require_clean().await;
 }
 
-/// Flagged files, finished migration steps, where notices were routed, pending status checks and notices, spent tokens,
+/// Pending conversions, claims to addresses, flagged files, finished migration steps,
+/// where notices were routed, pending status checks and notices, spent tokens,
 /// fingerprints of erased files and of what notices name, files that no statement names yet, letters on
 /// their way with the links they repeat and whom they are to, where recipients want to be called, the position of the
 /// newest pack, what witnesses contradict, and the schema's own history have nothing to be compared with.
-const BEYOND: [&str; 19] = [
+const BEYOND: [&str; 22] = [
+    "unconverted",
+    "address_claims",
     "notice_routes",
     "notice_alerts",
     "case_leads",
@@ -130,6 +133,7 @@ const BEYOND: [&str; 19] = [
     "refused_files",
     "case_marks",
     "outbox",
+    "failed_mail",
     "custodian_letters",
     "recipient_notices",
     "webhooks",

@@ -48,7 +48,9 @@ async fn both_engines_have_the_same_columns_indexes_and_triggers() {
     let mut connection = PgConnection::connect(&engine.schema.url()).await.unwrap();
     let postgres: Vec<String> =
         sqlx::query_scalar(POSTGRES).fetch_all(&mut connection).await.unwrap();
-    let postgres = BTreeSet::from_iter(postgres);
+    let mut postgres = BTreeSet::from_iter(postgres);
+    // Only PostgreSQL serves several nodes.
+    postgres.retain(|name| !name.starts_with("cluster_"));
     assert!(sqlite.len() > 300, "{sqlite:?}");
     assert_eq!(Vec::from_iter(sqlite.symmetric_difference(&postgres)), Vec::<&String>::new());
 }

@@ -2,6 +2,9 @@
 //!
 //! Nothing here can read a key: wrapping and unwrapping belong to the vault.
 
+#[doc(hidden)]
+pub mod tree;
+
 use std::sync::Arc;
 
 use attestry_proof::hash::Hash;
@@ -123,6 +126,16 @@ pub trait Keyring: Send + Sync {
     /// names a submission's own key. Object keys are common to both. With `None`, the default, the two kinds share
     /// one namespace, which is safe only if nobody can choose the id of a submission.
     fn files_keys(&self) -> Option<Arc<dyn Keyring>> {
+        None
+    }
+
+    /// The same keyring as a key tree. With `None`, the default, a key-encryption key wraps every key: each rotation
+    /// then rewraps them all, and only one process may use the keyring.
+    ///
+    /// The methods below show a key in the tree as live, but no key-encryption key opens it, and only the root
+    /// counts as being in an epoch.
+    #[doc(hidden)]
+    fn tree(&self) -> Option<&dyn tree::KeyTree> {
         None
     }
 

@@ -4,10 +4,13 @@ use attestry_proof::hash::Hash;
 use attestry_store::files::{ObjectId, Part, Place, StoredFile};
 use attestry_verify::digest::ContentHasher;
 use futures_util::{StreamExt as _, stream::BoxStream};
-use object_store::path::Path;
+use object_store::{ObjectStoreExt as _, path::Path};
 use uuid::Uuid;
 
-use super::{Vault, VaultError, keys::ObjectKey, object::ObjectError, read, stream::PartPlace};
+use super::{
+    KeysError, Vault, VaultError, keys::ObjectKey, object::ObjectError, read, records,
+    stream::PartPlace,
+};
 
 /// A part of an object as it lies in the object store.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,10 +54,25 @@ impl Vault {
                 let part = Part { number: 0, start: 0, length: file.size };
                 let place = place(subject, file.object, sha256, part);
                 let packed = Some((*pack, *offset));
-                self.objects().read_part(&key, place, file.size, packed).await?;
+                self.objects()
+                    .read_part(&key, place, read::stored_length(part, &key), packed)
+                    .await?;
                 Ok(())
             }
         }
+    }
+
+    /// As [`Vault::check_file`], for the record of this name, which must be the one that the digest finds.
+    #[doc(hidden)]
+    pub async fn check_record(
+        &self,
+        subject: Uuid,
+        (sha256, name): (Hash, Hash),
+    ) -> Result<(), VaultError> {
+        let is_found = self.stored_names(subject, &[sha256]).await?.contains(&(sha256, name));
+        let file = self.file(subject, sha256).await?.filter(|_| is_found);
+        let (file, _) = file.ok_or(VaultError::FileUnknown { subject, sha256 })?;
+        self.check_file(subject, sha256, &file).await
     }
 
     /// Checks the parts of a file that is still arriving, as [`Vault::check_file`] does; answers
@@ -69,11 +87,12 @@ impl Vault {
         object: ObjectId,
     ) -> Result<u64, VaultError> {
         let key = self.object_key(subject, object).await?;
-        let parts = self.files().parts(object).await?;
+        let mut parts = self.files().parts(object).await?;
         let received = parts.last().map_or(0, |part| part.start.saturating_add(part.length));
         if !read::is_contiguous(&parts, received) {
             return Err(VaultError::PartsDisagree { object });
         }
+        records::unpad(&mut parts, &key);
         self.check_parts(&key, (subject, object, sha256), &parts).await?;
         Ok(received)
     }
@@ -98,7 +117,26 @@ impl Vault {
         listed.map(|meta| meta.map(|meta| part_of(&meta.location))).boxed()
     }
 
-    /// The files on record of a submission and digest, with their place.
+    /// Checks that the object store answers.
+    ///
+    /// # Errors
+    /// [`VaultError::Listing`].
+    pub async fn check_objects(&self) -> Result<(), VaultError> {
+        match self.parts().objects.head(&Path::from("objects/none")).await {
+            Ok(_) | Err(object_store::Error::NotFound { .. }) => Ok(()),
+            Err(error) => Err(VaultError::Listing(error)),
+        }
+    }
+
+    /// The nodes of the key tree whose keys do not open, each as `LEVEL/NUMBER`.
+    #[doc(hidden)]
+    pub async fn damaged_key_nodes(&self) -> Result<Vec<String>, KeysError> {
+        let Some(tree) = self.inner.submission_keys.tree() else { return Ok(Vec::new()) };
+        let damaged = tree.damaged_nodes().await?.into_iter();
+        Ok(damaged.map(|(level, number)| format!("{}/{number}", level as u8)).collect())
+    }
+
+    /// A stored file with its place; `None` also if its key is destroyed or damaged, since its size is then unknown.
     ///
     /// # Errors
     /// [`VaultError::Files`].
@@ -107,7 +145,10 @@ impl Vault {
         subject: Uuid,
         sha256: Hash,
     ) -> Result<Option<StoredFile>, VaultError> {
-        Ok(self.files().file(subject, sha256).await?)
+        match self.file(subject, sha256).await {
+            Err(VaultError::ObjectKeyGone { .. } | VaultError::ObjectKey { .. }) => Ok(None),
+            found => Ok(found?.map(|(file, _)| file)),
+        }
     }
 
     async fn check_parts(
@@ -118,7 +159,7 @@ impl Vault {
     ) -> Result<(), VaultError> {
         for part in parts {
             let place = place(subject, object, sha256, *part);
-            self.objects().read_part(key, place, part.length, None).await?;
+            self.objects().read_part(key, place, read::stored_length(*part, key), None).await?;
         }
         Ok(())
     }

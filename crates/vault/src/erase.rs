@@ -45,8 +45,7 @@ impl Vault {
         subjects: &[Uuid],
     ) -> Result<Vec<(Uuid, VaultError)>, VaultError> {
         self.inner.submission_keys.destroy(subjects).await?;
-        // What still arrives is refused from here on; what was recorded before is found below.
-        drop(self.inner.records.write().await);
+        // What is recorded from here on is deleted by its sender; what was recorded before is found below.
         let mut left = Vec::new();
         for some in subjects.chunks(SUBJECTS_AT_ONCE) {
             let deleted = join_all(some.iter().map(|subject| self.delete_objects(*subject))).await;
@@ -97,7 +96,9 @@ impl Vault {
     /// # Errors
     /// [`VaultError::Files`].
     pub async fn content_of(&self, subject: Uuid) -> Result<(Vec<Hash>, u64), VaultError> {
-        let files = self.files().digests_of(subject).await?;
+        let names = self.files().digests_of(subject).await?;
+        let mut files = self.digests_named(subject, &names).await?;
+        files.sort_unstable();
         let objects = self.files().objects_of(subject).await?.len();
         Ok((files, objects as u64))
     }
@@ -111,17 +112,17 @@ impl Vault {
         let (mut stored, mut failed) = (Vec::new(), None);
         for sha256 in files {
             // One that is still arriving never comes to its end.
-            if let Some(upload) = self.files().upload(subject, *sha256).await? {
+            if let Some((_, upload)) = self.recorded_upload(subject, *sha256).await? {
                 failed = failed.or(self.discard(upload.object).await.err());
             }
-            if let Some(file) = self.files().file(subject, *sha256).await? {
-                stored.push((*sha256, file.object));
+            if let Some((name, file)) = self.recorded_file(subject, *sha256).await? {
+                stored.push((name, file.object));
             }
         }
         let objects: HashSet<ObjectId> = stored.iter().map(|(_, object)| *object).collect();
         self.destroy_object_keys(subject, &objects).await?;
-        for (sha256, object) in stored {
-            failed = failed.or(self.delete_file(subject, sha256, object).await.err());
+        for (name, object) in stored {
+            failed = failed.or(self.delete_file(subject, name, object).await.err());
         }
         failed.map_or(Ok(()), Err)
     }
@@ -129,11 +130,11 @@ impl Vault {
     async fn delete_file(
         &self,
         subject: Uuid,
-        sha256: Hash,
+        name: Hash,
         object: ObjectId,
     ) -> Result<(), VaultError> {
         self.objects().delete(object).await?;
-        Ok(self.files().forget_file(subject, sha256).await?)
+        Ok(self.files().forget_file(subject, name).await?)
     }
 
     /// Destroys those object keys of these submissions that no record needs, as an old copy of the keyring
@@ -201,8 +202,9 @@ impl Vault {
         Ok(self.keyring().note_carried_out(orders).await?)
     }
 
-    /// Moves every surviving key to a new key-encryption key and destroys the older ones: after
-    /// this, no old copy of the keyring opens anything that was erased.
+    /// Replaces every key that wrapped a destroyed one, up to the key-encryption key, and destroys the
+    /// older epochs: after this, no old copy of the keyring opens anything that was erased. With a key
+    /// tree, the time that it takes depends on what was destroyed and not on what is left.
     ///
     /// # Errors
     /// See [`KeysError`]; no epoch is destroyed then, or not all of them. It can be repeated.

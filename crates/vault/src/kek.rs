@@ -54,6 +54,11 @@ pub trait KeyEncryption: Send + Sync {
     /// Destroys the key of an old epoch: all that is wrapped under it is lost. An epoch that is
     /// gone already is no error, so that an interrupted destruction can be repeated.
     fn destroy_epoch(&self, epoch: Epoch) -> BoxFuture<'_, Result<(), KekError>>;
+
+    /// Learns of the epochs that other processes made or destroyed. The default does nothing.
+    fn refresh(&self) -> BoxFuture<'_, Result<(), KekError>> {
+        Box::pin(std::future::ready(Ok(())))
+    }
 }
 
 /// Why a key-encryption key cannot be used.
@@ -141,22 +146,7 @@ impl FileKek {
         builder.recursive(true).mode(DIRECTORY_MODE).create(dir).map_err(at(dir))?;
         // Whoever may write here could put another key in place, or take one away.
         check_mode(dir, &fs::metadata(dir).map_err(at(dir))?, 0o022, 0o755)?;
-        let mut keys = BTreeMap::new();
-        for entry in fs::read_dir(dir).map_err(at(dir))? {
-            let path = entry.map_err(at(dir))?.path();
-            match path.extension().and_then(|extension| extension.to_str()) {
-                Some("key") => match read_key_file(&path)? {
-                    Some((epoch, key)) if path == key_path(dir, epoch) => {
-                        keys.insert(epoch, key);
-                    }
-                    Some(_) => return Err(KekError::Malformed { path }),
-                    // A crash came between overwriting and unlinking.
-                    None => destroy_file(&path)?,
-                },
-                Some("tmp") => remove_staged(&path)?,
-                _ => {}
-            }
-        }
+        let keys = read_directory(dir, Leftovers::Remove)?;
         let dir = dir.to_path_buf();
         Ok(Self { inner: Arc::new(Inner { dir, entropy, keys: RwLock::new(keys) }) })
     }
@@ -182,6 +172,7 @@ impl FileKek {
 impl Inner {
     fn create_next(&self) -> Result<Epoch, KekError> {
         let mut keys = self.keys.write().unwrap_or_else(PoisonError::into_inner);
+        let _alone = lock(&self.dir)?;
         let epoch = match keys.last_key_value() {
             None => Epoch(1),
             Some((newest, _)) => {
@@ -195,11 +186,18 @@ impl Inner {
         Ok(epoch)
     }
 
+    fn reload(&self) -> Result<(), KekError> {
+        let mut keys = self.keys.write().unwrap_or_else(PoisonError::into_inner);
+        *keys = read_directory(&self.dir, Leftovers::Keep)?;
+        Ok(())
+    }
+
     fn destroy(&self, epoch: Epoch) -> Result<(), KekError> {
         let mut keys = self.keys.write().unwrap_or_else(PoisonError::into_inner);
         if keys.last_key_value().is_some_and(|(newest, _)| *newest == epoch) {
             return Err(KekError::EpochInUse { epoch });
         }
+        let _alone = lock(&self.dir)?;
         let path = key_path(&self.dir, epoch);
         if path.try_exists().map_err(at(&path))? {
             destroy_file(&path)?;
@@ -254,6 +252,46 @@ impl KeyEncryption for FileKek {
     fn destroy_epoch(&self, epoch: Epoch) -> BoxFuture<'_, Result<(), KekError>> {
         Box::pin(self.blocking(move |inner| inner.destroy(epoch)))
     }
+
+    fn refresh(&self) -> BoxFuture<'_, Result<(), KekError>> {
+        Box::pin(self.blocking(Inner::reload))
+    }
+}
+
+/// What becomes of the files that a crash left.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Leftovers {
+    Remove,
+    Keep,
+}
+
+/// Keeps other processes out of the directory, so that none takes a key that is being written for a leftover.
+fn lock(dir: &Path) -> Result<File, KekError> {
+    let directory = File::open(dir).map_err(at(dir))?;
+    directory.lock().map_err(at(dir))?;
+    Ok(directory)
+}
+
+fn read_directory(dir: &Path, leftovers: Leftovers) -> Result<BTreeMap<Epoch, DataKey>, KekError> {
+    let _alone = lock(dir)?;
+    let mut keys = BTreeMap::new();
+    for entry in fs::read_dir(dir).map_err(at(dir))? {
+        let path = entry.map_err(at(dir))?.path();
+        match path.extension().and_then(|extension| extension.to_str()) {
+            Some("key") => match read_key_file(&path)? {
+                Some((epoch, key)) if path == key_path(dir, epoch) => {
+                    keys.insert(epoch, key);
+                }
+                Some(_) => return Err(KekError::Malformed { path }),
+                // A crash came between overwriting and unlinking.
+                None if leftovers == Leftovers::Remove => destroy_file(&path)?,
+                None => {}
+            },
+            Some("tmp") if leftovers == Leftovers::Remove => remove_staged(&path)?,
+            _ => {}
+        }
+    }
+    Ok(keys)
 }
 
 fn wrap_place(epoch: Epoch, key_id: &[u8]) -> Vec<u8> {
@@ -487,6 +525,17 @@ mod tests {
             );
         }
         assert_eq!(fs::read(key_path(&path, Epoch(2))).unwrap(), before);
+    }
+
+    #[tokio::test]
+    async fn a_refresh_shows_what_another_process_did() {
+        let (_dir, path, first) = with_epoch().await;
+        let second = open(&path).unwrap();
+        first.new_epoch().await.unwrap();
+        first.destroy_epoch(Epoch(1)).await.unwrap();
+        assert_eq!(second.epochs().await.unwrap(), [Epoch(1)]);
+        second.refresh().await.unwrap();
+        assert_eq!(second.epochs().await.unwrap(), [Epoch(2)]);
     }
 
     #[tokio::test]

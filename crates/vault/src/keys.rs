@@ -10,7 +10,10 @@ use sha2::Sha256;
 use uuid::Uuid;
 use zeroize::Zeroizing;
 
-use super::envelope::{self, EnvelopeError, KEY_BYTES};
+use super::{
+    envelope::{self, EnvelopeError, KEY_BYTES},
+    padding::padded,
+};
 
 const OBJECT_KEY_LABEL: &[u8] = b"attestry/object-key/v1";
 const KEY_ID_LABEL: &[u8] = b"attestry/key-id/v1";
@@ -56,17 +59,60 @@ impl fmt::Debug for SubmissionKey {
     }
 }
 
+/// What only the holder of an object's key may know about its file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct FileFacts {
+    pub sha256: Hash,
+    pub size: u64,
+    /// Set if the file was stored without padding: its position in its pack, or 0.
+    pub unpadded_at: Option<u64>,
+}
+
+impl FileFacts {
+    /// Digest ‖ u64be size, then u64be position if there is one.
+    fn write(&self, bytes: &mut Vec<u8>) {
+        bytes.extend_from_slice(self.sha256.as_bytes());
+        bytes.extend_from_slice(&self.size.to_be_bytes());
+        bytes.extend(self.unpadded_at.into_iter().flat_map(u64::to_be_bytes));
+    }
+
+    fn read(bytes: &[u8]) -> Option<Self> {
+        let (sha256, rest) = bytes.split_first_chunk()?;
+        let (size, rest) = rest.split_first_chunk()?;
+        let unpadded_at = match rest {
+            [] => None,
+            at => Some(u64::from_be_bytes(at.try_into().ok()?)),
+        };
+        Some(Self { sha256: Hash(*sha256), size: u64::from_be_bytes(*size), unpadded_at })
+    }
+}
+
 /// The key of one sealed object.
 #[derive(Clone)]
-pub(super) struct ObjectKey(Zeroizing<[u8; KEY_BYTES]>);
+pub(super) struct ObjectKey {
+    secret: Zeroizing<[u8; KEY_BYTES]>,
+    /// `None` in a key of an earlier release, whose file's record has the digest and the exact size.
+    pub file: Option<FileFacts>,
+}
 
 impl ObjectKey {
     pub(super) fn random(entropy: &dyn Entropy) -> Self {
-        Self(random_key(entropy))
+        Self { secret: random_key(entropy), file: None }
+    }
+
+    /// A key for a file that is about to be stored.
+    pub(super) fn for_file(entropy: &dyn Entropy, sha256: Hash, size: u64) -> Self {
+        Self { file: Some(FileFacts { sha256, size, unpadded_at: None }), ..Self::random(entropy) }
     }
 
     pub(super) fn as_bytes(&self) -> &[u8; KEY_BYTES] {
-        &self.0
+        &self.secret
+    }
+
+    /// The zeros that follow a part which ends at this position of the file.
+    pub(super) fn padding_after(&self, end: u64) -> u64 {
+        let padded_file = self.file.filter(|file| file.unpadded_at.is_none() && file.size == end);
+        padded_file.map_or(0, |file| padded(file.size) - file.size)
     }
 
     /// Tells keys apart without revealing them: the first half of a hash of 32 random bytes.
@@ -86,7 +132,13 @@ impl ObjectKey {
         object: ObjectId,
     ) -> Result<WrappedObjectKey, EnvelopeError> {
         let bound = object_key_place(subject, object);
-        let wrapped = envelope::seal(key.as_bytes(), entropy, &bound, self.as_bytes())?;
+        // Large enough that no copy of the secret is left behind by growing.
+        let mut plain = Zeroizing::new(Vec::with_capacity(3 * KEY_BYTES));
+        plain.extend_from_slice(self.as_bytes());
+        if let Some(file) = &self.file {
+            file.write(&mut plain);
+        }
+        let wrapped = envelope::seal(key.as_bytes(), entropy, &bound, &plain)?;
         Ok(WrappedObjectKey { object, subject, wrapped })
     }
 
@@ -95,7 +147,11 @@ impl ObjectKey {
         row: &WrappedObjectKey,
     ) -> Result<Self, EnvelopeError> {
         let bound = object_key_place(row.subject, row.object);
-        envelope::open_key(key.as_bytes(), &bound, &row.wrapped).map(Self)
+        let plain = envelope::open(key.as_bytes(), &bound, &row.wrapped)?;
+        let length = EnvelopeError::KeyLength { found: plain.len(), required: KEY_BYTES };
+        let (secret, rest) = plain.split_first_chunk::<KEY_BYTES>().ok_or(length)?;
+        let file = if rest.is_empty() { None } else { Some(FileFacts::read(rest).ok_or(length)?) };
+        Ok(Self { secret: Zeroizing::new(*secret), file })
     }
 }
 
@@ -131,6 +187,21 @@ mod tests {
         let back = ObjectKey::unwrap_row(&outer, &row).unwrap();
         assert_eq!(back.as_bytes(), inner.as_bytes());
         assert_eq!(back.id(), inner.id());
+    }
+
+    #[test]
+    fn the_facts_of_a_file_are_wrapped_with_its_key() {
+        let entropy = SeededEntropy::new(1);
+        let outer = SubmissionKey::random(&entropy);
+        for (unpadded_at, padding, length) in [(None, 24, 72), (Some(0), 0, 80), (Some(9), 0, 80)] {
+            let mut inner = ObjectKey::random(&entropy);
+            inner.file = Some(FileFacts { sha256: Hash([7; 32]), size: 1000, unpadded_at });
+            let row = inner.wrap(&outer, &entropy, SUBJECT, OBJECT).unwrap();
+            assert_eq!(row.wrapped.len(), length + envelope::OVERHEAD_BYTES);
+            let back = ObjectKey::unwrap_row(&outer, &row).unwrap();
+            assert_eq!((back.as_bytes(), back.file), (inner.as_bytes(), inner.file));
+            assert_eq!((back.padding_after(999), back.padding_after(1000)), (0, padding));
+        }
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! The vault: sealed files and payloads, and the keys that open them.
 //!
-//! Key tree: key-encryption key (an epoch of it) → for each submission one key for payloads and one
-//! for files → object keys under the latter. Destroying a key makes everything below it unreadable.
+//! Key-encryption key (an epoch of it) → root, branches and leaves of the key tree → for each
+//! submission one key for payloads and one for files → object keys under the latter. Destroying a key
+//! makes everything below it unreadable. Several processes may share the stores.
 //! Wrapped keys are in the keyring, sealed objects in an object store, records of files in the ledger's
 //! database; what a key-encryption key is kept in is up to a [`KeyEncryption`].
 //!
@@ -10,21 +11,27 @@
 #![forbid(unsafe_code)]
 
 mod audit;
+mod columns;
+mod convert;
 mod envelope;
 mod erase;
+mod flat;
 mod kek;
 mod keys;
 mod object;
 mod object_keys;
 mod pack;
+mod padding;
 mod payload;
 mod read;
+mod records;
 #[cfg(test)]
 #[path = "../../platform/src/entropy/seeded.rs"]
 mod seeded;
 mod seek;
 mod stream;
 mod submissions;
+mod tree;
 mod upload;
 
 #[cfg(test)]
@@ -36,10 +43,9 @@ use attestry_platform::entropy::Entropy;
 use attestry_proof::hash::Hash;
 use attestry_store::{
     files::{Files, FilesError, ObjectId, Place},
-    keyring::{Keyring, KeyringError},
+    keyring::{Epoch, Keyring, KeyringError},
 };
 use object_store::ObjectStore;
-use tokio::sync::{RwLock, RwLockReadGuard};
 use uuid::Uuid;
 
 use self::{
@@ -64,6 +70,7 @@ pub use self::{
     read::FileStream,
     seek::FileReader,
     submissions::KeysError,
+    tree::move_root,
     upload::{FILE_BYTES_MAX, PART_BYTES_MAX, PARTS_MAX, UploadError, UploadState},
 };
 
@@ -143,6 +150,21 @@ pub enum VaultError {
     Stopped,
 }
 
+impl VaultError {
+    /// Whether a store or the key service failed, rather than something being gone or damaged.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_transient(&self) -> bool {
+        match self {
+            Self::Keys(error) => error.is_transient(),
+            Self::Keyring(error) => !matches!(error, KeyringError::Corrupt { .. }),
+            Self::Object(error) => !error.is_corruption(),
+            Self::Files(FilesError::Engine(_)) | Self::Listing(_) | Self::Stopped => true,
+            _ => false,
+        }
+    }
+}
+
 /// The vault. Copies share everything.
 #[derive(Clone)]
 pub struct Vault {
@@ -153,12 +175,6 @@ struct Inner {
     parts: VaultParts,
     objects: Objects,
     submission_keys: SubmissionKeys,
-    /// Held shared from reading a files key until what depends on it is done, and alone while one is
-    /// replaced. Whoever holds it does not ask for it again.
-    files_keys: RwLock<()>,
-    /// Held shared while records are made of what was stored, and alone for a moment after keys were
-    /// destroyed: see [`Vault::recording`].
-    records: RwLock<()>,
     running_hashes: RunningHashes,
     part_bytes_max: u64,
 }
@@ -179,15 +195,7 @@ impl Vault {
         let submission_keys = SubmissionKeys::open(keyring, kek, entropy).await?;
         let objects = Objects::new(Arc::clone(&parts.objects));
         let running_hashes = RunningHashes::default();
-        let inner = Inner {
-            parts,
-            objects,
-            submission_keys,
-            files_keys: RwLock::new(()),
-            records: RwLock::new(()),
-            running_hashes,
-            part_bytes_max,
-        };
+        let inner = Inner { parts, objects, submission_keys, running_hashes, part_bytes_max };
         Ok(Self { inner: Arc::new(inner) })
     }
 
@@ -215,6 +223,19 @@ impl Vault {
         self.inner.submission_keys.remember_all(subjects).await
     }
 
+    /// Drops every key that is kept in memory. Until then, a key that another process destroyed may still be used here.
+    pub fn forget_keys(&self) {
+        self.inner.submission_keys.forget_all();
+    }
+
+    /// The oldest epoch that anything in the keyring is wrapped under.
+    ///
+    /// # Errors
+    /// A failing keyring.
+    pub async fn oldest_epoch(&self) -> Result<Option<Epoch>, KeysError> {
+        self.inner.submission_keys.oldest_epoch().await
+    }
+
     /// Seals a payload for a row; see [`seal_payload`].
     ///
     /// # Errors
@@ -234,10 +255,11 @@ impl Vault {
     /// # Errors
     /// [`VaultError::Files`].
     pub async fn stored(&self, subject: Uuid, sha256s: &[Hash]) -> Result<Vec<Hash>, VaultError> {
-        Ok(self.files().stored(subject, sha256s).await?)
+        let stored = self.stored_names(subject, sha256s).await?;
+        Ok(stored.into_iter().map(|(sha256, _)| sha256).collect())
     }
 
-    /// Bytes of all files, stored and arriving.
+    /// Bytes of all files, stored and arriving, with their padding.
     ///
     /// # Errors
     /// [`VaultError::Files`].
@@ -256,8 +278,8 @@ impl Vault {
         sha256: Hash,
         range: Option<Range<u64>>,
     ) -> Result<FileStream, VaultError> {
-        let file = self.files().file(subject, sha256).await?;
-        let file = file.ok_or(VaultError::FileUnknown { subject, sha256 })?;
+        let file = self.file(subject, sha256).await?;
+        let (file, key) = file.ok_or(VaultError::FileUnknown { subject, sha256 })?;
         let size = file.size;
         let range = range.unwrap_or(0..size);
         if range.start > range.end || range.end > size {
@@ -268,19 +290,10 @@ impl Vault {
         {
             return Err(VaultError::PartsDisagree { object: file.object });
         }
-        let key = self.object_key(subject, file.object).await?;
         let objects = self.objects().clone();
         let content = Content { objects, key, subject, object: file.object, sha256 };
         let bytes = read::read(content, file.place, size, range.clone());
         Ok(FileStream::new(size, range, bytes))
-    }
-
-    /// Lets a record be made of something stored for a submission that still has its key. Whoever erases
-    /// it destroys the key, waits for those who hold such a guard, and then finds all that is on record.
-    async fn recording(&self, subject: Uuid) -> Result<RwLockReadGuard<'_, ()>, VaultError> {
-        let recording = self.inner.records.read().await;
-        self.existing_key(subject).await?;
-        Ok(recording)
     }
 
     fn parts(&self) -> &VaultParts {

@@ -10,9 +10,10 @@
 
 use std::collections::HashSet;
 
-use attestry_platform::entropy::random_uuid;
-use attestry_store::{files::ObjectId, keyring::WrappedObjectKey};
-use tokio::sync::RwLockReadGuard;
+use attestry_store::{
+    files::ObjectId,
+    keyring::{KeyringError, WrappedObjectKey},
+};
 use uuid::Uuid;
 
 use super::{
@@ -22,30 +23,43 @@ use super::{
     submissions::KeyId,
 };
 
-impl Vault {
-    /// The files key of a submission, made if it has none. It is not replaced before the guard is
-    /// dropped: until then, what it wraps has to be in the keyring.
-    pub(super) async fn files_key(
+/// The keys that may wrap the object keys of a submission.
+pub(super) struct Wrappers {
+    files_key: Option<SubmissionKey>,
+    submission_key: SubmissionKey,
+}
+
+impl Wrappers {
+    /// The object's key, and the key that wraps it.
+    pub(super) fn open(
         &self,
-        subject: Uuid,
-    ) -> Result<(RwLockReadGuard<'_, ()>, SubmissionKey), VaultError> {
-        // Nothing is wrapped for a submission whose own key was destroyed.
-        self.submission_key(subject).await?;
-        let stays = self.inner.files_keys.read().await;
-        let key = self.inner.submission_keys.ensure(KeyId::files(subject)).await?;
-        Ok((stays, key))
+        row: &WrappedObjectKey,
+    ) -> Result<(ObjectKey, &SubmissionKey), EnvelopeError> {
+        if let Some(files_key) = &self.files_key
+            && let Ok(key) = ObjectKey::unwrap_row(files_key, row)
+        {
+            return Ok((key, files_key));
+        }
+        Ok((ObjectKey::unwrap_row(&self.submission_key, row)?, &self.submission_key))
     }
 
-    /// A new object, whose key is in the keyring.
-    pub(super) async fn new_object(&self, subject: Uuid) -> Result<ObjectId, VaultError> {
-        let (_stays, files_key) = self.files_key(subject).await?;
-        let object = ObjectId(random_uuid(self.entropy()));
-        let key = ObjectKey::random(self.entropy());
-        let row = key
-            .wrap(&files_key, self.entropy(), subject, object)
-            .map_err(|source| VaultError::ObjectKey { object, source })?;
-        self.keyring().insert_object_keys(&[row]).await?;
-        Ok(object)
+    fn is_same(&self, other: &Self) -> bool {
+        self.files_key.as_ref().map(SubmissionKey::as_bytes)
+            == other.files_key.as_ref().map(SubmissionKey::as_bytes)
+    }
+}
+
+impl Vault {
+    /// Makes the keys of new objects durable. The submission must have a key.
+    pub(super) async fn add_object_keys(
+        &self,
+        subject: Uuid,
+        keys: &[(ObjectId, ObjectKey)],
+    ) -> Result<(), VaultError> {
+        let wrap = |files_key: &SubmissionKey| -> Result<Vec<WrappedObjectKey>, KeysError> {
+            keys.iter().map(|(object, key)| self.wrap(key, files_key, subject, *object)).collect()
+        };
+        Ok(self.inner.submission_keys.add_object_keys(subject, &wrap).await?)
     }
 
     pub(super) async fn object_key(
@@ -53,16 +67,33 @@ impl Vault {
         subject: Uuid,
         object: ObjectId,
     ) -> Result<ObjectKey, VaultError> {
-        let submission_key = self.existing_key(subject).await?;
-        // Row and files key have to be of one moment.
-        let _stays = self.inner.files_keys.read().await;
-        let files_key = self.existing_files_key(subject).await?;
-        let row = self.keyring().object_key(object).await?;
-        let row = row.ok_or(VaultError::ObjectKeyGone { object })?;
-        // The row's own subject is not trusted: a row given to another submission must not open.
-        let row = WrappedObjectKey { subject, ..row };
-        unwrap_row(files_key.as_ref(), &submission_key, &row)
-            .map_err(|source| VaultError::ObjectKey { object, source })
+        let mut wrappers = self.wrappers(subject).await?;
+        loop {
+            let row = self.keyring().object_key(object).await?;
+            let row = row.ok_or(VaultError::ObjectKeyGone { object })?;
+            // The row's own subject is not trusted: a row given to another submission must not open.
+            let source = match wrappers.open(&WrappedObjectKey { subject, ..row }) {
+                Ok((key, _)) => return Ok(key),
+                Err(source) => source,
+            };
+            let newer = self.newer_wrappers(subject, &wrappers).await?;
+            wrappers = newer.ok_or(VaultError::ObjectKey { object, source })?;
+        }
+    }
+
+    /// Every object key of a submission, and what opens those that are not damaged.
+    pub(super) async fn object_keys(
+        &self,
+        subject: Uuid,
+    ) -> Result<(Vec<WrappedObjectKey>, Wrappers), VaultError> {
+        let mut wrappers = self.wrappers(subject).await?;
+        loop {
+            let rows = self.keyring().object_keys_of(subject).await?;
+            match self.newer_wrappers(subject, &wrappers).await? {
+                Some(newer) => wrappers = newer,
+                None => return Ok((rows, wrappers)),
+            }
+        }
     }
 
     /// Destroys keys of objects, and replaces the files key that wrapped them, even if there are none:
@@ -72,38 +103,58 @@ impl Vault {
         subject: Uuid,
         destroyed: &HashSet<ObjectId>,
     ) -> Result<(), VaultError> {
-        let submission_key = match self.existing_key(subject).await {
-            Ok(key) => key,
+        let Some(submission_key) = self.live_key(subject).await? else {
             // Nothing of today opens them.
-            Err(KeysError::Destroyed { .. } | KeysError::Unknown { .. }) => {
-                let objects: Vec<ObjectId> = destroyed.iter().copied().collect();
-                return Ok(self.keyring().destroy_object_keys(&objects).await?);
-            }
-            Err(error) => return Err(error.into()),
+            let objects: Vec<ObjectId> = destroyed.iter().copied().collect();
+            return Ok(self.keyring().destroy_object_keys(&objects).await?);
         };
-        let keys = &self.inner.submission_keys;
-        // A rotation can take long: it is waited for before uploads have to wait for this.
-        let _not_rotated = keys.rewrapping().await;
-        let _alone = self.inner.files_keys.write().await;
-        let files_key = self.existing_files_key(subject).await?;
-        let (successor, wrapping) = keys.successor(KeyId::files(subject)).await?;
-        let mut left = self.keyring().object_keys_of(subject).await?;
-        left.retain(|row| !destroyed.contains(&row.object));
-        for row in &mut left {
-            // A damaged one stays as it is, for whoever looks for damage.
-            let Ok(key) = unwrap_row(files_key.as_ref(), &submission_key, row) else { continue };
-            let object = row.object;
-            *row = key
-                .wrap(&successor, self.entropy(), subject, object)
-                .map_err(|source| VaultError::ObjectKey { object, source })?;
-        }
-        Ok(keys.replace_files_key(subject, &wrapping, &left).await?)
+        let rewrap = |old: Option<&SubmissionKey>,
+                      new: &SubmissionKey,
+                      mut rows: Vec<WrappedObjectKey>|
+         -> Result<Vec<WrappedObjectKey>, KeysError> {
+            let old = Wrappers { files_key: old.cloned(), submission_key: submission_key.clone() };
+            rows.retain(|row| !destroyed.contains(&row.object));
+            for row in &mut rows {
+                // A damaged one stays as it is, for whoever looks for damage.
+                let Ok((key, _)) = old.open(row) else { continue };
+                *row = self.wrap(&key, new, subject, row.object)?;
+            }
+            Ok(rows)
+        };
+        Ok(self.inner.submission_keys.replace_files_key(subject, &rewrap).await?)
     }
 
     /// Checks that the files key of a subject opens, if it has one.
     #[doc(hidden)]
     pub async fn check_files_key(&self, subject: Uuid) -> Result<(), KeysError> {
         self.existing_files_key(subject).await.map(drop)
+    }
+
+    pub(super) fn wrap(
+        &self,
+        key: &ObjectKey,
+        under: &SubmissionKey,
+        subject: Uuid,
+        object: ObjectId,
+    ) -> Result<WrappedObjectKey, KeysError> {
+        let wrapped = key.wrap(under, self.entropy(), subject, object);
+        wrapped.map_err(|_| KeyringError::Corrupt { what: "object key" }.into())
+    }
+
+    async fn wrappers(&self, subject: Uuid) -> Result<Wrappers, KeysError> {
+        let submission_key = self.existing_key(subject).await?;
+        Ok(Wrappers { files_key: self.existing_files_key(subject).await?, submission_key })
+    }
+
+    /// The keys as the keyring has them now, if any process has replaced the files key since `known` were read.
+    async fn newer_wrappers(
+        &self,
+        subject: Uuid,
+        known: &Wrappers,
+    ) -> Result<Option<Wrappers>, KeysError> {
+        self.inner.submission_keys.forget([KeyId::files(subject)]);
+        let now = self.wrappers(subject).await?;
+        Ok((!now.is_same(known)).then_some(now))
     }
 
     async fn existing_files_key(&self, subject: Uuid) -> Result<Option<SubmissionKey>, KeysError> {
@@ -114,13 +165,4 @@ impl Vault {
             Err(error) => Err(error),
         }
     }
-}
-
-fn unwrap_row(
-    files_key: Option<&SubmissionKey>,
-    submission_key: &SubmissionKey,
-    row: &WrappedObjectKey,
-) -> Result<ObjectKey, EnvelopeError> {
-    let Some(files_key) = files_key else { return ObjectKey::unwrap_row(submission_key, row) };
-    ObjectKey::unwrap_row(files_key, row).or_else(|_| ObjectKey::unwrap_row(submission_key, row))
 }

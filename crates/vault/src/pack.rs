@@ -5,17 +5,16 @@ use std::{collections::HashSet, sync::Arc};
 
 use attestry_platform::entropy::{Entropy, random_uuid};
 use attestry_proof::hash::Hash;
-use attestry_store::{
-    files::{ObjectId, PackedFile},
-    keyring::WrappedObjectKey,
-};
+use attestry_store::files::{ObjectId, PackedFile};
 use bytes::Bytes;
 use uuid::Uuid;
 
 use super::{
-    Vault, VaultError,
+    KeysError, Vault, VaultError,
     keys::{ObjectKey, SubmissionKey},
     object::PACK_PART,
+    padding::padded,
+    records::record_name,
     stream::{PartCipher, PartPlace},
     upload::UploadError,
 };
@@ -43,7 +42,7 @@ impl Vault {
         check_limits(&files)?;
         let digests: Vec<Hash> = files.iter().map(|(sha256, _)| *sha256).collect();
         let stored = self.stored(subject, &digests).await?;
-        let (files_key_stays, key) = self.files_key(subject).await?;
+        let key = self.submission_key(subject).await.map_err(VaultError::from)?;
         let entropy = Arc::clone(&self.parts().entropy);
         // Hashing and sealing 8 MiB takes long enough to hold others up.
         let packed = tokio::task::spawn_blocking(move || {
@@ -54,19 +53,27 @@ impl Vault {
             return Ok(0);
         }
         // Bytes and keys are durable before the records that make them count.
-        let object =
-            async { self.objects().put(id, PACK_PART, sealed).await.map_err(VaultError::from) };
-        let keys =
-            async { self.keyring().insert_object_keys(&keys).await.map_err(VaultError::from) };
-        tokio::try_join!(object, keys)?;
-        drop(files_key_stays);
-        let (late, erased) = match self.recording(subject).await {
-            Ok(_recording) => {
-                let late = self.files().add_packed(subject, id, &rows).await;
-                (late.map_err(VaultError::from)?, None)
-            }
+        let (object, keys) = tokio::join!(
+            self.objects().put(id, PACK_PART, sealed),
+            self.add_object_keys(subject, &keys)
+        );
+        if matches!(keys, Err(VaultError::Keys(KeysError::Destroyed { .. }))) {
+            self.objects().delete(id).await.map_err(VaultError::from)?;
+        }
+        keys?;
+        object.map_err(VaultError::from)?;
+        let late = self.files().add_packed(subject, id, &rows).await.map_err(VaultError::from)?;
+        let (late, erased) = match self.require_alive(subject).await {
+            Ok(()) => (late, None),
             // Erased meanwhile: none of them counts.
-            Err(error) => (rows.clone(), Some(error)),
+            Err(error @ KeysError::Destroyed { .. }) => {
+                for row in &rows {
+                    let forgotten = self.files().forget_file(subject, row.sha256).await;
+                    forgotten.map_err(VaultError::from)?;
+                }
+                (rows.clone(), Some(VaultError::from(error)))
+            }
+            Err(error) => return Err(VaultError::from(error).into()),
         };
         if !late.is_empty() {
             let unused: Vec<ObjectId> = late.iter().map(|file| file.object).collect();
@@ -86,7 +93,7 @@ struct Pack {
     id: ObjectId,
     sealed: Vec<u8>,
     rows: Vec<PackedFile>,
-    keys: Vec<WrappedObjectKey>,
+    keys: Vec<(ObjectId, ObjectKey)>,
 }
 
 fn check_limits(files: &[(Hash, Bytes)]) -> Result<(), UploadError> {
@@ -104,7 +111,7 @@ fn check_limits(files: &[(Hash, Bytes)]) -> Result<(), UploadError> {
 
 /// Checks every digest, even of files stored already, and seals each new file once.
 fn seal_pack(
-    files_key: &SubmissionKey,
+    submission_key: &SubmissionKey,
     entropy: &dyn Entropy,
     subject: Uuid,
     files: &[(Hash, Bytes)],
@@ -121,17 +128,19 @@ fn seal_pack(
             continue;
         }
         let object = ObjectId(random_uuid(entropy));
-        let key = ObjectKey::random(entropy);
+        let key = ObjectKey::for_file(entropy, *sha256, bytes.len() as u64);
+        let size = padded(bytes.len() as u64);
         let place = PartPlace { subject, object, part: PACK_PART, start: 0, sha256: *sha256 };
         let (mut cipher, header) = PartCipher::seal(&key, entropy, &place);
         let mut chunk = bytes.to_vec();
+        chunk.resize(size as usize, 0);
         cipher.seal_chunk(0, true, &mut chunk).map_err(|_| VaultError::Stopped)?;
         let offset = pack.sealed.len() as u64;
         pack.sealed.extend_from_slice(&header);
         pack.sealed.extend_from_slice(&chunk);
-        pack.rows.push(PackedFile { sha256: *sha256, size: bytes.len() as u64, object, offset });
-        let wrapped = key.wrap(files_key, entropy, subject, object);
-        pack.keys.push(wrapped.map_err(|source| VaultError::ObjectKey { object, source })?);
+        let name = record_name(submission_key, sha256);
+        pack.rows.push(PackedFile { sha256: name, size, object, offset });
+        pack.keys.push((object, key));
     }
     Ok(pack)
 }

@@ -79,6 +79,11 @@ pub(super) fn is_contiguous(parts: &[Part], size: u64) -> bool {
     end == Some(size)
 }
 
+/// The bytes that are encrypted in a part: those of the file, and padding after the last of them.
+pub(super) fn stored_length(part: Part, key: &ObjectKey) -> u64 {
+    part.length + key.padding_after(part.start.saturating_add(part.length))
+}
+
 /// Reads `range` of the content; holds one window in memory.
 pub(super) fn read(
     content: Content,
@@ -143,7 +148,8 @@ impl Reading {
                         start: stretch.part.start,
                         sha256: *sha256,
                     };
-                    let part = objects.read_part(key, place, stretch.part.length, stretch.packed);
+                    let length = stored_length(stretch.part, key);
+                    let part = objects.read_part(key, place, length, stretch.packed);
                     empty.insert(part.await?)
                 }
             };

@@ -13,17 +13,18 @@ use std::{
 
 use attestry_platform::{entropy::Entropy, thread::OwnThread};
 use attestry_store::keyring::{
-    Epoch, Keyring, KeyringError, Rewrapped, SubmissionKeyState, WrappedObjectKey,
-    WrappedSubmissionKey, files_key_id,
+    Epoch, Keyring, KeyringError, WrappedObjectKey, WrappedSubmissionKey, files_key_id,
+    tree::KeyKind,
 };
-use futures_util::future::join;
 use lru::LruCache;
-use tokio::sync::{RwLock, mpsc, oneshot};
+use tokio::sync::{mpsc, oneshot};
 use uuid::Uuid;
 
 use super::{
+    flat::Flat,
     kek::{KekError, KeyEncryption},
     keys::SubmissionKey,
+    tree::{RootCache, Tree},
 };
 
 /// Largest number of keys in one commit.
@@ -34,9 +35,6 @@ const QUEUE_LENGTH: usize = 8192;
 
 /// Unwrapped keys kept in memory.
 const CACHED_KEYS: NonZeroUsize = NonZeroUsize::new(16_384).unwrap();
-
-/// Keys rewrapped in one transaction.
-const REWRAP_PAGE: u32 = 4096;
 
 /// Why there is no submission key. Shared by everybody who waited for the same batch.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -91,18 +89,32 @@ impl From<KekError> for KeysError {
     }
 }
 
-/// What a key is for. Each kind has its own namespace of ids.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum KeyKind {
-    /// Seals the payloads of a submission, a case, a person or another subject.
-    Subject,
-    /// Wraps the object keys of a subject.
-    Files,
+impl KeysError {
+    /// Whether a store or the key service failed, rather than a key being gone or damaged.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_transient(&self) -> bool {
+        match self {
+            Self::Keyring(error) => !matches!(**error, KeyringError::Corrupt { .. }),
+            Self::Kek(error) => matches!(**error, KekError::Io { .. }),
+            Self::Thread(_) | Self::Closed => true,
+            _ => false,
+        }
+    }
 }
 
-impl KeyKind {
-    const ALL: [Self; 2] = [Self::Subject, Self::Files];
-}
+/// An ID with its key, or with the reason why that cannot be used.
+pub(super) type Found = (Uuid, Result<SubmissionKey, KeysError>);
+
+type ObjectKeys = Result<Vec<WrappedObjectKey>, KeysError>;
+
+/// Wraps new object keys under a files key.
+pub(super) type Wrap<'a> = &'a (dyn Fn(&SubmissionKey) -> ObjectKeys + Sync);
+
+/// Moves a submission's object keys from its old files key, if it has one, to a new one.
+pub(super) type Rewrap<'a> = &'a (
+        dyn Fn(Option<&SubmissionKey>, &SubmissionKey, Vec<WrappedObjectKey>) -> ObjectKeys + Sync
+    );
 
 /// Identifies a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -132,54 +144,46 @@ pub(super) struct SubmissionKeys {
 }
 
 struct Shared {
-    subject_keys: Arc<dyn Keyring>,
-    files_keys: Arc<dyn Keyring>,
-    kek: Arc<dyn KeyEncryption>,
-    entropy: Arc<dyn Entropy>,
+    /// The stores. Keys are wrapped its way only if the keyring has no tree.
+    flat: Flat,
+    root: RootCache,
     cache: Mutex<LruCache<KeyId, SubmissionKey>>,
     /// Raised after each destruction: a key read before it must not enter the cache after it.
     destructions: AtomicU64,
-    /// Held shared from choosing an epoch to the commit under it, and alone while the epoch
-    /// changes.
-    epoch_choice: RwLock<()>,
-    /// Held by whoever wraps anew what is wrapped already: a rotation would put back a key that was
-    /// replaced after it had read it.
-    rewrapping: tokio::sync::Mutex<()>,
 }
 
 impl SubmissionKeys {
-    /// Checks that the key-encryption keys fit the keyring, and makes the first if both are empty.
+    /// Checks that the key-encryption keys fit the keyring, and makes the first if both are empty. The keyring is only
+    /// read.
     pub(super) async fn open(
         keyring: Arc<dyn Keyring>,
         kek: Arc<dyn KeyEncryption>,
         entropy: Arc<dyn Entropy>,
     ) -> Result<Self, KeysError> {
-        let epochs = kek.epochs().await?;
-        let files_keys = keyring.files_keys().unwrap_or_else(|| Arc::clone(&keyring));
-        let samples = [keyring.epoch_samples().await?, files_keys.epoch_samples().await?].concat();
-        for sample in &samples {
-            if !epochs.contains(&sample.epoch) {
-                return Err(KeysError::EpochMissing { epoch: sample.epoch });
-            }
-            kek.unwrap_key(sample.epoch, sample.subject.as_bytes(), &sample.wrapped).await?;
-        }
-        if epochs.is_empty() {
-            kek.new_epoch().await?;
-        }
         let shared = Arc::new(Shared {
-            subject_keys: keyring,
-            files_keys,
-            kek,
-            entropy,
+            flat: Flat::new(keyring, kek, entropy),
+            root: RootCache::default(),
             cache: Mutex::new(LruCache::new(CACHED_KEYS)),
             destructions: AtomicU64::new(0),
-            epoch_choice: RwLock::new(()),
-            rewrapping: tokio::sync::Mutex::new(()),
         });
+        let mut samples = shared.samples().await?;
+        while let Err(error) = shared.require_epochs(&samples).await {
+            // Another process may be rotating.
+            let again = shared.samples().await?;
+            if again == samples {
+                return Err(error);
+            }
+            samples = again;
+        }
         let (queue, requests) = mpsc::channel(QUEUE_LENGTH);
         OwnThread::run("keyring", make_keys(Arc::clone(&shared), requests))
             .map_err(|error| KeysError::Thread(Arc::new(error)))?;
         Ok(Self { shared, queue })
+    }
+
+    /// The keyring's tree, if it has one.
+    pub(super) fn tree(&self) -> Option<Tree<'_>> {
+        self.shared.tree()
     }
 
     /// The key, made if there is none.
@@ -197,10 +201,8 @@ impl SubmissionKeys {
         if let Some(key) = self.shared.cached(id) {
             return Ok(key);
         }
-        let seen = self.shared.destructions.load(Ordering::SeqCst);
-        let state = self.shared.keyring(id.kind).submission_key(id.id).await?;
-        let state = state.ok_or(KeysError::Unknown { subject: id.id })?;
-        self.shared.open_state(id.kind, state, seen).await
+        let found = self.shared.find(id.kind, &[id.id]).await?.pop();
+        found.ok_or(KeysError::Unknown { subject: id.id })?.1
     }
 
     /// Opens the keys that these subjects have, and keeps them in memory as any other.
@@ -209,41 +211,51 @@ impl SubmissionKeys {
             .iter()
             .filter(|subject| self.shared.cached(KeyId::subject(**subject)).is_none());
         let unknown: Vec<Uuid> = unknown.copied().collect();
-        let seen = self.shared.destructions.load(Ordering::SeqCst);
-        for state in self.shared.subject_keys.submission_keys(&unknown).await? {
-            // What cannot be opened is told to whoever asks for it.
-            let _opened = self.shared.open_state(KeyKind::Subject, state, seen).await;
-        }
-        Ok(())
+        // What cannot be opened is told to whoever asks for it.
+        self.shared.find(KeyKind::Subject, &unknown).await.map(drop)
     }
 
     /// Permanently destroys the keys of these subjects, of every kind, in the keyring and in memory.
     pub(super) async fn destroy(&self, subjects: &[Uuid]) -> Result<(), KeysError> {
-        let own = self.shared.subject_keys.destroy_submission_keys(subjects).await;
+        let flat = &self.shared.flat;
+        let own = flat.keyring(KeyKind::Subject).destroy_submission_keys(subjects).await;
         self.forget(subjects.iter().copied().map(KeyId::subject));
         own?;
         let ids: Vec<Uuid> = subjects.iter().copied().map(files_key_id).collect();
-        let files = self.shared.files_keys.destroy_submission_keys(&ids).await;
+        let files = flat.keyring(KeyKind::Files).destroy_submission_keys(&ids).await;
         self.forget(subjects.iter().copied().map(KeyId::files));
         Ok(files?)
     }
 
-    /// Puts a [successor](SubmissionKeys::successor) in the place of a subject's files key, with the object keys that
-    /// it wraps.
+    /// Stores the object keys that `wrap` makes under the subject's current files key, which is made if there is none.
+    pub(super) async fn add_object_keys(
+        &self,
+        subject: Uuid,
+        wrap: Wrap<'_>,
+    ) -> Result<(), KeysError> {
+        match self.tree() {
+            Some(tree) => Box::pin(tree.add_object_keys(subject, wrap)).await,
+            None => Box::pin(self.shared.flat.add_object_keys(subject, wrap)).await,
+        }
+    }
+
+    /// Replaces a subject's files key together with its object keys, and leaves no copy of them in the live files.
     pub(super) async fn replace_files_key(
         &self,
         subject: Uuid,
-        successor: &WrappedSubmissionKey,
-        objects: &[WrappedObjectKey],
-    ) -> Result<(), KeyringError> {
-        let replaced =
-            self.shared.files_keys.replace_object_keys(subject, successor, objects).await;
+        rewrap: Rewrap<'_>,
+    ) -> Result<(), KeysError> {
+        let replaced = match self.tree() {
+            Some(tree) => Box::pin(tree.replace_files_key(subject, rewrap)).await,
+            None => Box::pin(self.shared.flat.replace_files_key(subject, rewrap)).await,
+        };
         self.forget([KeyId::files(subject)]);
-        replaced
+        replaced?;
+        Ok(self.shared.flat.keyring(KeyKind::Files).settle().await?)
     }
 
     /// Forgets keys in memory, after the keyring did or may have.
-    fn forget(&self, ids: impl IntoIterator<Item = KeyId>) {
+    pub(super) fn forget(&self, ids: impl IntoIterator<Item = KeyId>) {
         self.shared.destructions.fetch_add(1, Ordering::SeqCst);
         let mut cache = self.shared.cache();
         for id in ids {
@@ -251,45 +263,45 @@ impl SubmissionKeys {
         }
     }
 
-    /// Keeps the epoch and every wrapped key as they are, but for what the holder replaces.
-    pub(super) async fn rewrapping(&self) -> tokio::sync::MutexGuard<'_, ()> {
-        self.shared.rewrapping.lock().await
+    /// Forgets every key in memory.
+    pub(super) fn forget_all(&self) {
+        self.shared.destructions.fetch_add(1, Ordering::SeqCst);
+        self.shared.cache().clear();
+        self.shared.root.forget();
     }
 
-    /// A new key and its row, to be put in the place of the one with this id, while
-    /// [`SubmissionKeys::rewrapping`] is held.
-    pub(super) async fn successor(
-        &self,
-        id: KeyId,
-    ) -> Result<(SubmissionKey, WrappedSubmissionKey), KeysError> {
-        self.shared.new_key(id.id, self.shared.kek.current_epoch().await?).await
+    /// The oldest epoch that wraps anything.
+    pub(super) async fn oldest_epoch(&self) -> Result<Option<Epoch>, KeysError> {
+        Ok(self.shared.samples().await?.iter().map(|sample| sample.epoch).min())
     }
 
-    /// Makes a new epoch, moves every key to it and destroys all older epochs. A crash leaves
-    /// several epochs and every key readable; doing it again finishes the work.
+    /// Moves the keyring to a new epoch and destroys all older epochs. A crash leaves several epochs
+    /// and every key readable; doing it again finishes the work.
     pub(super) async fn rotate(&self) -> Result<Epoch, KeysError> {
-        let Shared { kek, epoch_choice, .. } = &*self.shared;
-        let _nothing_is_replaced = self.rewrapping().await;
-        let newest = {
-            let _alone = epoch_choice.write().await;
-            kek.new_epoch().await?
+        let flat = &self.shared.flat;
+        let newest = match self.tree() {
+            Some(tree) => Box::pin(tree.rotate()).await?,
+            None => Box::pin(flat.rotate()).await?,
         };
         for kind in KeyKind::ALL {
-            self.shared.move_to(kind, newest).await?;
+            flat.keyring(kind).settle().await?;
         }
-        for epoch in kek.epochs().await?.into_iter().filter(|epoch| *epoch < newest) {
-            kek.destroy_epoch(epoch).await?;
+        if let Some(epoch) = self.oldest_epoch().await?.filter(|epoch| *epoch < newest) {
+            return Err(KeysError::EpochStillUsed { epoch });
+        }
+        for epoch in flat.kek.epochs().await? {
+            if epoch < newest {
+                flat.kek.destroy_epoch(epoch).await?;
+            }
         }
         Ok(newest)
     }
 }
 
 impl Shared {
-    fn keyring(&self, kind: KeyKind) -> &dyn Keyring {
-        match kind {
-            KeyKind::Subject => &*self.subject_keys,
-            KeyKind::Files => &*self.files_keys,
-        }
+    fn tree(&self) -> Option<Tree<'_>> {
+        let store = self.flat.keyring(KeyKind::Subject).tree()?;
+        Some(Tree { store, kek: &*self.flat.kek, entropy: &*self.flat.entropy, cache: &self.root })
     }
 
     fn cache(&self) -> MutexGuard<'_, LruCache<KeyId, SubmissionKey>> {
@@ -300,81 +312,56 @@ impl Shared {
         self.cache().get(&id).cloned()
     }
 
-    fn remember(&self, id: KeyId, key: &SubmissionKey, seen: u64) {
+    fn remember(&self, kind: KeyKind, found: &[Found], seen: u64) {
         let mut cache = self.cache();
-        if self.destructions.load(Ordering::SeqCst) == seen {
-            cache.put(id, key.clone());
+        if self.destructions.load(Ordering::SeqCst) != seen {
+            return;
         }
-    }
-
-    async fn open_state(
-        &self,
-        kind: KeyKind,
-        state: SubmissionKeyState,
-        seen: u64,
-    ) -> Result<SubmissionKey, KeysError> {
-        match state {
-            SubmissionKeyState::Destroyed { subject } => Err(KeysError::Destroyed { subject }),
-            SubmissionKeyState::Live(row) => {
-                let id = row.subject.as_bytes();
-                let key = self.kek.unwrap_key(row.epoch, id, &row.wrapped).await?;
-                let key = SubmissionKey::new(key);
-                self.remember(KeyId { kind, id: row.subject }, &key, seen);
-                Ok(key)
+        for (id, key) in found {
+            if let Ok(key) = key {
+                cache.put(KeyId { kind, id: *id }, key.clone());
             }
         }
     }
 
-    async fn new_key(
-        &self,
-        subject: Uuid,
-        epoch: Epoch,
-    ) -> Result<(SubmissionKey, WrappedSubmissionKey), KeysError> {
-        let key = SubmissionKey::random(&*self.entropy);
-        let wrapped = self.kek.wrap_key(epoch, subject.as_bytes(), key.as_bytes()).await?;
-        Ok((key, WrappedSubmissionKey { subject, epoch, wrapped }))
+    /// One wrapped key of each kind for every epoch in use.
+    async fn samples(&self) -> Result<Vec<WrappedSubmissionKey>, KeysError> {
+        let mut samples = self.flat.keyring(KeyKind::Subject).epoch_samples().await?;
+        samples.extend(self.flat.keyring(KeyKind::Files).epoch_samples().await?);
+        samples.dedup();
+        Ok(samples)
     }
 
-    /// Moves every key of one kind to the newest epoch.
-    async fn move_to(&self, kind: KeyKind, newest: Epoch) -> Result<(), KeysError> {
-        let keyring = self.keyring(kind);
-        let (mut after, mut moved) = (None, Vec::new());
-        loop {
-            let page = keyring.keys_before(newest, after, REWRAP_PAGE).await?;
-            // One page is written while the next is wrapped.
-            let write = async {
-                if moved.is_empty() { Ok(()) } else { keyring.rewrap(&moved).await.map(drop) }
-            };
-            let (written, next) = join(write, self.rewrap_all(&page, newest)).await;
-            written?;
-            moved = next?;
-            let Some(last) = page.last() else { break };
-            after = Some(last.subject);
+    async fn require_epochs(&self, samples: &[WrappedSubmissionKey]) -> Result<(), KeysError> {
+        let kek = &self.flat.kek;
+        kek.refresh().await?;
+        let epochs = kek.epochs().await?;
+        for sample in samples {
+            if !epochs.contains(&sample.epoch) {
+                return Err(KeysError::EpochMissing { epoch: sample.epoch });
+            }
+            let key =
+                kek.unwrap_key(sample.epoch, sample.subject.as_bytes(), &sample.wrapped).await?;
+            self.root.offer(sample, SubmissionKey::new(key));
         }
-        keyring.settle().await?;
-        match keyring.epoch_samples().await?.iter().find(|key| key.epoch < newest) {
-            Some(left) => Err(KeysError::EpochStillUsed { epoch: left.epoch }),
-            None => Ok(()),
+        if epochs.is_empty()
+            && let Err(error) = kek.new_epoch().await
+        {
+            // Another process may have been first.
+            kek.refresh().await?;
+            kek.current_epoch().await.map_err(|_| error)?;
         }
+        Ok(())
     }
 
-    async fn rewrap_all(
-        &self,
-        keys: &[WrappedSubmissionKey],
-        to: Epoch,
-    ) -> Result<Vec<Rewrapped>, KeysError> {
-        let mut moved = Vec::with_capacity(keys.len());
-        for key in keys {
-            moved.push(self.rewrap(key, to).await?);
-        }
-        Ok(moved)
-    }
-
-    async fn rewrap(&self, key: &WrappedSubmissionKey, to: Epoch) -> Result<Rewrapped, KeysError> {
-        let id = key.subject.as_bytes();
-        let data_key = self.kek.unwrap_key(key.epoch, id, &key.wrapped).await?;
-        let wrapped = self.kek.wrap_key(to, id, &data_key).await?;
-        Ok(Rewrapped { subject: key.subject, from: key.epoch, to, wrapped })
+    async fn find(&self, kind: KeyKind, ids: &[Uuid]) -> Result<Vec<Found>, KeysError> {
+        let seen = self.destructions.load(Ordering::SeqCst);
+        let found = match self.tree() {
+            Some(tree) => Box::pin(tree.find(kind, ids)).await?,
+            None => Box::pin(self.flat.find(kind, ids)).await?,
+        };
+        self.remember(kind, &found, seen);
+        Ok(found)
     }
 
     /// Answers everybody in the batch. Only an error of the whole batch is returned.
@@ -384,34 +371,21 @@ impl Shared {
         waiting: &mut HashMap<Uuid, Vec<Reply>>,
     ) -> Result<(), KeysError> {
         let seen = self.destructions.load(Ordering::SeqCst);
-        let subjects: Vec<Uuid> = waiting.keys().copied().collect();
-        for state in self.keyring(kind).submission_keys(&subjects).await? {
-            let subject = state.subject();
-            reply(waiting, subject, &self.open_state(kind, state, seen).await);
+        let ids: Vec<Uuid> = waiting.keys().copied().collect();
+        for (id, key) in self.find(kind, &ids).await? {
+            reply(waiting, id, &key);
         }
         if waiting.is_empty() {
             return Ok(());
         }
-
-        let _epoch_stays = self.epoch_choice.read().await;
-        let epoch = self.kek.current_epoch().await?;
-        let mut rows = Vec::with_capacity(waiting.len());
-        let mut keys = Vec::with_capacity(waiting.len());
-        for subject in waiting.keys().copied() {
-            let (key, row) = self.new_key(subject, epoch).await?;
-            rows.push(row);
-            keys.push(key);
-        }
-        let states = self.keyring(kind).ensure_submission_keys(&rows).await?;
-        for ((row, key), state) in rows.into_iter().zip(keys).zip(states) {
-            let subject = row.subject;
-            let answer = if state == SubmissionKeyState::Live(row) {
-                self.remember(KeyId { kind, id: subject }, &key, seen);
-                Ok(key)
-            } else {
-                self.open_state(kind, state, seen).await
-            };
-            reply(waiting, subject, &answer);
+        let ids: Vec<Uuid> = waiting.keys().copied().collect();
+        let made = match self.tree() {
+            Some(tree) => tree.create(kind, &ids).await?,
+            None => self.flat.create(kind, &ids).await?,
+        };
+        self.remember(kind, &made, seen);
+        for (id, key) in made {
+            reply(waiting, id, &key);
         }
         Ok(())
     }

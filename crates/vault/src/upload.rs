@@ -6,6 +6,7 @@
 
 use std::{error::Error, num::NonZeroUsize, sync::Mutex};
 
+use attestry_platform::entropy::random_uuid;
 use attestry_proof::hash::Hash;
 use attestry_store::files::{Begun, ObjectId, Part, PartOutcome, Place, Upload};
 use attestry_verify::digest::ContentHasher;
@@ -19,7 +20,9 @@ use super::{
     KeysError, Vault, VaultError,
     keys::ObjectKey,
     object::PartWriter,
+    padding::padded,
     read::{self, Content},
+    records::{self, OpenUpload, record_name},
     stream::PartPlace,
 };
 
@@ -187,23 +190,23 @@ impl Vault {
         if let Some(state) = self.upload_state(subject, sha256).await? {
             return same_size(state, size);
         }
-        let object = self.new_object(subject).await?;
-        let begun = match self.recording(subject).await {
-            Ok(_recording) => self.files().begin_upload(subject, sha256, size, object).await,
-            // Erased meanwhile.
-            Err(error) => {
-                self.keyring().destroy_object_keys(&[object]).await.map_err(VaultError::from)?;
-                return Err(error.into());
+        let key = self.submission_key(subject).await.map_err(VaultError::from)?;
+        let object = ObjectId(random_uuid(self.entropy()));
+        let keys = [(object, ObjectKey::for_file(self.entropy(), sha256, size))];
+        self.add_object_keys(subject, &keys).await?;
+        let name = record_name(&key, &sha256);
+        let begun = self.files().begin_upload(subject, name, padded(size), object).await;
+        if matches!(begun.map_err(VaultError::from)?, Begun::Open(it) if it.object == object) {
+            let alive = self.require_alive(subject).await;
+            if matches!(alive, Err(KeysError::Destroyed { .. })) {
+                self.discard(object).await?;
             }
-        };
-        let state = match begun.map_err(VaultError::from)? {
-            Begun::Stored { size } => UploadState::Stored { size },
-            Begun::Open(upload) if upload.object == object => return Ok(open_state(upload)),
-            Begun::Open(upload) => open_state(upload),
-        };
+            alive.map_err(VaultError::from)?;
+            return Ok(UploadState::Open { size, offset: 0 });
+        }
         // Somebody else began the same file meanwhile: this key is for nothing.
         self.keyring().destroy_object_keys(&[object]).await.map_err(VaultError::from)?;
-        same_size(state, size)
+        same_size(self.upload_state(subject, sha256).await?.ok_or(UploadError::NotOpen)?, size)
     }
 
     /// How far a file has arrived; `None` if it is neither stored nor arriving.
@@ -215,10 +218,12 @@ impl Vault {
         subject: Uuid,
         sha256: Hash,
     ) -> Result<Option<UploadState>, VaultError> {
-        if let Some(file) = self.files().file(subject, sha256).await? {
+        // In this order, an upload that is completed meanwhile is found as one or the other.
+        let open = self.upload(subject, sha256).await?;
+        if let Some(file) = self.file_record(subject, sha256).await? {
             return Ok(Some(UploadState::Stored { size: file.size }));
         }
-        Ok(self.files().upload(subject, sha256).await?.map(open_state))
+        Ok(open.map(|open| open_state(open.upload)))
     }
 
     /// Appends `body` from `offset` on; answers when all of it is durable. Dropping the future
@@ -237,12 +242,11 @@ impl Vault {
     where
         E: Into<Box<dyn Error + Send + Sync>>,
     {
-        let upload = self.files().upload(subject, sha256).await.map_err(VaultError::from)?;
-        let upload = upload.ok_or(UploadError::NotOpen)?;
+        let open = self.upload(subject, sha256).await?;
+        let OpenUpload { upload, key, .. } = open.ok_or(UploadError::NotOpen)?;
         if upload.received != offset {
             return Err(UploadError::Offset { found: offset, required: upload.received });
         }
-        let key = self.object_key(subject, upload.object).await?;
         let hash = self.running_hashes().at(upload.object, offset);
         let receiver = Receiver {
             vault: self.clone(),
@@ -271,9 +275,8 @@ impl Vault {
     /// [`UploadError::Incomplete`]; [`UploadError::DigestDiffers`], which discards the upload, as
     /// does any corruption found on the way.
     pub async fn complete_upload(&self, subject: Uuid, sha256: Hash) -> Result<(), UploadError> {
-        let Some(upload) = self.files().upload(subject, sha256).await.map_err(VaultError::from)?
-        else {
-            let stored = self.files().file(subject, sha256).await.map_err(VaultError::from)?;
+        let Some(OpenUpload { name, upload, key }) = self.upload(subject, sha256).await? else {
+            let stored = self.recorded_file(subject, sha256).await?;
             return stored.map(drop).ok_or(UploadError::NotOpen);
         };
         if upload.received < upload.size {
@@ -281,7 +284,7 @@ impl Vault {
         }
         let found = match self.running_hashes().at(upload.object, upload.size) {
             Some(hash) => hash.finish(),
-            None => match self.hash_again(subject, sha256, upload).await {
+            None => match self.hash_again(subject, sha256, upload, key).await {
                 Err(VaultError::Object(error)) if error.is_corruption() => {
                     self.discard(upload.object).await?;
                     return Err(VaultError::Object(error).into());
@@ -293,15 +296,14 @@ impl Vault {
             self.discard(upload.object).await?;
             return Err(UploadError::DigestDiffers { found, required: sha256 });
         }
-        let completed = self.files().complete_upload(subject, sha256, upload.object).await;
+        let completed = self.files().complete_upload(subject, name, upload.object).await;
         if completed.map_err(VaultError::from)? {
             self.running_hashes().forget(upload.object);
             return Ok(());
         }
         // Another sender completed it, or the file came in a pack: either way it must be stored
         // now.
-        let stored = self.files().file(subject, sha256).await.map_err(VaultError::from)?;
-        let stored = stored.ok_or(UploadError::NotOpen)?;
+        let (_, stored) = self.recorded_file(subject, sha256).await?.ok_or(UploadError::NotOpen)?;
         if stored.object != upload.object {
             self.discard(upload.object).await?;
         }
@@ -313,8 +315,8 @@ impl Vault {
     /// # Errors
     /// [`UploadError::NotOpen`], [`UploadError::Vault`].
     pub async fn abandon_upload(&self, subject: Uuid, sha256: Hash) -> Result<(), UploadError> {
-        let upload = self.files().upload(subject, sha256).await.map_err(VaultError::from)?;
-        self.discard(upload.ok_or(UploadError::NotOpen)?.object).await?;
+        let upload = self.recorded_upload(subject, sha256).await?;
+        self.discard(upload.ok_or(UploadError::NotOpen)?.1.object).await?;
         Ok(())
     }
 
@@ -333,9 +335,10 @@ impl Vault {
         subject: Uuid,
         sha256: Hash,
         upload: Upload,
+        key: ObjectKey,
     ) -> Result<Hash, VaultError> {
-        let key = self.object_key(subject, upload.object).await?;
-        let parts = self.files().parts(upload.object).await?;
+        let mut parts = self.files().parts(upload.object).await?;
+        records::unpad(&mut parts, &key);
         if !read::is_contiguous(&parts, upload.size) {
             return Err(VaultError::PartsDisagree { object: upload.object });
         }
@@ -449,18 +452,27 @@ impl Receiver {
     }
 
     /// Durable first, then recorded: a crash in between leaves a part that nothing refers to.
-    async fn end_part(&mut self, writer: PartWriter) -> Result<(), UploadError> {
+    async fn end_part(&mut self, mut writer: PartWriter) -> Result<(), UploadError> {
         let PartPlace { subject, object, part, start, .. } = self.place;
+        let padding = self.key.padding_after(start + writer.length());
+        if let Err(error) = writer.write(&vec![0; padding as usize]).await {
+            // What broke the write may break this too; the first error says more.
+            let _ = writer.abort().await;
+            return Err(VaultError::from(error).into());
+        }
         let length = writer.finish().await.map_err(VaultError::from)?;
         let new = Part { number: part, start, length };
-        let outcome = match self.vault.recording(subject).await {
-            Ok(_recording) => self.vault.files().record_part(object, new).await,
+        let outcome = self.vault.files().record_part(object, new).await;
+        let outcome = outcome.map_err(VaultError::from)?;
+        let outcome = match self.vault.require_alive(subject).await {
+            Ok(()) => outcome,
             // Its submission was erased while it came.
-            Err(VaultError::Keys(KeysError::Destroyed { .. })) => Ok(PartOutcome::Gone),
-            Err(error) => return Err(error.into()),
+            Err(KeysError::Destroyed { .. }) => PartOutcome::Gone,
+            Err(error) => return Err(VaultError::from(error).into()),
         };
-        let refused = match outcome.map_err(VaultError::from)? {
+        let refused = match outcome {
             PartOutcome::Recorded { received } => {
+                let received = received.min(self.upload.size);
                 self.place.start = received;
                 if let Some(hash) = &self.hash {
                     self.vault.running_hashes().put(object, received, hash.clone());
@@ -468,7 +480,7 @@ impl Receiver {
                 return Ok(());
             }
             PartOutcome::Overtaken { received } => {
-                UploadError::Offset { found: start, required: received }
+                UploadError::Offset { found: start, required: received.min(self.upload.size) }
             }
             PartOutcome::Gone => UploadError::NotOpen,
         };

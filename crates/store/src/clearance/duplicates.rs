@@ -4,14 +4,14 @@ use attestry_proof::{hash::Hash, payload::flags::Flag, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::ledger::StoreError;
+use crate::{ledger::StoreError, legal::search::Term};
 
 /// A file that blocks the clearance of its submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FlaggedFile {
     /// The submission that has it.
     pub submission: Uuid,
-    /// SHA-256 of the file.
+    /// SHA-256 of the file; in this port, the name under which the vault recorded it instead.
     pub sha256: Hash,
     /// [`Flag::Duplicate`] or [`Flag::ErasedContent`].
     pub flag: Flag,
@@ -34,25 +34,22 @@ type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 
 /// What the database must do about duplicates and bans. Every change is atomic and idempotent.
 pub trait Duplicates: Send + Sync {
-    /// `false` if no file of the submission can be flagged: none is, no other subject has one, and nothing is banned.
-    fn may_be_flagged(&self, submission: Uuid) -> Answer<'_, bool>;
-
-    /// For each file, at most `limit` other submissions that have it and are not being erased; those of other
-    /// owners first.
+    /// For the search term of each file, at most `limit` other submissions that list the file and are not being erased;
+    /// those of other owners first. Only the search index compares files of different submissions: in the ledger,
+    /// such an index would confirm a guess of an erased file for as long as its history is kept.
     fn holders<'a>(
         &'a self,
         submission: Uuid,
-        files: &'a [Hash],
+        files: &'a [Term],
         limit: u32,
-    ) -> Answer<'a, Vec<(Uuid, Hash)>>;
+    ) -> Answer<'a, Vec<(Uuid, Term)>>;
 
     /// Flags stored files, and makes a decision due for each submission with a new flag; returns those. A file that
     /// is flagged already is flagged again only if it was erased from another submission since.
     fn flag<'a>(&'a self, files: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>>;
 
-    /// Removes the flags on duplicates of `other`, except those on its current files, and makes decisions due; returns
-    /// the submissions concerned.
-    fn unflag_duplicates<'a>(&'a self, other: Uuid, current: &'a [Hash]) -> Answer<'a, Vec<Uuid>>;
+    /// Removes flags and makes decisions due; returns the submissions concerned.
+    fn unflag<'a>(&'a self, flags: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>>;
 
     /// The flagged files of a submission.
     fn flagged(&self, submission: Uuid) -> Answer<'_, Vec<FlaggedFile>>;
@@ -70,5 +67,5 @@ pub trait Duplicates: Send + Sync {
     fn bans<'a>(&'a self, fingerprints: &'a [Hash]) -> Answer<'a, Vec<Ban>>;
 
     /// Removes a ban and the flags that it caused, and makes decisions due; returns the submissions concerned.
-    fn lift(&self, fingerprint: Hash, sha256: Hash) -> Answer<'_, Vec<Uuid>>;
+    fn lift<'a>(&'a self, fingerprint: Hash, flags: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>>;
 }

@@ -43,6 +43,21 @@ pub trait Search: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>>;
 
+    /// Every submission that has one of these terms, with that term, in no particular order.
+    fn having_any<'a>(
+        &'a self,
+        terms: &'a [Term],
+    ) -> BoxFuture<'a, Result<Vec<(Term, Uuid)>, StoreError>> {
+        Box::pin(async move {
+            let mut found = Vec::new();
+            for term in terms {
+                let submissions = self.find(std::slice::from_ref(term), None, u32::MAX).await?;
+                found.extend(submissions.into_iter().map(|submission| (*term, submission)));
+            }
+            Ok(found)
+        })
+    }
+
     /// Deletes the terms of these submissions, and overwrites them in the files of the database.
     fn forget<'a>(&'a self, submissions: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>>;
 

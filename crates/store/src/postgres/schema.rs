@@ -11,8 +11,12 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 1] =
-    [("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql"))];
+const STEPS: [(&str, &str); 4] = [
+    ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
+    ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
+    ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
+    ("0004_failed_mail", include_str!("../../migrations/postgres/0004_failed_mail.sql")),
+];
 
 /// Also tells Attestry's schema from another program's.
 const STEPS_TABLE: &str = "attestry_migrations";
@@ -107,12 +111,17 @@ pub(crate) async fn integrity(pool: &Pool) -> Result<Vec<String>, StoreError> {
         UNION SELECT tgname::text FROM pg_trigger JOIN own ON own.oid = tgrelid WHERE tgenabled IN ('O', 'A')";
     let working: Vec<String> = db::query_scalar(WORKING).fetch_all(pool).await?;
     let working = BTreeSet::from_iter(working);
-    let lines = STEPS.iter().flat_map(|(_, sql)| sql.lines());
-    let created = lines.filter_map(|line| {
-        let kinds = ["TABLE ", "VIEW ", "INDEX ", "UNIQUE INDEX ", "TRIGGER "];
-        let definition = line.strip_prefix("CREATE ")?;
-        kinds.into_iter().find_map(|kind| definition.strip_prefix(kind))?.split(' ').next()
-    });
-    let broken = created.filter(|name| !working.contains(*name));
+    let mut created: Vec<&str> = Vec::new();
+    for line in STEPS.iter().flat_map(|(_, sql)| sql.lines()) {
+        let kinds = ["TABLE ", "UNLOGGED TABLE ", "VIEW ", "INDEX ", "UNIQUE INDEX ", "TRIGGER "];
+        let name_after = |verb: &str| {
+            let definition = line.strip_prefix(verb)?;
+            let name = kinds.into_iter().find_map(|kind| definition.strip_prefix(kind))?;
+            name.split([' ', ';']).next()
+        };
+        created.retain(|name| Some(*name) != name_after("DROP "));
+        created.extend(name_after("CREATE "));
+    }
+    let broken = created.into_iter().filter(|name| !working.contains(*name));
     Ok(broken.map(|name| format!("{name} is missing, invalid or disabled")).collect())
 }

@@ -38,9 +38,10 @@ pub(super) async fn append_batch(
     candidates: &[Candidate],
 ) -> Result<Appended, AppendError> {
     let not_committed = |error: sqlx::Error| AppendError::NotCommitted(error.into());
+    let candidates = ledger.cipher.seal(candidates).await.map_err(AppendError::NotCommitted)?;
     let mut transaction = ledger.writer.begin().await.map_err(not_committed)?;
     // Until COMMIT is sent, every failure rolls back, so the outcome is known.
-    let (appended, edge) = write(ledger, &mut transaction, batch, at_ms, candidates)
+    let (appended, edge) = write(ledger, &mut transaction, batch, at_ms, &candidates)
         .await
         .map_err(AppendError::NotCommitted)?;
     transaction.commit().await.map_err(|error| AppendError::Unknown(error.into()))?;

@@ -2,6 +2,7 @@
 
 #[cfg(test)]
 mod tests;
+mod tree;
 
 use std::sync::Arc;
 
@@ -15,6 +16,7 @@ use crate::{
     keyring::{
         Epoch, Keyring, KeyringError, Rewrapped, SubmissionKeyState, WrappedObjectKey,
         WrappedSubmissionKey,
+        tree::{KeyTree, ROOT_ID},
     },
 };
 
@@ -96,9 +98,10 @@ impl SqlKeyring {
         keys: &[WrappedObjectKey],
     ) -> Result<(), KeyringError> {
         let mut transaction = self.writer.begin().await?;
+        self.mark_leaf_dirty(&mut transaction, wrapping.subject).await?;
         let replaced = db::query(sqlx::AssertSqlSafe(format!(
             "INSERT INTO {0} (subject, epoch, wrapped) VALUES (?, ?, ?) \
-             ON CONFLICT (subject) DO UPDATE SET epoch = excluded.epoch, wrapped = excluded.wrapped \
+             ON CONFLICT (subject) DO UPDATE SET epoch = excluded.epoch, wrapped = excluded.wrapped, leaf = NULL \
              WHERE {0}.wrapped IS NOT NULL",
             self.table
         )))
@@ -149,9 +152,10 @@ impl SqlKeyring {
     async fn destroy_submissions(&self, subjects: &[Uuid]) -> Result<(), KeyringError> {
         let mut transaction = self.writer.begin().await?;
         for subject in subjects {
+            self.mark_leaf_dirty(&mut transaction, *subject).await?;
             db::query(sqlx::AssertSqlSafe(format!(
                 "INSERT INTO {} (subject) VALUES (?) \
-                 ON CONFLICT (subject) DO UPDATE SET epoch = NULL, wrapped = NULL",
+                 ON CONFLICT (subject) DO UPDATE SET epoch = NULL, wrapped = NULL, leaf = NULL",
                 self.table
             )))
             .bind(&subject.as_bytes()[..])
@@ -168,6 +172,21 @@ impl SqlKeyring {
         }
         transaction.commit().await?;
         self.empty_log().await
+    }
+
+    /// Old copies of a key stay recoverable until its leaf has a new key.
+    async fn mark_leaf_dirty(
+        &self,
+        connection: &mut Connection,
+        subject: Uuid,
+    ) -> Result<(), KeyringError> {
+        let update = db::query(sqlx::AssertSqlSafe(format!(
+            "UPDATE key_nodes SET dirty = 1
+             WHERE level = 0 AND dirty = 0 AND number = (SELECT leaf FROM {} WHERE subject = ?)",
+            self.table
+        )));
+        update.bind(&subject.as_bytes()[..]).execute(connection).await?;
+        Ok(())
     }
 
     /// Every lesser checkpoint leaves old page images, and the keys in them, in the log file.
@@ -188,7 +207,8 @@ impl SqlKeyring {
             // Every key has its row, so this only updates; an UPDATE that joins the values may read all rows for each chunk.
             let update = db::query(sqlx::AssertSqlSafe(format!(
                 "INSERT INTO {0} (subject, epoch, wrapped) VALUES {1}
-                 ON CONFLICT (subject) DO UPDATE SET epoch = excluded.epoch, wrapped = excluded.wrapped WHERE {0}.epoch = ?",
+                 ON CONFLICT (subject) DO UPDATE SET epoch = excluded.epoch, wrapped = excluded.wrapped
+                 WHERE {0}.epoch = ? AND {0}.leaf IS NULL",
                 self.table,
                 placeholders(3, chunk.len())
             )));
@@ -200,28 +220,38 @@ impl SqlKeyring {
         Ok(transaction.commit().await?)
     }
 
+    /// A key outside the tree, of the first epoch in use after this one.
+    async fn sample_after(&self, epoch: u32) -> Result<Option<WrappedSubmissionKey>, KeyringError> {
+        let select = db::query(sqlx::AssertSqlSafe(format!(
+            "SELECT subject, epoch, wrapped FROM {} WHERE epoch > ? AND leaf IS NULL ORDER BY epoch LIMIT 1",
+            self.table
+        )));
+        select.bind(epoch).fetch_optional(&self.readers).await?.as_ref().map(live_key).transpose()
+    }
+
     async fn one_key_per_epoch(&self) -> Result<Vec<WrappedSubmissionKey>, KeyringError> {
-        let mut samples = Vec::new();
-        let mut after = 0_i64;
-        loop {
-            let row = db::query(sqlx::AssertSqlSafe(format!(
-                "SELECT subject, epoch, wrapped FROM {} WHERE epoch > ? ORDER BY epoch LIMIT 1",
-                self.table
-            )))
-            .bind(after)
-            .fetch_optional(&self.readers)
-            .await?;
-            let Some(row) = row else { return Ok(samples) };
-            let sample = live_key(&row)?;
-            after = i64::from(sample.epoch.0);
+        let (mut samples, mut after) = (Vec::new(), 0);
+        while let Some(sample) = self.sample_after(after).await? {
+            after = sample.epoch.0;
             samples.push(sample);
         }
+        if let Some(root) = self.root().await? {
+            let (epoch, wrapped) = (root.epoch, root.wrapped);
+            samples.retain(|sample| sample.epoch != epoch);
+            samples.push(WrappedSubmissionKey { subject: ROOT_ID, epoch, wrapped });
+            samples.sort_by_key(|sample| sample.epoch);
+        }
+        Ok(samples)
     }
 }
 
 impl Keyring for SqlKeyring {
     fn files_keys(&self) -> Option<Arc<dyn Keyring>> {
         Some(Arc::new(Self { table: FILES_KEYS, ..self.clone() }))
+    }
+
+    fn tree(&self) -> Option<&dyn KeyTree> {
+        Some(self)
     }
 
     fn ensure_submission_keys<'a>(
@@ -280,14 +310,7 @@ impl Keyring for SqlKeyring {
         &self,
         subject: Uuid,
     ) -> BoxFuture<'_, Result<Vec<WrappedObjectKey>, KeyringError>> {
-        Box::pin(async move {
-            let rows =
-                db::query("SELECT object, subject, wrapped FROM object_keys WHERE subject = ?")
-                    .bind(&subject.as_bytes()[..])
-                    .fetch_all(&self.readers)
-                    .await?;
-            rows.iter().map(object_key).collect()
-        })
+        Box::pin(async move { object_keys_of(&mut *self.readers.acquire().await?, subject).await })
     }
 
     fn replace_object_keys<'a>(
@@ -324,7 +347,7 @@ impl Keyring for SqlKeyring {
             // In the order of rows, so that keys which move together lie together: subjects are random, and each
             // key would cost a page of the file. The plus keeps the index of epochs out.
             db::query(sqlx::AssertSqlSafe(format!(
-                "SELECT subject, epoch, wrapped FROM {0} WHERE +epoch < ? AND rowid > \
+                "SELECT subject, epoch, wrapped FROM {0} WHERE +epoch < ? AND leaf IS NULL AND rowid > \
                  coalesce((SELECT rowid FROM {0} WHERE subject = ?), 0) ORDER BY rowid LIMIT ?",
                 self.table
             )))
@@ -366,6 +389,15 @@ impl Keyring for SqlKeyring {
     fn note_carried_out(&self, orders: u64) -> BoxFuture<'_, Result<(), KeyringError>> {
         Box::pin(self.write_carried_out(orders))
     }
+}
+
+async fn object_keys_of(
+    connection: &mut Connection,
+    subject: Uuid,
+) -> Result<Vec<WrappedObjectKey>, KeyringError> {
+    let select = db::query("SELECT object, subject, wrapped FROM object_keys WHERE subject = ?");
+    let rows = select.bind(&subject.as_bytes()[..]).fetch_all(connection).await?;
+    rows.iter().map(object_key).collect()
 }
 
 async fn insert_object_keys(

@@ -48,12 +48,14 @@ pub(crate) fn ledger() -> Migrator {
         "0028_unaddressed",
         "0029_notice_routes",
         "0030_recalls",
+        "0031_confidential",
+        "0032_failed_mail",
     )
 }
 
 /// Steps of `keyring.db`.
 pub(crate) fn keyring() -> Migrator {
-    steps!("keyring": "0001_keyring", "0002_files_keys")
+    steps!("keyring": "0001_keyring", "0002_files_keys", "0003_key_tree")
 }
 
 /// Steps of `tokens.db`.

@@ -235,6 +235,39 @@ impl Search for SearchTerms {
         .boxed()
     }
 
+    fn having_any<'a>(
+        &'a self,
+        terms: &'a [Term],
+    ) -> BoxFuture<'a, Result<Vec<(Term, Uuid)>, StoreError>> {
+        const IDS: &str =
+            "SELECT id, number FROM submissions WHERE number IN (SELECT value FROM json_each(?))";
+        async move {
+            let mut connection = self.readers.acquire().await?;
+            let mut found: Vec<(Term, i64)> = Vec::new();
+            for some in terms.chunks(IDS_PER_QUESTION) {
+                let query = db::query(sqlx::AssertSqlSafe(format!(
+                    "SELECT term, block, members FROM terms WHERE term IN {}",
+                    placeholders(some.len(), 1)
+                )));
+                let query = some.iter().fold(query, |query, term| query.bind(term.as_slice()));
+                for row in query.fetch_all(&mut *connection).await? {
+                    let bad = |_| corrupt("search term", 0);
+                    let term = Term::try_from(row.try_get::<&[u8], _>(0)?).map_err(bad)?;
+                    let block = Block::try_from(row.try_get::<&[u8], _>(1)?).map_err(bad)?;
+                    found.extend(Number::all_in(block, row.try_get(2)?).map(|it| (term, it.0)));
+                }
+            }
+            let numbers: BTreeSet<i64> = found.iter().map(|(_, number)| *number).collect();
+            let numbers = serde_json::Value::from_iter(numbers).to_string();
+            let mut ids = HashMap::new();
+            for row in db::query(IDS).bind(numbers).fetch_all(&mut *connection).await? {
+                ids.insert(row.try_get::<i64, _>(1)?, id_in(&row)?);
+            }
+            Ok(found.into_iter().filter_map(|(term, at)| Some((term, *ids.get(&at)?))).collect())
+        }
+        .boxed()
+    }
+
     fn forget<'a>(&'a self, submissions: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin().await?;

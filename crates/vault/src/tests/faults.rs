@@ -286,6 +286,11 @@ async fn faulty() -> (Rig, Arc<Fault>, Arc<Fault>) {
     (Rig { dir, vault }, keyring_fault, files_fault)
 }
 
+/// A vault on a keyring that offers only the released interface, and so has no tree.
+pub(super) async fn flat() -> Rig {
+    faulty().await.0
+}
+
 #[tokio::test]
 async fn a_key_that_may_not_be_durable_is_not_handed_out() {
     for how in [NOT_PERSISTED, PERSISTED] {

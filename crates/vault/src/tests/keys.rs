@@ -5,7 +5,7 @@ use std::sync::Arc;
 use attestry_platform::entropy::OsEntropy;
 use attestry_proof::hash::Hash;
 use attestry_store::{
-    keyring::{Epoch, Keyring, SubmissionKeyState},
+    keyring::{Epoch, Keyring},
     sqlite::keyring::SqliteKeyring,
 };
 use futures_util::future::join_all;
@@ -118,11 +118,9 @@ async fn rotation_keeps_survivors_and_makes_old_copies_of_the_keyring_useless() 
     let rig = rig.restart().await;
     assert_eq!(rig.read(SUBJECT, sha256).await, content(1000));
     let old = SqliteKeyring::open(&stolen).await.unwrap();
-    let Some(SubmissionKeyState::Live(row)) = old.submission_key(SUBJECT).await.unwrap() else {
-        panic!("the copy has no key");
-    };
-    let id = SUBJECT.as_bytes();
-    let opened = rig.vault.parts().kek.unwrap_key(row.epoch, id, &row.wrapped).await;
+    let root = old.epoch_samples().await.unwrap().remove(0);
+    let id = root.subject.as_bytes();
+    let opened = rig.vault.parts().kek.unwrap_key(root.epoch, id, &root.wrapped).await;
     assert!(matches!(opened, Err(KekError::EpochUnknown { epoch: Epoch(1) })));
 }
 
@@ -160,7 +158,7 @@ async fn a_rotation_cut_short_is_finished_by_the_next() {
 
 #[tokio::test]
 async fn a_key_that_does_not_open_stops_the_rotation_before_anything_is_destroyed() {
-    let rig = Rig::new().await;
+    let rig = super::faults::flat().await;
     rig.vault.submission_key(SUBJECT).await.unwrap();
     rig.vault.submission_key(OTHER).await.unwrap();
     let keyring = &rig.vault.parts().keyring;

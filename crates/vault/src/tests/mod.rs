@@ -4,6 +4,8 @@ mod faults;
 mod keys;
 mod packs;
 mod reads;
+mod records;
+mod tree;
 mod uploads;
 
 use std::{

@@ -114,7 +114,7 @@ async fn one_file_of_a_pack_is_erased_and_its_neighbours_stay() {
     let rig = Rig::new().await;
     let files = batch([10, 20, 30]);
     rig.vault.put_many(SUBJECT, files.clone()).await.unwrap();
-    let file = rig.vault.files().file(SUBJECT, files[1].0).await.unwrap().unwrap();
+    let file = rig.vault.file_record(SUBJECT, files[1].0).await.unwrap().unwrap();
     rig.vault.erase_files(SUBJECT, &[files[1].0]).await.unwrap();
     rig.vault.erase_files(SUBJECT, &[files[1].0]).await.unwrap();
     let gone = rig.vault.open_file(SUBJECT, files[1].0, None).await.err();
@@ -130,7 +130,7 @@ async fn an_old_copy_of_an_erased_files_key_opens_under_no_key_of_today() {
     let rig = Rig::new().await;
     let files = batch([10, 20]);
     rig.vault.put_many(SUBJECT, files.clone()).await.unwrap();
-    let erased = rig.vault.files().file(SUBJECT, files[0].0).await.unwrap().unwrap().object;
+    let erased = rig.vault.file_record(SUBJECT, files[0].0).await.unwrap().unwrap().object;
     let old = rig.vault.keyring().object_key(erased).await.unwrap().unwrap();
     rig.vault.object_key(SUBJECT, erased).await.unwrap();
     rig.vault.erase_files(SUBJECT, &[files[0].0]).await.unwrap();

@@ -135,7 +135,7 @@ async fn a_part_cut_lengthened_or_lost_is_refused() {
 async fn chunks_parts_and_objects_that_change_places_are_refused() {
     let (rig, sha256) = two_parts().await;
     let twin = rig.upload(OTHER, &content(SIZE)).await;
-    let file = rig.vault.files().file(OTHER, twin).await.unwrap().unwrap();
+    let file = rig.vault.file_record(OTHER, twin).await.unwrap().unwrap();
     let (foreign, mine): (Vec<_>, Vec<_>) = rig
         .stored_parts()
         .into_iter()
@@ -169,7 +169,7 @@ async fn chunks_parts_and_objects_that_change_places_are_refused() {
 #[tokio::test]
 async fn without_its_key_a_file_is_unreadable() {
     let (rig, sha256) = two_parts().await;
-    let file = rig.vault.files().file(SUBJECT, sha256).await.unwrap().unwrap();
+    let file = rig.vault.file_record(SUBJECT, sha256).await.unwrap().unwrap();
     rig.vault.keyring().destroy_object_keys(&[file.object]).await.unwrap();
     let gone = read(&rig, sha256, 0..SIZE).await;
     assert!(matches!(gone, Err(VaultError::ObjectKeyGone { object }) if object == file.object));
@@ -182,7 +182,7 @@ async fn a_record_given_to_another_submission_or_digest_opens_nothing() {
     let sha256 = Hash::of(&bytes);
     rig.vault.put_many(SUBJECT, vec![(sha256, bytes.into())]).await.unwrap();
     rig.vault.submission_key(OTHER).await.unwrap();
-    let file = rig.vault.files().file(SUBJECT, sha256).await.unwrap().unwrap();
+    let file = rig.vault.file_record(SUBJECT, sha256).await.unwrap().unwrap();
     let Place::Packed { pack, offset } = file.place else { panic!("not packed") };
     let row = |sha256| PackedFile { sha256, size: file.size, object: file.object, offset };
 
@@ -203,7 +203,7 @@ async fn damage_in_a_pack_hits_only_the_file_that_is_there() {
     let batch = files.iter().map(|bytes| (Hash::of(bytes), bytes.clone().into())).collect();
     rig.vault.put_many(SUBJECT, batch).await.unwrap();
     let path = rig.stored_parts().remove(0);
-    let second = HEADER + 1000 + 16;
+    let second = HEADER + 1024 + 16;
     edit(&path, |bytes| bytes[second + HEADER + 5] ^= 1);
     for (bytes, damaged) in files.iter().zip([false, true, false]) {
         let file = rig.vault.open_file(SUBJECT, Hash::of(bytes), None).await.unwrap();

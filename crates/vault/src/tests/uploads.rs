@@ -229,7 +229,7 @@ async fn an_upload_overtaken_by_a_pack_is_cleared_away() {
     rig.vault.append(SUBJECT, sha256, 0, body(&bytes)).await.unwrap();
     rig.vault.put_many(SUBJECT, vec![(sha256, bytes.clone().into())]).await.unwrap();
     rig.vault.complete_upload(SUBJECT, sha256).await.unwrap();
-    assert_eq!(rig.vault.files().upload(SUBJECT, sha256).await.unwrap(), None);
+    assert_eq!(rig.vault.recorded_upload(SUBJECT, sha256).await.unwrap(), None);
     assert_eq!(rig.stored_parts().len(), 1);
     assert_eq!(rig.read(SUBJECT, sha256).await, bytes);
 }
@@ -238,7 +238,7 @@ async fn an_upload_overtaken_by_a_pack_is_cleared_away() {
 async fn a_sender_of_crumbs_is_stopped() {
     let rig = Rig::new().await;
     rig.vault.begin_upload(SUBJECT, Hash([1; 32]), 10).await.unwrap();
-    let upload = rig.vault.files().upload(SUBJECT, Hash([1; 32])).await.unwrap().unwrap();
+    let (_, upload) = rig.vault.recorded_upload(SUBJECT, Hash([1; 32])).await.unwrap().unwrap();
     for _ in 0..PARTS_MAX {
         rig.vault.files().reserve_part(upload.object).await.unwrap();
     }
@@ -294,7 +294,7 @@ async fn a_long_file_streams_in_parts_and_in_little_memory() {
     let most = most.load(Ordering::SeqCst);
     assert!(most <= 1 << 20, "{most} bytes of the body were held at once");
 
-    let file = rig.vault.files().file(SUBJECT, sha256).await.unwrap().unwrap();
+    let file = rig.vault.file_record(SUBJECT, sha256).await.unwrap().unwrap();
     let Place::Parts(parts) = file.place else { panic!("packed") };
     let lengths: Vec<_> = parts.iter().map(|part| part.length).collect();
     assert_eq!(lengths, [PART, PART, PART, PART, 3 * PIECE as u64]);

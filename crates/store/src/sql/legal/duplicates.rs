@@ -1,6 +1,6 @@
 //! Duplicates and bans in SQLite.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap};
 
 use attestry_proof::{hash::Hash, payload::flags::Flag};
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -14,28 +14,20 @@ use super::super::{
 use crate::{
     clearance::duplicates::{Ban, Duplicates, FlaggedFile},
     db::{self, Connection},
-    ledger::StoreError,
+    ledger::{Ledger, StoreError},
+    legal::search::Term,
 };
 
 type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 type FlaggedRow = (Vec<u8>, Vec<u8>, String, Option<Vec<u8>>, i64);
 
 impl Duplicates for SqlLedger {
-    fn may_be_flagged(&self, submission: Uuid) -> Answer<'_, bool> {
-        const SQL: &str = "SELECT EXISTS (SELECT 1 FROM refused_files)
-            OR EXISTS (SELECT 1 FROM flagged_files WHERE submission = ?1 OR other = ?1)
-            OR EXISTS (SELECT 1 FROM files AS own CROSS JOIN files AS theirs ON theirs.sha256 = own.sha256
-                WHERE own.subject = ?1 AND theirs.subject <> ?1)";
-        let query = db::query_scalar(SQL).bind(submission.as_bytes().to_vec());
-        async move { Ok(query.fetch_one(&self.readers).await?) }.boxed()
-    }
-
     fn holders<'a>(
         &'a self,
         submission: Uuid,
-        files: &'a [Hash],
+        files: &'a [Term],
         limit: u32,
-    ) -> Answer<'a, Vec<(Uuid, Hash)>> {
+    ) -> Answer<'a, Vec<(Uuid, Term)>> {
         holders(self, submission, files, limit).boxed()
     }
 
@@ -43,23 +35,13 @@ impl Duplicates for SqlLedger {
         flag(self, files).boxed()
     }
 
-    fn unflag_duplicates<'a>(&'a self, other: Uuid, current: &'a [Hash]) -> Answer<'a, Vec<Uuid>> {
+    fn unflag<'a>(&'a self, flags: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>> {
         async move {
-            let current: HashSet<&Hash> = current.iter().collect();
-            let mut gone = self.flagged_for(other).await?;
-            gone.retain(|file| file.flag == Flag::Duplicate && !current.contains(&file.sha256));
-            if gone.is_empty() {
+            if flags.is_empty() {
                 return Ok(Vec::new());
             }
             let mut transaction = self.writer.begin().await?;
-            for file in &gone {
-                const SQL: &str = "DELETE FROM flagged_files
-                    WHERE submission = ? AND sha256 = ? AND flag = 'duplicate'";
-                let query = db::query(SQL).bind(file.submission.as_bytes().as_slice());
-                query.bind(file.sha256.as_bytes().as_slice()).execute(&mut *transaction).await?;
-            }
-            let due =
-                make_due(&mut transaction, gone.iter().map(|it| it.submission).collect()).await?;
+            let due = unflag(&mut transaction, flags).await?;
             transaction.commit().await?;
             Ok(due)
         }
@@ -128,18 +110,12 @@ impl Duplicates for SqlLedger {
         .boxed()
     }
 
-    fn lift(&self, fingerprint: Hash, sha256: Hash) -> Answer<'_, Vec<Uuid>> {
+    fn lift<'a>(&'a self, fingerprint: Hash, flags: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>> {
         const UNBAN: &str = "DELETE FROM refused_files WHERE fingerprint = ?";
-        const UNFLAG: &str =
-            "DELETE FROM flagged_files WHERE sha256 = ? AND flag = 'erased-content'
-            RETURNING submission";
         async move {
             let mut transaction = self.writer.begin().await?;
             db::query(UNBAN).bind(fingerprint.0.to_vec()).execute(&mut *transaction).await?;
-            let unflag = db::query_scalar(UNFLAG).bind(sha256.0.to_vec());
-            let unflagged: Vec<Vec<u8>> = unflag.fetch_all(&mut *transaction).await?;
-            let unflagged = unflagged.iter().map(|it| id(it)).collect::<Result<_, _>>()?;
-            let due = make_due(&mut transaction, unflagged).await?;
+            let due = unflag(&mut transaction, flags).await?;
             transaction.commit().await?;
             Ok(due)
         }
@@ -150,29 +126,46 @@ impl Duplicates for SqlLedger {
 async fn holders(
     ledger: &SqlLedger,
     submission: Uuid,
-    files: &[Hash],
+    files: &[Term],
     limit: u32,
-) -> Result<Vec<(Uuid, Hash)>, StoreError> {
-    let mut holders = Vec::new();
-    for group in row_groups(files) {
+) -> Result<Vec<(Uuid, Term)>, StoreError> {
+    let mut found = Ledger::search(ledger).having_any(files).await?;
+    found.retain(|(_, holder)| *holder != submission);
+    let others: BTreeSet<Uuid> = found.iter().map(|(_, holder)| *holder).collect();
+    let others = Vec::from_iter(others);
+    let mut ranks = HashMap::with_capacity(others.len());
+    for group in row_groups(&others) {
         let sql = format!(
-            "SELECT subject, sha256 FROM (
-                 SELECT subject, sha256, row_number() OVER (PARTITION BY sha256
-                     ORDER BY owner = (SELECT owner FROM submissions WHERE id = ?), opened_index) AS place
-                 FROM files INDEXED BY files_by_digest CROSS JOIN submissions ON submissions.id = subject
-                 WHERE subject <> ? AND ordered_index IS NULL AND sha256 IN {}) AS ranked
-             WHERE place <= ?",
+            "SELECT id, iif(owner = (SELECT owner FROM submissions WHERE id = ?), 1, 0), opened_index
+             FROM submissions WHERE ordered_index IS NULL AND id IN {}",
             placeholders(group.len(), 1)
         );
-        let own = submission.as_bytes().as_slice();
-        let query = db::query_as(sqlx::AssertSqlSafe(sql)).bind(own).bind(own);
+        let query = db::query_as(sqlx::AssertSqlSafe(sql)).bind(submission.as_bytes().as_slice());
         let query = group.iter().fold(query, |query, it| query.bind(it.as_bytes().as_slice()));
-        let rows: Vec<(Vec<u8>, Vec<u8>)> = query.bind(limit).fetch_all(&ledger.readers).await?;
-        for (holder, sha256) in rows {
-            holders.push((id(&holder)?, digest(&sha256)?));
+        let rows: Vec<(Vec<u8>, bool, i64)> = query.fetch_all(&ledger.readers).await?;
+        for (holder, is_same_owner, opened) in rows {
+            ranks.insert(id(&holder)?, (is_same_owner, opened));
         }
     }
-    Ok(holders)
+    found.retain(|(_, holder)| ranks.contains_key(holder));
+    found.sort_unstable_by_key(|(file, holder)| (*file, ranks.get(holder).copied()));
+    let first = found.chunk_by(|a, b| a.0 == b.0).flat_map(|all| all.iter().take(limit as usize));
+    Ok(first.map(|(file, holder)| (*holder, *file)).collect())
+}
+
+async fn unflag(
+    connection: &mut Connection,
+    flags: &[FlaggedFile],
+) -> Result<Vec<Uuid>, StoreError> {
+    const SQL: &str = "DELETE FROM flagged_files WHERE submission = ? AND sha256 = ? AND flag = ?";
+    let mut changed = BTreeSet::new();
+    for file in flags {
+        let query = db::query(SQL).bind(file.submission.as_bytes().as_slice());
+        let query = query.bind(file.sha256.as_bytes().as_slice()).bind(file.flag.as_str());
+        let deleted = query.execute(&mut *connection).await?.rows_affected();
+        changed.extend((deleted > 0).then_some(file.submission));
+    }
+    make_due(connection, changed).await
 }
 
 async fn flag(ledger: &SqlLedger, files: &[FlaggedFile]) -> Result<Vec<Uuid>, StoreError> {

@@ -343,7 +343,7 @@ async fn case_due_without(connection: &mut Connection, case: Uuid) -> Result<(),
 }
 
 /// SHA-256 after SHA-256.
-pub(super) fn joined(files: &[Hash]) -> Vec<u8> {
+pub(in crate::sql) fn joined(files: &[Hash]) -> Vec<u8> {
     files.iter().flat_map(|hash| hash.0).collect()
 }
 

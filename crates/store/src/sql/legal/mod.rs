@@ -67,7 +67,7 @@ pub(super) fn hold_of(row: &Row) -> Result<HoldRecord, StoreError> {
 }
 
 /// Reads SHA-256 after SHA-256.
-fn files_of(bytes: Option<&[u8]>) -> Result<Option<Vec<Hash>>, StoreError> {
+pub(super) fn files_of(bytes: Option<&[u8]>) -> Result<Option<Vec<Hash>>, StoreError> {
     let Some(bytes) = bytes else { return Ok(None) };
     let hashes = bytes.chunks(HASH_BYTES).map(Hash::from_slice).collect::<Option<Vec<_>>>();
     hashes.map(Some).ok_or_else(|| corrupt("list of files", 0))
@@ -196,14 +196,14 @@ impl SqlLedger {
             .bind(limit)
             .fetch_all(&self.readers)
             .await?;
-        rows.iter()
-            .map(|(submission, files)| {
-                Ok(ConcernedSubmission {
-                    submission: submission_of(submission)?,
-                    files: files_of(files.as_deref())?,
-                })
-            })
-            .collect()
+        let mut concerned = Vec::with_capacity(rows.len());
+        for (submission, files) in rows {
+            let (submission, files) = (submission_of(&submission)?, files_of(files.as_deref())?);
+            let mut target = ConcernedSubmission { submission, files };
+            self.cipher.open(case, &mut target).await?;
+            concerned.push(target);
+        }
+        Ok(concerned)
     }
 
     async fn list_approvals(&self, case: Uuid) -> Result<Vec<CaseApprovalRecord>, StoreError> {
@@ -402,8 +402,15 @@ impl Legal for SqlLedger {
         after: Option<LeafIndex>,
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<ErasureRecord>, StoreError>> {
-        async move { erasures::pending(&mut *self.readers.acquire().await?, after, limit).await }
-            .boxed()
+        async move {
+            let mut orders =
+                erasures::pending(&mut *self.readers.acquire().await?, after, limit).await?;
+            for order in &mut orders {
+                self.cipher.open(order.case, &mut order.target).await?;
+            }
+            Ok(orders)
+        }
+        .boxed()
     }
 
     fn erasures_of(&self, case: Uuid) -> BoxFuture<'_, Result<(u64, u64), StoreError>> {

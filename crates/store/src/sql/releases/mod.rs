@@ -19,6 +19,7 @@ use super::{
     read::{corrupt, index_of, number},
 };
 use crate::{
+    confidential::MASKED,
     db::{self, Connection, Row},
     ledger::{PurposeSet, StoreError},
     releases::{MemberRecord, ReleaseDraft, ReleaseRecord, Releases, WordRecord, recalls::Recalls},
@@ -280,14 +281,34 @@ impl Releases for SqlLedger {
     }
 
     fn release_size(&self, release: Uuid) -> BoxFuture<'_, Result<(u64, u64), StoreError>> {
+        const FROM: &str = "FROM release_members
+            CROSS JOIN manifests ON manifests.submission = release_members.submission
+                AND commitment IN (request, deliverable)
+            WHERE release = ?";
+        // Decrypting a size takes its submission's key. Further sizes count as stored, which is within their padding.
+        const DECRYPTED_MAX: u32 = 512;
         async move {
-            let sql = "SELECT CAST(coalesce(sum(files), 0) AS BIGINT), CAST(coalesce(sum(bytes), 0) AS BIGINT) FROM release_members
-                 CROSS JOIN manifests ON manifests.submission = release_members.submission
-                     AND commitment IN (request, deliverable)
-                 WHERE release = ?";
-            let query = db::query_as(sql).bind(release.as_bytes().to_vec());
-            let (files, bytes): (i64, i64) = query.fetch_one(&self.readers).await?;
-            Ok((files.unsigned_abs(), bytes.unsigned_abs()))
+            let sums = db::query_as(sqlx::AssertSqlSafe(format!(
+                "SELECT CAST(coalesce(sum(files), 0) AS BIGINT), CAST(coalesce(sum(bytes & {}), 0) AS BIGINT) {FROM}",
+                MASKED - 1
+            )));
+            let (files, bytes): (i64, i64) =
+                sums.bind(release.as_bytes().to_vec()).fetch_one(&self.readers).await?;
+            let first = db::query_as(sqlx::AssertSqlSafe(format!(
+                "SELECT manifests.submission, commitment, bytes {FROM} LIMIT {DECRYPTED_MAX}"
+            )));
+            let first: Vec<(Vec<u8>, Vec<u8>, i64)> =
+                first.bind(release.as_bytes().to_vec()).fetch_all(&self.readers).await?;
+            let mut bytes = bytes.unsigned_abs();
+            for (submission, commitment, stored) in first {
+                let bad = || corrupt("manifest", 0);
+                let submission = Uuid::from_slice(&submission).map_err(|_| bad())?;
+                let commitment = Hash::from_slice(&commitment).ok_or_else(bad)?;
+                let stored = stored.unsigned_abs();
+                let exact = self.cipher.unmask(submission, commitment, stored).await?;
+                bytes = bytes.saturating_add(exact).saturating_sub(stored & !MASKED);
+            }
+            Ok((files.unsigned_abs(), bytes))
         }
         .boxed()
     }
