@@ -89,7 +89,7 @@ impl Storehouse {
         const MANIFESTS: &str = "SELECT openings FROM manifests WHERE submission = ?";
         for (what, database, sql) in [
             ("payload", "ledger.db", PAYLOADS),
-            ("SHA-256 of a file", "ledger.db", FILES),
+            ("name of a file", "ledger.db", FILES),
             ("manifest", "ledger.db", MANIFESTS),
             ("search term", "search.db", SEARCH_TERMS),
             ("submission key", "keyring.db", SUBMISSION_KEY),
@@ -108,12 +108,13 @@ impl Storehouse {
     }
 
     /// What is stored of one file: its sealed bytes, and its key.
-    async fn needles_of_file(&self, work: &Work) -> Needles {
+    async fn needles_of_file(&self, vault: &Vault, work: &Work) -> Needles {
+        let (_, name) = vault.stored_names(work.id, &[work.file()]).await.unwrap()[0];
         let mut ledger = self.open("ledger.db").await;
         let object: Vec<u8> =
             sqlx::query_scalar("SELECT object FROM files WHERE subject = ? AND sha256 = ?")
                 .bind(work.id.as_bytes().to_vec())
-                .bind(work.file().0.to_vec())
+                .bind(name.0.to_vec())
                 .fetch_one(&mut ledger)
                 .await
                 .unwrap();
@@ -421,7 +422,7 @@ async fn a_backup_does_not_bring_back_a_single_file() {
     let scene = Scene::new().await;
     let (work, _) = planted(&scene).await;
     let storehouse = Storehouse::of(&scene.server);
-    let needles = storehouse.needles_of_file(&work).await;
+    let needles = storehouse.needles_of_file(scene.server.service.vault(), &work).await;
     require_all(&storehouse, &needles);
     let backup = tempfile::tempdir().unwrap();
     copy_tree(&storehouse.data, backup.path());

@@ -9,6 +9,7 @@ mod custody;
 pub mod damage;
 pub mod destruction;
 mod erasure;
+mod history;
 pub mod holds;
 mod kill;
 mod longer;

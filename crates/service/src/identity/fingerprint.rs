@@ -1,8 +1,16 @@
-//! Keyed fingerprints of what is known about people: the same text gives the same fingerprint, and
-//! nobody can test a guess who does not have the service's keys, so that the database alone does not
-//! tell who somebody is.
+//! Finding people by e-mail address or provider identity, without storing anything that outlives their erasure.
+//!
+//! A fingerprint is a keyed hash under a key that is never destroyed, so it would confirm a guess for as long as a
+//! copy of its row exists. The ledger therefore holds an alias, which is a hash of the fingerprint under the person's
+//! own key, and a claim: the fingerprint encrypted under that key. Each process reads the claims to learn whose key
+//! gives a fingerprint's alias. The earliest claim with a live key counts, so the ledger's unique columns still decide
+//! between concurrent writers.
+
+use std::collections::{BTreeSet, HashMap};
 
 use attestry_proof::hash::Hash;
+use attestry_store::confidential::Claim;
+use attestry_vault::{KeysError, SubmissionKey, Vault, open_payload};
 use uuid::Uuid;
 
 use super::IdentityService;
@@ -11,7 +19,92 @@ use crate::{ServiceError, kernel::own_ids::own_id};
 /// Whose key the fingerprints are made with: that of an id nobody has.
 pub(crate) const ADDRESS_BOOK: Uuid = own_id(*b"attestry-address");
 
+/// What a claim is bound to, besides its person.
+const CLAIM: Hash = Hash(*b"attestry/address-claim/v1\0\0\0\0\0\0\0");
+
+/// Claims read at a time.
+const PAGE: u32 = 4096;
+
+/// The claims that this process has read.
+#[derive(Default)]
+pub(super) struct Claims(tokio::sync::Mutex<Read>);
+
+#[derive(Default)]
+struct Read {
+    /// Number of the last of them.
+    last: u64,
+    /// Who claimed each fingerprint, earliest first.
+    claimants: HashMap<Hash, Vec<Uuid>>,
+}
+
+/// A person's alias of a fingerprint, and their claim to it.
+pub(crate) fn claim_of(
+    vault: &Vault,
+    (person, key): (Uuid, &SubmissionKey),
+    fingerprint: Hash,
+) -> Result<(Hash, Claim), ServiceError> {
+    let sealed = vault.seal_payload(key, person, &CLAIM, fingerprint.as_bytes())?;
+    Ok((alias_under(key, fingerprint), Claim { person, sealed }))
+}
+
+fn alias_under(key: &SubmissionKey, fingerprint: Hash) -> Hash {
+    key.fingerprint("attestry/address-alias/v1", &fingerprint.to_hex())
+}
+
 impl IdentityService {
+    /// What to look a fingerprint up by. Without a claim that is the fingerprint itself, as in an unconverted ledger.
+    pub(super) async fn alias(&self, fingerprint: Hash) -> Result<Hash, ServiceError> {
+        for person in self.claimants(fingerprint).await? {
+            match self.kernel.vault.existing_key(person).await {
+                Ok(key) => return Ok(alias_under(&key, fingerprint)),
+                Err(KeysError::Destroyed { .. }) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(fingerprint)
+    }
+
+    /// What to store for a fingerprint that the ledger does not have, and that is to be this person's.
+    pub(super) async fn claim(
+        &self,
+        fingerprint: Hash,
+        person: Uuid,
+    ) -> Result<Hash, ServiceError> {
+        let Some(store) = self.kernel.ledger.confidential() else { return Ok(fingerprint) };
+        let key = self.kernel.vault.submission_key(person).await?;
+        let (own, claim) = claim_of(&self.kernel.vault, (person, &key), fingerprint)?;
+        store.claim(&claim).await?;
+        let alias = self.alias(fingerprint).await?;
+        // The fingerprint comes back if the person was erased meanwhile, and must not be stored.
+        Ok(if alias == fingerprint { own } else { alias })
+    }
+
+    async fn claimants(&self, fingerprint: Hash) -> Result<Vec<Uuid>, ServiceError> {
+        let Some(store) = self.kernel.ledger.confidential() else { return Ok(Vec::new()) };
+        let vault = &self.kernel.vault;
+        let mut read = self.claims.0.lock().await;
+        loop {
+            let page = store.claims(read.last, PAGE).await?;
+            if page.is_empty() {
+                return Ok(read.claimants.get(&fingerprint).cloned().unwrap_or_default());
+            }
+            let persons: BTreeSet<Uuid> = page.iter().map(|(_, claim)| claim.person).collect();
+            vault.remember_keys(&persons).await?;
+            for (number, Claim { person, sealed }) in page {
+                let opened = match vault.existing_key(person).await {
+                    Ok(key) => open_payload(&key, person, &CLAIM, &sealed).ok(),
+                    Err(error) if error.is_transient() => return Err(error.into()),
+                    // Erased, or damaged.
+                    Err(_) => None,
+                };
+                if let Some(claimed) = opened.as_deref().and_then(Hash::from_slice) {
+                    read.claimants.entry(claimed).or_default().push(person);
+                }
+                read.last = number;
+            }
+        }
+    }
+
     /// The fingerprint of an e-mail address in a program, however it is written.
     ///
     /// # Errors

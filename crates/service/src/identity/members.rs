@@ -56,12 +56,14 @@ impl IdentityService {
                 reason: "a name and an e-mail address are required, each at most 254 bytes".into(),
             });
         }
-        let address = self.address_fingerprint(program, &email).await?;
-        if let Some(known) = self.kernel.ledger.people().person_by_address(address).await? {
+        let fingerprint = self.address_fingerprint(program, &email).await?;
+        let alias = self.alias(fingerprint).await?;
+        if let Some(known) = self.kernel.ledger.people().person_by_address(alias).await? {
             return Ok(known);
         }
         let id = self.kernel.new_own_id();
         let sealed = self.seal_profile(id, profile).await?;
+        let address = self.claim(fingerprint, id).await?;
         let person = PersonRecord { id, address, profile: Some(sealed) };
         Ok(self.kernel.ledger.people().add_person(&person).await?)
     }

@@ -15,7 +15,7 @@ use attestry_store::{
     identity::people::ProgramRecord,
     ledger::{Effect, KeyRecord},
 };
-use attestry_vault::open_payload;
+use attestry_vault::{SubmissionKey, Vault, open_payload};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -186,10 +186,8 @@ impl IdentityService {
         profile: &T,
     ) -> Result<Vec<u8>, ServiceError> {
         let bytes = serde_json::to_vec(profile).map_err(|error| unreadable(&error))?;
-        let digest = Hash::of(&bytes);
         let key = self.kernel.vault.submission_key(id).await?;
-        let sealed = self.kernel.vault.seal_payload(&key, id, &digest, &bytes)?;
-        Ok([digest.0.as_slice(), &sealed].concat())
+        seal_with_checksum(&self.kernel.vault, (id, &key), &bytes)
     }
 
     /// Opens what [`Self::seal_profile`] sealed.
@@ -205,6 +203,32 @@ impl IdentityService {
         let bytes = open_payload(&key, id, &digest, sealed)?;
         serde_json::from_slice(&bytes).map_err(|error| unreadable(&error))
     }
+}
+
+/// Keyed, because a plain hash of a name and an address would confirm a guess of them.
+pub(crate) fn profile_checksum(key: &SubmissionKey, bytes: &[u8]) -> Hash {
+    key.fingerprint("attestry/profile/v1", &Hash::of(bytes).to_hex())
+}
+
+fn seal_with_checksum(
+    vault: &Vault,
+    (id, key): (Uuid, &SubmissionKey),
+    bytes: &[u8],
+) -> Result<Vec<u8>, ServiceError> {
+    let checksum = profile_checksum(key, bytes);
+    let sealed = vault.seal_payload(key, id, &checksum, bytes)?;
+    Ok([checksum.0.as_slice(), &sealed].concat())
+}
+
+/// A profile of an earlier release, which begins with its plain SHA-256, in today's form; `None` if it is damaged.
+pub(crate) fn reseal_profile(
+    vault: &Vault,
+    (id, key): (Uuid, &SubmissionKey),
+    old: &[u8],
+) -> Option<Vec<u8>> {
+    let (digest, sealed) = old.split_first_chunk()?;
+    let bytes = open_payload(key, id, &Hash(*digest), sealed).ok()?;
+    seal_with_checksum(vault, (id, key), &bytes).ok()
 }
 
 fn unreadable(reason: &dyn std::fmt::Display) -> ServiceError {

@@ -143,11 +143,11 @@ impl IdentityService {
     ) -> Result<Option<Uuid>, ServiceError> {
         let fingerprint = self.identity_fingerprint(&identity.issuer, &identity.subject).await?;
         let sessions = self.kernel.ledger.sessions();
-        let found = sessions.identity(fingerprint).await?;
+        let found = sessions.identity(self.alias(fingerprint).await?).await?;
         let Some(known) = known else { return Ok(found) };
         let person = match found {
             Some(person) => person,
-            None => sessions.link_identity(fingerprint, known).await?,
+            None => sessions.link_identity(self.claim(fingerprint, known).await?, known).await?,
         };
         match person == known {
             true => Ok(Some(person)),
@@ -227,7 +227,7 @@ impl IdentityService {
         email: &str,
         person: Option<Uuid>,
     ) -> Result<bool, ServiceError> {
-        let address = self.address_fingerprint(program, email).await?;
+        let address = self.alias(self.address_fingerprint(program, email).await?).await?;
         let owner = self.kernel.ledger.people().person_by_address(address).await?;
         Ok(owner.is_some() && owner != person)
     }
@@ -240,10 +240,14 @@ impl IdentityService {
         email: &str,
         person: Uuid,
     ) -> Result<bool, ServiceError> {
-        let address = self.address_fingerprint(program, email).await?;
+        let fingerprint = self.address_fingerprint(program, email).await?;
+        let address = self.alias(fingerprint).await?;
         let owner = match self.kernel.ledger.people().person_by_address(address).await? {
             Some(owner) => owner,
-            None => self.kernel.ledger.sessions().link_identity(address, person).await?,
+            None => {
+                let address = self.claim(fingerprint, person).await?;
+                self.kernel.ledger.sessions().link_identity(address, person).await?
+            }
         };
         Ok(owner == person)
     }
@@ -255,15 +259,16 @@ impl IdentityService {
     ) -> Result<Uuid, ServiceError> {
         let fingerprint = self.identity_fingerprint(&identity.issuer, &identity.subject).await?;
         let id = self.kernel.new_own_id();
+        let alias = self.claim(fingerprint, id).await?;
         let (address, profile) = match profile_of(identity) {
             Some(profile) => (
-                self.address_fingerprint(program, &profile.email).await?,
+                self.claim(self.address_fingerprint(program, &profile.email).await?, id).await?,
                 Some(self.seal_profile(id, &profile).await?),
             ),
-            None => (fingerprint, None),
+            None => (alias, None),
         };
         let record = PersonRecord { id, address, profile };
-        match self.kernel.ledger.sessions().add_identity(fingerprint, &record).await? {
+        match self.kernel.ledger.sessions().add_identity(alias, &record).await? {
             true => Ok(id),
             false => Err(ServiceError::AddressKnown),
         }

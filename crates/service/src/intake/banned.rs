@@ -41,8 +41,8 @@ impl IntakeService {
         files: &[(Hash, bool)],
     ) -> Result<BTreeSet<Hash>, ServiceError> {
         let mut banned = self.banned(files).await?;
-        if let Some(store) = self.duplicates().filter(|_| !banned.is_empty()) {
-            for file in store.flagged(submission).await? {
+        if !banned.is_empty() {
+            for file in self.flagged(submission).await? {
                 if file.flag == Flag::ErasedContent {
                     banned.remove(&file.sha256);
                 }

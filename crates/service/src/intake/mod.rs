@@ -1,12 +1,15 @@
-//! Uploads, file lists and scans.
+//! Uploads, file lists, scans and the search index.
 
 pub(crate) mod banned;
 pub mod beforehand;
 pub mod common;
+mod copies;
 pub mod drafts;
 mod facade;
+mod index;
 pub mod manifests;
 pub mod scan;
+mod words;
 
 use std::sync::{Arc, atomic::AtomicBool};
 
@@ -23,6 +26,7 @@ pub(crate) struct IntakeService {
     pub(crate) is_scanning: AtomicBool,
     pub(crate) lists: manifests::ListBudget,
     scan_queue: beforehand::ScanQueue,
+    index: index::Index,
 }
 
 impl IntakeService {
@@ -33,6 +37,7 @@ impl IntakeService {
             is_scanning: AtomicBool::new(false),
             lists: manifests::ListBudget::new(),
             scan_queue: beforehand::ScanQueue::new(),
+            index: index::Index::default(),
         })
     }
 }

@@ -30,7 +30,7 @@ use crate::{
         authorize::{Action, Thing},
         judgement::Judgement,
     },
-    notifications::outbox::Addressee,
+    notifications::outbox::Recipient,
 };
 
 /// Custodians, or holds, in one question.
@@ -188,13 +188,9 @@ impl LegalService {
         occasion: Occasion,
         said: Option<&Hold>,
     ) -> Result<(bool, Option<Box<NewMessage>>), ServiceError> {
-        let person = self.kernel.key(key).await?.person;
-        let profile = match person {
-            Some(person) => self.identity.profile(person).await?,
-            None => None,
-        };
-        let Some(profile) = profile else { return Ok((false, None)) };
-        let to = Addressee { address: profile.email, name: Some(profile.name) };
+        let Some(person) = self.kernel.key(key).await?.person else { return Ok((false, None)) };
+        let Some(profile) = self.identity.profile(person).await? else { return Ok((false, None)) };
+        let to = Recipient::person(person, profile);
         let value = |blank| match blank {
             Blank::Number => hold.to_string(),
             Blank::Statement => said.map(what_to_keep).unwrap_or_default(),

@@ -2,8 +2,8 @@
 //!
 //! An order is in the log and in the journal before anything happens. Then, for many orders at once:
 //! fingerprints of the files are kept, the keys are destroyed, the objects, records and payloads are
-//! deleted and overwritten, every surviving key moves to a new key-encryption key and the older ones
-//! are destroyed. Only then is it `erased`. Each step can be done again after a crash.
+//! deleted and overwritten, every key that wrapped a destroyed one is replaced, and the older
+//! key-encryption keys are destroyed. Only then is it `erased`. Each step can be done again after a crash.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -35,6 +35,7 @@ use crate::{
     clearance::status::left_for_later,
     intake::banned::REFUSED_FILES,
     kernel::{genesis::timestamp, own_ids::is_own_id},
+    upgrade,
 };
 
 /// Orders carried out together: they share one change of the key-encryption key.
@@ -94,6 +95,10 @@ impl LegalService {
     /// A failing journal, store, vault or log; what is left is found again.
     pub(super) async fn erase_due(&self) -> Result<u64, ServiceError> {
         let _alone = self.erasing.lock().await;
+        self.kernel.exclusive("erasure", self.erase_pending()).await
+    }
+
+    async fn erase_pending(&self) -> Result<u64, ServiceError> {
         let (mut done, mut after) = (0, None);
         loop {
             let orders = self.kernel.ledger.legal().erasures_pending(after, PAGE).await?;
@@ -118,7 +123,10 @@ impl LegalService {
         self.journal(orders).await?;
         let counts = self.count(orders).await?;
         self.keep_out(orders).await?;
-        let left = self.destroy(orders.iter().map(|order| &order.target)).await?;
+        let journal = self.kernel.log.journal().records()?;
+        let targets: Vec<&ConcernedSubmission> = orders.iter().map(|order| &order.target).collect();
+        let left = self.destroy(&journal, targets).await?;
+        self.kernel.await_purge().await?;
         let counted = orders.iter().zip(counts);
         let erased: Vec<_> =
             counted.filter(|(order, _)| !left.contains(&order.target.submission)).collect();
@@ -129,7 +137,7 @@ impl LegalService {
         }
         let epoch = self.kernel.vault.rotate_keys().await?;
         self.note_stuck(orders, &left);
-        self.note_carried_out().await?;
+        self.note_carried_out(journal.len() as u64).await?;
         for page in erased.chunks(STATEMENTS_AT_ONCE) {
             let stated =
                 page.iter().map(|(order, counts)| self.state_erased(order, *counts, epoch));
@@ -166,12 +174,11 @@ impl LegalService {
     }
 
     /// Notes in the keyring that it is as new as the journal, unless something resists.
-    async fn note_carried_out(&self) -> Result<(), ServiceError> {
+    async fn note_carried_out(&self, orders: u64) -> Result<(), ServiceError> {
         let is_stuck = !self.stuck_orders.lock().is_empty();
         if is_stuck {
             return Ok(());
         }
-        let orders = self.kernel.log.journal().records()?.len() as u64;
         Ok(self.kernel.vault.note_carried_out(orders).await?)
     }
 
@@ -311,18 +318,17 @@ impl LegalService {
     /// Answers with the submissions of which an object is left: no key opens it.
     async fn destroy(
         &self,
-        targets: impl Iterator<Item = &ConcernedSubmission>,
+        journal: &[JournalRecord],
+        targets: Vec<&ConcernedSubmission>,
     ) -> Result<HashSet<Uuid>, ServiceError> {
-        let targets: Vec<&ConcernedSubmission> = targets.collect();
-        let journal = self.kernel.log.journal().records()?;
         let persons = targets.iter().map(|target| target.submission).filter(|id| is_own_id(*id));
         let persons: Vec<Uuid> = persons.collect();
-        let about_keys = ordered_with(&journal, &persons);
+        let about_keys = ordered_with(journal, &persons);
         let targets: Vec<&ConcernedSubmission> = targets.into_iter().chain(&about_keys).collect();
         for person in &persons {
             self.discard_mail_to(*person).await?;
         }
-        let left = self.kernel.destroyer().ordered(&journal, &targets).await?;
+        let left = self.kernel.destroyer().ordered(journal, &targets).await?;
         for person in persons {
             self.forget_person(person).await?;
         }
@@ -333,7 +339,7 @@ impl LegalService {
             tracing::error!(%submission, %error, "erasure is incomplete; fix the error so that it can finish");
         }
         // Without a key nothing is read that would make them findable again.
-        self.forget_terms(&whole).await?;
+        self.intake.forget_terms(&whole).await?;
         for some in whole.chunks(STATEMENTS_AT_ONCE) {
             self.kernel.ledger.legal().forget_content(some).await?;
         }
@@ -386,6 +392,7 @@ impl LegalService {
         let journal = self.kernel.log.journal();
         let records = journal.records()?;
         self.require_journal(&records).await?;
+        Box::pin(upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
         let targets = self.brought_back(&records).await?;
         let orders = records.len() as u64;
         let is_old = self.kernel.vault.orders_carried_out().await? < orders;
@@ -395,7 +402,7 @@ impl LegalService {
         // A crash from here on leaves the mark: what is destroyed then is not found again, but old keys
         // and objects without a record may be left.
         journal.note_replaying(true)?;
-        let left = self.destroy(targets.iter()).await?;
+        let left = self.destroy(&records, Vec::from_iter(&targets)).await?;
         self.kernel.destroyer().restored_keys(&records).await?;
         self.kernel.vault.rotate_keys().await?;
         let objects = self.kernel.vault.delete_unrecorded().await?;
@@ -412,7 +419,7 @@ impl LegalService {
     }
 
     /// What these orders are about and is there nevertheless, as far as the ledger knows.
-    async fn brought_back(
+    pub(super) async fn brought_back(
         &self,
         records: &[JournalRecord],
     ) -> Result<Vec<ConcernedSubmission>, ServiceError> {

@@ -142,7 +142,7 @@ impl LegalService {
         let malformed = |reason: String| ServiceError::Malformed { what: "hold", reason };
         if looked_for.kept_by.is_none() {
             // However long it takes: a hold may miss nothing.
-            self.follow_log_within(Duration::MAX).await?;
+            self.intake.follow_log_within(Duration::MAX).await?;
         }
         let mut found = BTreeSet::new();
         loop {

@@ -7,7 +7,7 @@ use attestry_proof::key::Thumbprint;
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
-use super::{NotificationsService, outbox::Addressee};
+use super::{NotificationsService, outbox::Recipient};
 use crate::ServiceError;
 
 impl NotificationsService {
@@ -20,12 +20,9 @@ impl NotificationsService {
     ) -> Result<Vec<NewMessage>, ServiceError> {
         let mut notices =
             Vec::from_iter(self.call_about((about, occasion.as_str()), recipient, copies).await?);
-        let profile = match self.kernel.key(recipient).await?.person {
-            Some(person) => self.identity.profile(person).await?,
-            None => None,
-        };
-        let Some(profile) = profile else { return Ok(notices) };
-        let to = Addressee { address: profile.email, name: Some(profile.name) };
+        let Some(person) = self.kernel.key(recipient).await?.person else { return Ok(notices) };
+        let Some(profile) = self.identity.profile(person).await? else { return Ok(notices) };
+        let to = Recipient::person(person, profile);
         let value = |blank| match blank {
             Blank::Number => about.to_string(),
             Blank::Submissions => named(copies),

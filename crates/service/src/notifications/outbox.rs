@@ -9,14 +9,16 @@ use attestry_policy::letters::{Blank, Occasion};
 use attestry_proof::hash::Hash;
 use attestry_store::{
     ledger::Effect,
-    notifications::outbox::{Attempt, Channel, MessageRecord, NewMessage, OutboxChange},
+    notifications::outbox::{
+        Attempt, Channel, MessageRecord, NewMessage, OutboxChange, SealedMessage,
+    },
 };
 use attestry_vault::{SubmissionKey, open_payload};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::NotificationsService;
-use crate::ServiceError;
+use crate::{ServiceError, identity::members::PersonProfile};
 
 /// Messages of one round.
 const PAGE: u32 = 20;
@@ -27,6 +29,9 @@ const FIRST_WAIT_S: i64 = 60;
 const LONGEST_WAIT_S: i64 = 3_600;
 /// Time after which a message is given up (RFC 5321 §4.5.4.1: at least 4 to 5 days).
 pub const GIVE_UP_AFTER_S: i64 = 5 * 24 * 3_600;
+
+/// First byte of a message that is sealed under its recipient's key; the person's ID follows. No envelope begins with it.
+const TO_PERSON: u8 = 0x81;
 
 /// What is sealed of a message.
 #[derive(Debug, Serialize, Deserialize)]
@@ -46,6 +51,25 @@ pub struct Addressee {
     pub name: Option<String>,
 }
 
+/// An addressee, and the person that they are if they can be erased.
+pub(crate) struct Recipient {
+    to: Addressee,
+    person: Option<Uuid>,
+}
+
+impl Recipient {
+    /// A member. The message is sealed under their key, so that no old copy of it outlives their erasure.
+    pub(crate) fn person(person: Uuid, profile: PersonProfile) -> Self {
+        let to = Addressee { address: profile.email, name: Some(profile.name) };
+        Self { to, person: Some(person) }
+    }
+
+    /// Someone whose address is part of a case.
+    pub(crate) const fn outsider(to: Addressee) -> Self {
+        Self { to, person: None }
+    }
+}
+
 /// How a round ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Round {
@@ -62,7 +86,7 @@ impl NotificationsService {
         &self,
         about: Uuid,
         occasion: Occasion,
-        to: Addressee,
+        to: Recipient,
         value: impl Fn(Blank) -> String,
     ) -> Result<Option<Effect>, ServiceError> {
         let message = self.message(about, occasion, to, value).await?;
@@ -74,7 +98,7 @@ impl NotificationsService {
         &self,
         about: Uuid,
         occasion: Occasion,
-        to: Addressee,
+        to: Recipient,
         value: impl Fn(Blank) -> String,
     ) -> Result<Option<NewMessage>, ServiceError> {
         let policies = self.kernel.policies();
@@ -88,12 +112,17 @@ impl NotificationsService {
         &self,
         about: Uuid,
         occasion: &str,
-        to: Addressee,
+        to: Recipient,
         (subject, body): (String, String),
     ) -> Result<NewMessage, ServiceError> {
+        let Recipient { to, person } = to;
         let written = Written { to: to.address, name: to.name, subject, body };
         let id = random_uuid(&*self.kernel.entropy);
-        let sealed = self.seal_beside(about, &message_digest(id), &written).await?;
+        let under = person.unwrap_or(about);
+        let mut sealed = self.seal_beside(under, &message_digest(id), &written).await?;
+        if let Some(person) = person {
+            sealed = [&[TO_PERSON][..], &person.as_bytes()[..], &sealed[..]].concat();
+        }
         let (occasion, at) = (occasion.to_owned(), self.kernel.now());
         Ok(NewMessage { id, about, occasion, channel: Channel::Mail, sealed, at })
     }
@@ -154,11 +183,23 @@ impl NotificationsService {
 
     /// E-mails to a person's address that are not sent yet.
     pub(crate) async fn unsent_to(&self, person: Uuid) -> Result<Vec<MessageRecord>, ServiceError> {
+        let due = self.kernel.ledger.outbox().due(Channel::Mail, i64::MAX, u32::MAX).await?;
+        self.addressed_to(person, due).await
+    }
+
+    /// E-mails to a person's address that were given up and are still kept.
+    pub(crate) async fn failed_to(&self, person: Uuid) -> Result<Vec<MessageRecord>, ServiceError> {
+        self.addressed_to(person, self.kernel.ledger.outbox().failed_mail().await?).await
+    }
+
+    async fn addressed_to(
+        &self,
+        person: Uuid,
+        messages: Vec<SealedMessage>,
+    ) -> Result<Vec<MessageRecord>, ServiceError> {
         let Some(profile) = self.identity.profile(person).await? else { return Ok(Vec::new()) };
         let (address, mut unsent) = (profile.email.trim().to_lowercase(), Vec::new());
-        for (record, sealed) in
-            self.kernel.ledger.outbox().due(Channel::Mail, i64::MAX, u32::MAX).await?
-        {
+        for (record, sealed) in messages {
             // One that cannot be opened tells no address.
             let outgoing = self.outgoing(&record, &sealed).await;
             if outgoing.is_ok_and(|it| it.to.trim().to_lowercase() == address) {
@@ -173,8 +214,13 @@ impl NotificationsService {
         record: &MessageRecord,
         sealed: &[u8],
     ) -> Result<Outgoing, ServiceError> {
-        let key = self.kernel.vault.existing_key(record.about).await?;
-        let written = open_beside(&key, record.about, &message_digest(record.id), sealed)?;
+        let to_person = sealed.strip_prefix(&[TO_PERSON]).and_then(<[u8]>::split_first_chunk::<16>);
+        let (under, sealed) = match to_person {
+            Some((person, sealed)) => (Uuid::from_bytes(*person), sealed),
+            None => (record.about, sealed),
+        };
+        let key = self.kernel.vault.existing_key(under).await?;
+        let written = open_beside(&key, under, &message_digest(record.id), sealed)?;
         let Written { to, name, subject, body } = written;
         Ok(Outgoing { id: record.id, at: record.queued_at, to, name, subject, body })
     }

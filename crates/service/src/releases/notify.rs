@@ -14,7 +14,7 @@ use super::{ReleasesService, narrowed::COPIES_MAX};
 use crate::{
     ServiceError,
     clearance::recall::disposition_in,
-    notifications::{notices::named, outbox::Addressee},
+    notifications::{notices::named, outbox::Recipient},
 };
 
 /// Most `status` statements that one round of notices covers.
@@ -143,7 +143,7 @@ impl ReleasesService {
                 self.kernel.log.origin(),
                 named(&copies)
             );
-            let to = Addressee { address: profile.email, name: Some(profile.name) };
+            let to = Recipient::person(person, profile);
             messages.push(
                 self.notifications
                     .message_of(release.id, occasion, to, (subject.to_owned(), body))

@@ -1,11 +1,12 @@
 //! Files, uploads, manifests, the keyring, and what lies in the object store.
 
 use attestry_proof::{
-    hash::Hash,
+    hash::{HASH_BYTES, Hash},
     manifest::{MAX_OPENINGS_BYTES, Manifest},
 };
 use attestry_store::{
     audit::{OBJECTS_PER_QUESTION, Place, RawFile, RawManifest, RawUpload},
+    confidential::{ColumnCipher as _, MASKED},
     files::ObjectId,
     ledger::StoreError,
 };
@@ -27,6 +28,7 @@ impl Check<'_> {
         let lost = self.parts_of_nothing().await;
         self.settle("parts", lost);
         let Some(vault) = self.subject.vault else { return };
+        self.key_tree(vault).await;
         let keys = self.keyring(vault).await;
         self.settle("submission_keys", keys);
         let files = self.files(vault).await;
@@ -45,6 +47,50 @@ impl Check<'_> {
             self.findings.report(Place::bytes("parts", &object), problem);
         }
         Ok(())
+    }
+
+    /// The size that a row of `manifests` stands for; `None` without the key that decrypts it.
+    pub(super) async fn manifest_bytes(&self, row: &RawManifest) -> Option<u64> {
+        let stored = u64::try_from(row.bytes).ok()?;
+        if stored < MASKED {
+            return Some(stored);
+        }
+        let submission = Uuid::from_slice(&row.submission).ok()?;
+        let commitment = Hash::from_slice(&row.commitment)?;
+        self.subject.vault?.toggle_size(submission, commitment, stored - MASKED).await.ok()?
+    }
+
+    /// A column of digests that a case names, decrypted; as it is if it does not open.
+    pub(super) async fn opened_digests(
+        &self,
+        case: Uuid,
+        stored: Option<Vec<u8>>,
+    ) -> Option<Vec<u8>> {
+        let stored = stored?;
+        let hashes: Option<Vec<Hash>> = stored.chunks(HASH_BYTES).map(Hash::from_slice).collect();
+        let (Some(vault), Some(hashes)) = (self.subject.vault, hashes) else { return Some(stored) };
+        match vault.open_digests(case, hashes).await {
+            Ok(digests) => Some(digests.iter().flat_map(|digest| digest.0).collect()),
+            Err(_) => Some(stored),
+        }
+    }
+
+    async fn key_tree(&mut self, vault: &Vault) {
+        match vault.damaged_key_nodes().await {
+            Ok(nodes) => {
+                for node in nodes {
+                    let problem =
+                        "its key does not open under its parent's, so no key below it does";
+                    self.findings.report(Place::row("key_nodes", node), problem);
+                }
+            }
+            Err(error) => self.findings.report(Place::whole("key_nodes"), error),
+        }
+    }
+
+    /// The digest of the file in an object, or the name of its record if the key does not tell.
+    async fn digest_of(vault: &Vault, subject: Uuid, object: Uuid, name: Hash) -> Hash {
+        vault.digest_in(subject, ObjectId(object)).await.ok().flatten().unwrap_or(name)
     }
 
     /// Every submission key opens; object keys of nothing are orphans.
@@ -121,12 +167,10 @@ impl Check<'_> {
             return Ok(());
         };
         self.checked.files += 1;
+        let (name, sha256) = (sha256, Self::digest_of(vault, subject, object, sha256).await);
+        let place = || Place::pair("files", &row.subject, sha256.as_bytes());
         self.object_key(&row.subject, ObjectId(object)).await?;
-        let checked = match vault.file_record(subject, sha256).await {
-            Ok(Some(file)) => vault.check_file(subject, sha256, &file).await,
-            Ok(None) => return Ok(()),
-            Err(error) => Err(error),
-        };
+        let checked = vault.check_record(subject, (sha256, name)).await;
         if let Err(error) = checked {
             self.broken(place(), &error);
             return Ok(());
@@ -199,6 +243,7 @@ impl Check<'_> {
             return Ok(());
         };
         self.object_key(&row.subject, ObjectId(object)).await?;
+        let sha256 = Self::digest_of(vault, subject, object, sha256).await;
         match vault.check_upload(subject, sha256, ObjectId(object)).await {
             Ok(received) if i64::try_from(received) == Ok(row.received) => {}
             Ok(received) => {
@@ -264,7 +309,7 @@ impl Check<'_> {
         let same = manifest.commitment().as_bytes().as_slice() == row.commitment
             && manifest.role().as_str() == row.role
             && i64::try_from(manifest.count()) == Ok(row.files)
-            && i64::try_from(manifest.total_size()) == Ok(row.bytes);
+            && self.manifest_bytes(row).await == Some(manifest.total_size());
         if !same {
             return Err("commitment, role, count or size differ from its openings".into());
         }

@@ -295,7 +295,10 @@ impl Check<'_> {
     /// How the rows of what a case concerns differ from the list that its statements name.
     async fn list_problems(&self, id: Uuid, case: &Case) -> Result<Vec<String>, StoreError> {
         let Some(vault) = self.subject.vault else { return Ok(Vec::new()) };
-        let rows = self.subject.ledger.concerned(id).await?;
+        let mut rows = self.subject.ledger.concerned(id).await?;
+        for (_, files) in &mut rows {
+            *files = self.opened_digests(id, files.take()).await;
+        }
         let list = case.concerned.as_deref().and_then(Hash::from_slice);
         let told = match list {
             None => Some(Vec::new()),

@@ -12,6 +12,7 @@ use attestry_vault::open_payload;
 use uuid::Uuid;
 
 use super::{Check, ROWS_PER_PAGE, derived::key_text, facts::Facts};
+use crate::identity::programs::profile_checksum;
 
 /// Officers that it takes to replace a lost key.
 const OFFICERS_REQUIRED: usize = 2;
@@ -137,7 +138,8 @@ impl Check<'_> {
             return self.findings.report(place, "its profile is too short");
         };
         match open_payload(&key, id, &digest, body) {
-            Ok(bytes) if Hash::of(&bytes) == digest => {}
+            // Earlier releases stored the plain hash.
+            Ok(bytes) if [profile_checksum(&key, &bytes), Hash::of(&bytes)].contains(&digest) => {}
             Ok(_) => self.findings.report(place, "its profile has a different SHA-256 hash"),
             Err(error) => self.findings.report(place, error),
         }

@@ -55,7 +55,8 @@ impl ClearanceService {
         let copies = self.copies_of(&order.target, is_objection, &bannable).await?.into_iter();
         let flag = Flag::ErasedContent;
         let flagged = |(submission, sha256)| FlaggedFile { submission, sha256, flag, other, since };
-        Ok(store.flag(&copies.map(flagged).collect::<Vec<_>>()).await?)
+        let flags: Vec<FlaggedFile> = copies.map(flagged).collect();
+        self.intake.flag(flags).await
     }
 
     /// Whether a third party objects, rather than the contractor withdrawing or a retention period ending.
@@ -104,23 +105,20 @@ impl ClearanceService {
         bannable: &[Hash],
     ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
         let id = target.submission;
-        let Some(store) = self.intake.duplicates() else { return Ok(BTreeSet::new()) };
-        let mut copies = BTreeSet::from_iter(store.holders(id, bannable, u32::MAX).await?);
+        let mut copies = BTreeSet::from_iter(self.intake.holders(id, bannable, u32::MAX).await?);
         if let Some(named) = &target.files {
-            copies.extend(store.holders(id, named, u32::MAX).await?);
+            copies.extend(self.intake.holders(id, named, u32::MAX).await?);
             copies.retain(|(_, file)| *file != Hash::of(b""));
             return Ok(copies);
         }
         let Some(record) = self.kernel.ledger.submission(id).await? else { return Ok(copies) };
-        if store.may_be_flagged(id).await? {
-            for overlap in self.overlaps(&record, &self.contents_of(id).await?).await? {
-                if is_objection || !overlap.is_same_person {
-                    copies.extend(overlap.files.iter().map(|file| (overlap.other.id, *file)));
-                }
+        for overlap in self.overlaps(&record, &self.contents_of(id).await?).await? {
+            if is_objection || !overlap.is_same_person {
+                copies.extend(overlap.files.iter().map(|file| (overlap.other.id, *file)));
             }
-            let flagged = store.flagged_for(id).await?;
-            copies.extend(flagged.iter().map(|file| (file.submission, file.sha256)));
         }
+        let flagged = self.intake.flagged_for(id).await?;
+        copies.extend(flagged.iter().map(|file| (file.submission, file.sha256)));
         Ok(copies)
     }
 

@@ -71,8 +71,8 @@ impl ClearanceService {
         record: &SubmissionRecord,
         about: &StatementsAbout,
     ) -> Result<Compared, ServiceError> {
-        let Some(store) = self.intake.duplicates() else { return Ok(Compared::default()) };
-        if !store.may_be_flagged(record.id).await? {
+        // What is being erased has no files to compare, and may have no key.
+        if self.intake.duplicates().is_none() || self.is_destroyed(record.id).await? {
             return Ok(Compared::default());
         }
         let contents = self.contents(record.id, about).await?;
@@ -99,15 +99,17 @@ impl ClearanceService {
                 }
             }
         }
-        let current: Vec<Hash> = contents.work.keys().copied().collect();
-        let mut affected = store.unflag_duplicates(record.id, &current).await?;
-        affected.extend(store.flag(&new).await?);
+        let mut gone = self.intake.flagged_for(record.id).await?;
+        gone.retain(|it| it.flag == Flag::Duplicate && !contents.work.contains_key(&it.sha256));
+        let mut affected = self.intake.unflag(gone).await?;
+        affected.extend(self.intake.flag(new).await?);
+        let standing = self.intake.flagged(record.id).await?;
         affected.retain(|it| *it != record.id);
         // The other side may have been corrected since a duplicate was flagged.
         let shared: BTreeSet<&Hash> = overlaps.iter().flat_map(|it| &it.files).collect();
         let stands = |it: &FlaggedFile| it.flag != Flag::Duplicate || shared.contains(&it.sha256);
         let with_path = |it: FlaggedFile| Some((it, contents.paths.get(&it.sha256)?.clone()));
-        let flagged = store.flagged(record.id).await?.into_iter().filter(stands);
+        let flagged = standing.into_iter().filter(stands);
         Ok(Compared { flagged: flagged.filter_map(with_path).collect(), affected })
     }
 
@@ -116,10 +118,9 @@ impl ClearanceService {
         record: &SubmissionRecord,
         contents: &Contents,
     ) -> Result<Vec<Overlap>, ServiceError> {
-        let Some(store) = self.intake.duplicates() else { return Ok(Vec::new()) };
         let files: Vec<Hash> = contents.work.keys().copied().collect();
         let mut bytes: BTreeMap<Uuid, u64> = BTreeMap::new();
-        for (holder, file) in store.holders(record.id, &files, HOLDERS_PER_FILE).await? {
+        for (holder, file) in self.intake.holders(record.id, &files, HOLDERS_PER_FILE).await? {
             *bytes.entry(holder).or_default() += contents.work.get(&file).unwrap_or(&0);
         }
         let mut holders = Vec::from_iter(bytes);

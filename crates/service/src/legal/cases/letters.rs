@@ -22,7 +22,7 @@ use super::{rules_of, submitter::Outcome};
 use crate::{
     ServiceError,
     legal::LegalService,
-    notifications::outbox::{Addressee, open_beside},
+    notifications::outbox::{Addressee, Recipient, open_beside},
 };
 
 /// What stands for the link once it is not kept any more.
@@ -115,7 +115,7 @@ impl LegalService {
             Blank::Due => told.due.to_owned(),
             Blank::Log => self.kernel.log.origin().to_owned(),
         };
-        self.notifications.letter(record.id, occasion, addressee, value).await
+        self.notifications.letter(record.id, occasion, Recipient::outsider(addressee), value).await
     }
 
     /// Whoever sent the notice, if they gave an address.

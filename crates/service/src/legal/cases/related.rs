@@ -39,21 +39,18 @@ impl LegalService {
         case: Uuid,
     ) -> Result<Vec<CaseDuplicate>, ServiceError> {
         self.case_for(caller, case).await?;
-        let Some(store) = self.intake.duplicates() else { return Ok(Vec::new()) };
         let is_objection = self.clearance.is_objection(case).await?;
         let concerned = self.kernel.ledger.legal().concerned(case, None, LISTED_MAX).await?;
         let mut shared: BTreeMap<(Uuid, Uuid), BTreeSet<Hash>> = BTreeMap::new();
         for target in &concerned {
             let of = target.submission;
-            if !store.may_be_flagged(of).await? {
-                continue;
-            }
             let mut copies = match self.clearance.copies_to_list(target, is_objection).await {
                 // It is being erased at this moment, and its copies are flagged by now.
                 Err(_) if self.clearance.is_destroyed(of).await? => BTreeSet::new(),
                 copies => copies?,
             };
-            copies.extend(store.flagged_for(of).await?.iter().map(|it| (it.submission, it.sha256)));
+            let flagged = self.intake.flagged_for(of).await?;
+            copies.extend(flagged.iter().map(|it| (it.submission, it.sha256)));
             let is_in_case =
                 |id| concerned.iter().any(|it| it.submission == id && it.files.is_none());
             for (other, file) in copies.into_iter().filter(|(other, _)| !is_in_case(*other)) {
@@ -98,7 +95,7 @@ impl LegalService {
         self.kernel
             .note_access(caller, record, (AccessAct::View, AccessObject::Record), &stated)
             .await?;
-        self.clearance.decide_again(store.lift(ban.fingerprint, sha256).await?).await;
+        self.clearance.decide_again(self.intake.lift(ban.fingerprint, sha256).await?).await;
         Ok(())
     }
 }

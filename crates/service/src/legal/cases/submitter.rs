@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 use super::{claimant::fields_of, rules_of, said::StepTold, tell::CaseClock, unruled};
 use crate::{
-    ServiceError, kernel::authorize::Action, legal::LegalService, notifications::outbox::Addressee,
+    ServiceError, kernel::authorize::Action, legal::LegalService, notifications::outbox::Recipient,
 };
 
 /// Most submissions that one letter names.
@@ -211,7 +211,7 @@ impl LegalService {
                 Blank::Due => String::new(),
                 Blank::Log => self.kernel.log.origin().to_owned(),
             };
-            let to = Addressee { address: profile.email, name: Some(profile.name) };
+            let to = Recipient::person(person, profile);
             letters.extend(self.notifications.letter(record.id, occasion, to, value).await?);
         }
         Ok(letters)

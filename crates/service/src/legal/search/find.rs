@@ -168,7 +168,7 @@ impl LegalService {
         let malformed =
             |reason: &str| ServiceError::Malformed { what: "search", reason: reason.into() };
         let program = self.program_to_search(officer, looked_for).await?;
-        let terms = self.terms_of(looked_for.words.as_deref(), looked_for.file).await?;
+        let terms = self.intake.terms_of(looked_for.words.as_deref(), looked_for.file).await?;
         let excerpt = looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?;
         let is_narrowed = looked_for.is_narrowed();
         if terms.is_empty() && (looked_for.words.is_some() || excerpt.is_none() && !is_narrowed) {
@@ -191,7 +191,7 @@ impl LegalService {
                 unread: 0,
                 next: None,
                 // Where it stands and when it came is known at once.
-                unsearched: if terms.is_empty() { 0 } else { self.follow_newest().await? },
+                unsearched: if terms.is_empty() { 0 } else { self.intake.follow_newest().await? },
                 program: program.clone(),
                 list: None,
             },

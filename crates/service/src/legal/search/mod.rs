@@ -1,13 +1,20 @@
 //! Finding submissions by what is sealed: words of what was stated, names of files, files themselves, and
 //! words in files.
 //!
-//! Words and digests are found by keyed fingerprints, which are made from the log a little after it and
-//! can be made again at any time. Words in files are looked for when somebody asks. Whoever is shown that
+//! Words and digests are found in the index that `intake` makes from the log, a little after it, and
+//! can make again at any time. Words in files are looked for when somebody asks. Whoever is shown that
 //! a submission has something in it has been shown something sealed: that is logged.
 
 mod excerpt;
 mod find;
-mod follow;
-mod words;
 
 pub use self::find::{Found, LookedFor, Place, Searched, findable_states};
+use super::LegalService;
+use crate::ServiceError;
+
+impl LegalService {
+    /// Indexes the next page of the log; answers whether there is more.
+    pub(in crate::legal) async fn follow_log(&self) -> Result<bool, ServiceError> {
+        self.intake.follow_log().await
+    }
+}

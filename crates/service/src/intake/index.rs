@@ -1,7 +1,10 @@
 //! Reads the log after it was written and notes by what each submission can be found.
+//!
+//! The index is local to a process and in no backup, so an erasure can overwrite its terms.
 
 use std::{
     collections::HashMap,
+    sync::atomic::{AtomicU64, Ordering},
     time::{Duration, Instant},
 };
 
@@ -18,8 +21,8 @@ use attestry_store::{
 use attestry_vault::{KeysError, SubmissionKey, open_payload};
 use uuid::Uuid;
 
-use super::words::words;
-use crate::{ServiceError, kernel::own_ids::own_id, legal::LegalService};
+use super::{IntakeService, words::words};
+use crate::{ServiceError, kernel::own_ids::own_id};
 
 /// Entries of one round.
 const PAGE: u32 = 512;
@@ -31,6 +34,15 @@ const TERMS_AT_ONCE: usize = 32_768;
 const RANDOM: [&str; 2] = ["Submission", "Salt"];
 /// Whose key the terms are made with: that of an id nobody has.
 const TERMS: Uuid = own_id(*b"attestry-termsv1");
+
+/// The state of the index in this process.
+#[derive(Default)]
+pub(super) struct Index {
+    /// Held while the index changes.
+    changing: tokio::sync::Mutex<()>,
+    /// The first entry that was not read, as last seen.
+    next: AtomicU64,
+}
 
 /// What was said about a submission, under its own key.
 struct Sealed {
@@ -48,16 +60,17 @@ struct Collected<'a> {
     known: HashMap<String, Vec<Term>>,
 }
 
-impl LegalService {
+impl IntakeService {
     /// Reads the next page of the log; answers whether there is more.
     ///
     /// # Errors
     /// A failing store or vault.
-    pub(in crate::legal) async fn follow_log(&self) -> Result<bool, ServiceError> {
+    pub(crate) async fn follow_log(&self) -> Result<bool, ServiceError> {
         // Nothing that is being erased is noted again meanwhile.
-        let _alone = self.searched.lock().await;
+        let _alone = self.index.changing.lock().await;
         let key = self.kernel.vault.submission_key(TERMS).await?;
         let mut next = self.searched_up_to(&key).await?;
+        self.index.next.store(next.0, Ordering::SeqCst);
         let entries = self.kernel.ledger.entries(next, PAGE).await?;
         let Some(last) = entries.last() else { return Ok(false) };
         let last_leaf = Some(last.leaf_hash);
@@ -70,6 +83,8 @@ impl LegalService {
             match self.collect(submission, (digest, &body), &mut collected).await {
                 Ok(()) => {}
                 Err(error @ ServiceError::Store(_)) => return Err(error),
+                // Skipping it would hide its duplicates for good.
+                Err(ServiceError::Vault(error)) if error.is_transient() => return Err(error.into()),
                 // What is damaged is found by `fsck`; nothing after it waits for that.
                 Err(error) => {
                     tracing::error!(%submission, %index, %error, "could not be indexed for search");
@@ -82,7 +97,21 @@ impl LegalService {
         self.keep_terms(&mut collected).await?;
         let progress = Progress { next, last_leaf, made_with: made_with(&key) };
         self.kernel.ledger.search().note_progress(progress).await?;
+        self.index.next.store(next.0, Ordering::SeqCst);
         Ok(more)
+    }
+
+    /// Returns once the index has every entry that any process had logged when it was called.
+    pub(super) async fn catch_up(&self) -> Result<(), ServiceError> {
+        let size = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
+        while self.index.next.load(Ordering::SeqCst) < size && Box::pin(self.follow_log()).await? {}
+        Ok(())
+    }
+
+    /// The terms by which these files are found.
+    pub(super) async fn file_terms(&self, files: &[Hash]) -> Result<Vec<Term>, ServiceError> {
+        let key = self.kernel.vault.submission_key(TERMS).await?;
+        Ok(files.iter().map(|file| file_term(&key, file)).collect())
     }
 
     /// What of these entries is searched. Reviews, decisions, accesses and cases are the record of others, and are not.
@@ -122,7 +151,7 @@ impl LegalService {
 
     /// As [`Self::follow_log_within`], before each search: nobody should miss what was stated a moment ago,
     /// nor wait for long where much came at once.
-    pub(super) async fn follow_newest(&self) -> Result<u64, ServiceError> {
+    pub(crate) async fn follow_newest(&self) -> Result<u64, ServiceError> {
         let following = self.follow_log_within(NEWEST_WITHIN);
         match tokio::time::timeout(NEWEST_WITHIN * 2, following).await {
             Ok(left) => left,
@@ -133,10 +162,7 @@ impl LegalService {
 
     /// Makes findable what was stated before now, unless that takes longer than this; answers with how many
     /// entries are left. What comes meanwhile is not waited for: it may never end.
-    pub(in crate::legal) async fn follow_log_within(
-        &self,
-        most: Duration,
-    ) -> Result<u64, ServiceError> {
+    pub(crate) async fn follow_log_within(&self, most: Duration) -> Result<u64, ServiceError> {
         let (started, size) = (Instant::now(), self.kernel.log.head().size);
         while self.follow_log().await? {
             let left = self.entries_unsearched(size).await?;
@@ -187,7 +213,7 @@ impl LegalService {
         let Some(record) = self.kernel.ledger.manifest(submission, commitment).await? else {
             return Ok(());
         };
-        let manifest = self.intake.stored_manifest(submission, record.openings).await?;
+        let manifest = self.stored_manifest(submission, record.openings).await?;
         for file in manifest.files() {
             collected.add_words(submission, file.path.clone());
             collected.terms.push((file_term(collected.key, &file.sha256), submission));
@@ -208,16 +234,13 @@ impl LegalService {
     }
 
     /// Makes sure that submissions are not found any more.
-    pub(in crate::legal) async fn forget_terms(
-        &self,
-        submissions: &[Uuid],
-    ) -> Result<(), ServiceError> {
-        let _alone = self.searched.lock().await;
+    pub(crate) async fn forget_terms(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
+        let _alone = self.index.changing.lock().await;
         Ok(self.kernel.ledger.search().forget(submissions).await?)
     }
 
     /// Terms of what somebody looks for.
-    pub(super) async fn terms_of(
+    pub(crate) async fn terms_of(
         &self,
         text: Option<&str>,
         file: Option<Hash>,
