@@ -503,6 +503,23 @@ pub enum ServiceError {
     Sign(#[from] SignError),
 }
 
+impl ServiceError {
+    /// Whether a bucket or the key service could not be used, so that the same call may succeed later.
+    #[must_use]
+    pub fn is_unreachable(&self) -> bool {
+        Self::is_outage(self)
+    }
+
+    /// The same for any error: such a store fails with an I/O error of kind `NotConnected` as the cause.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_outage(error: &(dyn std::error::Error + 'static)) -> bool {
+        std::iter::successors(Some(error), |error| error.source())
+            .filter_map(|cause| cause.downcast_ref::<std::io::Error>())
+            .any(|cause| cause.kind() == std::io::ErrorKind::NotConnected)
+    }
+}
+
 impl From<KeysError> for ServiceError {
     fn from(error: KeysError) -> Self {
         Self::Vault(error.into())

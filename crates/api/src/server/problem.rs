@@ -167,6 +167,7 @@ impl From<ServiceError> for Problem {
                 // It may have stopped between the commit and the answer.
                 _ if kind == "stopped" => STOPPED_DETAIL,
                 _ if title == DATABASE_DOWN.2 => DATABASE_DOWN_DETAIL,
+                _ if title == STORAGE_DOWN.2 => STORAGE_DOWN_DETAIL,
                 _ if kind == "busy" => "the service is busy; try again in a moment",
                 StatusCode::SERVICE_UNAVAILABLE => {
                     "the service cannot write right now and stored nothing; try again"
@@ -196,6 +197,12 @@ const DATABASE_DOWN: (StatusCode, &str, &str) =
     (StatusCode::SERVICE_UNAVAILABLE, "unavailable", "Database unavailable");
 
 const DATABASE_DOWN_DETAIL: &str = "the service cannot reach its database; try again";
+
+const STORAGE_DOWN: (StatusCode, &str, &str) =
+    (StatusCode::SERVICE_UNAVAILABLE, "unavailable", "Storage unavailable");
+
+const STORAGE_DOWN_DETAIL: &str =
+    "the service cannot reach its object store or key service; try again";
 
 fn is_database_down(error: &VaultError) -> bool {
     match error {
@@ -278,6 +285,7 @@ fn classify(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
         E::Log(error) => log(error),
         E::Vault(error) => vault(error),
         E::Busy => (S::SERVICE_UNAVAILABLE, "busy", "Busy"),
+        error if error.is_unreachable() => STORAGE_DOWN,
         E::Journal(_) => (S::SERVICE_UNAVAILABLE, "unavailable", "Service cannot erase"),
         error => release(error),
     }
@@ -342,6 +350,7 @@ fn vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
             (S::GONE, "erased", "Erased")
         }
         _ if is_database_down(error) => DATABASE_DOWN,
+        _ if ServiceError::is_outage(error) => STORAGE_DOWN,
         _ => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
     }
 }
@@ -372,6 +381,11 @@ fn vault_problem(error: &VaultError) -> Problem {
             tracing::error!(%error, "the vault failed");
             let (status, kind, title) = DATABASE_DOWN;
             Problem::new(status, kind, title, DATABASE_DOWN_DETAIL)
+        }
+        _ if ServiceError::is_outage(error) => {
+            tracing::error!(%error, "the vault failed");
+            let (status, kind, title) = STORAGE_DOWN;
+            Problem::new(status, kind, title, STORAGE_DOWN_DETAIL)
         }
         _ => {
             tracing::error!(%error, "the vault failed");

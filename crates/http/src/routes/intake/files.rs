@@ -357,7 +357,16 @@ async fn download(
     };
     let (size, range) = (file.size, file.range.clone());
     let reader = caller.key.key.thumbprint();
-    let sent = while_readable(Arc::clone(&app.service), (reader, id), file.into_stream());
+    // The status can tell of an outage only before the first byte.
+    let mut pieces = file.into_stream().fuse();
+    let first = match pieces.next().await {
+        Some(Err(error)) if ServiceError::is_outage(&error) => {
+            return Err(VaultError::from(error).into());
+        }
+        first => first,
+    };
+    let pieces = stream::iter(first).chain(pieces).boxed();
+    let sent = while_readable(Arc::clone(&app.service), (reader, id), pieces);
     let mut response = (status, Body::from_stream(sent)).into_response();
     let headers = response.headers_mut();
     let mut set = |name: HeaderName, value: String| {
