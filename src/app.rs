@@ -1,58 +1,57 @@
 //! The composition root: alone in naming concrete stores, keys, clocks and randomness.
 
+pub mod backends;
+pub(crate) mod backup;
 pub mod database;
+mod error;
+mod first_start;
 pub mod fsck;
+mod pairing;
 pub mod reload;
+pub(crate) mod relocate;
+pub(crate) mod restore;
 mod stores;
+mod upkeep;
 
 use std::{
-    path::{Path, PathBuf},
+    path::Path,
     sync::{Arc, LazyLock},
     time::Duration,
 };
 
 use attestry_connectors::{
-    mail::{Courier, MailSetupError, settings::MailSettingsError},
+    mail::Courier,
     ocr,
-    raster::{OfficeError, OfficeProgram, PageDrawer},
-    timestamp::{Authority, settings::TimestampSettingsError},
+    raster::{OfficeProgram, PageDrawer},
+    timestamp::Authority,
     webhook::Caller,
-    witness::{Witness, settings::WitnessSettingsError},
+    witness::Witness,
 };
 use attestry_http::{
     self as http, AppState, EntriesAccess,
     limits::Limits,
-    oidc::{Oidc, OidcSetupError, settings::SettingsError},
+    oidc::Oidc,
     server::{ListenError, Listener},
 };
-use attestry_log::{
-    Open, OpenError,
-    guard::{self, FileGuard, Guard as _, GuardError, lock_directory},
-};
+use attestry_log::{Open, guard::lock_directory, lineage};
 use attestry_platform::{
     clock::{Clock, SystemClock},
     disk::Disk,
     entropy::{Entropy, OsEntropy},
-    keys::{LogSigners, file::KeyFileError},
+    keys::LogSigners,
 };
-use attestry_proof::size::TreeSize;
 use attestry_service::{
     Service, ServiceError,
     identity::enroll::Invited,
     jobs::{Job, Runner, Tick},
     kernel::{genesis, policies::Policies},
 };
-use attestry_store::{
-    keyring::KeyringError,
-    ledger::{Ledger, StoreError},
-    postgres::{Contents, Database},
-};
-use attestry_vault::{
-    FileKek, KekError, KeysError, Vault, VaultParts, local_objects, remove_unfinished,
-};
+use attestry_store::ledger::Ledger;
+use attestry_vault::{Vault, VaultParts, remove_unfinished};
 use attestry_web as web;
 
-use self::stores::Stores;
+pub use self::error::StartError;
+use self::{backends::Backends, stores::Stores};
 use crate::{
     assets,
     config::{DEFAULT_ORIGIN, Identity, Listen, Storage},
@@ -60,116 +59,6 @@ use crate::{
 
 /// Time that running jobs have to finish once the service closes.
 const JOBS_END_WITHIN: Duration = Duration::from_secs(10);
-
-/// Why the service does not start.
-#[derive(Debug, thiserror::Error)]
-pub enum StartError {
-    /// The data directory is in use.
-    #[error(transparent)]
-    Guard(#[from] GuardError),
-    /// The log does not open.
-    #[error(transparent)]
-    Open(#[from] OpenError),
-    /// A key file cannot be used.
-    #[error(transparent)]
-    KeyFile(#[from] KeyFileError),
-    /// The ledger cannot be opened.
-    #[error(transparent)]
-    Store(#[from] StoreError),
-    /// The keyring cannot be opened.
-    #[error(transparent)]
-    Keyring(#[from] KeyringError),
-    /// The key-encryption keys cannot be used.
-    #[error(transparent)]
-    Kek(#[from] KekError),
-    /// Keyring and key-encryption keys do not fit.
-    #[error(transparent)]
-    Keys(#[from] KeysError),
-    /// The vault's directory cannot be used.
-    #[error("the vault at {path} cannot be used: {source}")]
-    Vault {
-        /// Its directory.
-        path: PathBuf,
-        /// What is wrong.
-        source: object_store::Error,
-    },
-    /// The policies cannot be read.
-    #[error("the policies at {path} cannot be used: {reason}")]
-    Policies {
-        /// Their folder.
-        path: PathBuf,
-        /// What is wrong.
-        reason: String,
-    },
-    /// The keys belong to a log whose database is gone.
-    #[error(
-        "the keys in {keys} belong to an existing log, but the database is empty: it was lost, \
-         or --data points to the wrong directory. A new log with the same keys would fork the \
-         history; restore the database, or start a new log in an empty --data directory"
-    )]
-    KeysInUse {
-        /// Their directory.
-        keys: PathBuf,
-    },
-    /// The data directory belongs to another log.
-    #[error(
-        "the data directory holds the log {found:?}, not {required:?}; omit --origin, or use \
-         another --data"
-    )]
-    OtherOrigin {
-        /// Origin in the data directory.
-        found: String,
-        /// Origin asked for.
-        required: String,
-    },
-    /// The first statements could not be made.
-    #[error(transparent)]
-    Service(#[from] ServiceError),
-    /// The service cannot listen.
-    #[error(transparent)]
-    Listen(#[from] ListenError),
-    /// The file about the identity provider cannot be used.
-    #[error(transparent)]
-    OidcSettings(#[from] SettingsError),
-    /// Signing in through the identity provider cannot be offered.
-    #[error("cannot set up sign-in through the identity provider: {0}")]
-    Oidc(#[from] OidcSetupError),
-    /// The file about the mail server cannot be used.
-    #[error(transparent)]
-    MailSettings(#[from] MailSettingsError),
-    /// Mail cannot be sent.
-    #[error("cannot set up e-mail: {0}")]
-    Mail(#[from] MailSetupError),
-    /// What is said about the time-stamping authority cannot be used.
-    #[error(transparent)]
-    TimestampSettings(#[from] TimestampSettingsError),
-    /// No time-stamping authority can be asked.
-    #[error("cannot set up the timestamp authority: {0}")]
-    Timestamp(reqwest::Error),
-    /// The file about witnesses cannot be used.
-    #[error(transparent)]
-    WitnessSettings(#[from] WitnessSettingsError),
-    /// No witness can be asked.
-    #[error("cannot set up witnesses: {0}")]
-    Witnesses(reqwest::Error),
-    /// Nobody can be called.
-    #[error("cannot set up webhooks: {0}")]
-    Webhooks(reqwest::Error),
-    /// Documents cannot be made PDF files.
-    #[error(transparent)]
-    Office(#[from] OfficeError),
-    /// Metrics cannot be recorded.
-    #[error("metrics cannot be recorded: {0}")]
-    Metrics(#[from] metrics_exporter_prometheus::BuildError),
-    /// A directory cannot be made.
-    #[error("cannot create the directory {path}: {source}")]
-    Directory {
-        /// Which one.
-        path: PathBuf,
-        /// What the system reported.
-        source: std::io::Error,
-    },
-}
 
 /// Binds the socket and then opens everything, so that a service that cannot listen leaves no new log behind.
 ///
@@ -180,19 +69,19 @@ pub async fn start(
     identity: Identity,
     listen: &Listen,
 ) -> Result<Listening, StartError> {
-    start_on(storage, None, identity, listen, Tick::default()).await
+    start_on(storage, Backends::default(), identity, listen, Tick::default()).await
 }
 
-/// As [`start`], with the database and the tick that drives background jobs.
+/// As [`start`], with the stores and the tick that drives background jobs.
 pub(crate) async fn start_on(
     storage: &Storage,
-    database: Option<Database>,
+    backends: Backends,
     identity: Identity,
     listen: &Listen,
     tick: Tick,
 ) -> Result<Listening, StartError> {
     let listener = bind(listen).await?;
-    Application::open_on(storage, database, identity, tick).await?.on(listener, listen)
+    Application::open_on(storage, backends, identity, tick).await?.on(listener, listen)
 }
 
 async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
@@ -234,25 +123,25 @@ impl Application {
         identity: Identity,
         tick: Tick,
     ) -> Result<Self, StartError> {
-        Self::open_on(storage, None, identity, tick).await
+        Self::open_on(storage, Backends::default(), identity, tick).await
     }
 
-    /// As [`Application::open_with_tick`], on the database that [`database::connect`] returned; `None` is SQLite.
+    /// As [`Application::open_with_tick`], on these stores.
     ///
     /// # Errors
     /// See [`StartError`].
     pub async fn open_on(
         storage: &Storage,
-        database: Option<Database>,
+        mut backends: Backends,
         identity: Identity,
         tick: Tick,
     ) -> Result<Self, StartError> {
-        let is_empty = match &database {
-            Some(database) => database.contents() == Contents::Nothing,
-            None => lacks_ledger(storage),
-        };
+        restore::refuse_unfinished(storage)?;
+        let is_empty = !backends.has_ledger(storage);
+        let paired = backends.check_locations(storage, !is_empty);
+        paired.map_err(|error| pairing::unusable(storage, error))?;
         if is_empty {
-            refuse_second_log(storage, identity.origin.as_deref())?;
+            first_start::refuse_second_log(storage, &backends, identity.origin.as_deref())?;
         }
         make_private(&storage.data)?;
         let lock = lock_directory(&storage.data)?;
@@ -260,17 +149,19 @@ impl Application {
         let office = identity.office_program.as_deref();
         let office =
             office.map(|program| OfficeProgram::open(program, &storage.data)).transpose()?;
-        if let Some(database) = &database
-            && is_empty
-        {
-            database::record(storage, database)?;
+        let database = backends.database().map(|database| database.name().to_owned());
+        if is_empty {
+            record(storage, &backends, database.as_deref())?;
+            backends.claim(storage).await?;
         }
-        let mut stores = Stores::open(storage, database).await?;
-        match Self::service_on(&mut stores, storage, &identity, policies).await {
+        let mut stores = Stores::open(storage, backends.take_database()).await?;
+        let service = Self::service_on(&mut stores, storage, &backends, &identity, policies).await;
+        // A further node's directory is paired only now that the stores have proved to fit.
+        match service.and_then(|it| record(storage, &backends, database.as_deref()).map(|()| it)) {
             Ok(service) => {
                 let service = Arc::new(service.with_office_program(office));
                 Self { service, stores, identity, jobs: Runner::new(tick), _lock: lock }
-                    .prepared()
+                    .prepared(upkeep::job(&backends))
                     .await
             }
             Err(error) => {
@@ -284,6 +175,7 @@ impl Application {
     async fn service_on(
         stores: &mut Stores,
         storage: &Storage,
+        backends: &Backends,
         identity: &Identity,
         policies: Arc<Policies>,
     ) -> Result<Service, StartError> {
@@ -295,21 +187,21 @@ impl Application {
             Some(_) => LogSigners::read(&storage.log_keys())?,
             None => LogSigners::create(&storage.log_keys(), &*entropy)?,
         };
-        let guard = FileGuard::open(&storage.guard, &origin)?;
+        let guard = backends.guard(storage, &origin)?;
         if ledger.head().await?.is_none() {
-            begin(storage, &guard)?;
+            first_start::begin(storage, &*guard)?;
         }
         let log = Open {
             origin: origin.clone(),
             ledger: Arc::clone(&ledger),
-            guard: Arc::new(guard),
+            guard,
             signers: signers.clone(),
             clock: Arc::clone(&clock),
             entropy: Arc::clone(&entropy),
         };
         let first = genesis::genesis(&signers, &origin, policies.files(), clock.now())?;
         let log = log.run(|| first).await?;
-        let vault = open_vault(storage, stores, &entropy).await?;
+        let vault = open_vault(storage, backends, stores, &entropy).await?;
         let public_entries = identity.entries == EntriesAccess::Public;
         let service = Service::new(log, ledger, vault, policies, clock, entropy, public_entries);
         let service = service.with_picture_reader(ocr::engine()).with_disk(Disk::of(&storage.data));
@@ -318,8 +210,8 @@ impl Application {
 
     /// Does what comes before anything is served; if it cannot be done, closes every file, so that the
     /// next start finds nothing locked.
-    async fn prepared(mut self) -> Result<Self, StartError> {
-        if let Err(error) = prepare(&self.service).await {
+    async fn prepared(mut self, upkeep: Option<Job>) -> Result<Self, StartError> {
+        if let Err(error) = self.service.prepare().await {
             self.close().await;
             return Err(error.into());
         }
@@ -327,6 +219,12 @@ impl Application {
         self.jobs.start(&self.service, Job::index());
         if self.identity.scan {
             self.jobs.start(&self.service, Job::scan());
+        }
+        if self.service.is_node() {
+            self.jobs.start(&self.service, Job::purge());
+        }
+        if let Some(job) = upkeep {
+            self.jobs.start(&self.service, job);
         }
         Ok(self)
     }
@@ -395,14 +293,6 @@ impl Application {
         }
         stores.close().await;
     }
-}
-
-async fn prepare(service: &Service) -> Result<(), ServiceError> {
-    // What was erased stays erased.
-    service.replay_journal().await?;
-    service.destroy_unstated().await?;
-    service.record_downloads().await?;
-    service.register_policies().await
 }
 
 /// A service with a bound socket.
@@ -475,59 +365,33 @@ impl Listening {
     }
 }
 
-fn lacks_ledger(storage: &Storage) -> bool {
-    match std::fs::metadata(storage.ledger()) {
-        Ok(file) => file.len() == 0,
-        Err(error) => error.kind() == std::io::ErrorKind::NotFound,
+/// Records in the data directory where everything else is.
+fn record(
+    storage: &Storage,
+    backends: &Backends,
+    database: Option<&str>,
+) -> Result<(), StartError> {
+    if let Some(name) = database {
+        database::record_name(storage, name)?;
     }
+    backends.record(storage)
 }
 
-/// Refuses to begin a log where there was one, before any file is made.
-fn refuse_second_log(storage: &Storage, origin: Option<&str>) -> Result<(), StartError> {
-    if let Some(head) = guard::remembered(&storage.guard, origin)? {
-        // Another service's guard is in use, not ahead.
-        lock_directory(&storage.guard)?;
-        return Err(OpenError::Rollback { remembered: head.size, found: TreeSize(0) }.into());
-    }
-    let keys = storage.log_keys();
-    match LogSigners::in_use(&keys) && !storage.guard.exists() {
-        true => Err(StartError::KeysInUse { keys }),
-        false => Ok(()),
-    }
-}
-
-/// A new log begins once with its keys. An empty database beside keys that are in use is a lost
-/// database, unless the guard shows that the first start was interrupted.
-fn begin(storage: &Storage, guard: &FileGuard) -> Result<(), StartError> {
-    if guard.read()?.is_some() {
-        return Ok(());
-    }
-    let keys = storage.log_keys();
-    if LogSigners::in_use(&keys) && !guard.is_armed() {
-        return Err(StartError::KeysInUse { keys });
-    }
-    guard.arm()?;
-    Ok(LogSigners::mark_in_use(&keys)?)
-}
-
+/// Opens the vault of a process that has it to itself, or of a node, whose objects are in a bucket.
 async fn open_vault(
     storage: &Storage,
+    backends: &Backends,
     stores: &mut Stores,
     entropy: &Arc<dyn Entropy>,
 ) -> Result<Vault, StartError> {
     let keyring = stores.open_keyring(storage).await?;
-    let path = storage.vault();
-    make_private(&path)?;
-    let objects = remove_unfinished(&path).and_then(|()| local_objects(&path));
-    let objects = objects.map_err(|source| StartError::Vault { path, source })?;
-
-    let parts = VaultParts {
-        keyring,
-        files: stores.files(),
-        kek: Arc::new(FileKek::open(&storage.key_encryption_keys(), Arc::clone(entropy))?),
-        objects,
-        entropy: Arc::clone(entropy),
-    };
+    let objects = backends.objects(storage)?;
+    if !backends.has_remote_vault() {
+        let path = storage.vault();
+        remove_unfinished(&path).map_err(|source| StartError::Vault { path, source })?;
+    }
+    let (files, kek) = (stores.files(), backends.kek(storage)?);
+    let parts = VaultParts { keyring, files, kek, objects, entropy: Arc::clone(entropy) };
     Ok(Vault::open(parts).await?)
 }
 
@@ -554,7 +418,7 @@ fn read_policies(folder: &Path) -> Result<Policies, String> {
     Ok(policies)
 }
 
-/// The log's name: the one in its genesis, or the one asked for if it is new.
+/// The name that the log was founded under, or the one asked for if it is new. A successor answers to its current name.
 async fn origin(ledger: &dyn Ledger, asked: Option<&str>) -> Result<String, StartError> {
     use attestry_proof::{cose::SignedStatement, size::LeafIndex};
     let genesis = ledger.entries(LeafIndex(0), 1).await?.into_iter().next();
@@ -564,9 +428,11 @@ async fn origin(ledger: &dyn Ledger, asked: Option<&str>) -> Result<String, Star
         .header()
         .audience
         .clone();
+    let lineage = lineage::read(ledger).await?;
+    let current = lineage.current(&found).to_owned();
     match asked {
-        Some(required) if required != found => {
-            Err(StartError::OtherOrigin { found, required: required.to_owned() })
+        Some(required) if required != current => {
+            Err(StartError::OtherOrigin { found: current, required: required.to_owned() })
         }
         _ => Ok(found),
     }

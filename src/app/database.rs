@@ -1,6 +1,6 @@
 //! Pairs a data directory with its PostgreSQL database, and moves an installation there.
 //!
-//! The directory keeps the keys, the vault and the search index. A file in it records that the ledger is elsewhere, so
+//! The directory keeps the signing keys and the search index. A file in it records that the ledger is elsewhere, so
 //! that a forgotten or wrong `--database` is refused instead of starting a second log.
 
 use std::{
@@ -10,9 +10,12 @@ use std::{
 };
 
 use attestry_log::guard::{GuardError, lock_directory};
+use attestry_remote::RemoteError;
 use attestry_store::postgres::{Address, Contents, Database, Imported, PostgresError};
 
-use super::{StartError, make_private, refuse_second_log};
+use super::{
+    StartError, backends::Backends, first_start::refuse_second_log, make_private, relocate,
+};
 use crate::config::Storage;
 
 /// Names the database, for messages. It holds no credentials.
@@ -21,16 +24,22 @@ const MARKER: &str = "database.txt";
 /// Where `migrate` leaves the SQLite files.
 const SET_ASIDE: &str = "sqlite-before-migration";
 
-/// Why a data directory and a database cannot be used together.
+/// Why a data directory and its database, buckets or key service cannot be used together.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum DatabaseError {
     /// The database cannot be used at all.
     #[error(transparent)]
     Postgres(#[from] PostgresError),
-    /// The two do not belong together.
+    /// A bucket or the key service cannot be used.
+    #[error(transparent)]
+    Remote(#[from] RemoteError),
+    /// They do not belong together.
     #[error("{0}")]
     Mismatch(String),
+    /// A migration failed part of the way.
+    #[error("{0}")]
+    Copy(String),
     /// The data directory is in use.
     #[error(transparent)]
     Guard(#[from] GuardError),
@@ -48,6 +57,56 @@ pub async fn connect(
     storage: &Storage,
     address: Option<&Address>,
 ) -> Result<Option<Database>, DatabaseError> {
+    Ok(connect_all(storage, address, Backends::default(), Purpose::Maintain).await?.database)
+}
+
+/// What the stores are opened for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// To serve: as one node of several if all stores can be shared, else alone.
+    Serve,
+    /// To work on them while no service runs.
+    Maintain,
+}
+
+/// Adds the database to the other stores, and checks that all belong to this data directory. Only once they do are the
+/// buckets probed, for a service; nothing else is written.
+pub(crate) async fn connect_all(
+    storage: &Storage,
+    address: Option<&Address>,
+    backends: Backends,
+    purpose: Purpose,
+) -> Result<Backends, DatabaseError> {
+    let is_node = purpose == Purpose::Serve && backends.are_shared();
+    let backends = backends.with_database(claim(storage, address, is_node).await?);
+    let has_log = backends.has_ledger(storage);
+    if has_log && address.is_some() && recorded(storage).is_none() {
+        backends.check_further_node(storage)?;
+    }
+    backends.check(storage, has_log).await?;
+    if let Some(address) = address.filter(|_| !has_log) {
+        match refuse_second_log(storage, &backends, None) {
+            Ok(()) => {}
+            Err(StartError::Guard(error @ GuardError::Io { .. })) => return Err(error.into()),
+            Err(_) => {
+                return Err(DatabaseError::Mismatch(format!(
+                    "{address} holds no log, but {} or its guard belongs to one; check --database, restore the database, or recover from a backup with `attestry restore`",
+                    storage.data.display()
+                )));
+            }
+        }
+    }
+    if purpose == Purpose::Serve {
+        backends.probe(has_log).await?;
+    }
+    Ok(backends)
+}
+
+pub(super) async fn claim(
+    storage: &Storage,
+    address: Option<&Address>,
+    is_node: bool,
+) -> Result<Option<Database>, DatabaseError> {
     let (data, recorded) = (storage.data.display(), recorded(storage));
     let refuse = |reason: String| Err(DatabaseError::Mismatch(reason));
     let Some(address) = address else {
@@ -63,16 +122,14 @@ pub async fn connect(
             "the ledger of {data} is in SQLite; omit --database, or move the ledger with `attestry migrate`"
         ));
     }
-    let database = Database::claim(address).await?;
+    let database =
+        if is_node { Database::join(address).await? } else { Database::claim(address).await? };
     match database.contents() {
         Contents::Import => refuse(format!(
             "the migration to {address} is unfinished; run `attestry migrate` again"
         )),
         Contents::Log if !storage.log_keys().is_dir() => refuse(format!(
-            "{address} holds a log, but its keys are not in {data}; specify its data directory with --data DIR"
-        )),
-        Contents::Nothing if refuse_second_log(storage, None).is_err() => refuse(format!(
-            "{address} holds no log, but {data} or its guard belongs to one; check --database, or restore the database"
+            "{address} holds a log, but its keys are not in {data}; specify its data directory with --data DIR. For a further node, copy keys/ from a running node into that directory"
         )),
         _ => Ok(Some(database)),
     }
@@ -84,7 +141,7 @@ pub async fn connect(
 pub struct Migrated {
     /// What was copied; `None` if an earlier run had done that.
     pub imported: Option<Imported>,
-    /// The directory that now has the SQLite files.
+    /// The directory that now has the SQLite files, if there were any.
     pub set_aside: PathBuf,
 }
 
@@ -117,7 +174,10 @@ pub async fn migrate(
                 "keyring.db is missing from {data}; restore it first"
             )));
         }
-        _ => Some(database.import(&storage.ledger(), &storage.keyring(), progress).await?),
+        _ => {
+            relocate::upgrade_sqlite(storage).await?;
+            Some(database.import(&storage.ledger(), &storage.keyring(), progress).await?)
+        }
     };
     record(storage, &database)?;
     database.finish_import().await?;
@@ -136,9 +196,16 @@ fn recorded(storage: &Storage) -> Option<String> {
 
 /// Durably records that the directory's ledger is in this database.
 pub(super) fn record(storage: &Storage, database: &Database) -> Result<(), StartError> {
+    record_name(storage, database.name())
+}
+
+pub(super) fn record_name(storage: &Storage, name: &str) -> Result<(), StartError> {
+    if recorded(storage).as_deref() == Some(name) {
+        return Ok(());
+    }
     let write = || -> io::Result<()> {
         let mut file = fs::File::create(storage.data.join(MARKER))?;
-        writeln!(file, "{}", database.name())?;
+        writeln!(file, "{name}")?;
         file.sync_all()?;
         fs::File::open(&storage.data)?.sync_all()
     };
@@ -147,12 +214,13 @@ pub(super) fn record(storage: &Storage, database: &Database) -> Result<(), Start
 
 fn set_aside(data: &Path) -> Result<PathBuf, StartError> {
     let folder = data.join(SET_ASIDE);
-    make_private(&folder)?;
     for database in ["ledger.db", "keyring.db", "tokens.db"] {
         for name in ["", "-wal", "-shm"].map(|ending| format!("{database}{ending}")) {
-            if let Err(source) = fs::rename(data.join(&name), folder.join(&name))
-                && source.kind() != io::ErrorKind::NotFound
-            {
+            if !data.join(&name).exists() {
+                continue;
+            }
+            make_private(&folder)?;
+            if let Err(source) = fs::rename(data.join(&name), folder.join(&name)) {
                 return Err(StartError::Directory { path: folder, source });
             }
         }

@@ -7,7 +7,7 @@ use std::{
 
 use attestry_log::{
     fsck::{Findings, extent},
-    guard::{FileGuard, Guard as _, GuardError, lock_directory},
+    guard::{Guard, GuardError, lock_directory},
 };
 use attestry_platform::{
     entropy::OsEntropy,
@@ -27,9 +27,10 @@ use attestry_store::{
         keyring::SqliteKeyring,
     },
 };
-use attestry_vault::{FileKek, Vault, VaultParts, local_objects};
+use attestry_vault::{Vault, VaultParts, local_objects};
 use object_store::{ObjectStore, memory::InMemory};
 
+use super::backends::{Backends, Kek, has_key_file};
 use crate::config::Storage;
 
 /// Entries that may tell the log's name, should the first be damaged.
@@ -79,11 +80,63 @@ pub async fn fsck(
     open_files: bool,
     progress: &(dyn Fn(Progress) + Sync),
 ) -> Result<Report, FsckError> {
-    let path = storage.ledger();
-    if !path.is_file() {
-        return Err(FsckError::NoLedger { path });
+    fsck_on(storage, &Backends::default(), open_files, progress).await
+}
+
+/// As [`fsck`], on these stores.
+///
+/// # Errors
+/// See [`fsck`].
+pub async fn fsck_on(
+    storage: &Storage,
+    backends: &Backends,
+    open_files: bool,
+    progress: &(dyn Fn(Progress) + Sync),
+) -> Result<Report, FsckError> {
+    match backends.database() {
+        Some(database) if database.contents() != Contents::Log => {
+            return Err(FsckError::NoLedger { path: database.name().into() });
+        }
+        None if !storage.ledger().is_file() => {
+            return Err(FsckError::NoLedger { path: storage.ledger() });
+        }
+        _ => {}
     }
     let _lock = lock_directory(&storage.data)?;
+    Scope { storage, backends, open_files, with_guard: true, progress }.check().await
+}
+
+/// As [`fsck_on`], without the guard and its journal, for a caller that has locked the data directory.
+pub(super) async fn fsck_unguarded(
+    storage: &Storage,
+    backends: &Backends,
+    open_files: bool,
+    progress: &(dyn Fn(Progress) + Sync),
+) -> Result<Report, FsckError> {
+    Scope { storage, backends, open_files, with_guard: false, progress }.check().await
+}
+
+/// What to check.
+#[derive(Clone, Copy)]
+struct Scope<'a> {
+    storage: &'a Storage,
+    backends: &'a Backends,
+    open_files: bool,
+    with_guard: bool,
+    progress: &'a (dyn Fn(Progress) + Sync),
+}
+
+impl Scope<'_> {
+    async fn check(self) -> Result<Report, FsckError> {
+        match self.backends.database() {
+            Some(database) => on_postgres(self, database).await,
+            None => on_sqlite(self).await,
+        }
+    }
+}
+
+async fn on_sqlite(scope: Scope<'_>) -> Result<Report, FsckError> {
+    let (storage, path) = (scope.storage, scope.storage.ledger());
     let mut report = Report::default();
     let ledger = match SqliteLedgerAudit::open(&path).await {
         Ok(ledger) => ledger,
@@ -102,7 +155,7 @@ pub async fn fsck(
             keys: keyring.keys.clone().map(|keys| keys as _),
             files,
         };
-        let settled = run(storage, stores, open_files, progress, &mut report).await;
+        let settled = run(scope, stores, &mut report).await;
         keyring.close().await;
         settled
     };
@@ -111,21 +164,7 @@ pub async fn fsck(
     settled.map(|()| report)
 }
 
-/// As [`fsck`], on the database that [`connect`](super::database::connect) returned; `None` is SQLite.
-///
-/// # Errors
-/// See [`fsck`].
-pub async fn fsck_on(
-    storage: &Storage,
-    database: Option<Database>,
-    open_files: bool,
-    progress: &(dyn Fn(Progress) + Sync),
-) -> Result<Report, FsckError> {
-    let Some(database) = database else { return fsck(storage, open_files, progress).await };
-    if database.contents() != Contents::Log {
-        return Err(FsckError::NoLedger { path: database.name().into() });
-    }
-    let _lock = lock_directory(&storage.data)?;
+async fn on_postgres(scope: Scope<'_>, database: &Database) -> Result<Report, FsckError> {
     let (audit, mut report) = (database.audit(), Report::default());
     let stores = Stores {
         ledger: &*audit.ledger,
@@ -133,7 +172,7 @@ pub async fn fsck_on(
         keys: Some(Arc::clone(&audit.keys)),
         files: Arc::clone(&audit.files),
     };
-    let settled = run(storage, stores, open_files, progress, &mut report).await;
+    let settled = run(scope, stores, &mut report).await;
     audit.close().await;
     settled.map(|()| report)
 }
@@ -146,20 +185,15 @@ struct Stores<'a> {
     files: Arc<dyn Files>,
 }
 
-async fn run(
-    storage: &Storage,
-    stores: Stores<'_>,
-    open_files: bool,
-    progress: &(dyn Fn(Progress) + Sync),
-    report: &mut Report,
-) -> Result<(), FsckError> {
+async fn run(scope: Scope<'_>, stores: Stores<'_>, report: &mut Report) -> Result<(), FsckError> {
+    let Scope { storage, backends, open_files, with_guard, progress } = scope;
     let ledger = stores.ledger;
     report.origin = origin(ledger).await;
     // Its findings are made again by the check itself.
     report.size = extent(ledger, &mut Findings::default()).await.map_or(0, |extent| extent.size);
-    let guard = open_guard(storage, report)?;
-    let remembered = remembered(guard.as_ref(), ledger, report).await;
-    let vault = vault(storage, &stores, report).await;
+    let guard = if with_guard { open_guard(storage, backends, report)? } else { None };
+    let remembered = remembered(guard.as_deref(), ledger, report).await;
+    let vault = vault(storage, backends, &stores, report).await;
     let journal = guard.as_ref().and_then(|guard| {
         let place = Place::whole("erasure journal");
         let records = guard.journal().records();
@@ -199,10 +233,14 @@ async fn origin(ledger: &dyn LedgerAudit) -> Option<String> {
     statements.next().map(|statement| statement.header().audience.clone())
 }
 
-fn open_guard(storage: &Storage, report: &mut Report) -> Result<Option<FileGuard>, FsckError> {
+fn open_guard(
+    storage: &Storage,
+    backends: &Backends,
+    report: &mut Report,
+) -> Result<Option<Arc<dyn Guard>>, FsckError> {
     let place = Place::whole("guard");
     // Opening a guard would make its directory.
-    if !storage.guard.join("head").is_file() {
+    if !backends.has_remote_guard() && !backends.has_guard(storage)? {
         if report.size > 0 {
             let problem = format!(
                 "missing: there is no record of the log head at {}",
@@ -216,7 +254,7 @@ fn open_guard(storage: &Storage, report: &mut Report) -> Result<Option<FileGuard
         report.findings.report(place, "cannot be compared: no entry gives the log's name");
         return Ok(None);
     };
-    match FileGuard::open(&storage.guard, origin) {
+    match backends.guard(storage, origin) {
         Ok(guard) => Ok(Some(guard)),
         Err(locked @ GuardError::Locked { .. }) => Err(locked.into()),
         Err(error) => {
@@ -227,7 +265,7 @@ fn open_guard(storage: &Storage, report: &mut Report) -> Result<Option<FileGuard
 }
 
 async fn remembered(
-    guard: Option<&FileGuard>,
+    guard: Option<&dyn Guard>,
     ledger: &dyn LedgerAudit,
     report: &mut Report,
 ) -> Option<Head> {
@@ -319,23 +357,30 @@ impl Keyring {
 }
 
 /// The vault, unless its keys are lost.
-async fn vault(storage: &Storage, stores: &Stores<'_>, report: &mut Report) -> Option<Vault> {
+async fn vault(
+    storage: &Storage,
+    backends: &Backends,
+    stores: &Stores<'_>,
+    report: &mut Report,
+) -> Option<Vault> {
     let (audit, keys) = (stores.keyring?, stores.keys.as_ref()?);
     let place = || Place::whole("kek");
-    if !has_key_file(&storage.key_encryption_keys()) {
+    if matches!(backends.kek_or_default(storage), Kek::Directory(it) if !has_key_file(&it)) {
         // Opening a vault would make the first key-encryption key.
         if audit.submission_keys(None, 1).await.map_or(true, |keys| !keys.is_empty()) {
             report.findings.report(place(), "is missing; encrypted content cannot be decrypted");
         }
         return None;
     }
-    let kek = FileKek::open(&storage.key_encryption_keys(), Arc::new(OsEntropy));
-    let kek = kek.map_err(|error| report.findings.report(place(), error)).ok()?;
+    let kek = backends.kek(storage).map_err(|error| report.findings.report(place(), error)).ok()?;
     let parts = VaultParts {
         keyring: Arc::clone(keys),
         files: Arc::clone(&stores.files),
-        kek: Arc::new(kek),
-        objects: objects(&storage.vault(), &mut report.findings),
+        kek,
+        objects: match &backends.vault {
+            Some(bucket) => bucket.objects(),
+            None => objects(&storage.vault(), &mut report.findings),
+        },
         entropy: Arc::new(OsEntropy),
     };
     let vault = Vault::open(parts).await;
@@ -346,11 +391,6 @@ async fn anything_sealed(ledger: &SqliteLedgerAudit) -> Result<bool, StoreError>
     Ok(!ledger.submissions(None, 1).await?.is_empty()
         || !ledger.staged(None, 1).await?.is_empty()
         || !ledger.files(None, 1).await?.is_empty())
-}
-
-fn has_key_file(directory: &Path) -> bool {
-    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
-    entries.map(|entry| entry.path()).any(|path| path.extension().is_some_and(|end| end == "key"))
 }
 
 /// The object store; an empty one if its directory is gone, so that every file in it is missing.

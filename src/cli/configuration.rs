@@ -27,7 +27,8 @@ const PREFIX: &str = "ATTESTRY_";
 /// ID and long name of the option that names the file.
 const CONFIG: &str = "config";
 /// Variables that have no flag, because other users can read a command line.
-const SECRET_VARIABLES: [&str; 1] = [super::storage::PASSWORD_VARIABLE];
+const SECRET_VARIABLES: [&str; 2] =
+    [super::storage::PASSWORD_VARIABLE, super::storage::TOKEN_VARIABLE];
 
 /// The checked value of one option.
 struct Setting {
@@ -165,14 +166,14 @@ fn from_file(file: &Path, options: &BTreeMap<String, Arg>) -> Result<Settings, S
     Ok(found)
 }
 
-/// A TOML value as it would be typed. A relative path starts at the file's directory.
+/// A TOML value as it would be typed. A relative path starts at the file's directory; a URL in its place stays as it is.
 fn to_text(file: &Path, option: &Arg, value: &toml::Value) -> Result<OsString, String> {
     let is_switch = !option.get_action().takes_values();
     let parsed = option.get_value_parser().type_id();
     let (is_path, is_string) =
         (parsed == TypeId::of::<PathBuf>(), parsed == TypeId::of::<String>());
     match value {
-        toml::Value::String(text) if is_path && !text.is_empty() => {
+        toml::Value::String(text) if is_path && !text.is_empty() && !text.contains("://") => {
             Ok(settings::beside(file, Path::new(text)).into_os_string())
         }
         toml::Value::String(text) => Ok(OsString::from(text)),

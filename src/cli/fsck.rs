@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::{
     block_on,
     output::{Failure, Output, REFUSED},
-    storage::StorageArguments,
+    storage::{StorageArguments, database_failure},
 };
 use crate::{
     app::fsck::{Report, fsck_on},
@@ -36,10 +36,16 @@ pub struct Arguments {
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let bar = progress_bar(output);
     let report = block_on(async {
-        let (storage, database) = arguments.storage.connect().await?;
-        fsck_on(&storage, database, arguments.files, &|progress| show(&bar, progress))
-            .await
-            .map_err(Failure::usage)
+        let (storage, backends) = arguments.storage.connect().await?;
+        let report =
+            fsck_on(&storage, &backends, arguments.files, &|progress| show(&bar, progress))
+                .await
+                .map_err(Failure::usage)?;
+        // What could not be read during an outage is not damaged.
+        if report.findings.total() > 0 {
+            backends.check(&storage, true).await.map_err(database_failure)?;
+        }
+        Ok(report)
     });
     bar.finish_and_clear();
     let report = report?;

@@ -1,7 +1,8 @@
-//! `attestry migrate`: moves a stopped service from SQLite to PostgreSQL.
+//! `attestry migrate`: moves a stopped service to PostgreSQL, S3 or a key service.
 
-use std::{io::IsTerminal as _, process::ExitCode};
+use std::{io::IsTerminal as _, path::PathBuf, process::ExitCode};
 
+use attestry_store::postgres::Address;
 use indicatif::ProgressBar;
 use serde_json::json;
 
@@ -10,27 +11,67 @@ use super::{
     output::{Failure, Output},
     storage::{StorageArguments, database_failure},
 };
-use crate::app::database::migrate;
+use crate::{
+    app::{
+        database::Migrated,
+        relocate::{Moved, migrate},
+    },
+    config::Storage,
+};
 
 /// What to move, and where.
 #[derive(clap::Args)]
 pub struct Arguments {
     #[command(flatten)]
     storage: StorageArguments,
+    /// The guard's present directory, when --guard names a bucket. Default: DATA.guard.
+    #[arg(long, value_name = "DIR")]
+    from_guard: Option<PathBuf>,
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let address = arguments.storage.address()?;
-    let address =
-        address.ok_or_else(|| Failure::usage("specify the target with --database URL"))?;
-    let storage = arguments.storage.storage();
+    let (address, to) = (arguments.storage.address()?, arguments.storage.backends()?);
+    if address.is_none() && !to.has_remote_vault() && !to.has_remote_guard() && to.has_default_kek()
+    {
+        return Err(Failure::usage(
+            "specify a target: --database URL, --vault s3://…, --guard s3://… or --kek URL",
+        ));
+    }
+    if arguments.from_guard.is_some() && !to.has_remote_guard() {
+        return Err(Failure::usage("--from-guard needs a target: --guard s3://BUCKET/PREFIX"));
+    }
+    let storage = Storage::new(arguments.storage.storage().data, arguments.from_guard.clone());
     let is_watched = !output.is_json() && std::io::stderr().is_terminal();
     let bar = if is_watched { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
-    let progress = |table: &str, rows: u64| bar.set_message(format!("{table}: {rows} rows"));
-    let migrated =
-        block_on(async { migrate(&storage, &address, &progress).await.map_err(database_failure) });
+    let progress = |what: &str, count: u64| bar.set_message(format!("{what}: {count} copied"));
+    let moved = block_on(async {
+        migrate(&storage, address.as_ref(), &to, &progress).await.map_err(database_failure)
+    });
     bar.finish_and_clear();
-    let migrated = migrated?;
+    let moved = moved?;
+    if let Some((address, migrated)) = address.as_ref().zip(moved.database.as_ref()) {
+        print_database(address, migrated, output);
+    }
+    print_others(&storage, &moved, output);
+    output.line("Start the service with the same options, and keep the data directory.");
+    let database = moved.database.as_ref();
+    output.json(&json!({
+        "database": address.as_ref().map(ToString::to_string),
+        "sqlite_files": database.map(|it| it.set_aside.display().to_string()),
+        "copied": database.and_then(|it| it.imported.as_ref()).map(|imported| json!({
+            "entries": imported.head.size.0,
+            "root": imported.head.root.to_hex(),
+            "tables": imported.tables,
+            "rows": imported.rows,
+        })),
+        "vault_objects": moved.vault.as_ref().map(|(objects, _)| objects),
+        "guard_records": moved.guard,
+        "root_key_moved": moved.kek.is_some(),
+    }));
+    Ok(ExitCode::SUCCESS)
+}
+
+fn print_database(address: &Address, migrated: &Migrated, output: &Output) {
     match &migrated.imported {
         Some(imported) => {
             output.good(format_args!("the ledger is now in {address}"));
@@ -43,20 +84,32 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         }
         None => output.good(format_args!("the ledger is already in {address}")),
     }
-    output.line(format_args!(
-        "Start the service with the same --database, and keep the data directory: it still holds the keys and the files.\n\
-         Once the database is backed up, delete {}: erasures do not reach it.",
-        migrated.set_aside.display()
-    ));
-    output.json(&json!({
-        "database": address.to_string(),
-        "sqlite_files": migrated.set_aside.display().to_string(),
-        "copied": migrated.imported.map(|imported| json!({
-            "entries": imported.head.size.0,
-            "root": imported.head.root.to_hex(),
-            "tables": imported.tables,
-            "rows": imported.rows,
-        })),
-    }));
-    Ok(ExitCode::SUCCESS)
+    if migrated.set_aside.is_dir() {
+        output.line(format_args!(
+            "  Once the database is backed up, delete {}: erasures do not reach it.",
+            migrated.set_aside.display()
+        ));
+    }
+}
+
+fn print_others(storage: &Storage, moved: &Moved, output: &Output) {
+    if let Some((objects, set_aside)) = &moved.vault {
+        output.good(format_args!(
+            "the vault is now in S3: {objects} objects, all read back and equal"
+        ));
+        output.line(format_args!("  Delete {}: erasures do not reach it.", set_aside.display()));
+    }
+    if let Some(records) = moved.guard {
+        output.good(format_args!(
+            "the guard is now in S3: its head and {records} journal records, all read back and equal"
+        ));
+        output.line(format_args!("  {} is no longer used.", storage.guard.display()));
+    }
+    if let Some(old) = &moved.kek {
+        output.good(format_args!(
+            "the root key has moved, and the keys in {} are destroyed",
+            old.display()
+        ));
+        output.line("  Make a new backup now.");
+    }
 }

@@ -20,7 +20,6 @@ use attestry_http::{
 };
 use attestry_log::OpenError;
 use attestry_service::{Service, ServiceError, jobs::Tick};
-use attestry_store::postgres::Database;
 
 use super::{
     block_on,
@@ -30,6 +29,7 @@ use super::{
 use crate::{
     app::{
         self, Listening, StartError,
+        backends::Backends,
         reload::{Reloaded, Reloader},
     },
     config::{Identity, Listen, Storage},
@@ -117,8 +117,8 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     allow_more_files();
     let delay = Duration::from_secs(arguments.shutdown_delay);
     block_on(async {
-        let (storage, database) = arguments.storage.connect().await?;
-        let listening = open(arguments, &storage, database).await.map_err(start_failure)?;
+        let (storage, backends) = arguments.storage.connect_to_serve().await?;
+        let listening = open(arguments, &storage, backends).await.map_err(start_failure)?;
         let (stop, reloads) = (stop_signal()?, reloads(listening.reloader())?);
         announce(&listening, output).await?;
         let service = Arc::downgrade(listening.service());
@@ -147,7 +147,7 @@ async fn drain(service: Weak<Service>, delay: Duration) {
 async fn open(
     arguments: Arguments,
     storage: &Storage,
-    database: Option<Database>,
+    backends: Backends,
 ) -> Result<Listening, StartError> {
     let identity = Identity {
         origin: arguments.origin,
@@ -174,7 +174,7 @@ async fn open(
         witnesses: witnesses.transpose()?,
     };
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
-    let listening = app::start_on(storage, database, identity, &listen, tick).await?;
+    let listening = app::start_on(storage, backends, identity, &listen, tick).await?;
     let listening = listening.trusting_provider_audiences(arguments.oidc_audiences);
     Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }
@@ -188,6 +188,9 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     output.line(format_args!("  log key      {}", log.verifier_key()));
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
+    if listening.service().is_node() {
+        output.line("  mode         node; other nodes may serve the same log");
+    }
     if let Some((_, link)) = &invitation {
         output.line(
             "\nNo one is enrolled yet. Use this link to enroll the first administrator; it works \
@@ -202,6 +205,7 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
         "origin": log.origin(),
         "url": listening.base_url(),
         "entries": head.size.0,
+        "node": listening.service().is_node(),
         "log_key": log.verifier_key().to_string(),
         "fingerprint": super::trust::fingerprint(log.verifier_key()),
         "admin_link": invitation.map(|(_, link)| link),

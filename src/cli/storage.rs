@@ -1,19 +1,30 @@
 //! The options shared by every command that opens a service's data.
 
-use std::path::PathBuf;
+use std::{
+    io,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
-use attestry_platform::settings;
-use attestry_store::postgres::{Address, Database, PostgresError};
+use attestry_log::guard::GuardError;
+use attestry_platform::{clock::SystemClock, settings};
+use attestry_remote::{RemoteError, Token, Transit, TransitSettings};
+use attestry_store::postgres::{Address, PostgresError};
 use zeroize::Zeroizing;
 
 use super::output::Failure;
 use crate::{
-    app::database::{self, DatabaseError},
+    app::{
+        backends::{Backends, Kek},
+        database::{self, DatabaseError, Purpose},
+    },
     config::Storage,
 };
 
 /// A password has no flag, because other users can read a command line.
 pub(super) const PASSWORD_VARIABLE: &str = "ATTESTRY_DATABASE_PASSWORD";
+/// Nor has the key service's token.
+pub(super) const TOKEN_VARIABLE: &str = "ATTESTRY_KEK_TOKEN";
 
 /// A command that flattens these also reads the configuration file and the environment.
 #[derive(clap::Args)]
@@ -27,8 +38,9 @@ pub struct StorageArguments {
     /// Directory for the ledger, keyring, keys and files.
     #[arg(long, value_name = "DIR", default_value = "attestry-data")]
     data: PathBuf,
-    /// Directory that records the latest log head; put it on a separate disk. Default: DATA.guard.
-    #[arg(long, value_name = "DIR")]
+    /// Directory or s3://BUCKET/PREFIX that records the latest log head; keep it apart from the database and its
+    /// backups. Default: DATA.guard.
+    #[arg(long, value_name = "DIR|URL")]
     guard: Option<PathBuf>,
     /// PostgreSQL database for the ledger and keyring, as postgres://USER@HOST/DATABASE. Default: SQLite files in the
     /// data directory.
@@ -37,11 +49,35 @@ pub struct StorageArguments {
     /// File with the database password. Default: the variable ATTESTRY_DATABASE_PASSWORD.
     #[arg(long, value_name = "FILE", requires = "database")]
     database_password_file: Option<PathBuf>,
+    /// Bucket for the encrypted files, as s3://BUCKET/PREFIX. The AWS_* variables give the endpoint, region and
+    /// credentials. Default: the data directory.
+    #[arg(long, value_name = "URL")]
+    vault: Option<String>,
+    /// If no S3 access key is set, fetch the credentials of this cloud instance's or container's role.
+    #[arg(long)]
+    s3_instance_credentials: bool,
+    /// Directory for the root key-encryption key, or a Vault or OpenBao Transit key as
+    /// https://HOST/v1/MOUNT/keys/NAME. Default: DATA/kek.
+    #[arg(long, value_name = "DIR|URL")]
+    kek: Option<PathBuf>,
+    /// File with the key service's token, read again for each request. Default: the variable ATTESTRY_KEK_TOKEN.
+    #[arg(long, value_name = "FILE")]
+    kek_token_file: Option<PathBuf>,
+    /// Certificate authorities (PEM) to trust for the key service, besides the system's.
+    #[arg(long, value_name = "FILE")]
+    kek_ca_file: Option<PathBuf>,
+    /// Namespace of the Transit mount.
+    #[arg(long, value_name = "NAME")]
+    kek_namespace: Option<String>,
+    /// Days to keep replaced versions of the Transit key, so that the database can be recovered to a time before an
+    /// erasure. Erased content stays recoverable for as long.
+    #[arg(long, value_name = "DAYS", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=35))]
+    kek_trim_delay: u8,
 }
 
 impl StorageArguments {
     pub fn storage(&self) -> Storage {
-        Storage::new(self.data.clone(), self.guard.clone())
+        Storage::new(self.data.clone(), self.guard.clone().filter(|it| as_url(it).is_none()))
     }
 
     /// The PostgreSQL database that was named, with its password.
@@ -57,19 +93,81 @@ impl StorageArguments {
         Address::parse(url, password).map(Some).map_err(Failure::usage)
     }
 
-    /// The data directory, and its database if that is not SQLite.
-    pub async fn connect(&self) -> Result<(Storage, Option<Database>), Failure> {
-        let (storage, address) = (self.storage(), self.address()?);
-        let database =
-            database::connect(&storage, address.as_ref()).await.map_err(database_failure)?;
-        Ok((storage, database))
+    /// The vault, the guard and the root key that were named, without a database. No request is sent.
+    pub fn backends(&self) -> Result<Backends, Failure> {
+        let (vault, guard) = (self.vault.as_deref(), self.guard.as_deref().and_then(as_url));
+        Backends::new(vault, guard, self.kek()?, self.s3_instance_credentials)
+            .map_err(Failure::usage)
+    }
+
+    fn kek(&self) -> Result<Option<Kek>, Failure> {
+        let Some(url) = self.kek.as_deref().and_then(as_url) else {
+            let is_for_transit = self.kek_token_file.is_some()
+                || self.kek_ca_file.is_some()
+                || self.kek_namespace.is_some()
+                || self.kek_trim_delay > 0;
+            if is_for_transit {
+                return Err(Failure::usage(
+                    "the --kek-… options need a Transit key: --kek https://HOST/v1/MOUNT/keys/NAME",
+                ));
+            }
+            return Ok(self.kek.clone().map(Kek::Directory));
+        };
+        let token = match (&self.kek_token_file, std::env::var(TOKEN_VARIABLE)) {
+            (Some(file), _) => Token::File(file.clone()),
+            (None, Ok(token)) => Token::Value(Zeroizing::new(token)),
+            (None, Err(_)) => {
+                return Err(Failure::usage(format!(
+                    "the key service needs a token; specify --kek-token-file FILE, or set {TOKEN_VARIABLE}"
+                )));
+            }
+        };
+        let settings = TransitSettings {
+            url,
+            token,
+            ca_file: self.kek_ca_file.as_deref(),
+            namespace: self.kek_namespace.as_deref(),
+            trim_delay_days: self.kek_trim_delay,
+        };
+        let transit = Transit::new(settings, Arc::new(SystemClock)).map_err(Failure::usage)?;
+        Ok(Some(Kek::Transit(Arc::new(transit))))
+    }
+
+    /// The data directory and its stores, checked, for this process alone.
+    pub async fn connect(&self) -> Result<(Storage, Backends), Failure> {
+        self.connect_for(Purpose::Maintain).await
+    }
+
+    /// The same for a service, which shares them with other nodes if it can.
+    pub async fn connect_to_serve(&self) -> Result<(Storage, Backends), Failure> {
+        self.connect_for(Purpose::Serve).await
+    }
+
+    async fn connect_for(&self, purpose: Purpose) -> Result<(Storage, Backends), Failure> {
+        let (storage, address, backends) = (self.storage(), self.address()?, self.backends()?);
+        let backends = database::connect_all(&storage, address.as_ref(), backends, purpose).await;
+        Ok((storage, backends.map_err(database_failure)?))
     }
 }
 
-/// A database that is out of reach or fails is a service error, worth a retry. The rest is for the operator to correct.
+/// A value that is meant as a URL, even a mistyped one such as `s3:/bucket`, must not become a new directory.
+fn as_url(value: &Path) -> Option<&str> {
+    value.to_str().filter(|text| {
+        let scheme = text.split_once(':').map(|(scheme, _)| scheme.to_ascii_lowercase());
+        text.contains("://") || matches!(scheme.as_deref(), Some("s3" | "http" | "https"))
+    })
+}
+
+/// A store that is out of reach or fails is a service error, worth a retry. The rest is for the operator to correct.
 pub(super) fn database_failure(error: DatabaseError) -> Failure {
-    match error {
+    match &error {
+        DatabaseError::Guard(GuardError::Io { source, .. })
+            if source.kind() == io::ErrorKind::NotConnected =>
+        {
+            Failure::service(error)
+        }
         DatabaseError::Postgres(PostgresError::Unsuitable { .. })
+        | DatabaseError::Remote(RemoteError::Unsuitable(_))
         | DatabaseError::Mismatch(_)
         | DatabaseError::Guard(_) => Failure::usage(error),
         _ => Failure::service(error),

@@ -258,7 +258,7 @@ async fn open(directory: &Path, entries: EntriesAccess) -> (Application, Tick) {
     };
     let tick = Tick::default();
     let database = engine::database(&storage).await;
-    (Application::open_on(&storage, database, identity, tick.clone()).await.unwrap(), tick)
+    (Application::open_on(&storage, database.into(), identity, tick.clone()).await.unwrap(), tick)
 }
 
 /// Stops the service, checks everything it wrote, and requires that nothing is wrong.
@@ -289,7 +289,8 @@ impl Server {
 
 /// What is wrong in a directory that no service uses, a line each.
 pub async fn findings(storage: &Storage) -> Vec<String> {
-    let report = check(storage, engine::database(storage).await, true, &|_| {}).await.unwrap();
+    let backends = engine::database(storage).await.into();
+    let report = check(storage, &backends, true, &|_| {}).await.unwrap();
     report.findings.kept().iter().map(ToString::to_string).collect()
 }
 

@@ -77,9 +77,12 @@ impl Tesseract {
 
     fn run(&self, picture: Vec<u8>) -> Result<String, OcrError> {
         let mut command = Command::new(&self.program);
-        // It reads untrusted images, so it does not get the service's settings or database password.
+        // It reads untrusted images, so it does not get the service's settings or credentials.
         for (name, _) in std::env::vars_os() {
-            if ["ATTESTRY_", "PG"].iter().any(|start| name.to_string_lossy().starts_with(*start)) {
+            if ["ATTESTRY_", "AWS_", "PG"]
+                .iter()
+                .any(|start| name.to_string_lossy().starts_with(*start))
+            {
                 command.env_remove(name);
             }
         }

@@ -1,0 +1,46 @@
+//! A log begins only once: a second one with the same keys would fork the history.
+
+use attestry_log::{
+    OpenError,
+    guard::{Guard, lock_directory},
+};
+use attestry_platform::keys::LogSigners;
+use attestry_proof::size::TreeSize;
+
+use super::{StartError, backends::Backends};
+use crate::config::Storage;
+
+/// Refuses to begin a log where there was one, before any file is made.
+pub(super) fn refuse_second_log(
+    storage: &Storage,
+    backends: &Backends,
+    origin: Option<&str>,
+) -> Result<(), StartError> {
+    let is_local = !backends.has_remote_guard();
+    if let Some(head) = backends.remembered(storage, origin)? {
+        if is_local {
+            // Another service's guard is in use, not ahead.
+            lock_directory(&storage.guard)?;
+        }
+        return Err(OpenError::Rollback { remembered: head.size, found: TreeSize(0) }.into());
+    }
+    let keys = storage.log_keys();
+    match LogSigners::in_use(&keys) && is_local && !storage.guard.exists() {
+        true => Err(StartError::KeysInUse { keys }),
+        false => Ok(()),
+    }
+}
+
+/// A new log begins once with its keys. An empty database beside keys that are in use is a lost
+/// database, unless the guard shows that the first start was interrupted.
+pub(super) fn begin(storage: &Storage, guard: &dyn Guard) -> Result<(), StartError> {
+    if guard.read()?.is_some() {
+        return Ok(());
+    }
+    let keys = storage.log_keys();
+    if LogSigners::in_use(&keys) && !guard.is_armed() {
+        return Err(StartError::KeysInUse { keys });
+    }
+    guard.arm()?;
+    Ok(LogSigners::mark_in_use(&keys)?)
+}

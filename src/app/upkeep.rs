@@ -1,0 +1,48 @@
+//! What a bucket and a Transit key need from time to time.
+
+use std::{sync::Arc, time::Duration};
+
+use attestry_platform::clock::{Clock as _, SystemClock};
+use attestry_remote::{Bucket, Transit};
+use attestry_service::jobs::Job;
+use attestry_vault::Vault;
+use chrono::TimeDelta;
+
+use super::backends::Backends;
+
+const EVERY: Duration = Duration::from_secs(600);
+/// A multipart upload carries at most 64 MiB of one request, so none that is this old is still running on any node.
+const ABANDONED_AFTER: TimeDelta = TimeDelta::hours(24);
+
+/// The job for these stores, if they need one.
+pub(super) fn job(backends: &Backends) -> Option<Job> {
+    let (bucket, transit) = (backends.vault.clone(), backends.transit().cloned());
+    (bucket.is_some() || transit.is_some()).then(|| {
+        Job::upkeep(EVERY, move |vault| Box::pin(run(bucket.clone(), transit.clone(), vault)))
+    })
+}
+
+async fn run(bucket: Option<Bucket>, transit: Option<Arc<Transit>>, vault: Vault) {
+    if let Some(bucket) = bucket {
+        match bucket.abort_uploads_before(SystemClock.now() - ABANDONED_AFTER).await {
+            Ok(0) => {}
+            Ok(uploads) => tracing::info!(uploads, "aborted abandoned multipart uploads"),
+            Err(error) => {
+                tracing::warn!(%error, "abandoned multipart uploads will be aborted later")
+            }
+        }
+    }
+    if let Some(transit) = transit
+        && let Err(error) = trim(&transit, &vault).await
+    {
+        tracing::warn!(%error, "old versions of the root key will be destroyed later");
+    }
+}
+
+/// The keyring, not the age of a version, says whether it is still needed.
+async fn trim(transit: &Transit, vault: &Vault) -> Result<(), String> {
+    match vault.oldest_epoch().await.map_err(|error| error.to_string())? {
+        Some(in_use) => transit.trim_before(in_use).await.map_err(|error| error.to_string()),
+        None => Ok(()),
+    }
+}
