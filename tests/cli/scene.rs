@@ -45,10 +45,13 @@ impl Scene {
 
     /// One that searches what it receives.
     pub fn scanning(settings: &[&str]) -> Self {
-        let directory = tempfile::tempdir().unwrap();
-        let service = Service::start_with(&directory.path().join("log"), settings);
-        let settings = settings.iter().map(|&setting| setting.to_owned()).collect();
-        let scene = Self { directory, service, settings };
+        let scene = Self::served_by(|data| Service::start_with(data, settings));
+        Self { settings: settings.iter().map(|&setting| setting.to_owned()).collect(), ..scene }
+    }
+
+    /// A new log in the service that `serve` starts on a data directory.
+    pub fn served_by(serve: impl FnOnce(&Path) -> Service) -> Self {
+        let scene = Self::resumed_by(tempfile::tempdir().unwrap(), serve);
         let link = scene.service.announced()["admin_link"].as_str().unwrap().to_owned();
         scene.enroll("admin", &link);
         let link = scene.invite(&["contractor"]);
@@ -96,6 +99,12 @@ impl Scene {
         let more: Vec<&str> = settings.iter().map(String::as_str).collect();
         let service = Service::start_with(&directory.path().join("log"), &more);
         Self { directory, service, settings }
+    }
+
+    /// The service that `serve` starts on what another one left.
+    pub fn resumed_by(directory: TempDir, serve: impl FnOnce(&Path) -> Service) -> Self {
+        let service = serve(&directory.path().join("log"));
+        Self { directory, service, settings: Vec::new() }
     }
 
     pub fn path(&self, name: &str) -> PathBuf {

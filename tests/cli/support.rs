@@ -61,7 +61,7 @@ pub fn program(arguments: &[&str]) -> Command {
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command.env_remove("RUST_LOG").env("NO_COLOR", "1");
     for (name, _) in std::env::vars_os() {
-        if name.to_string_lossy().starts_with("ATTESTRY_") {
+        if ["ATTESTRY_", "AWS_"].iter().any(|start| name.to_string_lossy().starts_with(*start)) {
             command.env_remove(name);
         }
     }
@@ -120,13 +120,20 @@ impl Service {
     }
 
     pub fn start_with(data: &Path, more: &[&str]) -> Self {
+        Self::start_in(data, more, &[])
+    }
+
+    /// The same with these variables in its environment.
+    pub fn start_in(data: &Path, more: &[&str], variables: &[(&str, String)]) -> Self {
         let mut arguments = vec!["--json", "serve", "--data", text(data)];
         if !more.contains(&"--listen") {
             arguments.extend(["--listen", "127.0.0.1:0"]);
         }
         arguments.extend(["--job-interval", JOB_INTERVAL_MS]);
         arguments.extend(more);
-        Self::of(&arguments, data)
+        let mut command = program(&arguments);
+        command.envs(variables.iter().cloned());
+        Self::run(command, data)
     }
 
     /// Runs a command that announces a service with one object and then serves.

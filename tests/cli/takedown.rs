@@ -56,7 +56,7 @@ pub fn reaches(scene: &Scene, case: &str, state: &str) -> Value {
 }
 
 /// The case that a withdrawal opened.
-fn case_of(scene: &Scene, submission: &str) -> String {
+pub fn case_of(scene: &Scene, submission: &str) -> String {
     until("a case", || {
         let listed = scene.run("lena", &["case", "list"]).exits(DONE).json();
         let cases = listed["cases"].as_array().unwrap().clone();
@@ -73,7 +73,7 @@ pub fn step(scene: &Scene, case: &str, to: &str, reason: &str, more: &[&str]) {
     scene.run("lena", &[&command[..], more].concat()).exits(DONE);
 }
 
-fn upheld(scene: &Scene, case: &str) {
+pub fn upheld(scene: &Scene, case: &str) {
     step(scene, case, "triaged", "content-identified", &[]);
     step(scene, case, "quarantined", "content-locked", &[]);
     step(scene, case, "reviewing", "review-begun", &[]);
