@@ -45,9 +45,24 @@ impl ServiceProcess {
     /// # Errors
     /// See [`ServiceProcess::start`].
     pub fn start_on(data: &Path, database: Option<&str>) -> Result<Self, Failure> {
+        Self::start_with(data, database, &[])
+    }
+
+    /// As [`ServiceProcess::start_on`], with further flags of `serve`.
+    ///
+    /// # Errors
+    /// See [`ServiceProcess::start`].
+    pub fn start_with(
+        data: &Path,
+        database: Option<&str>,
+        flags: &[&str],
+    ) -> Result<Self, Failure> {
         let program = std::env::current_exe().map_err(Failure::service)?;
         let mut command = Command::new(program);
-        command.args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"]).arg(data);
+        command
+            .args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"])
+            .arg(data)
+            .args(flags);
         // The operator's variables would point it at the real service's guard and mail server.
         for variable in configuration::variables() {
             command.env_remove(variable);

@@ -5,6 +5,7 @@
 
 mod append;
 mod child;
+mod erase;
 mod fill;
 mod invented;
 mod latency;
@@ -35,6 +36,8 @@ pub enum Command {
     Search(search::Arguments),
     /// Query the chain of custody in a large log, and erase many submissions in one case.
     Takedown(takedown::Arguments),
+    /// Erase one submission in a small log and in a large one, and compare the times.
+    Erase(erase::Arguments),
     /// Verify a release on disk, compared with `sha256sum` on the same files.
     Release(release::Arguments),
     /// Verify transparent statements offline, on every core.
@@ -48,6 +51,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Pack(arguments) => pack::run(&arguments, output),
         Command::Search(arguments) => search::run(&arguments, output),
         Command::Takedown(arguments) => takedown::run(&arguments, output),
+        Command::Erase(arguments) => erase::run(&arguments, output),
         Command::Release(arguments) => release::run(&arguments, output),
         Command::Verify(arguments) => verify::run(&arguments, output),
     }

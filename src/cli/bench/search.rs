@@ -168,7 +168,7 @@ fn today() -> String {
 
 /// Waits until everything can be found by its words, but no longer than this; answers with how many entries
 /// cannot.
-async fn unsearched(officer: &Client, within: Duration) -> Result<u64, Failure> {
+pub(super) async fn unsearched(officer: &Client, within: Duration) -> Result<u64, Failure> {
     let started = Instant::now();
     // What finds nothing leaves no record, which would have to be read in turn.
     let nobodys = Some(Hash::of(b"nobody has this file").to_hex());

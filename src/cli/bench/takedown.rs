@@ -26,6 +26,7 @@ use super::{
     latency::Latencies,
     machine::Machine,
     members::Join,
+    search::unsearched,
 };
 use crate::cli::{
     block_on,
@@ -41,8 +42,8 @@ use crate::cli::{
 
 /// Bytes of each submission's file.
 const FILE_BYTES: usize = 2_048;
-/// Time from one look whether all is erased to the next.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+/// Least and most time from one look at a case to the next. In between, it is a fiftieth of the time waited so far.
+const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(2), Duration::from_millis(100)];
 
 /// How much there is.
 #[derive(clap::Args)]
@@ -102,8 +103,7 @@ async fn measure(
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
     let (join, admin) = Join::first(service, &trust).await?;
-    let first = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
-    let second = join.member(&admin, "legal", "otto").await?.for_purpose("legal");
+    let office = Office::join(&join, &admin, directory).await?;
     let signers = contractors(&admin, service.url()).await?;
     let submissions = fill(arguments.entries as usize, &admin, &signers).await?;
     let mut owners = Vec::with_capacity(signers.len());
@@ -123,7 +123,7 @@ async fn measure(
     let erased = &submissions[..submissions.len().min(arguments.submissions as usize)];
     store_files(&owners, erased).await?;
     let erased: Vec<Uuid> = erased.iter().map(|(_, id)| *id).collect();
-    let office = Office { first, second, scratch: directory.join("case") };
+    office.await_index().await?;
     let (elapsed, erased) = office.erase(&erased).await?;
     let [p50, p99, max] = latencies.percentiles_ms([500, 990, 1000]);
     Ok(Report {
@@ -139,7 +139,10 @@ async fn measure(
 }
 
 /// Gives each submission a file that no other has.
-async fn store_files(owners: &[Client], submissions: &[(usize, Uuid)]) -> Result<(), Failure> {
+pub(super) async fn store_files(
+    owners: &[Client],
+    submissions: &[(usize, Uuid)],
+) -> Result<(), Failure> {
     let sent = submissions.iter().map(|(owner, id)| async move {
         let content = id.as_bytes().repeat(FILE_BYTES / 16);
         let mut body = Vec::with_capacity(content.len() + 64);
@@ -153,15 +156,31 @@ async fn store_files(owners: &[Client], submissions: &[(usize, Uuid)]) -> Result
 }
 
 /// Two officers, and where what they say is kept.
-struct Office {
+pub(super) struct Office {
     first: Client,
     second: Client,
     scratch: std::path::PathBuf,
 }
 
 impl Office {
+    /// Enrolls both officers.
+    pub(super) async fn join(
+        join: &Join<'_>,
+        admin: &Client,
+        directory: &Path,
+    ) -> Result<Self, Failure> {
+        let first = join.member(admin, "legal", "lena").await?.for_purpose("legal");
+        let second = join.member(admin, "legal", "otto").await?.for_purpose("legal");
+        Ok(Self { first, second, scratch: directory.join("case") })
+    }
+
+    /// An erasure looks for copies of its files in the search index, and would wait for it to be complete.
+    pub(super) async fn await_index(&self) -> Result<(), Failure> {
+        unsearched(&self.first, Duration::MAX).await.map(drop)
+    }
+
     /// Has everything erased; answers with how long it took and how many submissions that were.
-    async fn erase(&self, submissions: &[Uuid]) -> Result<(Duration, u64), Failure> {
+    pub(super) async fn erase(&self, submissions: &[Uuid]) -> Result<(Duration, u64), Failure> {
         let (ground, received) = ("gdpr-erasure".to_owned(), "A letter.".to_owned());
         let letter = OpenCaseRequest { ground, received, ..OpenCaseRequest::default() };
         let case = self.first.open_case(&letter).await?;
@@ -213,13 +232,14 @@ impl Office {
     }
 
     async fn reaches(&self, case: Uuid, state: CaseState) -> Result<(), Failure> {
+        let started = Instant::now();
         loop {
             // The list of cases, since one of them is shown with everything that it concerns.
             let cases = self.first.cases().await?;
             if cases.iter().any(|it| it.id == case && it.state == state.as_str()) {
                 return Ok(());
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep((started.elapsed() / 50).clamp(LOOK_EVERY[0], LOOK_EVERY[1])).await;
         }
     }
 }
