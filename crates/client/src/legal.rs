@@ -172,6 +172,15 @@ impl Client {
         self.get_signed(&format!("/api/v1/cases/{id}/messages")).await
     }
 
+    /// Queues a case's failed e-mails again, and returns its messages.
+    ///
+    /// # Errors
+    /// As [`Client::cases`].
+    pub async fn resend_case_messages(&self, id: Uuid) -> Result<Vec<MessageInfo>, Failure> {
+        let path = format!("/api/v1/cases/{id}/messages/resend");
+        crate::json(self.send(self.signed(Method::POST, &path, None)?).await?).await
+    }
+
     /// Takedown cases about a submission of the caller.
     ///
     /// # Errors

@@ -16,13 +16,21 @@ use super::super::{
 pub struct Arguments {
     /// Case ID.
     case: Uuid,
+    /// Send failed e-mails again. They are kept for 30 days.
+    #[arg(long)]
+    resend: bool,
     #[command(flatten)]
     caller: Caller,
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let messages =
-        block_on(async { arguments.caller.connect().await?.case_messages(arguments.case).await })?;
+    let messages = block_on(async {
+        let client = arguments.caller.connect().await?;
+        match arguments.resend {
+            true => client.resend_case_messages(arguments.case).await,
+            false => client.case_messages(arguments.case).await,
+        }
+    })?;
     if messages.is_empty() {
         output.line("no messages");
     }

@@ -91,6 +91,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/cases/{id}", PROGRAMS),
     ("GET /api/v1/cases/{id}/files/{sha256}", PROGRAMS),
     ("GET /api/v1/cases/{id}/messages", PROGRAMS),
+    ("POST /api/v1/cases/{id}/messages/resend", PROGRAMS),
     ("POST /api/v1/cases/{id}/recipients/{key}/escalation", PROGRAMS),
     ("PUT /api/v1/cases/{id}/list", PROGRAMS),
     ("POST /api/v1/searches", PROGRAMS),

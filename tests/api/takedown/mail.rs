@@ -189,6 +189,34 @@ async fn refused_for_now_is_tried_again_and_refused_for_good_is_not() {
 }
 
 #[tokio::test]
+async fn an_officer_sends_a_failed_message_again_within_thirty_days() {
+    let desk = Desk::new().await;
+    let service = &desk.server.service;
+    let (case, _) = desk.noticed(&[]).await;
+    let (old, _) = desk.noticed(&[]).await;
+    let resend = async |case: Uuid| {
+        let path = format!("/api/v1/cases/{case}/messages/resend");
+        let listed = desk.server.post(path).by(&desk.officer).send().await.status(200).json();
+        listed[0]["state"].as_str().unwrap().to_owned()
+    };
+    wait(&desk.server, GIVE_UP_AFTER_S);
+    service.send_due(None).await.unwrap();
+    assert_eq!(desk.only_message(case).await["state"], "failed");
+
+    assert_eq!(resend(case).await, "due");
+    let mut post = MailServer::start().await;
+    service.send_due(Some(&mut courier(post.port))).await.unwrap();
+    post.message_to("zephyrine@example.org").await;
+    assert_eq!(resend(case).await, "sent");
+    post.stop().await;
+
+    assert_eq!(desk.only_message(old).await["state"], "failed");
+    wait(&desk.server, 30 * 24 * 3600);
+    service.ledger().drop_expired(service.now()).await.unwrap();
+    assert_eq!(resend(old).await, "failed");
+}
+
+#[tokio::test]
 async fn a_message_outlasts_the_senders_quota_and_attempts_are_counted() {
     let desk = Desk::new().await;
     let service = &desk.server.service;

@@ -124,6 +124,11 @@ delegate! {
         caller: &'a KeyRecord,
         case: Uuid,
     ) -> Result<Vec<MessageRecord>, ServiceError>;
+    async fn resend_about_case(
+        &'a self,
+        caller: &'a KeyRecord,
+        case: Uuid,
+    ) -> Result<Vec<MessageRecord>, ServiceError>;
     async fn uses_in_case(
         &'a self,
         caller: &'a KeyRecord,

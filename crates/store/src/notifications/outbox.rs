@@ -8,6 +8,9 @@ use uuid::Uuid;
 
 use crate::ledger::StoreError;
 
+/// How long an e-mail that was given up can be sent again.
+pub(crate) const FAILED_KEPT_S: i64 = 30 * 24 * 3600;
+
 /// How a message goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Channel {
@@ -154,7 +157,8 @@ pub trait Outbox: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<SealedMessage>, StoreError>>;
 
-    /// Notes how an attempt ended at `at`. What is sealed goes with a message that is not tried again.
+    /// Notes how an attempt ended at `at`. What is sealed goes with a message that is not tried again, but
+    /// may be kept for [`Outbox::resend`].
     fn tried<'a>(
         &'a self,
         id: Uuid,
@@ -168,6 +172,21 @@ pub trait Outbox: Send + Sync {
         about: Uuid,
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<MessageRecord>, StoreError>>;
+
+    /// E-mails that were given up and can still be sent again, with what is sealed.
+    fn failed_mail(&self) -> BoxFuture<'_, Result<Vec<SealedMessage>, StoreError>> {
+        Box::pin(async { Ok(Vec::new()) })
+    }
+
+    /// Queues one of those again, as if it were written at `at`; `false` if it is not among them.
+    fn resend(&self, _id: Uuid, _at: i64) -> BoxFuture<'_, Result<bool, StoreError>> {
+        Box::pin(async { Ok(false) })
+    }
+
+    /// Deletes what is sealed of one of those.
+    fn discard_failed(&self, _id: Uuid) -> BoxFuture<'_, Result<(), StoreError>> {
+        Box::pin(async { Ok(()) })
+    }
 
     /// The sealed case link, while the case is open.
     fn case_link(&self, case: Uuid) -> BoxFuture<'_, Result<Option<Vec<u8>>, StoreError>>;

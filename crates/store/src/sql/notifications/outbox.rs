@@ -20,6 +20,8 @@ use crate::{
 const COLUMNS: &str =
     "id, about, occasion, state, queued_at, attempts, next_try, problem, settled_at, channel";
 
+const DISCARD: &str = "DELETE FROM failed_mail WHERE id = ?";
+
 pub(in crate::sql) async fn apply(
     connection: &mut Connection,
     index: LeafIndex,
@@ -111,6 +113,11 @@ impl Outbox for SqlLedger {
                 }
             };
             let mut transaction = self.writer.begin().await?;
+            if matches!(attempt, Attempt::Failed { .. }) {
+                const KEEP: &str = "INSERT INTO failed_mail (id, sealed, failed_at)
+                    SELECT id, sealed, ? FROM outbox WHERE id = ? AND state = 'due' AND channel = 'mail'";
+                db::query(KEEP).bind(at).bind(id.as_bytes().as_slice()).execute(&mut *transaction).await?;
+            }
             query.bind(id.as_bytes().as_slice()).execute(&mut *transaction).await?;
             recipients::note_tried(&mut transaction, id, at, attempt).await?;
             Ok(transaction.commit().await?)
@@ -131,6 +138,44 @@ impl Outbox for SqlLedger {
             let query = query.bind(about.as_bytes().to_vec()).bind(limit);
             let rows = query.fetch_all(&self.readers).await?;
             rows.iter().map(message_of).collect()
+        }
+        .boxed()
+    }
+
+    fn failed_mail(&self) -> BoxFuture<'_, Result<Vec<SealedMessage>, StoreError>> {
+        async move {
+            let sql = format!(
+                "SELECT {COLUMNS}, failed_mail.sealed FROM failed_mail JOIN outbox USING (id)"
+            );
+            let rows = db::query(sqlx::AssertSqlSafe(sql)).fetch_all(&self.readers).await?;
+            rows.iter().map(|row| Ok((message_of(row)?, row.try_get(10)?))).collect()
+        }
+        .boxed()
+    }
+
+    fn resend(&self, id: Uuid, at: i64) -> BoxFuture<'_, Result<bool, StoreError>> {
+        async move {
+            const QUEUE: &str =
+                "UPDATE outbox SET state = 'due', settled_at = NULL, queued_at = ?2, next_try = ?2,
+                sealed = (SELECT sealed FROM failed_mail WHERE id = ?1)
+                WHERE id = ?1 AND EXISTS (SELECT 1 FROM failed_mail WHERE id = ?1)";
+            let mut transaction = self.writer.begin().await?;
+            let queued = db::query(QUEUE)
+                .bind(id.as_bytes().as_slice())
+                .bind(at)
+                .execute(&mut *transaction)
+                .await?;
+            db::query(DISCARD).bind(id.as_bytes().as_slice()).execute(&mut *transaction).await?;
+            transaction.commit().await?;
+            Ok(queued.rows_affected() > 0)
+        }
+        .boxed()
+    }
+
+    fn discard_failed(&self, id: Uuid) -> BoxFuture<'_, Result<(), StoreError>> {
+        async move {
+            db::query(DISCARD).bind(id.as_bytes().as_slice()).execute(&self.writer).await?;
+            Ok(())
         }
         .boxed()
     }
