@@ -11,7 +11,10 @@ use std::{
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
 use http_body_util::BodyExt as _;
-use reqwest::{Body, RequestBuilder, Response, header::CONTENT_LENGTH};
+use reqwest::{
+    Body, Client, Request, RequestBuilder, Response, StatusCode,
+    header::{AUTHORIZATION, CONTENT_LENGTH},
+};
 use tokio::time::{Instant, timeout, timeout_at};
 
 /// Most bytes that socket buffers are assumed to hold, where their progress cannot be seen.
@@ -20,6 +23,9 @@ const BUFFERED_BYTES_MAX: u64 = 4 << 20;
 const BYTES_PER_SECOND_MIN: u64 = 16 << 10;
 /// Bytes that are handed to the connection at a time.
 const PIECE_BYTES: usize = 64 << 10;
+
+/// Pauses before a request is sent again after a load balancer lost it.
+const RETRY_PAUSES: [Duration; 2] = [Duration::from_millis(100), Duration::from_millis(500)];
 
 pub(super) type TransferError = Box<dyn Error + Send + Sync>;
 
@@ -32,7 +38,39 @@ pub(super) async fn exchange(
     silence: Duration,
 ) -> Result<Response, TransferError> {
     let (http, request) = request.build_split();
-    let mut request = request?;
+    let request = request?;
+    let spare = request.try_clone().filter(is_safe_to_repeat);
+    let first = attempt(&http, request, silence).await?;
+    // A load balancer answers 502 if the node that it chose stopped just then.
+    if first.status() != StatusCode::BAD_GATEWAY {
+        return Ok(first);
+    }
+    for pause in RETRY_PAUSES {
+        let Some(request) = spare.as_ref().and_then(Request::try_clone) else { break };
+        tokio::time::sleep(pause).await;
+        let again = attempt(&http, request, silence).await?;
+        match again.status() {
+            StatusCode::BAD_GATEWAY => {}
+            // The token is spent, so the first attempt did arrive, and its outcome is unknown.
+            StatusCode::UNAUTHORIZED => break,
+            _ => return Ok(again),
+        }
+    }
+    Ok(first)
+}
+
+/// Whether it takes effect once at most: a token is good once, and registering a statement is idempotent.
+fn is_safe_to_repeat(request: &Request) -> bool {
+    request.method().is_safe()
+        || request.headers().contains_key(AUTHORIZATION)
+        || request.url().path().ends_with("/api/v1/statements")
+}
+
+async fn attempt(
+    http: &Client,
+    mut request: Request,
+    silence: Duration,
+) -> Result<Response, TransferError> {
     let sent = Sent::new(Mutex::new((Instant::now(), 0)));
     if let Some(body) = request.body_mut().take() {
         if let Some(bytes) = body.as_bytes() {
@@ -102,6 +140,35 @@ mod tests {
             tokio::time::sleep(Duration::from_millis(80)).await;
             Ok(Bytes::from_static(b"x"))
         })
+    }
+
+    #[tokio::test]
+    async fn a_request_that_a_load_balancer_lost_is_repeated_only_if_that_is_safe() {
+        let statuses = Arc::new(Mutex::new(Vec::<u16>::new()));
+        let next = Arc::clone(&statuses);
+        let routes = Router::new().fallback(move |body: Bytes| {
+            let status = StatusCode::from_u16(next.lock().unwrap().remove(0)).unwrap();
+            std::future::ready((status, body))
+        });
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let base = format!("http://{}", listener.local_addr().unwrap());
+        let server = tokio::spawn(async { axum::serve(listener, routes).await });
+        let http = attestry_platform::outbound::client(Duration::from_secs(60)).build().unwrap();
+        let post = |path: &str| http.post(format!("{base}{path}")).body("sent");
+        for (request, answers, expected) in [
+            (post("/api/v1/statements"), vec![502, 502, 201], 201),
+            (post("/api/v1/invitations").bearer_auth("token"), vec![502, 201], 201),
+            (post("/api/v1/invitations").bearer_auth("token"), vec![502, 401], 502),
+            (post("/api/v1/statements"), vec![502, 502, 502], 502),
+            (post("/api/v1/statements"), vec![503], 503),
+            (post("/api/v1/notices"), vec![502], 502),
+        ] {
+            *statuses.lock().unwrap() = answers;
+            let answer = exchange(request, Duration::from_secs(60)).await.unwrap();
+            assert_eq!((answer.status().as_u16(), statuses.lock().unwrap().len()), (expected, 0));
+            assert_eq!(answer.text().await.unwrap(), "sent");
+        }
+        server.abort();
     }
 
     #[tokio::test]
