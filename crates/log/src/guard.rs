@@ -95,6 +95,20 @@ pub trait Guard: Send + Sync {
     /// See [`GuardError`]; nothing may be acknowledged after one.
     fn record(&self, head: Head) -> Result<(), GuardError>;
 
+    /// Whether other nodes may write to it too. Such a guard is moved with [`Guard::advance`], and is asked again
+    /// after a failure.
+    fn is_shared(&self) -> bool {
+        false
+    }
+
+    /// Stores `to` if the guard still holds `from`, and returns whether it did.
+    ///
+    /// # Errors
+    /// See [`GuardError`].
+    fn advance(&self, _from: Option<Head>, to: Head) -> Result<bool, GuardError> {
+        self.record(to).map(|()| true)
+    }
+
     /// What must stay destroyed.
     fn journal(&self) -> &dyn Journal;
 }

@@ -13,10 +13,12 @@
 pub mod fsck;
 pub mod guard;
 pub mod journal;
+pub mod lineage;
 mod open;
 mod proofs;
 mod publisher;
 mod sequencer;
+mod shared_guard;
 
 use std::sync::{Arc, RwLock};
 
@@ -52,7 +54,7 @@ const QUEUE_ENTRIES: usize = 4096;
 pub struct Log {
     shared: Arc<Shared>,
     queue: mpsc::Sender<sequencer::Waiting>,
-    published: watch::Receiver<Arc<Published>>,
+    checkpoints: watch::Sender<Arc<Published>>,
     sequencer: OwnThread,
     publisher: JoinHandle<()>,
 }
@@ -63,6 +65,8 @@ struct Shared {
     note_key: VerifierKey,
     ledger: Arc<dyn Ledger>,
     guard: Arc<dyn Guard>,
+    guarded: shared_guard::Guarded,
+    lineage: attestry_proof::payload::succession::Lineage,
     signers: LogSigners,
     clock: Arc<dyn Clock>,
     entropy: Arc<dyn Entropy>,
@@ -233,9 +237,20 @@ impl Shared {
     }
 
     /// Steps 2 and 3 of a batch, and of recovery: remember the head, then sign its root. Blocks
-    /// until the guard is on disk, so it is for the sequencer's own thread and for opening.
-    fn acknowledge(&self, head: Head) -> Result<Arc<Acknowledged>, Stopped> {
-        self.guard.record(head).map_err(|error| self.stop(Stopped::Guard(error.to_string())))?;
+    /// until a local guard is on disk, so it is for the sequencer's own thread and for opening.
+    async fn acknowledge(&self, head: Head) -> Result<Arc<Acknowledged>, LogError> {
+        if self.guard.is_shared() {
+            self.advance_guard(head, false).await?;
+        } else {
+            self.guard
+                .record(head)
+                .map_err(|error| self.stop(Stopped::Guard(error.to_string())))?;
+        }
+        Ok(self.sign(head)?)
+    }
+
+    /// Signs a head that the guard covers.
+    fn sign(&self, head: Head) -> Result<Arc<Acknowledged>, Stopped> {
         let signature = sign_root(&self.signers, &self.origin, head)
             .map_err(|error| self.stop(Stopped::Signer(error.to_string())))?;
         let acknowledged = Arc::new(Acknowledged { head, signature: Arc::new(signature) });

@@ -11,7 +11,7 @@ use attestry_proof::{
 };
 use attestry_store::ledger::Head;
 
-use super::{Log, LogError, publisher, sign_root};
+use super::{Log, LogError, Shared, publisher, sign_root};
 
 /// The log as of one size: what proves entries to whoever has that size's checkpoint.
 pub struct Snapshot {
@@ -43,7 +43,7 @@ impl Log {
     /// # Errors
     /// [`LogError::Beyond`] for a size that is not acknowledged, or a failing store or signer.
     pub async fn snapshot(&self, size: TreeSize) -> Result<Option<Snapshot>, LogError> {
-        let acknowledged = self.head();
+        let acknowledged = self.head_reaching(size).await?;
         let Some(last) = size.0.checked_sub(1).map(LeafIndex) else { return Ok(None) };
         if size > acknowledged.size {
             return Err(LogError::Beyond { index: last, size: acknowledged.size });
@@ -52,7 +52,8 @@ impl Log {
         let Some(batch) = batch.filter(|batch| batch.size == size) else { return Ok(None) };
         let head = Head { size, root: batch.root };
         let note = publisher::sign(&self.shared, head)?.note;
-        let signature = sign_root(&self.shared.signers, &self.shared.origin, head)?;
+        let origin = self.shared.lineage.origin_at(&self.shared.origin, size.0);
+        let signature = sign_root(&self.shared.signers, origin, head)?;
         Ok(Some(Snapshot { head, note, signature }))
     }
 
@@ -71,6 +72,7 @@ impl Log {
     /// # Errors
     /// [`LogError::Beyond`] or a failing store.
     pub async fn receipt(&self, index: LeafIndex) -> Result<Vec<u8>, LogError> {
+        self.head_reaching(TreeSize(index.0.saturating_add(1))).await?;
         let acknowledged = self.shared.acknowledged();
         let path = self.inclusion(index, acknowledged.head.size).await?;
         Ok(acknowledged.signature.receipt(index, &path))
@@ -81,10 +83,10 @@ impl Log {
     /// # Errors
     /// [`LogError::Beyond`] or a failing store.
     pub async fn inclusion(&self, index: LeafIndex, size: TreeSize) -> Result<Vec<Hash>, LogError> {
-        if index.0 >= size.0 || size > self.head().size {
+        if index.0 >= size.0 || size > self.head_reaching(size).await?.size {
             return Err(LogError::Beyond { index, size });
         }
-        let tiles = self.tiles(inclusion_tiles(index, size)?).await?;
+        let tiles = self.shared.tiles(inclusion_tiles(index, size)?).await?;
         Ok(tiles.inclusion(index, size)?)
     }
 
@@ -93,17 +95,19 @@ impl Log {
     /// # Errors
     /// [`LogError::Beyond`] or a failing store.
     pub async fn consistency(&self, old: TreeSize, new: TreeSize) -> Result<Vec<Hash>, LogError> {
-        if old > new || new > self.head().size {
+        if old > new || new > self.head_reaching(new).await?.size {
             return Err(LogError::Beyond { index: LeafIndex(old.0), size: new });
         }
-        let tiles = self.tiles(consistency_tiles(old, new)?).await?;
+        let tiles = self.shared.tiles(consistency_tiles(old, new)?).await?;
         Ok(tiles.consistency(old, new)?)
     }
+}
 
-    async fn tiles(&self, wanted: Vec<TileId>) -> Result<TileSet, LogError> {
+impl Shared {
+    pub(super) async fn tiles(&self, wanted: Vec<TileId>) -> Result<TileSet, LogError> {
         let mut tiles = TileSet::new();
         for tile in wanted {
-            if let Some(bytes) = self.shared.ledger.tile(tile).await? {
+            if let Some(bytes) = self.ledger.tile(tile).await? {
                 tiles.insert(tile, &bytes)?;
             }
         }

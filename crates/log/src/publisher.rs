@@ -6,7 +6,7 @@ use attestry_platform::keys::SignError;
 use attestry_proof::{
     log::{
         checkpoint::Checkpoint,
-        note::{Note, NoteSignature, VerifierKey},
+        note::{KeyKind, Note, NoteSignature, VerifierKey},
     },
     size::TreeSize,
 };
@@ -32,12 +32,15 @@ pub struct Published {
 /// Signs a head as a checkpoint.
 pub(super) fn sign(shared: &Shared, head: Head) -> Result<Published, SignError> {
     let impossible = |reason: String| SignError { reason };
-    let checkpoint = Checkpoint::new(&shared.origin, head.size, head.root)
+    // A size from before a succession keeps the origin that it had.
+    let origin = shared.lineage.origin_at(&shared.origin, head.size.0);
+    let key = VerifierKey::new(origin, KeyKind::Ed25519, *shared.note_key.public_key())
         .map_err(|e| impossible(e.to_string()))?;
+    let checkpoint =
+        Checkpoint::new(origin, head.size, head.root).map_err(|e| impossible(e.to_string()))?;
     let text = checkpoint.text().map_err(|e| impossible(e.to_string()))?;
     let signature = shared.signers.note.sign(text.to_be_signed())?;
-    let line =
-        NoteSignature::by(&shared.note_key, &signature).map_err(|e| impossible(e.to_string()))?;
+    let line = NoteSignature::by(&key, &signature).map_err(|e| impossible(e.to_string()))?;
     let note = Note::new(text, vec![line]).map_err(|e| impossible(e.to_string()))?;
     Ok(Published { head, note: note.to_bytes(), signed_at: shared.clock.now().timestamp() })
 }
@@ -62,10 +65,21 @@ pub(super) async fn run(
 }
 
 /// Signs the acknowledged head, if that is newer than what was published.
-fn publish(shared: &Shared, published: &watch::Sender<Arc<Published>>) -> Result<(), SignError> {
+pub(super) fn publish(
+    shared: &Shared,
+    published: &watch::Sender<Arc<Published>>,
+) -> Result<(), SignError> {
     let head = shared.acknowledged().head;
     if head.size > published.borrow().head.size {
-        published.send_replace(Arc::new(sign(shared, head)?));
+        let signed = Arc::new(sign(shared, head)?);
+        // Requests publish too, and one with a newer head may have come first.
+        published.send_if_modified(|newest| {
+            let is_newer = head.size > newest.head.size;
+            if is_newer {
+                *newest = signed;
+            }
+            is_newer
+        });
     }
     Ok(())
 }
@@ -74,12 +88,12 @@ impl Log {
     /// The newest checkpoint.
     #[must_use]
     pub fn checkpoint(&self) -> Arc<Published> {
-        Arc::clone(&self.published.borrow())
+        Arc::clone(&self.checkpoints.borrow())
     }
 
     /// The first checkpoint that covers more than `size` entries; waits for it.
     pub async fn checkpoint_beyond(&self, size: TreeSize) -> Arc<Published> {
-        let mut published = self.published.clone();
+        let mut published = self.checkpoints.subscribe();
         match published.wait_for(|checkpoint| checkpoint.head.size > size).await {
             Ok(checkpoint) => Arc::clone(&checkpoint),
             Err(_) => self.checkpoint(),

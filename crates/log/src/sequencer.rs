@@ -43,6 +43,13 @@ pub(super) async fn run(shared: Arc<Shared>, mut queue: Queue) {
     let _ending = Ending(Arc::clone(&shared));
     let mut waiting = Vec::with_capacity(BATCH_ENTRIES_MAX);
     while queue.recv_many(&mut waiting, BATCH_ENTRIES_MAX).await > 0 {
+        if shared.guard.is_shared() {
+            // A job that lost its lease must not write later. Another node does its work.
+            waiting.retain(|one| !one.answer.is_closed());
+            if waiting.is_empty() {
+                continue;
+            }
+        }
         let (candidates, answers): (Vec<_>, Vec<_>) =
             waiting.drain(..).map(|one| (one.candidate, one.answer)).unzip();
         metrics::gauge!("attestry_batch_pending_entries").set(candidates.len() as f64);
@@ -75,6 +82,7 @@ type BatchResult = Result<Vec<Result<Placed, LogError>>, LogError>;
 
 async fn commit(shared: &Arc<Shared>, queue: &Queue, candidates: &[Candidate]) -> BatchResult {
     shared.refuse_if_stopped()?;
+    shared.require_guard().await?;
     metrics::histogram!("attestry_batch_entries").record(candidates.len() as f64);
     let started = std::time::Instant::now();
     let appended = append(shared, queue, candidates).await?;
@@ -82,7 +90,7 @@ async fn commit(shared: &Arc<Shared>, queue: &Queue, candidates: &[Candidate]) -
     let Some(growth) = appended.growth else {
         return Ok(appended.outcomes.into_iter().map(|outcome| place(outcome, None)).collect());
     };
-    let acknowledged = shared.acknowledge(appended.head)?;
+    let acknowledged = shared.acknowledge(appended.head).await?;
     metrics::gauge!("attestry_log_entries").set(appended.head.size.0 as f64);
     let new = (growth, Arc::clone(&acknowledged.signature));
     Ok(appended.outcomes.into_iter().map(|outcome| place(outcome, Some(&new))).collect())
@@ -123,7 +131,7 @@ async fn settle(
         Ok(None) => Err(LogError::NotCommitted(doubt.to_owned())),
         Ok(Some(head)) => {
             // It is there. What is missing is only the answer: which position each candidate has.
-            shared.acknowledge(head)?;
+            shared.acknowledge(head).await?;
             let mut outcomes = Vec::with_capacity(candidates.len());
             for candidate in candidates {
                 let find =
@@ -193,6 +201,7 @@ impl LogError {
     fn for_everybody(&self) -> Self {
         match self {
             Self::Stopped(reason) => Self::Stopped(reason.clone()),
+            Self::NotCommitted(reason) => Self::NotCommitted(reason.clone()),
             other => Self::NotCommitted(other.to_string()),
         }
     }
