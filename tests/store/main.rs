@@ -12,6 +12,7 @@ mod cosignatures;
 mod engine;
 mod growth;
 mod matters;
+mod nodes;
 mod postgres;
 mod preconditions;
 mod records;

@@ -419,6 +419,17 @@ pub trait Ledger: Send + Sync {
         None
     }
 
+    /// The other nodes, if this process is one of several.
+    fn nodes(&self) -> Option<&crate::postgres::Nodes> {
+        None
+    }
+
+    /// Encryption of single columns, if the ledger offers it.
+    #[doc(hidden)]
+    fn confidential(&self) -> Option<&dyn crate::confidential::Confidential> {
+        None
+    }
+
     /// Messages to people.
     fn outbox(&self) -> &dyn Outbox;
 

@@ -6,6 +6,8 @@
 
 pub mod audit;
 pub mod clearance;
+#[doc(hidden)]
+pub mod confidential;
 mod db;
 pub mod effects;
 pub mod files;
@@ -17,6 +19,7 @@ pub mod notifications;
 pub mod postgres;
 pub mod records;
 pub mod releases;
+pub mod snapshot;
 mod sql;
 pub mod sqlite;
 pub mod transparency;

@@ -3,15 +3,22 @@
 
 mod address;
 mod import;
+mod nodes;
 mod pools;
 pub(crate) mod schema;
+mod snapshot;
 
 use std::{path::Path, sync::Arc};
 
 use sqlx::{PgConnection, postgres::PgConnectOptions};
 
 use self::pools::Role;
-pub use self::{address::Address, import::Imported, schema::Contents};
+pub use self::{
+    address::Address,
+    import::Imported,
+    nodes::{Lease, Nodes, SharedState},
+    schema::Contents,
+};
 use crate::{
     audit::{KeyringAudit, LedgerAudit},
     db::Pool,
@@ -68,11 +75,13 @@ impl From<sqlx::Error> for PostgresError {
     }
 }
 
-/// A database that no other Attestry process is using.
+/// A database that this process has to itself, or shares with other nodes.
 pub struct Database {
     name: String,
     options: PgConnectOptions,
     contents: Contents,
+    /// The ID of this process if it is one node of several.
+    node: Option<i64>,
     /// Keeps other processes out while no pool is connected. In a mutex only to be `Sync`.
     _claim: std::sync::Mutex<PgConnection>,
 }
@@ -83,6 +92,18 @@ impl Database {
     /// # Errors
     /// [`PostgresError::Connect`], [`PostgresError::Unsuitable`].
     pub async fn claim(address: &Address) -> Result<Self, PostgresError> {
+        Self::connect(address, false).await
+    }
+
+    /// As [`Database::claim`], for one node of several: only processes that are not nodes are kept out.
+    ///
+    /// # Errors
+    /// [`PostgresError::Connect`], [`PostgresError::Unsuitable`].
+    pub async fn join(address: &Address) -> Result<Self, PostgresError> {
+        Self::connect(address, true).await
+    }
+
+    async fn connect(address: &Address, is_node: bool) -> Result<Self, PostgresError> {
         let name = address.to_string();
         let unsuitable = |reason: &str| PostgresError::Unsuitable {
             database: name.clone(),
@@ -90,14 +111,32 @@ impl Database {
         };
         let mut connection = address.connect().await?;
         schema::check_server(&mut connection).await?.map_err(unsuitable)?;
-        if !pools::claim(&mut connection).await? {
+        let is_free = match is_node {
+            true => pools::join(&mut connection).await?,
+            false => pools::claim(&mut connection).await?,
+        };
+        if !is_free {
             return Err(unsuitable(
                 "another Attestry process is using it; stop that process first",
             ));
         }
         let contents = schema::contents(&mut connection).await?.map_err(unsuitable)?;
+        let mut node = None;
+        if is_node {
+            if contents == Contents::Log
+                && needs_upgrade(&mut connection).await?
+                && !pools::is_only_node(&mut connection).await?
+            {
+                return Err(unsuitable(
+                    "this version upgrades the schema; stop every node, then start one of this version first",
+                ));
+            }
+            // Above the range of table IDs, which are the keys of the write locks.
+            const ID: &str = "SELECT (random() * 9e15)::bigint + 4294967296";
+            node = Some(sqlx::query_scalar(ID).fetch_one(&mut connection).await?);
+        }
         let options = address.options().clone();
-        Ok(Self { name, options, contents, _claim: std::sync::Mutex::new(connection) })
+        Ok(Self { name, options, contents, node, _claim: std::sync::Mutex::new(connection) })
     }
 
     /// Host and database name, without credentials.
@@ -121,10 +160,15 @@ impl Database {
         let search = SearchTerms::beside(&local.join("ledger.db")).await?;
         let (writer, readers) = (self.pool(Role::Ledger), self.pool(Role::Readers));
         let tokens = SpentTokens { writer: self.pool(Role::Tokens) };
+        let mut nodes = None;
+        if let (Some(id), Pool::Postgres { pool, .. }) = (self.node, &readers) {
+            let control = pools::connections(&self.options, Role::Membership, self.node);
+            nodes = Some(Nodes::register(id, control, pool.clone()).await?);
+        }
         Ok(Stores {
             files: Arc::new(SqlFiles { writer: writer.clone(), readers: readers.clone() }),
             keyring: Arc::new(SqlKeyring::new(self.pool(Role::Keyring), readers.clone())),
-            ledger: Arc::new(SqlLedger::new(writer, readers, tokens, search)),
+            ledger: Arc::new(SqlLedger::new(writer, readers, tokens, search).among(nodes)),
         })
     }
 
@@ -142,7 +186,7 @@ impl Database {
     }
 
     async fn upgrade(&self) -> Result<(), StoreError> {
-        let pool = pools::connections(&self.options, Role::Ledger);
+        let pool = pools::connections(&self.options, Role::Ledger, self.node);
         let upgraded = schema::migrations().run(&pool).await;
         pool.close().await;
         Ok(upgraded?)
@@ -150,10 +194,16 @@ impl Database {
 
     fn pool(&self, role: Role) -> Pool {
         Pool::Postgres {
-            pool: pools::connections(&self.options, role),
-            write_lock: role.write_lock(),
+            pool: pools::connections(&self.options, role, self.node),
+            write_lock: role.write_lock(self.node.is_some()),
         }
     }
+}
+
+async fn needs_upgrade(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
+    let applied = sqlx::query_scalar("SELECT count(*) FROM attestry_migrations");
+    let applied: i64 = applied.fetch_one(connection).await?;
+    Ok(applied.unsigned_abs() < schema::migrations().iter().count() as u64)
 }
 
 /// The stores of a running service.

@@ -8,23 +8,41 @@ use sqlx::{
     postgres::{PgConnectOptions, PgPoolOptions},
 };
 
-/// Calls an advisory lock function on the lock that stands for the whole installation. The first key is "ATTS".
+/// Calls an advisory lock function on the lock of a process that has the installation to itself (the first key is
+/// "ATTS"), or on the lock of nodes.
 macro_rules! installation_lock {
-    ($function:literal) => {
+    ($function:literal, sole) => {
+        installation_lock!($function, "1096045651")
+    };
+    ($function:literal, nodes) => {
+        installation_lock!($function, "1096045652")
+    };
+    ($function:literal, $key:literal) => {
         concat!(
             "SELECT ",
             $function,
-            "(1096045651, oid::int) FROM pg_namespace WHERE nspname = current_schema();"
+            "(",
+            $key,
+            ", oid::int) FROM pg_namespace WHERE nspname = current_schema();"
         )
     };
 }
 
-/// Every connection shares the installation's lock, so the claim outlasts a restart of the server.
-const SESSION: &str = concat!(
-    installation_lock!("pg_advisory_lock_shared"),
-    // A commit that is acknowledged and then lost would put the guard ahead of the ledger.
+/// A commit that is acknowledged and then lost would put the guard ahead of the ledger.
+const SESSION: &str =
     "SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off';
-     SET idle_in_transaction_session_timeout = '60s'; SET jit = off;"
+     SET jit = off;";
+
+/// Every connection shares the installation's lock, so the claim outlasts a restart of the server.
+const SOLE_SESSION: &str = concat!(
+    installation_lock!("pg_advisory_lock_shared", sole),
+    "SET idle_in_transaction_session_timeout = '60s'"
+);
+
+/// A node that is paused in the middle of a write holds up all others until this timeout.
+const NODE_SESSION: &str = concat!(
+    installation_lock!("pg_advisory_lock_shared", nodes),
+    "SET idle_in_transaction_session_timeout = '10s'"
 );
 
 /// The service's queries are index lookups in the order written, as on SQLite. Statistics lag behind a growing table,
@@ -43,32 +61,42 @@ pub(super) enum Role {
     Keyring,
     Tokens,
     Readers,
+    Membership,
     Audit,
 }
 
+/// Takes a write lock. Each is keyed by a table, so installations in different schemas do not wait for each other.
+macro_rules! write_lock {
+    ($table:literal $(, $fence:literal)?) => {
+        concat!("SELECT pg_advisory_xact_lock('", $table, "'::regclass::oid::bigint)" $(, ", ", $fence)?)
+    };
+}
+
 impl Role {
-    /// Each lock is keyed by a table, so installations in different schemas do not wait for each other.
-    pub(super) const fn write_lock(self) -> Option<&'static str> {
+    /// The statement that begins each write. That of a node also checks that it is still a member.
+    pub(super) const fn write_lock(self, is_node: bool) -> Option<&'static str> {
         match self {
-            Self::Ledger => Some("SELECT pg_advisory_xact_lock('head'::regclass::oid::bigint)"),
-            Self::Keyring => {
-                Some("SELECT pg_advisory_xact_lock('submission_keys'::regclass::oid::bigint)")
+            Self::Ledger if is_node => Some(write_lock!("head", "cluster_require_member()")),
+            Self::Ledger => Some(write_lock!("head")),
+            Self::Keyring if is_node => {
+                Some(write_lock!("submission_keys", "cluster_require_member()"))
             }
-            Self::Tokens => {
-                Some("SELECT pg_advisory_xact_lock('token_ids'::regclass::oid::bigint)")
-            }
-            Self::Readers | Self::Audit => None,
+            Self::Keyring => Some(write_lock!("submission_keys")),
+            Self::Tokens => Some(write_lock!("token_ids")),
+            Self::Readers | Self::Membership | Self::Audit => None,
         }
     }
 }
 
-/// A pool that connects on demand, and again after an outage.
-pub(super) fn connections(options: &PgConnectOptions, role: Role) -> PgPool {
+/// A pool that connects on demand, and again after an outage. `node` is the ID of this process if it is one of several.
+pub(super) fn connections(options: &PgConnectOptions, role: Role, node: Option<i64>) -> PgPool {
     // A writer also waits for the transactions queued before it.
     let (connections, wait_seconds, settings) = match role {
         Role::Ledger | Role::Keyring => (1, 30, LOOKUPS),
         Role::Tokens => (1, 5, LOOKUPS),
         Role::Readers => (8, 5, LOOKUPS),
+        // A heartbeat must not wait for a standby.
+        Role::Membership => (1, 5, "SET synchronous_commit = local"),
         Role::Audit => (4, 600, "SET default_transaction_read_only = on"),
     };
     PgPoolOptions::new()
@@ -78,7 +106,7 @@ pub(super) fn connections(options: &PgConnectOptions, role: Role) -> PgPool {
         .max_lifetime(None)
         .test_before_acquire(false)
         .before_acquire(|connection, about| is_alive(connection, about.idle_for).boxed())
-        .after_connect(move |connection, _| set_up(connection, settings).boxed())
+        .after_connect(move |connection, _| set_up(connection, settings, node).boxed())
         .connect_lazy_with(options.clone())
 }
 
@@ -86,8 +114,17 @@ async fn is_alive(connection: &mut PgConnection, idle: Duration) -> Result<bool,
     Ok(idle < TRUSTED_IDLE || connection.ping().await.is_ok())
 }
 
-async fn set_up(connection: &mut PgConnection, settings: &'static str) -> Result<(), sqlx::Error> {
+async fn set_up(
+    connection: &mut PgConnection,
+    settings: &'static str,
+    node: Option<i64>,
+) -> Result<(), sqlx::Error> {
     run(connection, SESSION).await?;
+    run(connection, if node.is_some() { NODE_SESSION } else { SOLE_SESSION }).await?;
+    if let Some(node) = node {
+        let name = sqlx::query("SELECT set_config('attestry.node', $1, false)");
+        name.bind(node.to_string()).execute(&mut *connection).await?;
+    }
     run(connection, settings).await
 }
 
@@ -95,21 +132,49 @@ async fn run(connection: &mut PgConnection, statements: &'static str) -> Result<
     sqlx::Executor::execute(connection, sqlx::raw_sql(statements)).await.map(drop)
 }
 
-/// Takes the installation's lock, unless another process has a connection. The short wait covers one that just ended.
+/// Takes the installation's lock, unless another process has a connection.
 pub(super) async fn claim(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
-    const LOCK_NOT_AVAILABLE: &str = "55P03";
     const CLAIM: &str = concat!(
         "SET LOCAL lock_timeout = '3s';",
-        installation_lock!("pg_advisory_xact_lock"),
-        installation_lock!("pg_advisory_lock_shared"),
+        installation_lock!("pg_advisory_xact_lock", sole),
+        installation_lock!("pg_advisory_xact_lock", nodes),
+        installation_lock!("pg_advisory_lock_shared", sole),
     );
-    // The statements share one implicit transaction, which ends the exclusive lock and leaves the shared one.
-    match run(connection, CLAIM).await {
+    lock(connection, CLAIM).await
+}
+
+/// Shares the installation with other nodes, unless a process has it to itself.
+pub(super) async fn join(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
+    const JOIN: &str = concat!(
+        "SET LOCAL lock_timeout = '3s';",
+        installation_lock!("pg_advisory_xact_lock", sole),
+        installation_lock!("pg_advisory_lock_shared", nodes),
+    );
+    lock(connection, JOIN).await
+}
+
+/// Whether no other node has a connection.
+pub(super) async fn is_only_node(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
+    const ALONE: &str = concat!(
+        "SET LOCAL lock_timeout = '3s';",
+        installation_lock!("pg_advisory_xact_lock", nodes)
+    );
+    lock(connection, ALONE).await
+}
+
+/// The statements share one implicit transaction, which ends the exclusive locks and leaves the shared one. Their short
+/// wait covers a process that just ended.
+async fn lock(
+    connection: &mut PgConnection,
+    statements: &'static str,
+) -> Result<bool, sqlx::Error> {
+    const LOCK_NOT_AVAILABLE: &str = "55P03";
+    match run(connection, statements).await {
         Err(sqlx::Error::Database(error))
             if error.code().as_deref() == Some(LOCK_NOT_AVAILABLE) =>
         {
             Ok(false)
         }
-        claimed => claimed.map(|()| true),
+        locked => locked.map(|()| true),
     }
 }

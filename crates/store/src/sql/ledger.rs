@@ -14,11 +14,13 @@ use uuid::Uuid;
 
 use super::{
     append,
+    confidential::Cipher,
     identity::{invitations, tokens::SpentTokens},
     intake::drafts,
     read::{self, index_of},
 };
 use crate::{
+    confidential::Confidential,
     db::{self, Pool},
     identity::{people::People, sessions::Sessions},
     ledger::{
@@ -31,6 +33,7 @@ use crate::{
         retention::Retention, search::Search,
     },
     notifications::{outbox::Outbox, webhooks::Webhooks},
+    postgres::Nodes,
     releases::{Releases, agreements::Agreements, notices::Notices, uses::Uses},
     sqlite::search::SearchTerms,
     transparency::{cosignatures::Cosignatures, timestamps::Timestamps},
@@ -42,6 +45,8 @@ pub struct SqlLedger {
     pub(crate) readers: Pool,
     pub(crate) tokens: SpentTokens,
     search: SearchTerms,
+    pub(super) cipher: Cipher,
+    nodes: Option<Nodes>,
     /// Right edge as of the last batch committed here: a cache, checked against the head before
     /// use.
     edge: Mutex<Option<Edge>>,
@@ -54,11 +59,27 @@ impl SqlLedger {
         tokens: SpentTokens,
         search: SearchTerms,
     ) -> Self {
-        Self { writer, readers, tokens, search, edge: Mutex::new(None) }
+        Self {
+            writer,
+            readers,
+            tokens,
+            search,
+            cipher: Cipher::none(),
+            nodes: None,
+            edge: Mutex::new(None),
+        }
+    }
+
+    /// Makes this the ledger of one node of several.
+    pub(crate) fn among(self, nodes: Option<Nodes>) -> Self {
+        Self { nodes, ..self }
     }
 
     /// Waits for every connection to close.
     pub async fn close(&self) {
+        if let Some(nodes) = &self.nodes {
+            nodes.leave().await;
+        }
         self.tokens.close().await;
         self.search.close().await;
         self.readers.close().await;
@@ -309,6 +330,7 @@ impl Ledger for SqlLedger {
         manifest: &'a ManifestRecord,
     ) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
+            let bytes = self.cipher.mask(manifest).await?;
             db::query(
                 "INSERT INTO manifests (submission, commitment, role, files, bytes, openings)
                  VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
@@ -317,7 +339,7 @@ impl Ledger for SqlLedger {
             .bind(manifest.commitment.as_bytes().as_slice())
             .bind(manifest.role.as_str())
             .bind(read::number(manifest.files))
-            .bind(read::number(manifest.bytes))
+            .bind(read::number(bytes))
             .bind(manifest.openings.as_bytes().as_slice())
             .execute(&self.writer)
             .await?;
@@ -342,8 +364,15 @@ impl Ledger for SqlLedger {
         &self,
         submission: Uuid,
     ) -> BoxFuture<'_, Result<Vec<ManifestRecord>, StoreError>> {
-        async move { read::manifests_of(&mut *self.readers.acquire().await?, submission).await }
-            .boxed()
+        async move {
+            let mut manifests =
+                read::manifests_of(&mut *self.readers.acquire().await?, submission).await?;
+            for it in &mut manifests {
+                it.bytes = self.cipher.unmask(submission, it.commitment, it.bytes).await?;
+            }
+            Ok(manifests)
+        }
+        .boxed()
     }
 
     fn invite<'a>(&'a self, invitation: &'a Invitation) -> BoxFuture<'a, Result<(), StoreError>> {
@@ -440,6 +469,14 @@ impl Ledger for SqlLedger {
     }
 
     fn notices(&self) -> Option<&dyn Notices> {
+        Some(self)
+    }
+
+    fn nodes(&self) -> Option<&Nodes> {
+        self.nodes.as_ref()
+    }
+
+    fn confidential(&self) -> Option<&dyn Confidential> {
         Some(self)
     }
 

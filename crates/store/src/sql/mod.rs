@@ -3,6 +3,7 @@
 pub(crate) mod append;
 pub(crate) mod audit;
 mod clearance;
+mod confidential;
 mod effects;
 pub(crate) mod files;
 pub(crate) mod identity;
