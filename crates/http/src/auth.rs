@@ -249,7 +249,7 @@ pub(super) async fn answer_challenge(
             "the token must include a nonce; request one with POST /api/v1/sessions/challenges",
         )
     })?;
-    app.service.answer_challenge(nonce, key.key.thumbprint())?;
+    app.service.redeem_challenge(nonce, key.key.thumbprint()).await?;
     spend(app, &claims, &key.key).await?;
     Ok(key)
 }

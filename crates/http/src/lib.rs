@@ -3,6 +3,7 @@
 #![forbid(unsafe_code)]
 
 pub mod auth;
+mod cluster;
 mod connections;
 mod disk_full;
 pub mod limits;
@@ -111,8 +112,11 @@ pub fn router_beside(
     let whole = quick.merge(patient).layer(body(BodyUse::Whole));
     let files = routes::intake::files::streaming().layer(body(BodyUse::Streamed));
     let request_id = HeaderName::from_static("x-request-id");
-    whole
-        .merge(files)
+    let mut routes = whole.merge(files);
+    if app.service.is_node() {
+        routes = routes.layer(middleware::from_fn_with_state(app.clone(), cluster::refresh));
+    }
+    routes
         .fallback(|| async { Problem::not_found(NO_ROUTE) })
         .method_not_allowed_fallback(method_not_allowed)
         .layer(middleware::from_fn_with_state(admission, limits::admit))

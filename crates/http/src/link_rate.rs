@@ -9,6 +9,8 @@ use governor::{
     clock::{Clock as _, DefaultClock},
 };
 
+use super::AppState;
+
 /// Downloads at once by the links of one key: enough for a connection that breaks again and again.
 pub const DOWNLOADS_AT_ONCE: NonZeroU32 = NonZeroU32::new(60).unwrap();
 /// Time after which one more is allowed.
@@ -41,6 +43,15 @@ impl LinkRate {
             self.of_key.retain_recent();
         }
         self.of_key.check_key(&key).map_err(|until| until.wait_time_from(self.clock.now()))
+    }
+}
+
+impl AppState {
+    /// As [`LinkRate::take`], counted over all nodes.
+    pub(crate) async fn admit_download(&self, key: Thumbprint) -> Result<(), Duration> {
+        self.links.take(key)?;
+        let name = format!("links:{key}");
+        self.service.admit(&name, (DOWNLOADS_AT_ONCE.get(), ONE_MORE_EVERY)).await
     }
 }
 

@@ -8,7 +8,7 @@ use governor::{
     clock::{Clock as _, DefaultClock},
 };
 
-use super::limits::network;
+use super::{AppState, limits::network};
 
 /// Notices at once, and the time in which one more is allowed.
 #[derive(Clone, Copy, Debug)]
@@ -45,6 +45,8 @@ pub struct NoticeRate {
 struct Rate {
     of_peer: DefaultKeyedRateLimiter<IpAddr>,
     of_all: DefaultDirectRateLimiter,
+    /// The quota of `of_all`, which several nodes share.
+    shared: (u32, Duration),
     clock: DefaultClock,
 }
 
@@ -83,6 +85,28 @@ impl NoticeRate {
     }
 }
 
+/// The methods of [`NoticeRate`], counted over all nodes. A node's own count comes first, and keeps a flood away from
+/// the database.
+#[doc(hidden)]
+impl AppState {
+    pub async fn admit_notice(&self, peer: Option<IpAddr>) -> Result<(), Duration> {
+        self.admit("notices", &self.notices.notices, peer).await
+    }
+
+    pub async fn admit_answer(&self, peer: Option<IpAddr>) -> Result<(), Duration> {
+        self.admit("answers", &self.notices.answers, peer).await
+    }
+
+    pub async fn admit_file(&self, peer: Option<IpAddr>) -> Result<(), Duration> {
+        self.admit("files", &self.notices.files, peer).await
+    }
+
+    async fn admit(&self, name: &str, rate: &Rate, peer: Option<IpAddr>) -> Result<(), Duration> {
+        rate.take(peer)?;
+        self.service.admit(name, rate.shared).await
+    }
+}
+
 impl Rate {
     fn new(quota: NoticeQuota) -> Self {
         let quota_of = |(burst, every)| {
@@ -92,6 +116,7 @@ impl Rate {
         Self {
             of_peer: RateLimiter::keyed(quota_of(quota.of_peer)),
             of_all: RateLimiter::direct(quota_of(quota.of_all)),
+            shared: (quota.of_all.0.get(), quota.of_all.1),
             clock: DefaultClock::default(),
         }
     }

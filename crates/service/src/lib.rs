@@ -27,6 +27,7 @@ macro_rules! delegate {
 
 pub mod audit;
 pub mod clearance;
+mod cluster;
 pub mod error;
 pub mod identity;
 pub mod intake;
@@ -34,9 +35,14 @@ pub mod jobs;
 pub mod kernel;
 pub mod legal;
 pub mod notifications;
+#[doc(hidden)]
+pub mod recovery;
 pub mod registration;
 pub mod releases;
+mod startup;
 pub mod transparency;
+#[doc(hidden)]
+pub mod upgrade;
 
 use std::sync::{
     Arc,
@@ -79,7 +85,7 @@ pub struct Service {
     legal: Arc<LegalService>,
     audit: Arc<AuditService>,
     registration: Arc<RegistrationService>,
-    /// Runs the one job that every service has: deleting abandoned drafts.
+    /// Runs the jobs that need no configuration: deleting abandoned drafts, and a node's heartbeat.
     sweeper: Runner,
     is_shutting_down: AtomicBool,
 }
@@ -96,6 +102,7 @@ impl Service {
         entropy: Arc<dyn Entropy>,
         public_entries: bool,
     ) -> Self {
+        upgrade::encrypt_columns(&*ledger, &vault);
         let kernel = Kernel::new(log, ledger, vault, policies, clock, entropy, public_entries);
         let transparency = TransparencyService::new(&kernel);
         let identity = IdentityService::new(&kernel);
@@ -117,6 +124,9 @@ impl Service {
             RegistrationService::new(&kernel, &intake, &clearance, &releases, &legal);
         let mut sweeper = Runner::new(Tick::default());
         sweeper.spawn(&intake, Box::new(jobs::Sweep));
+        if kernel.ledger.nodes().is_some() {
+            sweeper.spawn(&kernel, Box::new(jobs::Heartbeat));
+        }
         Self {
             kernel,
             transparency,

@@ -1,4 +1,5 @@
-//! Which engine a test's service uses: SQLite, or PostgreSQL if `TEST_ENGINE=postgres`.
+//! Which engine a test's service uses: SQLite, or PostgreSQL if `TEST_ENGINE=postgres`. With `node`, it also
+//! runs as one node of several.
 
 use std::{cell::Cell, fs, path::Path};
 
@@ -15,6 +16,7 @@ const SCHEMA_FILE: &str = "schema";
 
 thread_local! {
     static NEEDS_SQLITE: Cell<bool> = const { Cell::new(false) };
+    static NEEDS_POSTGRES: Cell<bool> = const { Cell::new(false) };
 }
 
 /// For a test that reads, copies or damages the SQLite files. Call it first.
@@ -22,12 +24,18 @@ pub fn stay_on_sqlite() {
     NEEDS_SQLITE.set(true);
 }
 
+/// For a test that needs PostgreSQL whatever the engine is. Call it first.
+pub fn run_on_postgres() {
+    NEEDS_POSTGRES.set(true);
+}
+
 /// Gives a test's directory a schema of its own, if tests run on PostgreSQL, and migrates any log in it.
 pub async fn assign(directory: &Path) {
     match std::env::var("TEST_ENGINE").as_deref() {
-        Ok("postgres") if !NEEDS_SQLITE.get() => {}
-        Ok("postgres" | "sqlite") | Err(_) => return,
-        Ok(other) => panic!("TEST_ENGINE={other} is neither sqlite nor postgres"),
+        _ if NEEDS_POSTGRES.get() => {}
+        Ok("postgres" | "node") if !NEEDS_SQLITE.get() => {}
+        Ok("postgres" | "node" | "sqlite") | Err(_) => return,
+        Ok(other) => panic!("TEST_ENGINE={other} is not sqlite, postgres or node"),
     }
     let (schema, storage) = (Schema::create(), Storage::new(directory.join("data"), None));
     fs::write(directory.join(SCHEMA_FILE), &schema.0).unwrap();
@@ -37,13 +45,19 @@ pub async fn assign(directory: &Path) {
     }
 }
 
-fn schema_of(storage: &Storage) -> Option<Schema> {
+/// The schema of a directory's service, if that is on PostgreSQL.
+pub fn schema_of(storage: &Storage) -> Option<Schema> {
     fs::read_to_string(storage.data.with_file_name(SCHEMA_FILE)).ok().map(Schema)
 }
 
 /// The PostgreSQL database of a directory, if it has one.
 pub async fn database(storage: &Storage) -> Option<Database> {
     let address = schema_of(storage).map(|schema| schema.address());
+    if let Some(address) = &address
+        && std::env::var("TEST_ENGINE").is_ok_and(|engine| engine == "node")
+    {
+        return Some(Database::join(address).await.unwrap());
+    }
     connect(storage, address.as_ref()).await.unwrap()
 }
 

@@ -9,6 +9,7 @@ pub mod fetch;
 mod groups;
 mod provider;
 pub mod settings;
+mod shared;
 mod user_info;
 
 use std::{collections::BTreeSet, num::NonZeroUsize};

@@ -23,6 +23,7 @@ use attestry_store::{
     ledger::{Effect, KeyRecord, Precondition, PurposeSet, SubmissionRecord},
     legal::MattersOn,
 };
+use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::{ClearanceService, flags, status::left_for_later};
@@ -78,14 +79,16 @@ impl ClearanceService {
     ) -> Result<Vec<Decided>, ServiceError> {
         self.kernel.submission_for(caller, Action::Clear, submission).await?;
         self.await_scan(submission).await?;
-        let turn = self.turn_to_decide(submission).await;
-        let matter = self.matter(submission).await?;
-        let decided = match purposes {
-            Some(purposes) => self.decide_all(&matter, purposes).await,
-            None => self.decide_consented(&matter).await,
+        let decide = async {
+            let matter = self.matter(submission).await?;
+            let decided = match purposes {
+                Some(purposes) => self.decide_all(&matter, purposes).await,
+                None => self.decide_consented(&matter).await,
+            };
+            Ok((decided, matter.affected))
         };
-        drop(turn);
-        self.decide_again(matter.affected).await;
+        let (decided, affected) = self.in_turn(submission, Box::pin(decide)).await?;
+        self.decide_again(affected).await;
         decided
     }
 
@@ -111,9 +114,7 @@ impl ClearanceService {
     /// Decides what is due after a review, or under new rules.
     pub(crate) async fn decide_due(&self, submission: Uuid) -> Result<(), ServiceError> {
         // Whoever reviewed waits for it, and so does the round that looks for what is due: once is enough.
-        let turn = self.turn_to_decide(submission).await;
-        let affected = self.decide_if_due(submission).await?;
-        drop(turn);
+        let affected = self.in_turn(submission, Box::pin(self.decide_if_due(submission))).await?;
         self.decide_again(affected).await;
         Ok(())
     }
@@ -124,16 +125,24 @@ impl ClearanceService {
         while let Some(submission) = submissions.pop() {
             let decide = async {
                 // Made due during its turn: a decision that began before the change would mark it as done.
-                let _turn = self.turn_to_decide(submission).await;
                 store.decide_again(submission).await?;
                 self.decide_if_due(submission).await
             };
-            left_for_later(submission, decide.await.map(|more| submissions.extend(more)));
+            let more = self.in_turn(submission, Box::pin(decide)).await;
+            left_for_later(submission, more.map(|more| submissions.extend(more)));
         }
     }
 
-    async fn turn_to_decide(&self, submission: Uuid) -> tokio::sync::MutexGuard<'_, ()> {
-        self.deciding[usize::from(submission.as_bytes()[15]) % self.deciding.len()].lock().await
+    /// Runs `decide` while nothing else, on any node, decides about the submission.
+    async fn in_turn<T: Send>(
+        &self,
+        submission: Uuid,
+        decide: BoxFuture<'_, Result<T, ServiceError>>,
+    ) -> Result<T, ServiceError> {
+        let shard = usize::from(submission.as_bytes()[15]) % self.deciding.len();
+        let _turn = self.deciding[shard].lock().await;
+        let lease = format!("decide:{submission}");
+        self.kernel.exclusive(&lease, decide).await
     }
 
     /// Returns the other submissions whose flags changed.

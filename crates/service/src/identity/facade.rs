@@ -182,6 +182,12 @@ delegate! {
         program: Option<&'a str>,
         known: Option<Uuid>,
     ) -> Result<SignedIn, ServiceError>;
+    async fn issue_challenge(&'a self, thumbprint: Thumbprint) -> Result<Challenge, ServiceError>;
+    async fn redeem_challenge(
+        &'a self,
+        nonce: &'a str,
+        thumbprint: Thumbprint,
+    ) -> Result<(), ServiceError>;
     #[doc(hidden)]
     async fn holder_of(&'a self, key: &'a KeyRecord) -> Result<Option<Uuid>, ServiceError>;
 }

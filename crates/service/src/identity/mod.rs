@@ -21,12 +21,17 @@ use crate::kernel::Kernel;
 /// The identity domain: the domains that it depends on, then its own state.
 pub(crate) struct IdentityService {
     kernel: Arc<Kernel>,
+    claims: fingerprint::Claims,
     /// Sign-in challenges that await an answer.
     challenges: tickets::Tickets<Thumbprint>,
 }
 
 impl IdentityService {
     pub(crate) fn new(kernel: &Arc<Kernel>) -> Arc<Self> {
-        Arc::new(Self { kernel: Arc::clone(kernel), challenges: sessions::challenges() })
+        Arc::new(Self {
+            kernel: Arc::clone(kernel),
+            claims: fingerprint::Claims::default(),
+            challenges: sessions::challenges(),
+        })
     }
 }

@@ -124,12 +124,30 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         let answered =
             self.challenges.redeem(nonce, self.kernel.now(), |given| *given == thumbprint);
-        answered.map(drop).ok_or_else(|| ServiceError::Unauthenticated {
-            reason:
-                "the token's nonce was not issued to this key, was already used or has expired; \
-                 request a new one: POST /api/v1/sessions/challenges"
-                    .into(),
-        })
+        answered.map(drop).ok_or_else(unknown_nonce)
+    }
+
+    /// As [`Self::challenge`], but any node takes the answer.
+    pub(super) async fn issue_challenge(
+        &self,
+        thumbprint: Thumbprint,
+    ) -> Result<Challenge, ServiceError> {
+        let Some(nodes) = self.kernel.ledger.nodes() else { return Ok(self.challenge(thumbprint)) };
+        let nonce = URL_SAFE_NO_PAD.encode(self.kernel.random::<32>());
+        nodes.put(challenge_name(&nonce, thumbprint), &[], CHALLENGE_SECONDS_MAX).await?;
+        Ok(Challenge { nonce, expires_at: self.kernel.now() + CHALLENGE_SECONDS_MAX })
+    }
+
+    /// As [`Self::answer_challenge`], for a challenge from [`Self::issue_challenge`].
+    pub(super) async fn redeem_challenge(
+        &self,
+        nonce: &str,
+        thumbprint: Thumbprint,
+    ) -> Result<(), ServiceError> {
+        let Some(nodes) = self.kernel.ledger.nodes() else {
+            return self.answer_challenge(nonce, thumbprint);
+        };
+        nodes.redeem(challenge_name(nonce, thumbprint)).await?.map(drop).ok_or_else(unknown_nonce)
     }
 
     /// Begins a session for a key.
@@ -226,6 +244,16 @@ impl IdentityService {
         let now = self.kernel.now();
         Moment { now, idle_since: now - SESSION_IDLE_SECONDS_MAX }
     }
+}
+
+fn challenge_name(nonce: &str, thumbprint: Thumbprint) -> Hash {
+    Hash::of_parts(&[b"attestry/challenge/v1", thumbprint.0.as_bytes(), nonce.as_bytes()])
+}
+
+fn unknown_nonce() -> ServiceError {
+    let reason = "the token's nonce was not issued to this key, was already used or has expired; \
+                  request a new one: POST /api/v1/sessions/challenges";
+    ServiceError::Unauthenticated { reason: reason.into() }
 }
 
 fn over() -> ServiceError {

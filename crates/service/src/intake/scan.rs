@@ -93,12 +93,21 @@ impl IntakeService {
             if failed.contains_key(&record.id) {
                 continue;
             }
-            if let Err(error) = self.scan(&record).await {
+            let (lease, scan) = (format!("scan:{}", record.id), self.scan_unless_done(&record));
+            if let Err(error) = self.kernel.unless_taken(&lease, Box::pin(scan)).await {
                 tracing::warn!(submission = %record.id, %error, "scan failed and will be retried");
                 failed.insert(record.id, Instant::now());
             }
         }
         Ok(())
+    }
+
+    /// Another node may have scanned it since it was listed.
+    async fn scan_unless_done(&self, listed: &SubmissionRecord) -> Result<(), ServiceError> {
+        match self.kernel.ledger.submission(listed.id).await? {
+            Some(record) if record.scan == listed.scan => self.scan(listed).await,
+            _ => Ok(()),
+        }
     }
 
     async fn scan(&self, record: &SubmissionRecord) -> Result<(), ServiceError> {
@@ -176,8 +185,10 @@ impl IntakeService {
         .await;
         drop(stop);
         let report = searched.map_err(|error| malformed(&error))??;
-        match watch.take_error() {
-            Some(error) => Err(malformed(&error)),
+        match watch.take_error().map(io::Error::downcast::<VaultError>) {
+            Some(Ok(error)) if ServiceError::is_outage(&error) => Err(error.into()),
+            Some(Ok(error)) => Err(malformed(&error)),
+            Some(Err(error)) => Err(malformed(&error)),
             None => Ok(report),
         }
     }

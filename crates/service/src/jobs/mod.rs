@@ -3,16 +3,18 @@
 //! Every job is idempotent and keeps its progress in the ledger, so a run that fails or is cut off is made up for by
 //! the next one.
 
+mod membership;
 mod runner;
 mod tasks;
 mod tick;
+mod upkeep;
 
 use std::sync::{Arc, Weak};
 
 use attestry_connectors::{mail::Courier, timestamp::Authority, webhook::Caller, witness::Witness};
 
 use self::runner::Task;
-pub(crate) use self::tasks::Sweep;
+pub(crate) use self::{membership::Heartbeat, tasks::Sweep};
 pub use self::{runner::Runner, tick::Tick};
 use crate::Service;
 
@@ -30,6 +32,12 @@ impl Job {
     #[must_use]
     pub fn index() -> Self {
         Self(Box::<tasks::Index>::default())
+    }
+
+    /// Drops what this node keeps of content that other nodes erase. Every node of several must run it.
+    #[must_use]
+    pub fn purge() -> Self {
+        Self(Box::new(membership::Purge))
     }
 
     /// Scans submissions for sensitive data.

@@ -10,7 +10,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::{Job, Tick, tick::Subscription};
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, kernel::Kernel};
 
 /// When a job runs next.
 #[derive(Clone, Copy, Debug)]
@@ -20,16 +20,36 @@ pub(crate) enum Next {
     After(Duration),
 }
 
+/// Where a job runs when there are several nodes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Scope {
+    /// On the node that holds the lease of the job's name.
+    OneNode,
+    /// On every node.
+    EveryNode,
+    /// On every node, also while the guard is out of reach or the node is evicted.
+    Membership,
+}
+
 /// What jobs work on.
 pub(crate) trait Target: Send + Sync + 'static {
     /// Cancelled once no further run may begin.
     fn closing(&self) -> &CancellationToken;
+
+    /// What hands out leases.
+    fn kernel(&self) -> Option<&Kernel> {
+        None
+    }
 }
 
 /// One job. Its runs never overlap.
 pub(crate) trait Task<T>: Send {
     /// Its name in the service's log.
     fn name(&self) -> &'static str;
+
+    fn scope(&self) -> Scope {
+        Scope::OneNode
+    }
 
     /// Called once, before the first run.
     fn start(&mut self, _target: &T) -> Next {
@@ -39,7 +59,7 @@ pub(crate) trait Task<T>: Send {
     /// Does a bounded amount of work.
     fn run<'a>(&'a mut self, target: &'a T) -> BoxFuture<'a, Result<Next, ServiceError>>;
 
-    /// When a failed run is retried.
+    /// When a run that failed, or was another node's to do, is tried again.
     fn retry(&self) -> Next {
         Next::Tick
     }
@@ -96,10 +116,18 @@ pub(super) async fn drive<T: Target>(
             () = due => {}
         }
         let Some(target) = target.upgrade() else { return };
-        let outcome = task.run(&target).await;
+        let (job, scope, retry) = (task.name(), task.scope(), task.retry());
+        let run = task.run(&target);
+        let outcome = match (target.kernel(), scope) {
+            (Some(kernel), Scope::OneNode) => {
+                kernel.if_leading(job, run).await.map(|next| next.unwrap_or(retry))
+            }
+            (Some(kernel), Scope::EveryNode) => kernel.refreshed(run).await,
+            (None, _) | (_, Scope::Membership) => run.await,
+        };
         next = outcome.unwrap_or_else(|error| {
-            tracing::warn!(job = task.name(), %error, "job failed and will be retried");
-            task.retry()
+            tracing::warn!(job, %error, "job failed and will be retried");
+            retry
         });
     }
 }

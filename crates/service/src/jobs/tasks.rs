@@ -12,9 +12,9 @@ use futures_util::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-use super::runner::{Next, Target, Task};
+use super::runner::{Next, Scope, Target, Task};
 use crate::{
-    Service, ServiceError, intake::IntakeService, notifications::outbox::Round,
+    Service, ServiceError, intake::IntakeService, kernel::Kernel, notifications::outbox::Round,
     transparency::timestamps::Attempts,
 };
 
@@ -31,11 +31,19 @@ impl Target for Service {
     fn closing(&self) -> &CancellationToken {
         &self.kernel.closing
     }
+
+    fn kernel(&self) -> Option<&Kernel> {
+        Some(&self.kernel)
+    }
 }
 
 impl Target for IntakeService {
     fn closing(&self) -> &CancellationToken {
         &self.kernel.closing
+    }
+
+    fn kernel(&self) -> Option<&Kernel> {
+        Some(&self.kernel)
     }
 }
 
@@ -86,6 +94,10 @@ impl Task<Service> for Index {
         "index"
     }
 
+    fn scope(&self) -> Scope {
+        Scope::EveryNode
+    }
+
     fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
         Box::pin(async {
             let (started, size) = (Instant::now(), service.log().head().size);
@@ -104,6 +116,10 @@ pub(super) struct Scan {
 impl Task<Service> for Scan {
     fn name(&self) -> &'static str {
         "scan"
+    }
+
+    fn scope(&self) -> Scope {
+        Scope::EveryNode
     }
 
     fn start(&mut self, service: &Service) -> Next {

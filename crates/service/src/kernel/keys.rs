@@ -44,6 +44,12 @@ impl Kernel {
         }
     }
 
+    pub(super) fn forget_all_keys(&self) {
+        let mut keys = self.keys.lock();
+        self.keys_forgotten.fetch_add(1, Ordering::AcqRel);
+        keys.clear();
+    }
+
     pub(crate) fn forget_key(&self, thumbprint: Thumbprint) {
         let mut keys = self.keys.lock();
         self.keys_forgotten.fetch_add(1, Ordering::AcqRel);

@@ -6,6 +6,7 @@ pub(crate) mod arrivals;
 pub mod authorize;
 pub(crate) mod case_access;
 pub(crate) mod clauses;
+mod cluster;
 pub(crate) mod destruction;
 pub mod explain;
 mod facade;
@@ -17,6 +18,7 @@ pub mod own_ids;
 pub(crate) mod pieces;
 pub mod policies;
 pub mod read;
+pub(crate) mod safeguards;
 pub mod sealing;
 pub mod state;
 pub(crate) mod statements;
@@ -59,6 +61,7 @@ pub(crate) struct Kernel {
     keys: Mutex<LruCache<Thumbprint, Arc<KeyRecord>>>,
     /// How often a key was evicted from the cache.
     keys_forgotten: AtomicU64,
+    cluster: cluster::Cluster,
 }
 
 impl Kernel {
@@ -85,6 +88,7 @@ impl Kernel {
             public_entries,
             keys: Mutex::new(LruCache::new(KEYS_CACHED)),
             keys_forgotten: AtomicU64::new(0),
+            cluster: cluster::Cluster::new(),
         })
     }
 

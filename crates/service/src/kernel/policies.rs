@@ -231,10 +231,46 @@ impl Kernel {
     /// [`ServiceError::Malformed`] if a clause text of the last one was edited or is gone; a failing
     /// store or log.
     pub(super) async fn register_policies(&self) -> Result<(), ServiceError> {
-        let policies = self.policies();
-        let version = self.keep_and_log(&policies).await?;
-        self.policy_version.store(version, Ordering::Release);
+        self.adopt_policies(self.policies()).await.map(drop)
+    }
+
+    /// As [`Self::register_policies`] for a node that starts with `own`. A bundle that the log has had before is not
+    /// put in force again: the node may only have missed a change.
+    pub(crate) async fn offer_policies(&self, own: Arc<Policies>) -> Result<(), ServiceError> {
+        let logged = self.ledger.people().policies(u32::MAX).await?;
+        if logged.iter().position(|it| it.digest == own.digest()).is_some_and(|age| age > 0) {
+            tracing::warn!(
+                "this node's policies are an earlier version, so it uses those in force; \
+                 to go back to the earlier version, send it SIGHUP"
+            );
+            return Ok(());
+        }
+        self.adopt_policies(own).await.map(drop)
+    }
+
+    /// Decides by the bundle that the log names, which another node may have adopted.
+    pub(super) async fn follow_policies(&self) -> Result<(), ServiceError> {
+        let Some((digest, version)) = self.ledger.policy().await? else { return Ok(()) };
+        let mut policies = self.policies();
+        if policies.digest() != digest {
+            let files = self.archived_policies(digest).await?;
+            let load = move || Policies::load(files?).ok();
+            let Ok(Some(loaded)) = tokio::task::spawn_blocking(load).await else {
+                tracing::error!(%digest, "the policies in force cannot be loaded; is this node outdated?");
+                return Err(ServiceError::Busy);
+            };
+            policies = Arc::new(loaded);
+        }
+        self.put_in_force(policies, version);
         Ok(())
+    }
+
+    fn put_in_force(&self, policies: Arc<Policies>, version: u64) {
+        let mut in_force = self.policies.write().unwrap_or_else(PoisonError::into_inner);
+        if version >= self.policy_version() {
+            *in_force = policies;
+            self.policy_version.store(version, Ordering::Release);
+        }
     }
 
     /// Puts another bundle in force: kept, then logged, then decided by. On an error the old one
@@ -247,11 +283,9 @@ impl Kernel {
         policies: impl Into<Arc<Policies>>,
     ) -> Result<Hash, ServiceError> {
         let policies = policies.into();
-        let version = self.keep_and_log(&policies).await?;
+        let version = self.exclusive("policies", self.keep_and_log(&policies)).await?;
         let digest = policies.digest();
-        let mut in_force = self.policies.write().unwrap_or_else(std::sync::PoisonError::into_inner);
-        *in_force = policies;
-        self.policy_version.store(version, Ordering::Release);
+        self.put_in_force(policies, version);
         Ok(digest)
     }
 

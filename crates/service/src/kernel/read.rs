@@ -31,7 +31,7 @@ impl Kernel {
     /// # Errors
     /// [`ServiceError::Beyond`] or a failing store.
     pub(crate) async fn entry(&self, index: LeafIndex) -> Result<EntryRecord, ServiceError> {
-        let size = self.log.head().size;
+        let size = self.log.head_reaching(TreeSize(index.0.saturating_add(1))).await?.size;
         if index.0 >= size.0 {
             return Err(ServiceError::Beyond { index, size });
         }

@@ -8,7 +8,9 @@ pub mod erase;
 mod facade;
 pub mod holds;
 pub(crate) mod persons;
+mod purge;
 pub mod recipients;
+mod resend;
 pub mod retention;
 pub mod search;
 
@@ -37,8 +39,6 @@ pub(crate) struct LegalService {
     stuck_orders: Mutex<HashMap<LeafIndex, i64>>,
     /// Held while erasure orders are carried out, or one about a person is given.
     erasing: tokio::sync::Mutex<()>,
-    /// Held while the search index changes.
-    searched: tokio::sync::Mutex<()>,
     /// Held while an escalation about a recipient is recorded.
     escalating: tokio::sync::Mutex<()>,
     /// Cached public counts of cases.
@@ -65,7 +65,6 @@ impl LegalService {
             releases: Arc::clone(releases),
             stuck_orders: Mutex::new(HashMap::new()),
             erasing: tokio::sync::Mutex::new(()),
-            searched: tokio::sync::Mutex::new(()),
             escalating: tokio::sync::Mutex::new(()),
             counted_cases: tokio::sync::Mutex::default(),
             excerpt_scans: Limiter::new(1),

@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 
 use attestry_log::journal::JournalRecord;
-use attestry_proof::{cose::Subject, key::Thumbprint, size::LeafIndex};
+use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint, size::LeafIndex};
 use attestry_store::{
     ledger::KeyRecord,
     legal::{ConcernedSubmission, ErasureRecord},
@@ -59,6 +59,14 @@ impl LegalService {
         person: Uuid,
     ) -> Result<(), ServiceError> {
         let _alone = self.erasing.lock().await;
+        self.kernel.exclusive("erasure", self.order_unless_pending(decision, person)).await
+    }
+
+    async fn order_unless_pending(
+        &self,
+        decision: Decision,
+        person: Uuid,
+    ) -> Result<(), ServiceError> {
         if self.is_pending(|order| order.target.submission == person).await?
             || self.kernel.ledger.people().person(person).await?.is_none()
         {
@@ -110,6 +118,9 @@ impl LegalService {
         for message in self.notifications.unsent_to(person).await? {
             self.kernel.ledger.outbox().tried(message.id, self.kernel.now(), &erased).await?;
         }
+        for message in self.notifications.failed_to(person).await? {
+            self.kernel.ledger.outbox().discard_failed(message.id).await?;
+        }
         Ok(())
     }
 
@@ -128,9 +139,9 @@ pub(crate) fn ordered_with(
     persons: &[Uuid],
 ) -> Vec<ConcernedSubmission> {
     let is_person = |record: &&JournalRecord| persons.contains(&record.submission);
-    let orders: HashSet<LeafIndex> =
-        journal.iter().filter(is_person).map(|it| it.ordered).collect();
-    let others = journal.iter().filter(|it| orders.contains(&it.ordered) && !is_person(it));
+    // By leaf hash: after a restore, a lost order and a new one can have the same position.
+    let orders: HashSet<Hash> = journal.iter().filter(is_person).map(|it| it.leaf).collect();
+    let others = journal.iter().filter(|it| orders.contains(&it.leaf) && !is_person(it));
     others.map(|it| ConcernedSubmission { submission: it.submission, files: None }).collect()
 }
 

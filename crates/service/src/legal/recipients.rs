@@ -195,31 +195,35 @@ impl LegalService {
         let of = (case, recipient);
         // Nobody notes anything else meanwhile.
         let _alone = self.escalating.lock().await;
-        let mut earlier = Vec::new();
-        for asked in self.kernel.ledger.recipients().asked_in(of).await? {
-            let noted = self.escalations_in(&asked).await?;
-            // What was noted while they had confirmed for one release is missing there.
-            if noted.len() > earlier.len() {
-                earlier = noted;
+        let escalate = async {
+            let mut earlier = Vec::new();
+            for asked in self.kernel.ledger.recipients().asked_in(of).await? {
+                let noted = self.escalations_in(&asked).await?;
+                // What was noted while they had confirmed for one release is missing there.
+                if noted.len() > earlier.len() {
+                    earlier = noted;
+                }
             }
-        }
-        if earlier.len() >= NOTED_MAX {
-            return Err(malformed(format!(
-                "the limit of {NOTED_MAX} notes for one recipient has been reached"
-            )));
-        }
-        let said = Escalation {
-            officer: officer.to_string(),
-            reason: reason.to_owned(),
-            wrote_to: seen_to.wrote_to.map(str::to_owned),
-            wrote_on: seen_to.wrote_on,
-            earlier,
+            if earlier.len() >= NOTED_MAX {
+                return Err(malformed(format!(
+                    "the limit of {NOTED_MAX} notes for one recipient has been reached"
+                )));
+            }
+            let said = Escalation {
+                officer: officer.to_string(),
+                reason: reason.to_owned(),
+                wrote_to: seen_to.wrote_to.map(str::to_owned),
+                wrote_on: seen_to.wrote_on,
+                earlier,
+            };
+            let sealed =
+                self.notifications.seal_beside(case, &escalation_bound(recipient), &said).await?;
+            if !self.kernel.ledger.recipients().escalate(of, self.kernel.now(), &sealed).await? {
+                return Err(nothing_asked(of));
+            }
+            Ok(())
         };
-        let sealed =
-            self.notifications.seal_beside(case, &escalation_bound(recipient), &said).await?;
-        if !self.kernel.ledger.recipients().escalate(of, self.kernel.now(), &sealed).await? {
-            return Err(nothing_asked(of));
-        }
+        self.kernel.exclusive("escalation", escalate).await?;
         let mut told = self.recipients_told(case).await?;
         told.retain(|it| it.record.recipient == recipient);
         Ok(told)

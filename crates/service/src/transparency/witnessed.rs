@@ -2,11 +2,11 @@
 
 use std::{
     cmp::Reverse,
-    collections::HashMap,
+    collections::{BTreeSet, HashMap},
     sync::{Mutex, PoisonError},
 };
 
-use attestry_proof::size::TreeSize;
+use attestry_proof::{hash::Hash, size::TreeSize};
 use attestry_store::transparency::cosignatures::CosignatureRecord;
 
 use super::{
@@ -19,6 +19,8 @@ use crate::ServiceError;
 pub(super) const RENEW_AFTER_S: i64 = 300;
 /// Seconds for which a cosignature counts as recent: one renewal may fail.
 const RECENT_S: i64 = 3 * RENEW_AFTER_S;
+/// Seconds for which other nodes can read a renewal.
+const SHARED_S: i64 = 24 * 3600;
 
 /// The latest cosignature of each witness. The ledger keeps the first one for a size, which is the evidence of
 /// when entries existed; later ones only show that the checkpoint is current, and a restart asks for them again.
@@ -26,7 +28,7 @@ const RECENT_S: i64 = 3 * RENEW_AFTER_S;
 pub(super) struct Renewals(Mutex<HashMap<String, CosignatureRecord>>);
 
 impl Renewals {
-    pub(super) fn note(&self, record: CosignatureRecord) {
+    fn note(&self, record: CosignatureRecord) {
         let mut latest = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         latest.insert(record.witness.clone(), record);
     }
@@ -39,6 +41,42 @@ impl Renewals {
 }
 
 impl TransparencyService {
+    /// Keeps a witness's latest cosignature, for every node.
+    pub(super) async fn note_renewal(&self, record: CosignatureRecord) -> Result<(), ServiceError> {
+        if let Some(nodes) = self.kernel.ledger.nodes() {
+            let value = serde_json::json!([
+                record.size.0,
+                record.line,
+                record.cosigned_at,
+                record.stored_at
+            ])
+            .to_string();
+            nodes.put(renewal_name(&record.witness), value.as_bytes(), SHARED_S).await?;
+        }
+        self.renewals.note(record);
+        Ok(())
+    }
+
+    /// Learns of the cosignatures that the node which asks the witnesses has received.
+    async fn follow_renewals(&self, stored: &[CosignatureRecord]) -> Result<(), ServiceError> {
+        let Some(nodes) = self.kernel.ledger.nodes() else { return Ok(()) };
+        let witnesses: BTreeSet<String> = stored.iter().map(|it| it.witness.clone()).collect();
+        for witness in witnesses {
+            let value = nodes.get(renewal_name(&witness)).await?.unwrap_or_default();
+            if let Ok((size, line, cosigned_at, stored_at)) = serde_json::from_slice(&value) {
+                let size = TreeSize(size);
+                self.renewals.note(CosignatureRecord {
+                    size,
+                    witness,
+                    line,
+                    cosigned_at,
+                    stored_at,
+                });
+            }
+        }
+        Ok(())
+    }
+
     /// A cosigned checkpoint with the latest line of each witness; `None` if none was cosigned.
     ///
     /// # Errors
@@ -46,6 +84,7 @@ impl TransparencyService {
     pub(super) async fn witnessed_checkpoint(&self) -> Result<Option<Vec<u8>>, ServiceError> {
         let newest = TreeSize(u64::MAX);
         let found = self.kernel.ledger.cosignatures().before(newest, CHECKPOINTS_COMPARED).await?;
+        self.follow_renewals(&found).await?;
         let found: Vec<_> = found.into_iter().map(|it| self.renewals.latest(it)).collect();
         let Some(cosignatures @ [first, ..]) = best(&found, self.kernel.now()) else {
             return Ok(None);
@@ -53,6 +92,10 @@ impl TransparencyService {
         let snapshot = self.kernel.log.snapshot(first.size).await?;
         Ok(snapshot.map(|snapshot| with_lines(&snapshot.note, cosignatures)))
     }
+}
+
+fn renewal_name(witness: &str) -> Hash {
+    Hash::of_parts(&[b"attestry/renewal/v1", witness.as_bytes()])
 }
 
 /// Of cosignatures in descending order of size, those of the checkpoint with the most recent ones, then with the

@@ -197,7 +197,7 @@ impl TransparencyService {
                         stored_at: self.kernel.now(),
                     };
                     self.kernel.ledger.cosignatures().keep(&record).await?;
-                    self.renewals.note(record);
+                    self.note_renewal(record).await?;
                     tracing::info!(%size, witness = witness.name(), "checkpoint cosigned");
                     return Ok(Ok(()));
                 }

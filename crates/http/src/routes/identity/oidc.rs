@@ -86,6 +86,7 @@ async fn login(
         .begin(wish, app.service.now(), || app.service.random())
         .await
         .map_err(|error| refusal(&error))?;
+    oidc.share(&app.service, &begun).await?;
     let location = HeaderValue::try_from(begun.url)
         .map_err(|_| refusal(&OidcError::Exchange("the provider's address is not a URL".into())))?;
     // Sent along when the provider sends the browser back, so not strict.
@@ -137,11 +138,13 @@ async fn callback(State(app): App, _: SignsIn, request: Request) -> Result<Respo
         .await
         .map_err(|error| Problem::malformed(error.to_string()))?;
     let now = app.service.time();
-    let returned = cookie(&parts.headers, BROWSER_COOKIE)
-        .and_then(|browser| oidc.returned(&answer.state, browser, now.timestamp()))
-        .ok_or_else(|| {
-            refused("this sign-in has expired or was started in another browser; start again")
-        })?;
+    let returned = match cookie(&parts.headers, BROWSER_COOKIE) {
+        Some(browser) => oidc.returned_to_any_node(&app.service, &answer.state, browser).await?,
+        None => None,
+    };
+    let returned = returned.ok_or_else(|| {
+        refused("this sign-in has expired or was started in another browser; start again")
+    })?;
     if let Some(error) = &answer.error {
         let error = log_refusal(error, answer.error_description.as_deref());
         return Err(refused(format!(

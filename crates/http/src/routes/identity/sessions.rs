@@ -50,7 +50,7 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 async fn challenge(State(app): App, _: SignsIn, request: Request) -> Result<Response, Problem> {
     let bytes = read_body(request.into_body(), BODY_BYTES_MAX).await?;
     let asked: ChallengeRequest = json_body(&bytes)?;
-    let challenge = app.service.challenge(parse_thumbprint(&asked.thumbprint)?);
+    let challenge = app.service.issue_challenge(parse_thumbprint(&asked.thumbprint)?).await?;
     let answer = ChallengeAnswer { nonce: challenge.nonce, expires_at: challenge.expires_at };
     Ok((StatusCode::CREATED, [NO_STORE], Json(answer)).into_response())
 }

@@ -50,7 +50,7 @@ async fn attach(
     let peer = peer.map(|Extension(ConnectInfo(address))| address.ip());
     // Who has no link takes nothing from the quota of those who have one.
     app.service.require_link(&secret).await?;
-    app.notices.take_file(peer).map_err(too_many)?;
+    app.admit_file(peer).await.map_err(too_many)?;
     let bytes = read_body(body, ATTACHED_BYTES_MAX).await?;
     let case = app.service.attach_by_link(&secret, &named.name, bytes.into()).await?;
     Ok(unkept(StatusCode::CREATED, case))

@@ -51,7 +51,7 @@ async fn send(
     body: Bytes,
 ) -> Result<(StatusCode, Json<NoticeAnswer>), Problem> {
     let peer = peer.map(|Extension(ConnectInfo(address))| address.ip());
-    app.notices.take(peer).map_err(too_many)?;
+    app.admit_notice(peer).await.map_err(too_many)?;
     if body.len() > NOTICE_BYTES_MAX {
         return Err(Problem::new(
             StatusCode::PAYLOAD_TOO_LARGE,

@@ -89,7 +89,7 @@ async fn answer(
     let peer = peer.map(|Extension(ConnectInfo(address))| address.ip());
     // Who has no link takes nothing from the quota of those who have one.
     app.service.require_link(&secret).await?;
-    app.notices.take_answer(peer).map_err(too_many)?;
+    app.admit_answer(peer).await.map_err(too_many)?;
     if body.len() > NOTICE_BYTES_MAX {
         let detail = "an answer can be at most 64 KiB; identify files by their SHA-256 hashes";
         return Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", "Too large", detail));

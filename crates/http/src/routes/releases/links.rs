@@ -78,7 +78,7 @@ async fn download(
     Query(page): Query<After>,
 ) -> Result<Response, Problem> {
     let link = app.service.open_link(&secret).await?;
-    app.links.take(link.holder).map_err(too_many)?;
+    app.admit_download(link.holder).await.map_err(too_many)?;
     let download = app.service.download_by_link(link, page.after).await?;
     let download = download.going_on_in(page.begun());
     let archive = Arc::clone(&app.service).send_release(download);

@@ -56,7 +56,7 @@ async fn take(
     peer: Peer,
     mut form: Multipart,
 ) -> Result<(), Problem> {
-    app.notices.take_file(peer_of(peer)).map_err(too_many)?;
+    app.admit_file(peer_of(peer)).await.map_err(too_many)?;
     while let Some(field) = form.next_field().await.map_err(broken)? {
         if field.name() != Some(FILE) {
             continue;

@@ -151,7 +151,7 @@ async fn say(
     typed: &Typed,
     peer: Peer,
 ) -> Result<(), Problem> {
-    app.notices.take_answer(peer_of(peer)).map_err(too_many)?;
+    app.admit_answer(peer_of(peer)).await.map_err(too_many)?;
     let says = AnswerSays::parse(typed.get("says"))
         .ok_or_else(|| Problem::malformed("the form does not say what it is for"))?;
     let asked = case.question.iter().flat_map(|question| &question.fields);

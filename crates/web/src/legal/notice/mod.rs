@@ -131,7 +131,7 @@ pub(crate) fn faults_in(app: &AppState, notice: &Notice) -> Result<Faults, Probl
 
 /// Answers with the page that confirms it.
 async fn send(app: &AppState, notice: &Notice, peer: Peer) -> Result<String, Problem> {
-    app.notices.take(peer_of(peer)).map_err(too_many)?;
+    app.admit_notice(peer_of(peer)).await.map_err(too_many)?;
     let fields = notice.fields.iter().map(|(name, text)| name.len() + text.len());
     let bytes = fields.sum::<usize>() + notice.files.iter().map(String::len).sum::<usize>();
     if bytes > NOTICE_BYTES_MAX {

@@ -1,0 +1,41 @@
+//! What a service does before it serves.
+
+use futures_util::future::BoxFuture;
+
+use crate::{Service, ServiceError};
+
+impl Service {
+    /// Repairs what a crash or a restored copy left, and puts the service's policies in force.
+    ///
+    /// # Errors
+    /// A journal that is not the log's, policies that cannot follow the last ones, or a failing store or vault.
+    pub fn prepare(&self) -> BoxFuture<'_, Result<(), ServiceError>> {
+        Box::pin(async {
+            self.kernel.mark_journal().await;
+            let Some(nodes) = self.kernel.ledger.nodes() else {
+                self.repair().await?;
+                self.record_downloads().await?;
+                return self.register_policies().await;
+            };
+            // Before following the others replaces them.
+            let own = self.policies();
+            let enter = async {
+                // Repairs delete whatever has no record, and so would delete other nodes' uploads.
+                if nodes.others().await? == 0 {
+                    self.repair().await?;
+                }
+                self.record_downloads().await?;
+                self.kernel.offer_policies(own).await?;
+                Ok(nodes.enter().await?)
+            };
+            self.kernel.exclusive("startup", enter).await?;
+            self.legal.purge(nodes).await
+        })
+    }
+
+    async fn repair(&self) -> Result<(), ServiceError> {
+        // What was erased stays erased.
+        self.replay_journal().await?;
+        self.destroy_unstated().await
+    }
+}
