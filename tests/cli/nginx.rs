@@ -38,16 +38,20 @@ http {
 ";
 
 /// Killed when dropped.
-struct Nginx(Child);
+pub struct Nginx(Child);
 
 impl Nginx {
-    /// Runs the shipped file with other addresses and paths, and nothing else changed.
-    fn start(folder: &Path, front: &str, back: &str) -> Self {
+    /// Runs the shipped file with other addresses and paths, and nothing else changed. `listen` is the front address and
+    /// its options.
+    pub fn start(folder: &Path, listen: &str, nodes: &[String]) -> Self {
+        let front = listen.split(' ').next().unwrap();
+        let servers: Vec<_> =
+            nodes.iter().map(|node| format!("server {node} fail_timeout=1s;")).collect();
         let here = text(folder);
         let mut site = SITE.to_owned();
         for (shipped, local) in [
-            ("127.0.0.1:8080", back.to_owned()),
-            ("listen 443 ssl;", format!("listen {front} ssl;")),
+            ("server 127.0.0.1:8080 fail_timeout=1s;", servers.concat()),
+            ("listen 443 ssl;", format!("listen {listen};")),
             ("listen [::]:443 ssl;", String::new()),
             ("/etc/attestry/cert.pem", format!("{here}/cert.pem")),
             ("/etc/attestry/key.pem", format!("{here}/tls.pem")),
@@ -92,7 +96,7 @@ fn members_enroll_and_upload_through_nginx_which_keeps_no_file_and_no_link() {
     let local = ["--listen", &back, "--public-url", &url, "--guard", text(&guard), "--no-scan"];
     let service =
         Service::start_with(&folder.join("log"), &[&["--config", SETTINGS][..], &local].concat());
-    let _nginx = Nginx::start(folder, &front, &back);
+    let _nginx = Nginx::start(folder, &format!("{front} ssl"), std::slice::from_ref(&back));
 
     let run = |arguments: &[&str]| {
         let mut command = program(&[&["--json"][..], arguments].concat());

@@ -2,7 +2,9 @@
 # A throwaway PostgreSQL server. Usage: postgres.sh [PORT]
 #
 # Prints the directory of its Unix socket. With PORT it also listens on 127.0.0.1, for TLS only, with the certificate
-# server.crt in that directory. It then reads `stop`, `start` or SQL from standard input, a line each, and answers `done`.
+# server.crt in that directory. It then reads a command or SQL from standard input, a line each, and answers `done`.
+# `stop` is a crash, and `start` follows it. `standby` adds a synchronous standby. `promote` crashes the server, deletes
+# its data and puts the standby at its address.
 # At the end of input, which includes the death of its parent, it stops the server and deletes everything.
 set -euo pipefail
 
@@ -19,8 +21,11 @@ if [ "$(id -u)" = 0 ]; then
     chown nobody "$home"
 fi
 cd "$home"
-control() { "${owner[@]}" "$bin/pg_ctl" -D data -l log -w -t 120 "$@" >/dev/null </dev/null; }
-trap 'control stop -m immediate 2>/dev/null || true; rm -rf "$home"' EXIT
+port=${1:-5432}
+server() { "${owner[@]}" "$bin/pg_ctl" -l log -w -t 120 -D "$@" >/dev/null </dev/null; }
+control() { server data "$@"; }
+sql() { "$bin/psql" -Xq -v ON_ERROR_STOP=1 -h "$home" -p "$port" -U postgres -c "$1" >/dev/null </dev/null; }
+trap 'for name in data standby; do server "$name" stop -m immediate 2>/dev/null || true; done; rm -rf "$home"' EXIT
 trap 'exit 1' INT TERM PIPE
 
 "${owner[@]}" "$bin/initdb" -D data -U postgres -E UTF8 --locale C --no-sync --auth-local trust --auth-host reject >/dev/null
@@ -39,7 +44,18 @@ while read -r line; do
     case "$line" in
         stop) control stop -m immediate ;;
         start) control start ;;
-        *) "$bin/psql" -Xq -v ON_ERROR_STOP=1 -h "$home" -p "${1:-5432}" -U postgres -c "$line" >/dev/null </dev/null ;;
+        standby)
+            "${owner[@]}" "$bin/pg_basebackup" -h "$home" -p "$port" -U postgres -D standby -R -c fast --no-sync </dev/null
+            server standby start -o "-p 1 -c listen_addresses=''"
+            sql "ALTER SYSTEM SET synchronous_standby_names = '*'"
+            control stop -m fast && control start
+            ;;
+        promote)
+            control stop -m immediate && rm -rf data
+            server standby promote && server standby stop -m fast
+            mv standby data && control start
+            ;;
+        *) sql "$line" ;;
     esac
     echo done
 done
