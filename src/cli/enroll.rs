@@ -49,8 +49,9 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let key = &arguments.key;
     let (pin, answer, pinned) = block_on(async {
         let (pin, new) = Pin::for_enrolment(&server, key, arguments.trust.as_deref()).await?;
-        let answer = Client::pinned(&server, signer, pin.clone()).await?.enroll(&code).await?;
-        Ok((pin, answer, new))
+        let client = Client::pinned(&server, signer, pin).await?;
+        let answer = client.enroll(&code).await?;
+        Ok((client.pin()?.clone(), answer, new))
     })?;
     if pinned {
         pin.write_beside(key, &server)?;

@@ -1,6 +1,9 @@
 //! The flags that name a server, a key and its trust policy.
 
-use std::path::{Path, PathBuf};
+use std::{
+    io::Write as _,
+    path::{Path, PathBuf},
+};
 
 use attestry_client::Client;
 
@@ -41,6 +44,22 @@ impl Caller {
     pub async fn connect(&self) -> Result<Client, Failure> {
         let signer = self.unlocking.read(&self.key)?;
         let pin = Pin::of_key(&self.server, &self.key, self.trust.as_deref())?;
-        Client::pinned(&self.server, signer, pin).await
+        let client = Client::pinned(&self.server, signer, pin).await?;
+        report_successions(client.pin()?);
+        Ok(client)
+    }
+}
+
+/// Writes to standard error, so that JSON on standard output stays intact.
+fn report_successions(pin: &Pin) {
+    for succession in pin.news() {
+        let told = succession.to_string().escape_debug().to_string();
+        let _closed = writeln!(
+            std::io::stderr(),
+            "note: the log {told}.\n  The pinned key signed this succession, so it is followed. Your earlier \
+             receipts still verify.\n  To see whether any of your statements were lost, run: attestry verify DIR \
+             --trust {}",
+            pin.path().display()
+        );
     }
 }

@@ -164,7 +164,10 @@ pub(super) fn read(path: &Path, client: &Client) -> Result<Follower, Failure> {
     let unusable =
         |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
     match File::open(path) {
-        Ok(file) => Follower::read(file).map_err(|error| unusable(&error)),
+        Ok(file) => {
+            let known = Follower::read(file).map_err(|error| unusable(&error))?;
+            Ok(known.continued_in(client.pin()?.policy().lineage()))
+        }
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             Ok(Follower::new(client.pin()?.origin()))
         }
@@ -178,13 +181,15 @@ pub(super) async fn follow(
     known: Follower,
 ) -> Result<(Follower, TrustedCheckpoint), Failure> {
     let policy = client.pin()?.policy();
+    let known = known.continued_in(policy.lineage());
     let note = client.checkpoint_for(policy, known.size()).await?;
     let trusted = policy.evaluate(&note);
     let trusted = trusted.map_err(|error| Failure::refused(format!("the checkpoint: {error}")))?;
     let mut known = read_to(client, known, (&note, &trusted)).await?;
     // An earlier version kept no ends of keys: the log is read once more, from its beginning to the same place.
     if known.key_ends().is_none() {
-        known = read_to(client, Follower::new(known.origin()), (&note, &trusted)).await?;
+        let nothing = Follower::new(known.origin()).continued_in(policy.lineage());
+        known = read_to(client, nothing, (&note, &trusted)).await?;
     }
     Ok((known, trusted))
 }

@@ -33,7 +33,8 @@ pub struct Arguments {
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let about = block_on(async { Client::new(&arguments.url)?.about().await })?;
+    let (about, successions) =
+        block_on(async { Client::new(&arguments.url)?.about_with_successions().await })?;
     let key = VerifierKey::parse(&about.note_vkey)
         .map_err(|error| Failure::service(format!("the log's key is malformed: {error}")))?;
     let fingerprint = fingerprint(&key);
@@ -49,6 +50,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         None => confirm(&key, &fingerprint)?,
     }
     let policy = TrustPolicy::of_log(&key, Some(&arguments.url)).map_err(Failure::usage)?;
+    let policy = policy.following(&successions);
     std::fs::write(&arguments.out, policy.to_bytes())
         .map_err(|error| Failure::usage(format!("{}: {error}", arguments.out.display())))?;
     output.good(format_args!(
@@ -56,6 +58,9 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         arguments.out.display(),
         key.name()
     ));
+    for succession in policy.lineage().successions() {
+        output.line(format_args!("  {}", succession.to_string().escape_debug()));
+    }
     output.line("  no witnesses are required; add `witness` and `quorum` lines to require them");
     output.json(&serde_json::json!({
         "file": arguments.out, "origin": key.name(), "log_key": key.to_string(), "fingerprint": fingerprint,

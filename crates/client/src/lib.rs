@@ -118,7 +118,7 @@ impl Client {
     /// A [`Failure`] if the service cannot be reached or is another log.
     pub async fn pinned(url: &str, signer: LocalSigner, pin: Pin) -> Result<Self, Failure> {
         let client = Self::new(url)?;
-        pin.require(&client).await?;
+        let pin = pin.followed(&client).await?;
         let mut client = client.signing(signer)?;
         client.origin = pin.origin().to_owned();
         client.pin = Some(pin);

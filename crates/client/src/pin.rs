@@ -5,7 +5,11 @@
 //! policy on this machine: the one given with `--trust`, else the pin beside the key, which
 //! `attestry enroll` writes.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs::OpenOptions,
+    io::Write as _,
+    path::{Path, PathBuf},
+};
 
 use attestry_api::transparency::log::About;
 use attestry_platform::keys::fingerprint;
@@ -14,8 +18,10 @@ use attestry_proof::{
         note::VerifierKey,
         trust::{MAX_POLICY_BYTES, TrustPolicy},
     },
+    payload::succession::Succession,
     size::TreeSize,
 };
+use serde::Deserialize;
 
 use crate::{Client, failure::Failure, write};
 
@@ -25,6 +31,26 @@ pub struct Pin {
     path: PathBuf,
     policy: TrustPolicy,
     origin: String,
+    /// The successions that were followed since the file was read.
+    news: Vec<Succession>,
+}
+
+/// The answer of `GET /api/v1/log`, which has successions only after a restore.
+#[derive(Deserialize)]
+struct Introduction {
+    #[serde(flatten)]
+    about: About,
+    #[serde(default)]
+    successions: Vec<Succession>,
+}
+
+impl Client {
+    /// As [`Client::about`], with the successions that the service claims. They are not verified.
+    #[doc(hidden)]
+    pub async fn about_with_successions(&self) -> Result<(About, Vec<Succession>), Failure> {
+        let Introduction { about, successions } = self.get("/api/v1/log").await?;
+        Ok((about, successions))
+    }
 }
 
 impl Pin {
@@ -66,7 +92,47 @@ impl Pin {
                 if origins.is_empty() { "none".to_owned() } else { origins.join(", ") }
             )));
         };
-        Ok(Self { path: path.into(), origin: origin.to_owned(), policy })
+        let origin = policy.lineage().current(origin).to_owned();
+        Ok(Self { path: path.into(), origin, policy, news: Vec::new() })
+    }
+
+    /// As [`Pin::require`], but follows successions that the pinned key signed, and adds them to the policy file.
+    pub(crate) async fn followed(self, client: &Client) -> Result<Self, Failure> {
+        let (about, successions) = client.about_with_successions().await?;
+        let mut followed = Self::new(&self.path, self.policy.clone().following(&successions))?;
+        followed.require_as(&about, client).await?;
+        let known = self.policy.lineage().successions();
+        let all = followed.policy.lineage().successions().iter();
+        let added: Vec<Succession> = all.filter(|it| !known.contains(it)).cloned().collect();
+        followed.save(&added);
+        if followed.origin != self.origin {
+            followed.news = added;
+        }
+        Ok(followed)
+    }
+
+    /// A file that cannot take the lines is left alone: the same successions are followed again next time.
+    fn save(&self, successions: &[Succession]) {
+        if successions.is_empty() {
+            return;
+        }
+        let Ok(saved) = std::fs::read(&self.path) else { return };
+        let lines = successions.iter().flat_map(TrustPolicy::succession_line);
+        let newline = (!saved.ends_with(b"\n")).then_some(b'\n');
+        let added: Vec<u8> = newline.into_iter().chain(lines).collect();
+        // In UTF-16, for one, the lines would damage the file.
+        let is_valid = TrustPolicy::parse_saved(&[saved.as_slice(), &added].concat())
+            .is_ok_and(|policy| policy.lineage() == self.policy.lineage());
+        if is_valid {
+            let file = OpenOptions::new().append(true).open(&self.path);
+            let _read_only = file.and_then(|mut file| file.write_all(&added));
+        }
+    }
+
+    /// The successions that this connection followed to a new origin. Tell the user about them.
+    #[must_use]
+    pub fn news(&self) -> &[Succession] {
+        &self.news
     }
 
     /// The policy given, else the pin beside the key; if both are there they must agree.
@@ -150,16 +216,16 @@ impl Pin {
     /// The log's key; of several the first.
     #[must_use]
     pub fn log_key(&self) -> Option<&VerifierKey> {
-        self.policy.logs().first().map(|log| log.key())
+        self.policy.log_keys().find(|key| key.name() == self.origin)
     }
 
     fn knows(&self, key: &VerifierKey) -> bool {
-        self.policy.logs().iter().any(|log| log.key() == key)
+        self.policy.log_keys().any(|known| known == key)
     }
 
     /// Two policies are about one log if they share a key of it.
     fn require_same_log(&self, other: &Self) -> Result<(), Failure> {
-        if self.policy.logs().iter().any(|log| other.knows(log.key())) {
+        if self.policy.log_keys().any(|key| other.knows(key)) {
             return Ok(());
         }
         Err(Failure::refused(format!(
@@ -177,8 +243,11 @@ impl Pin {
     /// # Errors
     /// A [`Failure`] that names both logs, or says why the checkpoint is not trusted.
     pub async fn require(&self, client: &Client) -> Result<(), Failure> {
-        let about = client.about().await?;
-        self.require_key(&about, client.base())?;
+        self.require_as(&client.about().await?, client).await
+    }
+
+    async fn require_as(&self, about: &About, client: &Client) -> Result<(), Failure> {
+        self.require_key(about, client.base())?;
         let checkpoint = client.checkpoint_for(&self.policy, TreeSize(0)).await?;
         let trusted = self.policy.evaluate(&checkpoint).map_err(|error| {
             Failure::refused(format!(
@@ -188,7 +257,8 @@ impl Pin {
             ))
         })?;
         let found = trusted.checkpoint().origin();
-        if found == self.origin {
+        // Witnesses may not have cosigned the successor yet.
+        if self.policy.lineage().origin_at(&self.origin, trusted.checkpoint().size().0) == found {
             return Ok(());
         }
         Err(self.other_log(client.base(), found))

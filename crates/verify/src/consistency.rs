@@ -58,8 +58,9 @@ impl ConsistencyProofs {
     ) -> Vec<Arc<TrustedCheckpoint>> {
         let mut reached = Vec::new();
         for ConsistencyPath { to, path, .. } in self.paths.get(&size).into_iter().flatten() {
-            let newer = verifier.checkpoints.trusted_of_size(origin, *to);
-            reached.extend(newer.into_iter().filter(|newer| {
+            let logs = verifier.lineage().admitting(origin);
+            let newer = logs.flat_map(|log| verifier.checkpoints.trusted_of_size(log, *to));
+            reached.extend(newer.filter(|newer| {
                 verify_consistency(size, &root, *to, &newer.checkpoint().root(), path).is_ok()
             }));
         }

@@ -9,6 +9,7 @@ use std::collections::{HashMap, HashSet};
 use attestry_proof::cose::Subject;
 use attestry_proof::key::Thumbprint;
 use attestry_proof::payload::key_event::MemberRole;
+use attestry_proof::payload::succession::Lineage;
 use attestry_proof::payload::{Speaker, StatementKind};
 use attestry_proof::size::LeafIndex;
 
@@ -25,16 +26,20 @@ pub(crate) struct Contractors {
 impl Contractors {
     /// Looks only where it matters: at submissions that were reviewed, or at all of them once some
     /// key stands in for a lost one.
-    pub(crate) fn among(verdicts: &[StatementVerdict], keys: &KeyHistory) -> Self {
+    pub(crate) fn among(
+        verdicts: &[StatementVerdict],
+        keys: &KeyHistory,
+        lineage: &Lineage,
+    ) -> Self {
         let is_review = |verdict: &&StatementVerdict| verdict.kind() == Some(StatementKind::Review);
-        let reviewed = verdicts.iter().filter(is_review).filter_map(Seen::of);
+        let reviewed = verdicts.iter().filter(is_review).filter_map(|it| Seen::of(it, lineage));
         let reviewed: HashSet<_> = reviewed.map(|seen| (seen.origin, seen.subject)).collect();
         let mut contractors = Self::default();
         if reviewed.is_empty() && !keys.has_replacements() {
             return contractors;
         }
         for verdict in verdicts {
-            let Some(seen) = Seen::of(verdict) else { continue };
+            let Some(seen) = Seen::of(verdict, lineage) else { continue };
             let matters =
                 keys.has_replacements() || reviewed.contains(&(seen.origin, seen.subject));
             if matters && verdict.kind().is_some_and(StatementKind::is_contractor) {
@@ -63,8 +68,13 @@ impl Contractors {
 
     /// Fails what the issuer may not say, and notes what it is proven to be entitled to. To be asked
     /// after the issuer was judged.
-    pub(crate) fn judge(&self, verdict: &mut StatementVerdict, keys: &KeyHistory) {
-        let Some(seen) = Seen::of(verdict) else { return };
+    pub(crate) fn judge(
+        &self,
+        verdict: &mut StatementVerdict,
+        keys: &KeyHistory,
+        lineage: &Lineage,
+    ) {
+        let Some(seen) = Seen::of(verdict, lineage) else { return };
         let Some(kind) = verdict.kind() else { return };
         let judged = check_role(verdict, kind)
             .and_then(|entitled| self.check_holder(kind, &seen, keys).map(|()| entitled));

@@ -20,6 +20,7 @@ use attestry_proof::log::trust::{TrustError, TrustPolicy, TrustedCheckpoint};
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::fields::{Digest, KeyBytes, KeyId};
 use attestry_proof::payload::recall::{Disposition, Recall};
+use attestry_proof::payload::succession::{Lineage, Succession};
 use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::de::{Deserializer, MapAccess, Visitor};
@@ -126,6 +127,7 @@ pub struct Follower {
     checkpoint: Option<String>,
     /// Keys that ended, and where; `None` if entries were read by a version that did not look for them.
     key_ends: Option<Vec<(KeyId, u64)>>,
+    lineage: Lineage,
 }
 
 /// The same as it is kept.
@@ -144,6 +146,8 @@ struct Kept<'a> {
     releases: BTreeMap<u64, Digest>,
     checkpoint: Option<String>,
     key_ends: Option<Vec<(KeyId, u64)>>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    successions: Vec<Succession>,
 }
 
 /// Reads all words before the map is made: one by one, they would leave half of it empty.
@@ -199,7 +203,18 @@ impl Follower {
             releases: BTreeMap::new(),
             checkpoint: None,
             key_ends: Some(Vec::new()),
+            lineage: Lineage::default(),
         }
+    }
+
+    /// Follows the log into its successors. If entries were read that a restore lost, it begins again with nothing.
+    #[must_use]
+    pub fn continued_in(self, lineage: &Lineage) -> Self {
+        let origin = lineage.current(&self.origin).to_owned();
+        let last = self.size().0.checked_sub(1);
+        let is_lost = last.is_some_and(|last| lineage.is_lost(&self.origin, last));
+        let kept = if is_lost { Self::new(&origin) } else { self };
+        Self { origin, lineage: lineage.clone(), ..kept }
     }
 
     /// Reads what [`Follower::write`] wrote.
@@ -220,9 +235,19 @@ impl Follower {
         if edge.root() != kept.root.0 || (kept.size > 0) != service_key.is_some() {
             return Err(FollowError::State);
         }
-        let Kept { origin, words, recalls, releases, checkpoint, key_ends, .. } = kept;
-        let words = words.into_owned();
-        Ok(Self { origin, edge, service_key, words, recalls, releases, checkpoint, key_ends })
+        let Kept { origin, words, recalls, releases, checkpoint, key_ends, successions, .. } = kept;
+        let (words, lineage) = (words.into_owned(), Lineage::from_iter(successions));
+        Ok(Self {
+            origin,
+            edge,
+            service_key,
+            words,
+            recalls,
+            releases,
+            checkpoint,
+            key_ends,
+            lineage,
+        })
     }
 
     /// Writes what is to be kept until the next time.
@@ -246,6 +271,7 @@ impl Follower {
             releases: self.releases.clone(),
             checkpoint: self.checkpoint.clone(),
             key_ends: self.key_ends.clone(),
+            successions: self.lineage.successions().to_vec(),
         };
         let mut to = BufWriter::new(to);
         serde_json::to_writer(&mut to, &kept)?;
@@ -297,6 +323,12 @@ impl Follower {
         &self.origin
     }
 
+    /// Whether the log may contain statements addressed to this origin.
+    #[must_use]
+    pub fn admits(&self, audience: &str) -> bool {
+        self.lineage.admits(&self.origin, audience)
+    }
+
     /// Whether a release was made by the statement with this leaf hash at this position.
     #[must_use]
     pub fn has_release(&self, index: LeafIndex, leaf: Hash) -> bool {
@@ -311,6 +343,7 @@ impl Follower {
     /// [`FollowError::OtherRoot`].
     pub fn proven(&self, policy: &TrustPolicy) -> Result<TrustedCheckpoint, FollowError> {
         let note = self.checkpoint.as_ref().ok_or(FollowError::NotSettled)?;
+        let policy = policy.clone().following(self.lineage.successions());
         let trusted = policy.evaluate(note.as_bytes())?;
         self.require(&trusted)?;
         Ok(trusted)
@@ -386,7 +419,7 @@ impl Follower {
         let payload = Payload::parse(payload, false).map_err(|_| refused.clone())?;
         let header = said.statement.header();
         payload.check(header).map_err(|_| refused.clone())?;
-        if header.audience != self.origin {
+        if !self.admits(&header.audience) {
             return Err(refused);
         }
         if let (Payload::Genesis(genesis), LeafIndex(0)) = (&payload, index) {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use attestry_proof::hash::Hash;
 use attestry_proof::log::trust::TrustedCheckpoint;
+use attestry_proof::payload::succession::Lineage;
 use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::Serialize;
 
@@ -19,12 +20,12 @@ pub(crate) type ForkedEntries = BTreeMap<String, BTreeSet<LeafIndex>>;
 
 /// Finds the places at which statements that are in a log contradict each other: an append-only
 /// log has one entry at each, whatever the sizes of the trees that show it.
-pub(crate) fn forked_entries(verdicts: &[StatementVerdict]) -> ForkedEntries {
+pub(crate) fn forked_entries(verdicts: &[StatementVerdict], lineage: &Lineage) -> ForkedEntries {
     let mut leaves: HashMap<(&str, LeafIndex), Hash> = HashMap::with_capacity(verdicts.len());
     let mut forked = ForkedEntries::new();
     for verdict in verdicts {
         let Some(described) = &verdict.described else { continue };
-        let Some(Seen { origin, index, .. }) = Seen::of(verdict) else { continue };
+        let Some(Seen { origin, index, .. }) = Seen::of(verdict, lineage) else { continue };
         if *leaves.entry((origin, index)).or_insert(described.leaf) != described.leaf {
             forked.entry(origin.to_owned()).or_default().insert(index);
         }
@@ -87,9 +88,10 @@ impl Histories {
                 joined[place] = true;
                 continue;
             }
+            // Only a successor's checkpoint can be of another origin.
+            let is_joined = |newer: &usize| joined[*newer] || id(&self.trusted[*newer]).0 != origin;
             // Every log begins empty.
-            joined[place] =
-                size == TreeSize(0) || self.continued_by[place].iter().any(|newer| joined[*newer]);
+            joined[place] = size == TreeSize(0) || self.continued_by[place].iter().any(is_joined);
             if let Some(log) = logs.last_mut().filter(|_| !joined[place])
                 && log.size != size.0
                 && log.not_proven_to_continue.last() != Some(&size.0)

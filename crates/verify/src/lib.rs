@@ -35,6 +35,7 @@ mod report;
 mod run;
 mod settle;
 mod stamps;
+mod successions;
 mod text;
 mod times;
 pub mod verdict;

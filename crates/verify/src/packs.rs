@@ -329,7 +329,8 @@ impl GivenPack {
             verifier.checkpoints.judge(bytes.as_deref().unwrap_or_default())
         };
         let fits = |checkpoint: &Checkpoint, size| {
-            checkpoint.origin() == index.origin && checkpoint.size() == TreeSize(size)
+            checkpoint.origin() == verifier.lineage().origin_at(&index.origin, size)
+                && checkpoint.size() == TreeSize(size)
         };
         let [newest, first] = &self.checkpoints;
         let newest = match judge(newest).as_ref() {
@@ -373,11 +374,10 @@ fn belongs_to_a_pack(path: &str) -> bool {
 fn is_here(verdict: &StatementVerdict, at: u64, index: &PackIndex) -> bool {
     let Finding::Proven(anchor) = &verdict.finding else { return false };
     let checkpoint = anchor.checkpoint.checkpoint();
-    let origin = verdict.described.as_ref().map(|it| it.header.audience.as_str());
     anchor.index.0 == at
         && checkpoint.size() == TreeSize(index.size)
         && checkpoint.root() == index.root.0
-        && origin == Some(index.origin.as_str())
+        && checkpoint.origin() == index.origin
 }
 
 /// Whether it is shown who the issuer is, and, where the payload is there, that they may say it.

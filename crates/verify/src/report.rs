@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use attestry_proof::log::trust::{TrustPolicy, TrustedCheckpoint};
 use attestry_proof::payload::fields::Timestamp;
+use attestry_proof::payload::succession::Succession;
 use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::{Serialize, Serializer};
 
@@ -48,6 +49,12 @@ pub struct Report {
     pub forked_entries: Vec<(String, LeafIndex)>,
     /// Logs whose trusted checkpoints are not proven to be of one history. No problem by itself.
     pub unlinked: Vec<Unlinked>,
+    /// Restores after which a trusted log continued under a new origin. No problem by itself.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub successions: Vec<Succession>,
+    /// Statements that the log had accepted, but whose entries were lost in such a restore. Their verdicts stand.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lost_entries: Vec<String>,
     /// Every manifest whose openings were given.
     pub openings: Vec<OpeningsReport>,
     /// Every pack with an index.
@@ -226,6 +233,8 @@ impl Report {
             forks: Vec::new(),
             forked_entries: Vec::new(),
             unlinked: Vec::new(),
+            successions: policy.lineage().successions().to_vec(),
+            lost_entries: Vec::new(),
             openings: Vec::new(),
             packs: Vec::new(),
             releases: Vec::new(),

@@ -32,6 +32,7 @@ use crate::report::{
     CheckpointReport, FilesReport, KeysFrom, OpeningsReport, Report, StatementReport, Unmatched,
     UnmatchedKind, places,
 };
+use crate::successions;
 use crate::verdict::{Event, StatementVerdict};
 use crate::verifier::Verifier;
 
@@ -131,7 +132,7 @@ pub(crate) struct Examined {
 /// See [`run`].
 pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
     let jobs = arguments.jobs.unwrap_or_else(pool::all_cores);
-    let mut verifier = Verifier::new(read_policy(&arguments.trust)?);
+    let policy = read_policy(&arguments.trust)?;
     let vouched = arguments.keys.as_deref().map(read_keys).transpose()?;
     let pins = arguments.timestamp_trust.as_deref().map(read_pins).transpose()?;
     let (folders, paths) = releases_among(&arguments.paths);
@@ -142,6 +143,9 @@ pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
     if inputs.statements.is_empty() {
         return Err(InputError::NoStatement);
     }
+    let summaries = arguments.all || inputs.statements.len() <= SUMMARIES_MAX;
+    let pairing = pair(&inputs, summaries, jobs);
+    let mut verifier = Verifier::new(policy.following(&successions::among(&pairing.evidence)));
     verifier.add_keys(inputs.keys.iter().copied());
     let notes: Vec<_> = inputs
         .checkpoints
@@ -149,8 +153,6 @@ pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
         .map(|item| (item.name.as_str(), verifier.checkpoints.judge(&item.bytes)))
         .filter(|(name, judged)| !is_earlier(name, judged, &folders))
         .collect();
-    let summaries = arguments.all || inputs.statements.len() <= SUMMARIES_MAX;
-    let pairing = pair(&inputs, summaries, jobs);
     let keys_from = introduce(&mut verifier, &pairing.evidence, vouched);
     let mut verdicts = pool::map(jobs, &pairing.evidence, |evidence| verifier.verify(evidence));
     let receipts = pairing.receipts_left.iter().filter_map(|item| consistency_receipt(&item.bytes));
@@ -162,7 +164,12 @@ pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
     let settled = verifier.settle_with(&mut verdicts, &consistency);
 
     let statements = inputs.statements.iter().zip(&verdicts);
+    let lost = statements.clone().filter(|(_, it)| successions::is_lost(it, verifier.lineage()));
+    // A submission directory has two copies of each statement.
+    let mut leaves = HashSet::new();
+    let lost = lost.filter(|(_, it)| leaves.insert(it.described.as_ref().map(|it| it.leaf)));
     let mut report = Report {
+        lost_entries: lost.map(|(item, _)| item.name.clone()).collect(),
         keys_from,
         statements: statements.map(|(item, v)| StatementReport::new(&item.name, v)).collect(),
         checkpoints: checkpoint_reports(&verifier, &histories, &notes),
@@ -215,7 +222,7 @@ fn introduce(
     vouched: Option<Vec<PublicKey>>,
 ) -> KeysFrom {
     let origins: HashSet<String> =
-        verifier.policy().logs().iter().map(|log| log.key().name().to_owned()).collect();
+        verifier.policy().log_keys().map(|key| key.name().to_owned()).collect();
     let candidates = evidence.iter().filter(|evidence| is_genesis(evidence.statement, &origins));
     let (mut seen, mut adopted) = (false, false);
     for candidate in candidates {
@@ -240,9 +247,7 @@ fn introduce(
 
 /// Whether a statement says of itself, in its signed header, that it introduces one of these logs.
 fn is_genesis(statement: &[u8], origins: &HashSet<String>) -> bool {
-    // A cheap look first: others may carry these bytes too, in a payload for one.
-    let mark = ContentType::Genesis.as_str().as_bytes();
-    if !statement.windows(mark.len()).any(|bytes| bytes == mark) {
+    if !successions::mentions_genesis(statement) {
         return false;
     }
     SignedStatement::parse(statement).is_ok_and(|(statement, _)| {

@@ -6,6 +6,7 @@ use attestry_proof::cose::Subject;
 use attestry_proof::key::Thumbprint;
 use attestry_proof::payload::fields::KeyId;
 use attestry_proof::payload::status::SubmissionStatus;
+use attestry_proof::payload::succession::Lineage;
 use attestry_proof::payload::withdrawal::Scope;
 use attestry_proof::size::{LeafIndex, TreeSize};
 
@@ -57,16 +58,16 @@ impl Verifier {
             self.link_by_consistency(verdict, consistency);
         }
         share(verdicts);
-        let forked_entries = forked_entries(verdicts);
+        let forked_entries = forked_entries(verdicts, self.lineage());
         self.fail_forked(verdicts, &forked_entries);
         let keys = self.key_histories(verdicts.iter());
-        let contractors = Contractors::among(verdicts, &keys.known);
+        let contractors = Contractors::among(verdicts, &keys.known, self.lineage());
         let words = self.public_words(verdicts);
         let times = Times::of(&self.checkpoints.all_trusted());
         for verdict in verdicts {
             self.judge_issuer(verdict, &keys);
-            contractors.judge(verdict, &keys.known);
-            words.apply(verdict);
+            contractors.judge(verdict, &keys.known, self.lineage());
+            words.apply(verdict, self.lineage());
             times.apply(verdict);
         }
         let (withdrawals, partial_withdrawals) = words.count();
@@ -91,10 +92,10 @@ impl Verifier {
     /// Completes the judgements on statements about one submission by what is known of keys.
     pub(crate) fn settle_by(&self, verdicts: &mut [StatementVerdict], keys: &KnownKeys) {
         verdicts.iter_mut().for_each(|verdict| self.link(verdict));
-        let contractors = Contractors::among(verdicts, &keys.0.known);
+        let contractors = Contractors::among(verdicts, &keys.0.known, self.lineage());
         for verdict in verdicts {
             self.judge_issuer(verdict, &keys.0);
-            contractors.judge(verdict, &keys.0.known);
+            contractors.judge(verdict, &keys.0.known, self.lineage());
         }
     }
 
@@ -104,10 +105,11 @@ impl Verifier {
             return;
         }
         let Some(described) = &verdict.described else { return };
-        let origin = &described.header.audience;
         let anchor = verdict.receipt_roots.iter().find_map(|ReceiptRoot { root, position }| {
-            let reached = proofs.continuations(self, origin, position.size, *root);
-            let checkpoint = reached.into_iter().next()?;
+            let checkpoint =
+                self.lineage().admitting(&described.header.audience).find_map(|log| {
+                    proofs.continuations(self, log, position.size, *root).into_iter().next()
+                })?;
             Some(Anchor { index: position.index, checkpoint, by: AnchoredBy::Consistency })
         });
         if let Some(anchor) = anchor {
@@ -121,15 +123,17 @@ impl Verifier {
             self.checkpoints.forks().into_iter().rev().collect();
         for verdict in verdicts.iter_mut().filter(|verdict| verdict.is_logged()) {
             let Some(described) = &verdict.described else { continue };
-            let origin = &described.header.audience;
+            let audience = described.header.audience.as_str();
+            let origin = Seen::of(verdict, self.lineage()).map_or(audience, |seen| seen.origin);
             let entries = entries.get(origin);
             let own = verdict.finding.position().map(|position| position.index);
             let own = own.filter(|index| entries.is_some_and(|entries| entries.contains(index)));
             let first = entries.and_then(|entries| entries.first().copied());
-            let by_entry = |index| Fault::ForkedEntry { origin: origin.clone(), index };
-            let by_size = |size: &TreeSize| Fault::Fork { origin: origin.clone(), size: *size };
+            let by_entry = |index| Fault::ForkedEntry { origin: origin.to_owned(), index };
+            let by_size =
+                |log: &str| Some(Fault::Fork { origin: log.to_owned(), size: *sizes.get(log)? });
             let fault = own.map(by_entry);
-            let fault = fault.or_else(|| sizes.get(origin).map(by_size));
+            let fault = fault.or_else(|| self.lineage().admitting(audience).find_map(by_size));
             if let Some(fault) = fault.or_else(|| first.map(by_entry)) {
                 verdict.finding = Finding::Failed(fault);
             }
@@ -142,7 +146,8 @@ impl Verifier {
     ) -> KeyHistories {
         let mut histories = KeyHistories::default();
         for verdict in verdicts {
-            let Some(Seen { origin, issuer, index, .. }) = Seen::of(verdict) else { continue };
+            let Some(seen) = Seen::of(verdict, self.lineage()) else { continue };
+            let Seen { origin, issuer, index, .. } = seen;
             let by_service = self.speaks_for_log(origin, &issuer);
             let history = if by_service { &mut histories.known } else { &mut histories.claimed };
             let proven = matches!(verdict.finding, Finding::Proven(_));
@@ -164,7 +169,9 @@ impl Verifier {
     }
 
     fn judge_issuer(&self, verdict: &mut StatementVerdict, keys: &KeyHistories) {
-        let Some(Seen { origin, issuer, index, .. }) = Seen::of(verdict) else { return };
+        let Some(Seen { origin, issuer, index, .. }) = Seen::of(verdict, self.lineage()) else {
+            return;
+        };
         let (known, claimed) = (&keys.known, &keys.claimed);
         let before = known.before(origin, issuer, index);
         let end_claimed = claimed.before(origin, issuer, index);
@@ -201,15 +208,19 @@ impl Verifier {
     fn public_words(&self, verdicts: &[StatementVerdict]) -> PublicWords {
         let mut words = PublicWords::default();
         for verdict in verdicts {
-            let Some(seen) = Seen::of(verdict) else { continue };
+            let Some(seen) = Seen::of(verdict, self.lineage()) else { continue };
             let Seen { origin, issuer, subject, index } = seen;
-            let about = || (origin.to_owned(), subject);
+            // A withdrawal counts even if its entry was lost; a lost status says nothing about today.
+            let current = self.lineage().current(origin);
+            let about = || (current.to_owned(), subject);
             match &verdict.event {
                 Some(Event::Withdrawn(scope)) => {
                     let withdrawn = words.withdrawn.entry(about()).or_default();
                     withdrawn.insert(index, scope.clone());
                 }
-                Some(Event::Status(status, _)) if self.speaks_for_log(origin, &issuer) => {
+                Some(Event::Status(status, _))
+                    if origin == current && self.speaks_for_log(origin, &issuer) =>
+                {
                     let last = words.status.entry(about()).or_insert((index, status.status));
                     if index > last.0 {
                         *last = (index, status.status);
@@ -248,6 +259,7 @@ fn share(verdicts: &mut [StatementVerdict]) {
 
 /// A statement that a log has at a known place.
 pub(crate) struct Seen<'a> {
+    /// The newest origin that has the entry, so that statements from both sides of a succession meet.
     pub(crate) origin: &'a str,
     pub(crate) issuer: Thumbprint,
     pub(crate) subject: Subject,
@@ -255,12 +267,21 @@ pub(crate) struct Seen<'a> {
 }
 
 impl<'a> Seen<'a> {
-    pub(crate) fn of(verdict: &'a StatementVerdict) -> Option<Self> {
+    pub(crate) fn of(verdict: &'a StatementVerdict, lineage: &'a Lineage) -> Option<Self> {
         let header = &verdict.described.as_ref()?.header;
-        let index = verdict.finding.position()?.index;
+        let (origin, index) = place_of(verdict)?;
         let (issuer, subject) = (header.issuer, header.subject);
-        Some(Self { origin: &header.audience, issuer, subject, index })
+        Some(Self { origin: lineage.keeper(origin, index.0), issuer, subject, index })
     }
+}
+
+/// The origin under which a statement is shown to be logged, and its position there.
+pub(crate) fn place_of(verdict: &StatementVerdict) -> Option<(&str, LeafIndex)> {
+    let origin = match &verdict.finding {
+        Finding::Proven(anchor) => anchor.checkpoint.checkpoint().origin(),
+        _ => verdict.described.as_ref()?.header.audience.as_str(),
+    };
+    Some((origin, verdict.finding.position()?.index))
 }
 
 /// What some statements tell of keys.
@@ -268,9 +289,9 @@ pub(crate) struct KnownKeys(KeyHistories);
 
 impl KnownKeys {
     /// Adds keys of a log that ended, and where, whether or not a statement among the inputs says so.
-    pub(crate) fn end(&mut self, origin: &str, ends: &[(KeyId, u64)]) {
+    pub(crate) fn end(&mut self, origin: &str, ends: &[(KeyId, u64)], lineage: &Lineage) {
         for (key, at) in ends {
-            self.0.known.revoked(origin, key.0, LeafIndex(*at));
+            self.0.known.revoked(lineage.keeper(origin, *at), key.0, LeafIndex(*at));
         }
         self.0.known.sort();
     }
@@ -297,9 +318,10 @@ impl PublicWords {
         (scopes().count(), scopes().filter(|scope| matches!(scope, Scope::Purposes(_))).count())
     }
 
-    fn apply(&self, verdict: &mut StatementVerdict) {
+    fn apply(&self, verdict: &mut StatementVerdict, lineage: &Lineage) {
         let Some(described) = &verdict.described else { return };
-        let about = (described.header.audience.clone(), described.header.subject);
+        let origin = lineage.current(&described.header.audience);
+        let about = (origin.to_owned(), described.header.subject);
         let withdrawn = self.withdrawn.get(&about).into_iter().flatten();
         let withdrawn = withdrawn.map(|(at, scope)| Withdrawn { at: *at, scope: scope.clone() });
         verdict.standing.withdrawn = withdrawn.collect();

@@ -171,7 +171,8 @@ fn check(
         Judged::Unwitnessed { checkpoint, .. } => checkpoint,
         _ => return Err(StampProblem::Checkpoint { path: path(0) }),
     };
-    if stamped.origin() != newest.origin() || stamped.size() != TreeSize(size) {
+    let origin = verifier.lineage().origin_at(newest.origin(), size);
+    if stamped.origin() != origin || stamped.size() != TreeSize(size) {
         return Err(StampProblem::Checkpoint { path: path(0) });
     }
     let sizes = (stamped.size(), newest.size());

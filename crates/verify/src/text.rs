@@ -196,6 +196,17 @@ impl Text {
             self.item("Fork", &fork);
         }
         report.unlinked.iter().for_each(|unlinked| self.unlinked(unlinked));
+        for succession in &report.successions {
+            let told = succession.to_string();
+            let told = self.paint(&plain(&told), YELLOW);
+            self.item("Succession", &told);
+        }
+        for name in &report.lost_entries {
+            let lost =
+                format!("{}: the log accepted it, but the restore lost this entry", plain(name));
+            let lost = self.paint(&lost, YELLOW);
+            self.item("Lost", &lost);
+        }
     }
 
     fn unlinked(&mut self, unlinked: &Unlinked) {

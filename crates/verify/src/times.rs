@@ -6,7 +6,7 @@ use std::sync::Arc;
 use attestry_proof::log::trust::TrustedCheckpoint;
 use attestry_proof::size::TreeSize;
 
-use crate::settle::Seen;
+use crate::settle::place_of;
 use crate::verdict::StatementVerdict;
 
 /// Witnessed checkpoints of each log as bounds on when entries came in.
@@ -51,7 +51,7 @@ impl Times {
     }
 
     pub(crate) fn apply(&self, verdict: &mut StatementVerdict) {
-        let Some(Seen { origin, index, .. }) = Seen::of(verdict) else { return };
+        let Some((origin, index)) = place_of(verdict) else { return };
         let Some(bounds) = self.logs.get(origin) else { return };
         let without = bounds.sizes.partition_point(|size| size.0 <= index.0);
         let after = without.checked_sub(1).and_then(|place| bounds.latest_up_to.get(place));

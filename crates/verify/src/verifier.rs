@@ -10,6 +10,7 @@ use attestry_proof::key::{PublicKey, Thumbprint};
 use attestry_proof::log::proof_file::LogProof;
 use attestry_proof::log::tree::verify_inclusion;
 use attestry_proof::log::trust::TrustPolicy;
+use attestry_proof::payload::succession::Lineage;
 use attestry_proof::payload::{Payload, PayloadError, Speaker};
 
 use crate::checkpoints::{CheckpointBook, Judged};
@@ -55,6 +56,10 @@ impl Verifier {
         self.checkpoints.policy()
     }
 
+    pub(crate) const fn lineage(&self) -> &Lineage {
+        self.policy().lineage()
+    }
+
     /// Makes keys known, so that signatures that name them can be checked. It does not make them
     /// trusted: a signature says who signed, not that they were entitled to.
     pub fn add_keys(&mut self, keys: impl IntoIterator<Item = PublicKey>) {
@@ -93,7 +98,10 @@ impl Verifier {
     /// The keys of a log whose genesis was adopted.
     #[must_use]
     pub fn identity(&self, origin: &str) -> Option<&LogIdentity> {
-        self.identities.get(origin)
+        // A succession keeps the keys.
+        let lineage = self.lineage();
+        let is_related = |it: &&LogIdentity| lineage.current(&it.origin) == lineage.current(origin);
+        self.identities.get(origin).or_else(|| self.identities.values().find(is_related))
     }
 
     /// The key of an issuer whose statement was judged: the one attached to it, or one that was made known.
@@ -161,9 +169,10 @@ impl Verifier {
             return;
         }
         let Some(described) = &verdict.described else { return };
-        let origin = &described.header.audience;
+        let origins = || self.lineage().admitting(&described.header.audience);
         let anchor = verdict.receipt_roots.iter().find_map(|ReceiptRoot { root, position }| {
-            let (checkpoint, by) = self.checkpoints.proving(origin, position.size, *root)?;
+            let (checkpoint, by) =
+                origins().find_map(|log| self.checkpoints.proving(log, position.size, *root))?;
             Some(Anchor { index: position.index, checkpoint, by })
         });
         if let Some(anchor) = anchor {
@@ -174,7 +183,8 @@ impl Verifier {
         }
         let unwitnessed =
             verdict.receipt_roots.iter().find_map(|ReceiptRoot { root, position }| {
-                let lacks = self.checkpoints.lacking(origin, position.size, *root)?;
+                let lacks = origins()
+                    .find_map(|log| self.checkpoints.lacking(log, position.size, *root))?;
                 Some(Unwitnessed::Quorum { position: *position, lacks })
             });
         if let Some(unwitnessed) = unwitnessed {
@@ -185,7 +195,7 @@ impl Verifier {
     /// The key that receipts of `origin` must be signed with for them to count, given the one they
     /// name; `None` if nothing says.
     pub(crate) fn receipt_key(&self, origin: &str, kid: &Thumbprint) -> Option<&PublicKey> {
-        match self.identities.get(origin) {
+        match self.identity(origin) {
             Some(identity) => Some(&identity.receipt_key),
             None => self.keys.get(kid).filter(|_| self.vouched.contains(kid)),
         }
@@ -299,7 +309,7 @@ impl Judgement<'_> {
         let (index, size) = (proof.index(), checkpoint.size());
         verify_inclusion(&self.leaf, index, size, proof.path(), &checkpoint.root())
             .map_err(Fault::NotInTree)?;
-        if checkpoint.origin() != audience {
+        if !self.verifier.lineage().admits(checkpoint.origin(), audience) {
             let (found, required) = (checkpoint.origin().to_owned(), audience.to_owned());
             return Err(Fault::WrongAudience { found, required });
         }
@@ -322,12 +332,14 @@ impl Judgement<'_> {
     fn check_receipt(&mut self, receipt: &[u8], audience: &str) -> Result<Finding, Fault> {
         let parsed = Receipt::parse(receipt).map_err(Fault::Receipt)?;
         let (kid, leaf, verifier) = (parsed.kid(), self.leaf, self.verifier);
+        let is_admitted = verifier.lineage().admits(parsed.origin(), audience);
+        let origin = if is_admitted { parsed.origin() } else { audience };
         let verify = |key, authenticated| {
-            let verdict = verifier.receipts.verify(&parsed, &leaf, key, audience, authenticated);
+            let verdict = verifier.receipts.verify(&parsed, &leaf, key, origin, authenticated);
             verdict.map_err(Fault::Receipt)
         };
         let follow = || follow(receipt, &leaf).map_err(Fault::Receipt);
-        let Some(key) = verifier.receipt_key(audience, &kid) else {
+        let Some(key) = verifier.receipt_key(origin, &kid) else {
             if let Some(key) = verifier.keys.get(&kid) {
                 verify(key, false)?;
             }
@@ -342,7 +354,7 @@ impl Judgement<'_> {
             return Ok(Finding::Unwitnessed(Unwitnessed::Receipt { position: None }));
         };
         if fresh {
-            verifier.checkpoints.record_root(audience, position.size, verdict.root);
+            verifier.checkpoints.record_root(origin, position.size, verdict.root);
         }
         self.verdict.receipt_roots.push(ReceiptRoot { root: verdict.root, position });
         Ok(Finding::Unwitnessed(Unwitnessed::Receipt { position: Some(position) }))
@@ -356,7 +368,7 @@ impl Judgement<'_> {
         content_type: ContentType,
         origin: &str,
     ) -> Result<(), Fault> {
-        let Some(identity) = self.verifier.identities.get(origin) else { return Ok(()) };
+        let Some(identity) = self.verifier.identity(origin) else { return Ok(()) };
         let required = identity.service_key.thumbprint();
         let kind = self.payload.as_ref().map(Payload::kind);
         let by_service = kind.map(|kind| kind.speaker() == Speaker::Service);
@@ -404,7 +416,7 @@ fn announced(
     payload: Option<&Payload>,
 ) -> Option<Event> {
     match (content_type, subject, payload) {
-        (_, _, Some(Payload::Genesis(genesis))) => {
+        (_, _, Some(Payload::Genesis(genesis))) if genesis.succeeds().is_none() => {
             Some(Event::Genesis(Box::new(genesis.body().clone())))
         }
         (_, _, Some(Payload::Withdrawal(withdrawal))) => {

@@ -110,7 +110,7 @@ impl Folder {
         let header = self.stated.header();
         let key = known.service_key().filter(|key| key.thumbprint() == header.issuer);
         let is_theirs = key.is_some_and(|key| self.stated.verify(key).is_ok());
-        if !is_theirs || header.audience != origin {
+        if !is_theirs || !known.admits(&header.audience) {
             return Err(Failure::refused(format!(
                 "the release in {} is not from the log {origin}; nothing was changed",
                 self.path.display()

@@ -212,6 +212,12 @@ async fn require_same_past(
         error => refused(&error),
     })?;
     let (then, now) = (then.checkpoint(), now.checkpoint());
+    if client.pin()?.policy().lineage().is_lost(then.origin(), then.size().0.saturating_sub(1)) {
+        return Err(refused(
+            &"its download is among the entries that a restore lost; export the release into a \
+              new directory, delete this one, then rerun this command there",
+        ));
+    }
     if now.size() < then.size() {
         let (found, required) = (now.size(), then.size());
         return Err(refused(&format_args!("it has {found} entries, but had {required}")));

@@ -301,12 +301,16 @@ pub async fn write_context(client: &Client, out: &Path) -> Result<Vec<PathBuf>, 
     let enrolled = enrolled.map(|key| (key.enrolled_index, "key-enrolled"));
     let mut keys = vec![own];
     let mut written = Vec::new();
-    for (index, kind) in [(0, "genesis"), (1, "policy")].into_iter().chain(enrolled) {
+    let lineage = client.pin().map(|pin| pin.policy().lineage().clone()).unwrap_or_default();
+    // A pin also keeps the successions that a later restore lost.
+    let kept = lineage.successions().iter().filter(|it| !lineage.is_lost(it.new_origin(), it.size));
+    let context = [(0, "genesis"), (1, "policy")].into_iter().chain(enrolled);
+    for (index, kind) in context.chain(kept.map(|it| (it.size, "genesis"))).collect::<Vec<_>>() {
         let bytes = fetch(client, LeafIndex(index), None).await?;
         let (statement, _) = SignedStatement::parse(&bytes).map_err(Failure::service)?;
         let digest = statement.payload_digest();
         let payload = client.public_payload(digest).await?;
-        if let Ok(Payload::Genesis(genesis)) = Payload::parse(&payload, false) {
+        if let (0, Ok(Payload::Genesis(genesis))) = (index, Payload::parse(&payload, false)) {
             keys.push(genesis.body().service_key.public_key.0);
             keys.push(genesis.body().receipt_key.public_key.0);
         }

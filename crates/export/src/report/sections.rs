@@ -42,7 +42,7 @@ pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
     let first = dossier.custody.events.iter().find(|event| event.subject == facts.own);
     let custodian = first.map(|event| event.signed_by.key.clone()).unwrap_or_default();
     let row = |name: &str, value: Cell| [Cell::strong(name), value];
-    let rows = vec![
+    let mut rows = vec![
         row("Submission", Cell::text(index.subject.to_string())),
         row("Attested by key", Cell::digest(custodian)),
         row("Log", Cell::text(index.origin.clone())),
@@ -57,6 +57,8 @@ pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
         row("Chain", Cell::text(links)),
         row("Exported for", Cell::text(made_for)),
     ];
+    let successions = dossier.evidence.payloads.values().filter_map(|it| it.succession());
+    rows.extend(successions.map(|it| row("Succession", Cell::text(it.to_string()))));
     let columns = [column("", 22.0), column("", 78.0)];
     document.table(Table { summary: "Summary of the record", columns, rows });
 }

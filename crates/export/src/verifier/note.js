@@ -160,8 +160,14 @@ async function parsePolicy(text) {
   require(!/[\u0000-\u0008\u000b-\u001f\u007f]/.test(text), "the trust file contains control characters");
   require(text.endsWith("\n"), "the trust file does not end with a newline and may be truncated");
   const reader = new PolicyReader();
+  const successions = [];
   for (const [number, line] of text.slice(0, -1).split("\n").entries()) {
     const words = line.split(/[ \t]+/).filter((word) => word !== "");
+    if (words[0] === "#attestry-succession" && words.length === 2) {
+      // One that cannot be read is a comment like any other.
+      const read = async () => readSuccession(JSON.parse(words[1]), "the succession");
+      await read().then((succession) => successions.push(succession), () => {});
+    }
     if (words.length === 0 || words[0].startsWith("#")) continue;
     await reader.line(words, `trust file, line ${number + 1}`);
   }
@@ -169,7 +175,7 @@ async function parsePolicy(text) {
   require(quorum !== undefined, "the trust file does not define a quorum");
   const canBeMet = quorum === null || isSatisfied(quorum, new Set(witnesses));
   require(canBeMet, "the quorum needs a witness with an ML-DSA-44 key, which cannot be verified; ask it for an Ed25519 key");
-  return reader.policy;
+  return following(reader.policy, successions);
 }
 
 // A trust file, or the key of one log.

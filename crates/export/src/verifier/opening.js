@@ -90,7 +90,7 @@ async function examineFacts(statement, { genesis }, policy) {
   need(genesis, say("need-genesis"));
   const first = await examineStatement(genesis, {}, policy, []);
   const payload = first.unprotected.get("attestry-payload");
-  const isFirst = first.index === 0 && first.audience === statement.audience &&
+  const isFirst = first.index === 0 && admitted(policy?.successions, statement.audience).includes(first.audience) &&
     payload instanceof Uint8Array && sameBytes(await sha256(payload), first.digest);
   require(isFirst, "the genesis statement is not the first entry of this log, or lacks its payload");
   const { serviceKey } = await identityOf(parsePayload(payload, first), first);

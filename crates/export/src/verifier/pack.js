@@ -106,7 +106,6 @@ class Examination {
       require(isPlace, `${path} is not named after a log entry`);
       const statement = await parseStatement(bytes, path);
       require(statement.type !== PACK_TYPE, `${path} is a pack signature, not a log entry`);
-      require(statement.audience === this.index.origin, `${path} is for another log`);
       const payload = payloads.get(hex(statement.digest));
       statement.index = index;
       statement.payloadPath = payload?.path ?? null;
@@ -114,11 +113,25 @@ class Examination {
       this.statements.push(statement);
     }
     this.statements.sort((a, b) => a.index - b.index);
+    await this.readSuccessions();
     const committed = new Set(this.statements.map(({ digest }) => hex(digest)));
     for (const [digest, { path }] of payloads) {
       require(path === `payloads/${digest}.json`, `${path} does not match the hash in its name`);
       require(committed.has(digest), `${path} does not belong to any statement in the pack`);
     }
+  }
+
+  // After a restore, the log contains statements that were addressed to its earlier origins.
+  async readSuccessions() {
+    this.successions = [];
+    for (const { payload, audience, index, what } of this.statements) {
+      if (payload?.kind !== "genesis" || index === 0) continue;
+      const succession = await readSuccession(payload.succeeds, `the succession in ${what}`);
+      require(succession.next === audience && succession.size === index, `the succession in ${what} is out of place`);
+      this.successions.push(succession);
+    }
+    const origins = admitted(this.successions, this.index.origin);
+    for (const { audience, what } of this.statements) require(origins.includes(audience), `${what} is for another log`);
   }
 
   // The keys of the log, as entry 0 names them. That it is entry 0 is proven with the others.
@@ -129,6 +142,7 @@ class Examination {
     this.identity = await identityOf(first.payload, first);
     // Without a trust file the log is taken at its word about who it is, and at that only.
     this.policy ??= { logs: [this.identity.noteKey], witnesses: [], groups: [], quorum: null };
+    this.policy = following(this.policy, this.successions);
   }
 
   // Judges a checkpoint once; two roots for one size are two histories.
@@ -137,8 +151,9 @@ class Examination {
     if (!this.judged.has(id)) {
       const checkpoint = parseCheckpoint(bytes, what);
       const verdict = await judgeCheckpoint(checkpoint, policy, what);
-      require(checkpoint.origin === this.index.origin, `${what} is not from the log named in pack.json`);
-      const isOwn = verdict.log.text === this.identity.noteKey.text;
+      const origin = originAt(this.successions, this.index.origin, checkpoint.size);
+      require(checkpoint.origin === origin, `${what} is not from the log named in pack.json`);
+      const isOwn = verdict.log.key.thumbprint === this.identity.noteKey.key.thumbprint;
       require(isOwn, `${what} is not signed by the key in the genesis entry`);
       this.addRoot(checkpoint.size, checkpoint.root, what);
       this.judged.set(id, { ...checkpoint, ...verdict });

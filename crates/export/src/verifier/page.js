@@ -205,6 +205,10 @@ async function aboutSection(found, isTrusted) {
   return html("section", {}, html("h2", {}, say("pack")), facts([
     [say("submission"), code(index.subject)],
     [say("log"), index.origin],
+    ...found.successions.map(({ old, size, last }) => [
+      say("succession"),
+      say(last === null ? "succession-unknown" : "succession-known", { old, size, last: last?.size, origin: last?.origin }),
+    ]),
     [say("log-key"), code(await fingerprint(newest.log)), " ", known],
     [say("position"), say("entries", { count: index.size })],
     [say("root"), code(index.root)],

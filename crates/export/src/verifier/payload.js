@@ -25,6 +25,7 @@ function parsePayload(bytes, statement) {
   const members = ["schema", "type", ...(isPublic ? [] : ["salt"]), ...(speaker === "service" ? [] : ["envelope"]), "body"];
   if (kind === "clearance" && "flags" in payload) members.push("flags");
   if (kind === "status" && Array.isArray(payload.recall)) members.push("recall");
+  if (kind === "genesis" && "succeeds" in payload) members.push("succeeds");
   const isForm = hasMembers(payload, members) && payload.schema === 1 &&
     typeof payload.body === "object" && payload.body !== null &&
     (isPublic || hashOfBase64url(payload.salt) !== null) &&
@@ -55,4 +56,95 @@ async function identityOf(genesis, statement) {
   require(identity.noteKey.name === body.origin, "the checkpoint key in the genesis entry does not match the log's name");
   require(identity.serviceKey.thumbprint === statement.kid, "the genesis entry is not signed by the service key that it names");
   return identity;
+}
+
+const SUCCESSION_MEMBERS = [
+  "predecessor", "successor", "size", "root", "last_head", "abandoned", "journal_complete", "signature",
+];
+
+/**
+ * A restore after which a log continued under a new origin. `keys` has its checkpoint key under each origin named.
+ * @typedef {{old: string, next: string, replaced: string[], size: number, last: ?{origin: string, size: number},
+ *   keys: object[]}} Succession
+ */
+
+/**
+ * Checks that the old origin's key signed a succession.
+ * @param {object} said the `succeeds` member of a genesis payload
+ * @param {string} what
+ * @returns {Promise<Succession>}
+ */
+async function readSuccession(said, what) {
+  const isName = (name) => typeof name === "string" && isKeyName(name);
+  const last = said?.last_head;
+  const isForm = hasMembers(said, SUCCESSION_MEMBERS) && isSize(said.size) && hashOfHex(said.root) !== null &&
+    Array.isArray(said.abandoned) && said.abandoned.every(isName) && typeof said.journal_complete === "boolean" &&
+    /^[A-Za-z0-9_-]{86}$/.test(said.signature) && (last === null ||
+      hasMembers(last, ["origin", "size", "root"]) && isName(last.origin) && isSize(last.size) && hashOfHex(last.root) !== null);
+  require(isForm, `${what} is malformed`);
+  const old = await parseVkey(String(said.predecessor), `the old key in ${what}`);
+  const next = await parseVkey(String(said.successor), `the new key in ${what}`);
+  const replaced = [old.name, ...said.abandoned];
+  const isSameKey = old.kind === LOG_KEY && next.kind === LOG_KEY && old.key.thumbprint === next.key.thumbprint;
+  require(isSameKey && !replaced.includes(next.name), `${what} does not continue the log under a new name`);
+  const lines = [
+    "attestry/succession/v1", old.text, next.text, `${said.size} ${said.root}`,
+    last === null ? "unknown" : `${last.origin} ${last.size} ${last.root}`, said.abandoned.join(" "), said.journal_complete,
+  ];
+  const signature = bytesOfBase64(`${String(said.signature).replaceAll("-", "+").replaceAll("_", "/")}==`);
+  const isSigned = signature !== null && (await verifies(old.key, utf8(`${lines.join("\n")}\n`), signature));
+  require(isSigned, `${what} is not signed by the key of the log that it continues`);
+  const keys = [old, next];
+  const encoded = old.text.slice(`${old.name}+${old.id}+`.length);
+  for (const name of said.abandoned) {
+    const id = hex((await sha256(utf8(`${name}\n`), bytesOfBase64(encoded))).subarray(0, 4));
+    keys.push({ ...old, name, id, text: `${name}+${id}+${encoded}` });
+  }
+  return { old: old.name, next: next.name, replaced, size: said.size, last, keys };
+}
+
+/**
+ * Also trusts the origins that successions connect to a trusted log, in either direction.
+ * @param {{logs: object[], successions?: Succession[]}} policy
+ * @param {Succession[]} successions
+ * @returns {object} the wider policy
+ */
+function following(policy, successions) {
+  const [logs, followed] = [[...policy.logs], [...(policy.successions ?? [])]];
+  const isKnown = (key) => logs.some((log) => log.text === key.text);
+  for (const left = [...successions]; ;) {
+    const at = left.findIndex(({ keys }) => keys.some(isKnown));
+    if (at < 0) return { ...policy, logs, successions: followed.sort((a, b) => a.size - b.size) };
+    const [succession] = left.splice(at, 1);
+    logs.push(...succession.keys.filter((key) => !isKnown(key)));
+    followed.push(succession);
+  }
+}
+
+/**
+ * The origins whose statements the log `origin` may contain: itself, and those that it replaced.
+ * @param {Succession[] | undefined} successions
+ * @param {string} origin
+ * @returns {string[]}
+ */
+function admitted(successions, origin) {
+  const origins = [origin];
+  let log = origin;
+  for (const { old, next, replaced } of (successions ?? []).toReversed()) {
+    if (next !== log) continue;
+    origins.push(...replaced);
+    log = old;
+  }
+  return origins;
+}
+
+/**
+ * The origin under which the log `origin` first had `size` entries.
+ * @param {Succession[]} successions
+ * @param {string} origin
+ * @param {number} size
+ * @returns {string}
+ */
+function originAt(successions, origin, size) {
+  return successions.reduceRight((later, it) => (it.next === later && size <= it.size ? it.old : later), origin);
 }

@@ -121,6 +121,8 @@ function checkErasures(statements) {
     if (payload?.kind !== "erasure-ordered") continue;
     const order = payload.body;
     const [decision, approval] = [order.decision, order.approval].map((leaf) => byLeaf.get(leaf));
+    // A restore repeats a journaled order whose case is lost. It rests on the succession.
+    if (approval?.payload?.succeeds !== undefined) continue;
     const isAgreed = decision?.payload?.kind === "case-step" && approval?.payload?.kind === "case-approval" &&
       ["upheld", "partly-upheld"].includes(decision.payload.body.to) &&
       [decision, approval].every((said) => said.payload.body.case === order.case) &&

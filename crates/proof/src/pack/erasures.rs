@@ -37,6 +37,10 @@ pub(super) fn check(
         Some((keys.first_key(signer), payloads.get(at)?))
     };
     for (index, order) in orders {
+        // A restore repeats a journaled order whose case is lost. It rests on the succession.
+        if said(order.approval).is_some_and(|(_, approval)| approval.succession().is_some()) {
+            continue;
+        }
         let (Some((first, decision)), Some((second, approval))) =
             (said(order.decision), said(order.approval))
         else {

@@ -42,6 +42,7 @@ pub mod scan;
 pub mod shared;
 pub mod statement;
 pub mod status;
+pub mod succession;
 pub mod summary;
 pub mod task_authority;
 pub mod text;
@@ -156,10 +157,24 @@ impl Payload {
             if genesis.body().service_key.thumbprint.0 != header.issuer {
                 return Err(PayloadError::IssuerMismatch);
             }
-            if genesis.body().origin.as_str() != header.audience {
+            let origin = genesis.body().origin.as_str();
+            if origin != header.audience
+                || genesis.succeeds().is_some_and(|it| it.new_origin() != origin)
+            {
                 return Err(PayloadError::AudienceMismatch);
             }
         }
         Ok(())
+    }
+}
+
+impl Payload {
+    /// The succession, if this is the `genesis` of a successor log.
+    #[must_use]
+    pub fn succession(&self) -> Option<&succession::Succession> {
+        match self {
+            Self::Genesis(genesis) => genesis.succeeds(),
+            _ => None,
+        }
     }
 }

@@ -9,12 +9,14 @@ use super::{
     error::{FieldProblem, PayloadError},
     fields::{Salt, distinct},
     flags::FlagFacts,
+    genesis::Genesis,
     json,
     key_event::MemberRole,
     kind::StatementKind,
     office::{OfficialEnvelope, require_capacity},
     recall::Recall,
     status::Status,
+    succession::Succession,
     summary::Summary,
 };
 use crate::cose::Subject;
@@ -170,6 +172,9 @@ struct AnnouncementJson<B> {
     /// Only in a `status`, and only where its status alone would say something else.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     recall: Option<Vec<Recall>>,
+    /// Only in the `genesis` of a successor log.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    succeeds: Option<Box<Succession>>,
 }
 
 /// What every frame can do, whatever its envelope.
@@ -327,8 +332,12 @@ impl<B: PublicBody> Announcement<B> {
     /// # Errors
     /// [`PayloadError::Field`] or [`PayloadError::TooLarge`].
     pub fn new(body: B) -> Result<Self, PayloadError> {
-        Self(AnnouncementJson { schema: SCHEMA_VERSION, kind: B::KIND, body, recall: None })
-            .checked()
+        Self::plain(body).checked()
+    }
+
+    const fn plain(body: B) -> Self {
+        let (schema, kind) = (SCHEMA_VERSION, B::KIND);
+        Self(AnnouncementJson { schema, kind, body, recall: None, succeeds: None })
     }
 
     pub(super) fn summarize(&self, summary: &mut Summary) {
@@ -336,6 +345,16 @@ impl<B: PublicBody> Announcement<B> {
         self.0.body.summarize(summary);
         if let Some(recall) = &self.0.recall {
             summary.add_each("Recalled from", recall);
+        }
+        if let Some(succession) = &self.0.succeeds {
+            summary.add("Succession", succession);
+            summary.add("Restored root", succession.root);
+            summary.add_some("Last root", succession.last_head.as_ref().map(|last| &last.root));
+            summary.add_each("Abandoned origin", &succession.abandoned);
+            summary.add(
+                "Journal",
+                if succession.journal_complete { "complete" } else { "incomplete" },
+            );
         }
         summary.add("Schema", self.0.schema);
     }
@@ -348,6 +367,12 @@ impl<B: PublicBody> Announcement<B> {
             }
             distinct("recall", recall.iter().map(|it| it.purpose))?;
         }
+        if let Some(succession) = &self.0.succeeds {
+            if B::KIND != StatementKind::Genesis {
+                return Err(PayloadError::field("succeeds", FieldProblem::Unexpected));
+            }
+            succession.verify()?;
+        }
         self.0.body.validate()
     }
 }
@@ -358,14 +383,31 @@ impl Announcement<Status> {
     /// # Errors
     /// [`PayloadError::Field`].
     pub fn recalling(body: Status, recall: Option<Vec<Recall>>) -> Result<Self, PayloadError> {
-        let kind = StatementKind::Status;
-        Self(AnnouncementJson { schema: SCHEMA_VERSION, kind, body, recall }).checked()
+        Self(AnnouncementJson { recall, ..Self::plain(body).0 }).checked()
     }
 
     /// From which releases the submission is recalled; `None` if the status alone tells.
     #[must_use]
     pub fn recall(&self) -> Option<&[Recall]> {
         self.0.recall.as_deref()
+    }
+}
+
+impl Announcement<Genesis> {
+    /// The first entry of a successor log; see [`super::succession`].
+    ///
+    /// # Errors
+    /// [`PayloadError::Field`].
+    pub fn succeeding(body: Genesis, succession: Succession) -> Result<Self, PayloadError> {
+        let mut announcement = Self::plain(body);
+        announcement.0.succeeds = Some(Box::new(succession));
+        announcement.checked()
+    }
+
+    /// What it succeeds; `None` in entry 0.
+    #[must_use]
+    pub fn succeeds(&self) -> Option<&Succession> {
+        self.0.succeeds.as_deref()
     }
 }
 

@@ -55,7 +55,7 @@ pub use self::tally::{FINDINGS_MAX, Progress};
 pub use self::tasks::Task;
 use self::words::Words;
 use crate::follow::Follower;
-use crate::settle::{KnownKeys, Seen};
+use crate::settle::KnownKeys;
 use crate::verdict::{Event, Finding, IssuerFact, StatementVerdict, Unwitnessed, Verdict};
 use crate::verifier::Verifier;
 
@@ -265,9 +265,12 @@ fn the_release<'v>(
 
 /// Whether the key behind a statement had ended before it.
 fn had_ended(verdict: &StatementVerdict, followed: Option<&Follower>) -> bool {
-    let (Some(followed), Some(seen)) = (followed, Seen::of(verdict)) else { return false };
+    let issuer = verdict.described.as_ref().map(|it| it.header.issuer);
+    let (Some(followed), Some(position)) = (followed, verdict.finding.position()) else {
+        return false;
+    };
     let mut ends = followed.key_ends().unwrap_or_default().iter();
-    ends.any(|(key, at)| key.0 == seen.issuer && *at < seen.index.0)
+    ends.any(|(key, at)| Some(key.0) == issuer && *at < position.index.0)
 }
 
 /// Size of the log when the release was last taken along: the service then said which members are not cleared with
@@ -303,7 +306,7 @@ fn keys_known(
 ) -> KnownKeys {
     let mut keys = verifier.known_keys(own.iter().copied());
     if let Some(followed) = followed {
-        keys.end(followed.origin(), followed.key_ends().unwrap_or_default());
+        keys.end(followed.origin(), followed.key_ends().unwrap_or_default(), verifier.lineage());
     }
     keys
 }

@@ -93,11 +93,11 @@ impl TrustPolicy {
     ) -> Result<TrustedCheckpoint, TrustError> {
         let (note, origin) = (signed.note(), signed.checkpoint().origin());
         let mut log = None;
-        for known in &self.logs {
+        for known in self.log_keys() {
             // Asked of every known key: one that fails refuses the note, whatever its name.
-            let signs = note.signed_by(&known.key)?;
-            if signs && known.key.name() == origin && log.is_none() {
-                log = Some(known.key.clone());
+            let signs = note.signed_by(known)?;
+            if signs && known.name() == origin && log.is_none() {
+                log = Some(known.clone());
             }
         }
         let timestamps = self.witnesses.iter().map(|witness| cosigned_at(note, &witness.key));
@@ -114,7 +114,7 @@ impl TrustPolicy {
     fn unknown_log(&self, note: &Note, origin: &str) -> TrustError {
         let lines = note.signatures().iter().filter(|line| line.name() == origin);
         let found = lines.map(|line| line.key_id()).collect();
-        let keys = self.logs.iter().map(|log| &log.key).filter(|key| key.name() == origin);
+        let keys = self.log_keys().filter(|key| key.name() == origin);
         let required: Vec<KeyId> = keys.map(VerifierKey::id).collect();
         if required.is_empty() {
             TrustError::UnknownOrigin { found }

@@ -17,6 +17,10 @@ pub use error::{LineError, PolicyError, TrustError};
 pub use evaluate::{Cosigner, QuorumMet, TrustedCheckpoint};
 
 use crate::log::note::VerifierKey;
+use crate::payload::succession::{Lineage, Succession};
+
+/// Begins the comment line that holds a succession as JSON, so that other programs still read the file.
+const SUCCESSION_COMMENT: &[u8] = b"#attestry-succession";
 
 /// Largest policy file.
 pub const MAX_POLICY_BYTES: usize = 256 * 1024;
@@ -131,6 +135,7 @@ pub struct TrustPolicy {
     silent: Vec<SilentWitness>,
     groups: Vec<Group>,
     quorum: Option<Member>,
+    lineage: Lineage,
 }
 
 impl TrustPolicy {
@@ -194,7 +199,45 @@ impl TrustPolicy {
             line(&words.chain(members).collect::<Vec<_>>());
         }
         line(&[b"quorum", self.quorum.map_or(b"none", |member| self.name_of(member).as_bytes())]);
+        for succession in self.lineage.successions() {
+            bytes.extend(Self::succession_line(succession));
+        }
         bytes
+    }
+
+    /// The line that makes a policy file follow a succession.
+    #[must_use]
+    pub fn succession_line(succession: &Succession) -> Vec<u8> {
+        // Serializing fails only for maps with keys that are not strings.
+        let json = serde_json::to_vec(succession).unwrap_or_default();
+        [SUCCESSION_COMMENT, b" ", &json, b"\n"].concat()
+    }
+
+    /// Also trusts the origins that these successions connect to a trusted log, in either direction. All have that
+    /// log's public key, which signed each succession. Other successions are ignored.
+    #[must_use]
+    pub fn following(mut self, successions: &[Succession]) -> Self {
+        let mut left: Vec<(&Succession, Lineage)> =
+            successions.iter().map(|it| (it, Lineage::from_iter([it.clone()]))).collect();
+        while let Some(place) = left.iter().position(|(_, alone)| {
+            alone.keys().iter().any(|key| self.log_keys().any(|known| known == key))
+        }) {
+            self.lineage.add(left.swap_remove(place).0.clone());
+        }
+        self
+    }
+
+    /// The successions that it follows.
+    #[must_use]
+    pub const fn lineage(&self) -> &Lineage {
+        &self.lineage
+    }
+
+    /// The keys of the listed logs, then those of their successors and predecessors.
+    pub fn log_keys(&self) -> impl Iterator<Item = &VerifierKey> {
+        let listed = self.logs.iter().map(TrustedLog::key);
+        let is_listed = |key: &&VerifierKey| self.logs.iter().any(|log| log.key == **key);
+        listed.chain(self.lineage.keys().iter().filter(move |key| !is_listed(key)))
     }
 
     fn name_of(&self, member: Member) -> &PolicyName {

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     Group, LineError, MAX_POLICY_BYTES, MAX_POLICY_ITEMS, Member, PolicyError, PolicyName,
-    SilentWitness, TrustPolicy, TrustedLog, Witness,
+    SUCCESSION_COMMENT, SilentWitness, TrustPolicy, TrustedLog, Witness,
 };
 use crate::log::note::{KeyKind, VerifierKey, VerifierKeyError};
 use crate::log::text::decimal;
 use crate::log::vkey::{ML_DSA_44, ml_dsa_key};
+use crate::payload::succession::{Lineage, Succession};
 
 /// The predefined name: a quorum that asks for nobody.
 const NONE: &[u8] = b"none";
@@ -57,12 +58,18 @@ struct Reader {
     /// Whoever is a member of some group.
     members: BTreeSet<Member>,
     quorum: Option<Option<Member>>,
+    successions: Vec<Succession>,
 }
 
 impl Reader {
     fn line(&mut self, words: &[&[u8]]) -> Result<(), LineError> {
         match words {
             [] => Ok(()),
+            [SUCCESSION_COMMENT, json] => {
+                // One that cannot be read is a comment like any other.
+                self.successions.extend(serde_json::from_slice::<Succession>(json).ok());
+                Ok(())
+            }
             [first, ..] if first.starts_with(b"#") => Ok(()),
             [b"log", words @ ..] => self.log(words),
             [b"witness", words @ ..] => self.witness(words),
@@ -173,9 +180,11 @@ impl Reader {
 
     fn finish(self) -> Result<TrustPolicy, PolicyError> {
         let quorum = self.quorum.ok_or(PolicyError::NoQuorum)?;
-        let Self { logs, witnesses, silent, groups, first_silent_line, .. } = self;
+        let Self { logs, witnesses, silent, groups, first_silent_line, successions, .. } = self;
         let all_cosign = vec![Some(0); witnesses.len()];
-        let policy = TrustPolicy { logs, witnesses, silent, groups, quorum };
+        let lineage = Lineage::default();
+        let policy = TrustPolicy { logs, witnesses, silent, groups, quorum, lineage };
+        let policy = policy.following(&successions);
         match first_silent_line {
             // No checkpoint could ever meet the quorum.
             Some(line) if policy.check_quorum(&all_cosign).is_err() => {
