@@ -13,6 +13,8 @@
 //! Beside it a mark says that orders are being carried out again: what a restored copy brought back
 //! cannot be told from what is there by right once the first half of it is gone.
 
+mod safeguards;
+
 use std::{
     fs::{self, File, OpenOptions},
     io::{self, Read as _, Seek as _, SeekFrom, Write as _},
@@ -25,6 +27,8 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use uuid::Uuid;
+
+use self::safeguards::SafeguardFile;
 
 const MAGIC: &[u8; 16] = b"attestry/erased1";
 /// magic ‖ SHA-256 of the origin
@@ -121,6 +125,23 @@ pub trait Journal: Send + Sync {
 
     /// Where it is, for messages.
     fn path(&self) -> &Path;
+
+    /// Returns once these records of withdrawals, holds and key changes are on stable storage. They are opaque here.
+    /// A journal that does not keep them leaves a restore to suspend all work.
+    ///
+    /// # Errors
+    /// See [`JournalError`]; what the records are about must not be logged after one.
+    fn append_safeguards(&self, _records: &[Vec<u8>]) -> Result<(), JournalError> {
+        Ok(())
+    }
+
+    /// Every such record, oldest first. There may be duplicates.
+    ///
+    /// # Errors
+    /// See [`JournalError`].
+    fn safeguards(&self) -> Result<Vec<Vec<u8>>, JournalError> {
+        Ok(Vec::new())
+    }
 }
 
 /// A journal in the guard's directory, whose lock its holder has.
@@ -129,6 +150,7 @@ pub struct FileJournal {
     origin: Hash,
     /// Bytes of whole records; `None` after a failed write that could not be undone.
     length: Mutex<Option<u64>>,
+    safeguards: SafeguardFile,
 }
 
 impl FileJournal {
@@ -139,7 +161,8 @@ impl FileJournal {
     pub fn open(directory: &Path, origin: &str) -> Result<Self, JournalError> {
         let path = directory.join("erased");
         let origin = Hash::of(origin.as_bytes());
-        let journal = Self { path, origin, length: Mutex::new(None) };
+        let safeguards = SafeguardFile::new(directory);
+        let journal = Self { path, origin, length: Mutex::new(None), safeguards };
         let (_, whole) = journal.read()?;
         *journal.length() = Some(whole);
         Ok(journal)
@@ -292,6 +315,14 @@ impl Journal for FileJournal {
 
     fn path(&self) -> &Path {
         &self.path
+    }
+
+    fn append_safeguards(&self, records: &[Vec<u8>]) -> Result<(), JournalError> {
+        self.safeguards.append(records)
+    }
+
+    fn safeguards(&self) -> Result<Vec<Vec<u8>>, JournalError> {
+        self.safeguards.read()
     }
 }
 

@@ -14,7 +14,7 @@ use attestry_proof::{
         note::{KeyKind, VerifierKey, VerifierKeyError},
         tile::{TileError, TileSet, root_tiles},
     },
-    payload::Payload,
+    payload::{Payload, succession::Lineage},
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::ledger::{
@@ -23,12 +23,14 @@ use attestry_store::ledger::{
 use tokio::sync::{mpsc, watch};
 use uuid::Uuid;
 
-use super::{Acknowledged, Log, QUEUE_ENTRIES, Shared, Stopped, publisher, sequencer, sign_root};
+use super::{
+    Acknowledged, Log, LogError, QUEUE_ENTRIES, Shared, Stopped, publisher, sequencer, sign_root,
+};
 use crate::guard::{Guard, GuardError};
 
 /// What a log is made of.
 pub struct Open {
-    /// Its name.
+    /// Its name in entry 0. After a succession, the log runs under the successor's.
     pub origin: String,
     /// Where entries are kept.
     pub ledger: Arc<dyn Ledger>,
@@ -55,7 +57,8 @@ pub enum OpenError {
     #[error(
         "rollback: the guard has recorded {remembered} entries, but the database holds {found}. \
          The database was restored from an old copy, and serving it would sign a second root for \
-         a size that is already signed. Restore a newer copy of the database"
+         a size that is already signed. Restore a newer copy of the database, or continue under a \
+         new origin with `attestry restore`"
     )]
     Rollback {
         /// Entries the guard remembers.
@@ -75,7 +78,8 @@ pub enum OpenError {
     /// The guard is gone.
     #[error(
         "missing guard: the database holds {found} entries, but there is no record of its head. \
-         Point --guard at the directory that was used before, or restore it"
+         Point --guard at the directory that was used before, or continue under a new origin with \
+         `attestry restore`"
     )]
     MissingGuard {
         /// Entries in the database.
@@ -135,10 +139,8 @@ impl Open {
     ///
     /// # Errors
     /// See [`OpenError`]; each says what is wrong and which side is to be believed.
-    pub async fn run(self, genesis: impl FnOnce() -> Vec<Candidate>) -> Result<Log, OpenError> {
-        let note_key =
-            VerifierKey::new(&self.origin, KeyKind::Ed25519, self.signers.note.public_key())
-                .map_err(|reason| OpenError::Origin { origin: self.origin.clone(), reason })?;
+    pub async fn run(mut self, genesis: impl FnOnce() -> Vec<Candidate>) -> Result<Log, OpenError> {
+        let note_key = self.note_key()?;
         let remembered = self.guard.read()?;
         let head = match (self.ledger.head().await?, remembered) {
             (None, None) => self.write_genesis(genesis()).await?,
@@ -156,7 +158,14 @@ impl Open {
         };
         self.check_edge(head).await?;
         self.check_keys(&note_key).await?;
-        self.start(head, note_key).await
+        let lineage = crate::lineage::read(&*self.ledger).await?;
+        self.origin = lineage.current(&self.origin).to_owned();
+        self.start(head, lineage).await
+    }
+
+    fn note_key(&self) -> Result<VerifierKey, OpenError> {
+        VerifierKey::new(&self.origin, KeyKind::Ed25519, self.signers.note.public_key())
+            .map_err(|reason| OpenError::Origin { origin: self.origin.clone(), reason })
     }
 
     async fn write_genesis(&self, candidates: Vec<Candidate>) -> Result<Head, OpenError> {
@@ -199,6 +208,10 @@ impl Open {
 
     async fn check_edge(&self, head: Head) -> Result<(), OpenError> {
         let edge = self.ledger.edge().await?;
+        if edge.size() > head.size && self.guard.is_shared() {
+            // Another node has appended since the head was read.
+            return self.compare(head, head).await;
+        }
         if edge.size() == head.size && edge.root() == head.root {
             Ok(())
         } else {
@@ -230,12 +243,15 @@ impl Open {
         Ok(())
     }
 
-    async fn start(self, head: Head, note_key: VerifierKey) -> Result<Log, OpenError> {
+    async fn start(self, head: Head, lineage: Lineage) -> Result<Log, OpenError> {
+        let note_key = self.note_key()?;
         let signature = Arc::new(sign_root(&self.signers, &self.origin, head)?);
         let (head_changed, heads) = watch::channel(head.size);
         let shared = Arc::new(Shared {
             origin: self.origin,
             note_key,
+            lineage,
+            guarded: Default::default(),
             ledger: self.ledger,
             guard: self.guard,
             signers: self.signers,
@@ -245,12 +261,16 @@ impl Open {
             head_changed,
             stopped: RwLock::new(None),
         });
-        shared.acknowledge(head)?;
-        let (checkpoints, published) = watch::channel(Arc::new(publisher::sign(&shared, head)?));
+        shared.acknowledge(head).await.map_err(|error| match error {
+            LogError::Stopped(reason) => reason,
+            other => Stopped::Guard(other.to_string()),
+        })?;
+        let checkpoints = watch::Sender::new(Arc::new(publisher::sign(&shared, head)?));
         let (queue, waiting) = mpsc::channel(QUEUE_ENTRIES);
         let sequencing = sequencer::run(Arc::clone(&shared), waiting);
         let sequencer = OwnThread::run("sequencer", sequencing).map_err(OpenError::Thread)?;
-        let publisher = tokio::spawn(publisher::run(Arc::clone(&shared), heads, checkpoints));
-        Ok(Log { shared, queue, published, sequencer, publisher })
+        let publisher =
+            tokio::spawn(publisher::run(Arc::clone(&shared), heads, checkpoints.clone()));
+        Ok(Log { shared, queue, checkpoints, sequencer, publisher })
     }
 }

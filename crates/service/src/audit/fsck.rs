@@ -19,6 +19,7 @@ mod people;
 mod recipients;
 mod releases;
 mod standing;
+mod successions;
 mod timestamps;
 mod uses;
 
@@ -26,7 +27,7 @@ use attestry_log::{
     fsck::{Extent, Findings, TreeCheck, extent},
     journal::JournalRecord,
 };
-use attestry_proof::key::PublicKey;
+use attestry_proof::{key::PublicKey, payload::succession::Lineage};
 use attestry_store::{
     audit::{KeyringAudit, LedgerAudit, Place},
     ledger::{Head, StoreError},
@@ -48,7 +49,7 @@ pub struct Subject<'a> {
     pub keyring: Option<&'a dyn KeyringAudit>,
     /// The vault; `None` if its keys cannot be used. Sealed content is not opened then.
     pub vault: Option<&'a Vault>,
-    /// Name of the log; `None` if no entry tells it.
+    /// Name of the log in entry 0; `None` if no entry tells it.
     pub origin: Option<&'a str>,
     /// The log's keys as they are on disk, as far as they can be read.
     pub log_keys: LogKeys,
@@ -112,7 +113,8 @@ pub async fn check(
     findings: &mut Findings,
     progress: &(dyn Fn(Progress) + Sync),
 ) -> Result<Checked, StoreError> {
-    let mut check = Check { subject, findings, progress, checked: Checked::default() };
+    let (checked, lineage) = (Checked::default(), Lineage::default());
+    let mut check = Check { subject, findings, progress, checked, lineage };
     check.integrity().await;
     let extent = extent(subject.ledger, check.findings).await?;
     let mut facts = Facts::new(subject.log_keys.service);
@@ -137,6 +139,8 @@ struct Check<'a> {
     findings: &'a mut Findings,
     progress: &'a (dyn Fn(Progress) + Sync),
     checked: Checked,
+    /// The successions among the entries read so far.
+    lineage: Lineage,
 }
 
 impl Check<'_> {

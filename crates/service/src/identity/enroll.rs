@@ -271,7 +271,7 @@ impl IdentityService {
                 ],
             ),
         )?;
-        let logged = self.kernel.log.append(candidate).await.map_err(ServiceError::from);
+        let logged = self.kernel.append(candidate).await.map_err(ServiceError::from);
         let logged = logged.map_err(|error| match error {
             ServiceError::Log(LogError::Stale(_)) => ServiceError::InvitationInvalid,
             other => other,

@@ -102,7 +102,7 @@ impl IdentityService {
             &payload,
             (preconditions, vec![Effect::RevokeKey(thumbprint)]),
         )?;
-        let logged = self.kernel.log.append(candidate).await;
+        let logged = self.kernel.append(candidate).await;
         self.kernel.forget_key(thumbprint);
         match logged {
             Err(LogError::Stale(Precondition::AdminBesides { thumbprint, .. })) => {

@@ -69,7 +69,7 @@ impl IdentityService {
             &payload,
             (preconditions, vec![enrol, Effect::HandOver { from, to }]),
         )?;
-        let logged = self.kernel.log.append(candidate).await;
+        let logged = self.kernel.append(candidate).await;
         self.kernel.forget_key(from);
         self.kernel.forget_key(to);
         match logged {
@@ -153,7 +153,7 @@ impl IdentityService {
             &payload,
             (preconditions, vec![enrol]),
         )?;
-        let logged = self.kernel.log.append(candidate).await?;
+        let logged = self.kernel.append(candidate).await?;
         self.kernel.forget_key(to);
         if !logged.appended {
             return Err(ServiceError::KeyEnrolled { thumbprint: to });

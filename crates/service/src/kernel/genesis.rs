@@ -49,20 +49,8 @@ pub fn genesis(
     policies: &[PolicyFileBytes],
     now: DateTime<Utc>,
 ) -> Result<Vec<Candidate>, ServiceError> {
-    let service_key = signers.service.public_key();
-    let subject = Subject::Key(service_key.thumbprint());
-    let note_key = VerifierKey::new(origin, KeyKind::Ed25519, signers.note.public_key())
-        .map_err(|error| ServiceError::Malformed { what: "origin", reason: error.to_string() })?;
-    let body = Genesis {
-        origin: line("origin", origin)?,
-        note_vkey: line("origin", &note_key.to_string())?,
-        receipt_key: NamedKey::new(signers.receipt.public_key()),
-        service_key: NamedKey::new(service_key),
-        hash_algorithm: HashAlgorithm::Sha256,
-        tree_algorithm: TreeAlgorithm::Rfc9162Sha256,
-        entry_format: ENTRY_FORMAT,
-        created_at: timestamp(now)?,
-    };
+    let subject = Subject::Key(signers.service.public_key().thumbprint());
+    let body = genesis_body(signers, origin, timestamp(now)?)?;
     let payload = Payload::from(Announcement::new(body)?);
     let at = now.timestamp();
     let service = &*signers.service;
@@ -70,6 +58,25 @@ pub fn genesis(
         state(service, origin, at, (ContentType::Genesis, subject), &payload, (vec![], vec![]))?;
     let second = policy_version(signers, origin, policies, now, 1)?;
     Ok(vec![first, second])
+}
+
+pub(crate) fn genesis_body(
+    signers: &LogSigners,
+    origin: &str,
+    created_at: Timestamp,
+) -> Result<Genesis, ServiceError> {
+    let note_key = VerifierKey::new(origin, KeyKind::Ed25519, signers.note.public_key())
+        .map_err(|error| ServiceError::Malformed { what: "origin", reason: error.to_string() })?;
+    Ok(Genesis {
+        origin: line("origin", origin)?,
+        note_vkey: line("origin", &note_key.to_string())?,
+        receipt_key: NamedKey::new(signers.receipt.public_key()),
+        service_key: NamedKey::new(signers.service.public_key()),
+        hash_algorithm: HashAlgorithm::Sha256,
+        tree_algorithm: TreeAlgorithm::Rfc9162Sha256,
+        entry_format: ENTRY_FORMAT,
+        created_at,
+    })
 }
 
 /// States that a policy bundle is in force from here on.

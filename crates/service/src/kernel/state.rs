@@ -9,6 +9,7 @@ use attestry_proof::{
     },
     hash::Hash,
     payload::Payload,
+    size::{LeafIndex, TreeSize},
 };
 use attestry_store::ledger::{Candidate, Effect, Precondition, StoredPayload};
 
@@ -31,7 +32,13 @@ impl Kernel {
         let key = self.vault.submission_key(under).await?;
         let body = self.vault.seal_payload(&key, under, &digest, &payload.to_bytes())?;
         candidate.payload = StoredPayload::Sealed { under: Some(under), body };
-        Ok(self.log.append(candidate).await?)
+        Ok(self.append(candidate).await?)
+    }
+
+    /// The positions of the entries that name the log, below this size: genesis and each succession.
+    pub(crate) fn introductions(&self, size: TreeSize) -> Vec<LeafIndex> {
+        let successions = self.log.lineage().successions().iter().map(|it| it.size);
+        std::iter::once(0).chain(successions.filter(|at| *at < size.0)).map(LeafIndex).collect()
     }
 }
 

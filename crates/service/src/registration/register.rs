@@ -81,8 +81,7 @@ impl RegistrationService {
         statement: &SignedStatement,
         (payload, facts): Attached<'_>,
     ) -> Result<Logged, ServiceError> {
-        match self.kernel.log.append(self.releases.keep_signed_facts(candidate, facts).await?).await
-        {
+        match self.kernel.append(self.releases.keep_signed_facts(candidate, facts).await?).await {
             Err(LogError::Stale(precondition)) => {
                 // Something changed between judgement and transaction: judge once more on what
                 // holds now.
@@ -91,11 +90,11 @@ impl RegistrationService {
                     // The new rules are logged, and in force in a moment.
                     tokio::time::sleep(POLICY_CHANGE).await;
                 }
+                self.kernel.refresh().await?;
                 tracing::debug!(?precondition, "a precondition changed; evaluating again");
                 let candidate = self.judge(statement, payload).await?;
                 match self
                     .kernel
-                    .log
                     .append(self.releases.keep_signed_facts(candidate, facts).await?)
                     .await
                 {

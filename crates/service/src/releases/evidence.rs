@@ -97,6 +97,7 @@ impl ReleasesService {
         let release = self.release(caller, program, version).await?;
         self.kernel.authorize(Some(caller), Action::DownloadRelease, Thing::Program(program))?;
         self.require_acceptance(caller, program).await?;
+        self.kernel.vault.check_objects().await?;
         let note = after.map(|after| Line::new(&format!("members after {after}"))).transpose();
         let note = note.map_err(|error| ServiceError::Malformed {
             what: "member",
@@ -143,14 +144,18 @@ impl ReleasesService {
         }
     }
 
-    /// Genesis and the release itself.
+    /// Genesis, any successions, and the release itself.
     pub(super) async fn release_evidence(
         &self,
         Download { release, snapshot, .. }: &Download,
     ) -> Result<Vec<Proven>, ServiceError> {
-        let genesis = self.public_statement(LeafIndex(0), snapshot).await?;
-        let release = self.public_statement(release.record.index, snapshot).await?;
-        Ok(vec![genesis, release])
+        let mut indices = self.kernel.introductions(snapshot.head.size);
+        indices.push(release.record.index);
+        let mut statements = Vec::with_capacity(indices.len());
+        for index in indices {
+            statements.push(self.public_statement(index, snapshot).await?);
+        }
+        Ok(statements)
     }
 
     /// What was published about a member since it was judged: why it is not handed over any more.

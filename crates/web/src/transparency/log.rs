@@ -45,6 +45,8 @@ struct LogPage<'a> {
     is_newest: bool,
     /// Level of the tile above all others.
     top: usize,
+    /// The position of each succession, and the origin that ended there.
+    successions: Vec<(u64, &'a str)>,
 }
 
 /// What the list says of an entry.
@@ -94,6 +96,12 @@ pub(crate) async fn log(
         older: Some(first).filter(|first| *first > 0),
         is_newest: end == size,
         top: levels_of(checkpoint.head.size).saturating_sub(1),
+        successions: log
+            .lineage()
+            .successions()
+            .iter()
+            .map(|it| (it.size, it.old_origin()))
+            .collect(),
     }))
 }
 

@@ -4,7 +4,7 @@ use attestry_api::{
     problem::Problem,
     transparency::log::{About, ClauseSetInfo, Consistency},
 };
-use attestry_proof::{hash::Hash, size::TreeSize};
+use attestry_proof::{hash::Hash, payload::succession::Succession, size::TreeSize};
 use attestry_service::ServiceError;
 use axum::{
     Json,
@@ -12,7 +12,7 @@ use axum::{
     http::{HeaderValue, header},
     response::{IntoResponse, Response},
 };
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use utoipa::IntoParams;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
@@ -26,15 +26,25 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(clause_text))
 }
 
+#[derive(Serialize)]
+struct Introduction {
+    #[serde(flatten)]
+    about: About,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    successions: Vec<Succession>,
+}
+
 /// Get the log's name, keys, size and clause sets.
+///
+/// A log that continues another after a restore also lists its signed `successions`.
 #[utoipa::path(
     get, path = "/api/v1/log", tag = "Log",
     responses((status = 200, body = About, description = "The current state of the log"))
 )]
-async fn about(State(app): App, _: ReadsLog) -> Json<About> {
+async fn about(State(app): App, _: ReadsLog) -> Json<Introduction> {
     let (log, policies) = (app.service.log(), app.service.policies());
     let head = log.head();
-    Json(About {
+    let about = About {
         origin: log.origin().to_owned(),
         note_vkey: log.verifier_key().to_string(),
         receipt_key: log.signers().receipt.public_key().thumbprint().to_string(),
@@ -43,7 +53,8 @@ async fn about(State(app): App, _: ReadsLog) -> Json<About> {
         root: head.root.to_hex(),
         entries_public: app.entries == EntriesAccess::Public,
         clause_sets: policies.clauses().texts().iter().map(ClauseSetInfo::from).collect(),
-    })
+    };
+    Json(Introduction { about, successions: log.lineage().successions().to_vec() })
 }
 
 #[derive(Deserialize, IntoParams)]

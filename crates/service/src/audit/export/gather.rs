@@ -78,7 +78,7 @@ impl AuditService {
         let events: Vec<u64> = found.keys().copied().collect();
         self.add_keys(size, &mut found).await?;
         let policies = self.add_policies(&events, size, &mut found).await?;
-        self.add_public(&[LeafIndex(0)], &mut found).await?;
+        self.add_public(&self.kernel.introductions(size), &mut found).await?;
 
         let first_size = self.kernel.log.size_with(LeafIndex(first)).await?;
         let earlier = self.kernel.log.snapshot(first_size).await?;
@@ -88,7 +88,12 @@ impl AuditService {
         let as_of = self.logged_at(LeafIndex(size.0.saturating_sub(1))).await?;
         let index = PackIndex {
             schema: PACK_SCHEMA.to_owned(),
-            origin: self.kernel.log.origin().to_owned(),
+            origin: self
+                .kernel
+                .log
+                .lineage()
+                .origin_at(self.kernel.log.origin(), size.0)
+                .to_owned(),
             subject: SubmissionId(submission),
             size: size.0,
             root: Digest(snapshot.head.root),

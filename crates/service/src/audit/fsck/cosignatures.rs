@@ -42,7 +42,7 @@ impl Check<'_> {
         &self,
         row: &RawCosignature,
     ) -> Result<Option<&'static str>, StoreError> {
-        let Some(origin) = self.subject.origin else { return Ok(None) };
+        let Some(origin) = self.origin_at(row.size.unsigned_abs()) else { return Ok(None) };
         let batch = self.subject.ledger.batches(row.size - 1, 1).await?.pop();
         let root = batch.filter(|batch| batch.size == row.size);
         let Some(root) = root.and_then(|batch| Hash::from_slice(&batch.root)) else {

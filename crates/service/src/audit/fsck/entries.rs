@@ -4,11 +4,11 @@
 //! the page is walked in order, so that each entry is judged by the keys enrolled before it. The
 //! second stage verifies signatures and opens sealed payloads.
 
-use std::{collections::HashMap, sync::Arc};
+use std::collections::HashMap;
 
 use attestry_log::fsck::{Extent, Leaf, PAGE_LEAVES, TreeCheck};
 use attestry_proof::{
-    cose::{ContentType, SignedStatement, Subject as StatementSubject},
+    cose::{SignedStatement, Subject as StatementSubject},
     hash::{Hash, leaf_hash},
     key::{PublicKey, Thumbprint},
     payload::Payload,
@@ -71,7 +71,6 @@ impl Check<'_> {
         facts: &mut Facts,
         tree: &mut Option<TreeCheck<'_>>,
     ) -> Result<(), StoreError> {
-        let origin: Option<Arc<str>> = self.subject.origin.map(Into::into);
         let mut first = 0;
         let read = self.rows(first, extent.entries_end).await;
         let mut next = self.take_rows(first, extent.entries_end, read).await?;
@@ -80,10 +79,7 @@ impl Check<'_> {
             let count = rows.len() as u64;
             let following = first + count;
             // The next page is read while this one is computed.
-            let examining = in_parallel(rows, {
-                let origin = origin.clone();
-                move |row| examine(row, origin.as_deref())
-            });
+            let examining = in_parallel(rows, examine);
             let (examined, read) =
                 tokio::join!(examining, self.rows(following, extent.entries_end));
             next = self.take_rows(following, extent.entries_end, read).await?;
@@ -180,7 +176,7 @@ impl Check<'_> {
             }
             let Some(statement) = statement else { continue };
             let place = || Place::row("entries", index);
-            require_place(index, statement.header().content_type, self.findings);
+            self.place(index, statement.header(), public.as_ref()).await;
             facts.learn(index, &statement, public.as_ref());
             if missing {
                 facts.missing.push((index, statement.header().subject));
@@ -342,7 +338,7 @@ impl Check<'_> {
             Some(row) => {
                 let same = row.role == stated.role.as_str()
                     && u64::try_from(row.files) == Ok(stated.count)
-                    && u64::try_from(row.bytes) == Ok(stated.total_size);
+                    && self.manifest_bytes(&row).await == Some(stated.total_size);
                 if !same {
                     let problem =
                         "role, count or size differ from the statement that commits to it";
@@ -354,24 +350,12 @@ impl Check<'_> {
     }
 }
 
-fn number(index: u64) -> i64 {
+pub(super) fn number(index: u64) -> i64 {
     i64::try_from(index).unwrap_or(i64::MAX)
 }
 
-/// Genesis comes first and once.
-fn require_place(index: u64, found: ContentType, findings: &mut attestry_log::fsck::Findings) {
-    if (index == 0) != (found == ContentType::Genesis) {
-        let problem = format!(
-            "a statement of type {} is not allowed here: entry 0, and only entry 0, is the \
-             genesis entry",
-            found.as_str()
-        );
-        findings.report(Place::row("entries", index), problem);
-    }
-}
-
 /// First stage: form, columns, hash, and the payload as far as it opens without a key.
-fn examine(row: Row, origin: Option<&str>) -> Examined {
+fn examine(row: Row) -> Examined {
     let Row { index, entry, payload } = row;
     let mut examined = Examined {
         index,
@@ -395,7 +379,7 @@ fn examine(row: Row, origin: Option<&str>) -> Examined {
     let place = || Place::row("entries", index);
     match SignedStatement::parse_entry(&entry.entry) {
         Ok(statement) => {
-            let problems = columns(&entry, &statement, origin);
+            let problems = columns(&entry, &statement);
             examined.problems.extend(problems.into_iter().map(|problem| (place(), problem)));
             examined.statement = Some(statement);
         }
@@ -407,17 +391,11 @@ fn examine(row: Row, origin: Option<&str>) -> Examined {
     examined
 }
 
-fn columns(row: &RawEntry, statement: &SignedStatement, origin: Option<&str>) -> Vec<String> {
+fn columns(row: &RawEntry, statement: &SignedStatement) -> Vec<String> {
     let header = statement.header();
     let mut problems = Vec::new();
     if statement.entry_bytes() != row.entry {
         problems.push("its bytes are not in canonical form".into());
-    }
-    if let Some(origin) = origin.filter(|origin| *origin != header.audience) {
-        problems.push(format!(
-            "it is addressed to the log {:?}, but this log is {origin:?}",
-            header.audience
-        ));
     }
     if row.issued_at != header.issued_at {
         problems.push(format!(

@@ -61,7 +61,10 @@ impl Check<'_> {
             let problem = "is missing, but the log entry at that position ordered it";
             self.findings.report(Place::row("erasures", index), problem);
         }
-        for record in journal.iter().filter(|it| !facts.orders.contains(&it.ordered.0)) {
+        // Orders beyond a restored size may be lost. The restore gave them again.
+        let restored = self.lineage.successions().first().map_or(u64::MAX, |it| it.size);
+        let is_unknown = |at: u64| at < restored && !facts.orders.contains(&at);
+        for record in journal.iter().filter(|it| is_unknown(it.ordered.0)) {
             let problem = format!(
                 "it has an erasure order at entry {}, but the log has none",
                 record.ordered
@@ -85,6 +88,8 @@ impl Check<'_> {
                 "the log entry at that position is not a readable erasure order".into(),
             ]);
         };
+        let files = self.opened_digests(order.case.0, row.files.clone()).await;
+        let row = &RawErasure { files, ..row.clone() };
         let mut same = vec![
             ("order_leaf", leaf == row.leaf),
             ("submission", order.subject.0.as_bytes().as_slice() == row.submission),

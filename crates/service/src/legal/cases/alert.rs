@@ -18,7 +18,7 @@ use crate::{
     ServiceError,
     kernel::case_access::OPERATIONS,
     legal::LegalService,
-    notifications::outbox::{Addressee, TO_ADMINISTRATOR, TO_OFFICER},
+    notifications::outbox::{Recipient, TO_ADMINISTRATOR, TO_OFFICER},
 };
 
 /// Cases in one question.
@@ -67,7 +67,7 @@ impl LegalService {
         for key in told {
             let Some(person) = key.person else { continue };
             let Some(profile) = self.identity.profile(person).await? else { continue };
-            let to = Addressee { address: profile.email, name: Some(profile.name) };
+            let to = Recipient::person(person, profile);
             let message =
                 self.notifications.message_of(record.id, occasion, to, text.clone()).await?;
             alerts.push((key.key.thumbprint(), message));

@@ -19,6 +19,7 @@ pub mod notice;
 mod open;
 mod related;
 pub(super) mod requester;
+mod restored;
 mod retention;
 mod route;
 mod said;

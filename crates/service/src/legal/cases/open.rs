@@ -133,7 +133,7 @@ impl LegalService {
         }
     }
 
-    async fn state_opened(&self, case: Uuid, new: NewCase) -> Result<(), ServiceError> {
+    pub(super) async fn state_opened(&self, case: Uuid, new: NewCase) -> Result<(), ServiceError> {
         let (now, preconditions) = (self.kernel.clock.now(), new.preconditions());
         let named = |text: &str| {
             Name::new(text).map_err(|error| ServiceError::Malformed {
@@ -159,7 +159,10 @@ impl LegalService {
         let list_sha256 = concerned.map(|list| list.sha256);
         let stored: Vec<Hash> =
             notice_sha256.into_iter().chain(list_sha256).map(|it| it.0).collect();
-        let lock = effect_list.is_some() && self.locks_on_receipt(&new.ground)?;
+        // Only a restore opens an officer's case with a list, and it does so to suspend that.
+        let is_suspension = new.channel == CaseChannel::Officer;
+        let lock =
+            effect_list.is_some() && (is_suspension || self.locks_on_receipt(&new.ground)?);
         let (digest, kept) = match new.link {
             None => (None, None),
             Some((digest, link)) => (Some(digest), Some(self.keep_link(case, &link).await?)),

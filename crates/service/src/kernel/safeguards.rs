@@ -1,0 +1,210 @@
+//! Journals what a restore must not undo: withdrawals, legal holds, key changes and quarantines.
+//!
+//! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
+//! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
+
+use attestry_log::{
+    LogError, Logged,
+    journal::{Journal, JournalError},
+};
+use attestry_proof::{
+    hash::Hash,
+    payload::fields::{Digest, MatterId, SubmissionId},
+    size::LeafIndex,
+};
+use attestry_store::ledger::{Candidate, Effect, StoredPayload};
+use attestry_vault::open_payload;
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::Kernel;
+use crate::{ServiceError, intake::banned::REFUSED_FILES};
+
+/// Submissions in one record.
+const SUBMISSIONS_MAX: u32 = 10_000;
+
+/// One record, stored as JSON.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "kebab-case")]
+pub(crate) enum Safeguard {
+    /// A service started at this head, so the journal has everything after it. `first` is the leaf hash of entry 0.
+    Started { first: Digest, size: u64, root: Digest },
+    /// An entry and its payload, in base64. The payload is encrypted under the key of `under`, or is public.
+    Statement { leaf: Digest, entry: String, payload: String, under: Option<SubmissionId> },
+    /// Submissions that a case quarantines from this entry on; none if the entry ends the quarantine.
+    Quarantine { leaf: Digest, issued_at: i64, case: MatterId, submissions: Vec<SubmissionId> },
+    /// The entry of an earlier record was not logged.
+    Refused { leaf: Digest },
+    /// A restore applied all earlier records, and the log continued from this head under this origin.
+    Restored { origin: String, size: u64, root: Digest },
+}
+
+impl Safeguard {
+    pub(crate) fn append_to(journal: &dyn Journal, records: &[Self]) -> Result<(), JournalError> {
+        // Serializing fails only for maps with keys that are not strings.
+        let encode = |record: &Self| serde_json::to_vec(record).unwrap_or_default();
+        journal.append_safeguards(&records.iter().map(encode).collect::<Vec<_>>())
+    }
+
+    /// The leaf hash of the entry that it protects.
+    pub(crate) const fn leaf(&self) -> Option<Hash> {
+        match self {
+            Self::Statement { leaf, .. } | Self::Quarantine { leaf, .. } => Some(leaf.0),
+            Self::Started { .. } | Self::Refused { .. } | Self::Restored { .. } => None,
+        }
+    }
+}
+
+/// Whether the effect can change what a restore must keep.
+const fn is_safeguarded(effect: &Effect) -> bool {
+    is_restated(effect)
+        || matches!(
+            effect,
+            Effect::OpenCase { lock: true, .. }
+                | Effect::MoveCase { lock: Some(_), .. }
+                | Effect::MoveCase { concerned: Some(_), .. }
+        )
+}
+
+/// Whether a restore logs the same statement again.
+const fn is_restated(effect: &Effect) -> bool {
+    matches!(
+        effect,
+        Effect::Withdraw { .. }
+            | Effect::PlaceHold { .. }
+            | Effect::ReleaseHold(_)
+            | Effect::EnrolKey { .. }
+            | Effect::RevokeKey(_)
+    )
+}
+
+impl Kernel {
+    /// Appends to the log, after journaling the entry if a restore must not undo it.
+    pub(crate) async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
+        if !candidate.effects.iter().any(is_safeguarded) {
+            return self.log.append(candidate).await;
+        }
+        // Boxed, so that the many other statements have a small future.
+        let journaled = Box::pin(self.journal(&candidate)).await.map_err(|error| {
+            tracing::error!(%error, "a statement was refused because it could not be journaled");
+            LogError::NotCommitted(error.to_string())
+        })?;
+        let leaf = Digest(candidate.leaf_hash);
+        let logged = self.log.append(candidate).await;
+        if journaled && matches!(logged, Err(LogError::Stale(_))) {
+            let noted = Safeguard::append_to(self.log.journal(), &[Safeguard::Refused { leaf }]);
+            if let Err(error) = noted {
+                tracing::warn!(%error, "a refusal could not be journaled");
+            }
+        }
+        logged
+    }
+
+    /// Returns whether anything was written.
+    async fn journal(&self, candidate: &Candidate) -> Result<bool, ServiceError> {
+        // Anyone who has a logged statement can send it again.
+        if self.ledger.find_statement(candidate.issued_at, candidate.leaf_hash).await?.is_some() {
+            return Ok(false);
+        }
+        let records = match candidate.effects.iter().any(is_restated) {
+            true => vec![self.statement_record(candidate).await?],
+            false => self.quarantine_records(candidate).await?,
+        };
+        if records.is_empty() {
+            return Ok(false);
+        }
+        Safeguard::append_to(self.log.journal(), &records)?;
+        Ok(true)
+    }
+
+    async fn statement_record(&self, candidate: &Candidate) -> Result<Safeguard, ServiceError> {
+        let is_hold = |it: &Effect| matches!(it, Effect::PlaceHold { .. } | Effect::ReleaseHold(_));
+        let digest = candidate.payload_digest;
+        let (payload, under) = match &candidate.payload {
+            StoredPayload::Public(bytes) => (bytes.clone(), None),
+            // A hold's own key may be newer than the backup. This one is made at the first start.
+            StoredPayload::Sealed { under: Some(hold), body }
+                if candidate.effects.iter().any(is_hold) =>
+            {
+                let plain =
+                    open_payload(&self.vault.existing_key(*hold).await?, *hold, &digest, body)?;
+                let key = self.vault.submission_key(REFUSED_FILES).await?;
+                (
+                    self.vault.seal_payload(&key, REFUSED_FILES, &digest, &plain)?,
+                    Some(REFUSED_FILES),
+                )
+            }
+            // A withdrawal is under its submission's key, so an erasure reaches this copy too.
+            StoredPayload::Sealed { under, body } => (body.clone(), *under),
+        };
+        Ok(Safeguard::Statement {
+            leaf: Digest(candidate.leaf_hash),
+            entry: STANDARD.encode(&candidate.entry),
+            payload: STANDARD.encode(payload),
+            under: under.map(SubmissionId),
+        })
+    }
+
+    async fn quarantine_records(
+        &self,
+        candidate: &Candidate,
+    ) -> Result<Vec<Safeguard>, ServiceError> {
+        let change = candidate.effects.iter().find_map(|effect| match effect {
+            Effect::OpenCase { case, concerned, lock, .. } => Some((*case, concerned, Some(*lock))),
+            Effect::MoveCase { case, concerned, lock, .. } => Some((*case, concerned, *lock)),
+            _ => None,
+        });
+        let Some((case, new_list, lock)) = change else { return Ok(Vec::new()) };
+        let record = |submissions: &[Uuid]| Safeguard::Quarantine {
+            leaf: Digest(candidate.leaf_hash),
+            issued_at: candidate.issued_at,
+            case: SubmissionId(case),
+            submissions: submissions.iter().copied().map(SubmissionId).collect(),
+        };
+        let is_locked = match lock {
+            Some(false) => return Ok(vec![record(&[])]),
+            Some(true) => true,
+            None => self.is_quarantining(case).await?,
+        };
+        let listed = match new_list {
+            _ if !is_locked => Vec::new(),
+            Some((_, list)) => list.iter().map(|it| it.submission).collect(),
+            None => self.listed_in(case).await?,
+        };
+        Ok(listed.chunks(SUBMISSIONS_MAX as usize).map(record).collect())
+    }
+
+    /// A case locks all of its list or none of it.
+    async fn is_quarantining(&self, case: Uuid) -> Result<bool, ServiceError> {
+        let Some(first) = self.ledger.legal().concerned(case, None, 1).await?.pop() else {
+            return Ok(false);
+        };
+        Ok(self.ledger.submission(first.submission).await?.is_some_and(|it| it.quarantined))
+    }
+
+    async fn listed_in(&self, case: Uuid) -> Result<Vec<Uuid>, ServiceError> {
+        let mut listed: Vec<Uuid> = Vec::new();
+        loop {
+            let after = listed.last().copied();
+            let page = self.ledger.legal().concerned(case, after, SUBMISSIONS_MAX).await?;
+            if page.is_empty() {
+                return Ok(listed);
+            }
+            listed.extend(page.iter().map(|it| it.submission));
+        }
+    }
+
+    /// Records from which head on the journal is complete. Without such a mark, a restore suspends all work.
+    pub(crate) async fn mark_journal(&self) {
+        let head = self.log.head();
+        let marked = async {
+            let first = Digest(self.entry(LeafIndex(0)).await?.leaf_hash);
+            let mark = Safeguard::Started { first, size: head.size.0, root: Digest(head.root) };
+            Ok::<(), ServiceError>(Safeguard::append_to(self.log.journal(), &[mark])?)
+        };
+        if let Err(error) = marked.await {
+            tracing::error!(%error, "the journal of withdrawals, holds and revocations cannot be written");
+        }
+    }
+}

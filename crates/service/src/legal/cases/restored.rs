@@ -1,0 +1,255 @@
+//! After a restore: erasures whose cases are lost are ordered again, and doubtful work is suspended by a case.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+use attestry_log::journal::JournalRecord;
+use attestry_proof::{
+    cose::Subject,
+    hash::Hash,
+    payload::{
+        Payload, Record,
+        case::CaseChannel,
+        erasure::{ErasureOrdered, ErasureScope, MAX_FILES_ERASED},
+        fields::{Digest, Salt, SubmissionId},
+        succession::Succession,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    identity::people::WorkFilter,
+    ledger::{Effect, SubmissionRecord},
+    legal::ConcernedSubmission,
+};
+use uuid::Uuid;
+
+use super::open::NewCase;
+use crate::{
+    ServiceError,
+    kernel::{genesis::timestamp, own_ids::own_id},
+    legal::LegalService,
+    recovery::{Doubtful, Recovered},
+};
+
+const PAGE: u32 = 1_000;
+/// Submissions in one case: as many as an officer's list can name.
+const SUSPENDED_MAX: usize = 100_000;
+/// Every policy bundle has this ground, and a withdrawal that may be lost is the usual reason to suspend.
+const GROUND: &str = "withdrawal";
+
+/// An ID that a repeated restore derives again.
+fn derived_id(succession: Hash, purpose: &str) -> Uuid {
+    let digest = Hash::of_parts(&[b"attestry/restore/v1", &succession.0, purpose.as_bytes()]);
+    own_id(std::array::from_fn(|at| digest.0[at]))
+}
+
+impl LegalService {
+    /// Writes the orders that the ledger has journaled to a journal that lacks them, as a new guard's does.
+    pub(crate) async fn complete_erasure_journal(&self) -> Result<(), ServiceError> {
+        let journal = self.kernel.log.journal();
+        let known: HashSet<Hash> = journal.records()?.iter().map(|record| record.leaf).collect();
+        let mut after = -1;
+        loop {
+            let page = self.kernel.ledger.legal().journalled_after(after, PAGE).await?;
+            let Some((last, _)) = page.last() else { return Ok(()) };
+            after = i64::try_from(last.0).unwrap_or(i64::MAX);
+            let mut records = Vec::new();
+            for (ordered, leaf) in page.iter().filter(|(_, leaf)| !known.contains(leaf)) {
+                records.push(self.journal_record(*ordered, *leaf).await?);
+            }
+            journal.append(&records)?;
+        }
+    }
+
+    async fn journal_record(
+        &self,
+        ordered: LeafIndex,
+        leaf: Hash,
+    ) -> Result<JournalRecord, ServiceError> {
+        // An order names the key that encrypts it, so the subject is not needed.
+        let payload = self.kernel.payload_of(Uuid::nil(), ordered).await?;
+        let payload = payload.map(|(bytes, sealed)| Payload::parse(&bytes, sealed)).transpose()?;
+        let Some(Payload::ErasureOrdered(order)) = payload else {
+            return Err(ServiceError::NotFound { what: "erasure order", id: ordered.to_string() });
+        };
+        let files = match &order.body().scope {
+            ErasureScope::Everything => None,
+            ErasureScope::Files(files) => {
+                let files: Vec<Hash> = files.iter().map(|file| file.0).collect();
+                Some(self.intake.file_fingerprints(&files).await?)
+            }
+        };
+        Ok(JournalRecord { submission: order.body().subject.0, ordered, leaf, files })
+    }
+
+    /// Orders again what the journal says was erased and the ledger still has. No legal hold stops these orders: the
+    /// journal is the point of no return. Returns how many were given.
+    pub(crate) async fn order_lost_erasures(&self, succession: Hash) -> Result<u64, ServiceError> {
+        let case = derived_id(succession, "erasures");
+        let mut orders = 0;
+        // Whole submissions first, which leaves nothing to do about their single files.
+        let mut records = self.kernel.log.journal().records()?;
+        records.sort_by_key(|record| record.files.is_some());
+        let mut pending = self.journal_repeated(case).await?;
+        for record in &records {
+            let logged = self.kernel.ledger.entries(record.ordered, 1).await?;
+            if logged.first().is_some_and(|entry| entry.leaf_hash == record.leaf) {
+                continue;
+            }
+            for target in self.left_of(record).await? {
+                if pending.insert(target.clone()) {
+                    self.order_again(case, (record.leaf, succession), target).await?;
+                    orders += 1;
+                }
+            }
+        }
+        self.journal_repeated(case).await?;
+        Ok(orders)
+    }
+
+    /// Journals the pending orders of this restore, and returns what they are about.
+    async fn journal_repeated(
+        &self,
+        case: Uuid,
+    ) -> Result<BTreeSet<ConcernedSubmission>, ServiceError> {
+        let (mut targets, mut after) = (BTreeSet::new(), None);
+        loop {
+            let page = self.kernel.ledger.legal().erasures_pending(after, PAGE).await?;
+            let Some(last) = page.last() else { return Ok(targets) };
+            after = Some(last.ordered);
+            let (mut records, mut positions) = (Vec::new(), Vec::new());
+            for order in page.into_iter().filter(|order| order.case == case) {
+                if !order.journalled {
+                    records.push(self.journal_record(order.ordered, order.leaf).await?);
+                    positions.push(order.ordered);
+                }
+                targets.insert(order.target);
+            }
+            self.kernel.log.journal().append(&records)?;
+            self.kernel.ledger.legal().note_journalled(&positions).await?;
+        }
+    }
+
+    /// What the ledger still has of what a lost order erased.
+    async fn left_of(
+        &self,
+        record: &JournalRecord,
+    ) -> Result<Vec<ConcernedSubmission>, ServiceError> {
+        let (ledger, submission) = (&self.kernel.ledger, record.submission);
+        let is_there = match ledger.submission(submission).await? {
+            Some(found) => !found.ordered,
+            None => ledger.people().person(submission).await?.is_some(),
+        };
+        let erased = match &record.files {
+            _ if !is_there => return Ok(Vec::new()),
+            None => return Ok(vec![ConcernedSubmission { submission, files: None }]),
+            Some(erased) => erased,
+        };
+        let (stored, _) = self.kernel.vault.content_of(submission).await?;
+        let fingerprints = self.intake.file_fingerprints(&stored).await?;
+        let left = stored.into_iter().zip(fingerprints).filter(|(_, it)| erased.contains(it));
+        let left = Vec::from_iter(left.map(|(file, _)| file).collect::<BTreeSet<Hash>>());
+        let target =
+            |files: &[Hash]| ConcernedSubmission { submission, files: Some(files.to_vec()) };
+        Ok(left.chunks(MAX_FILES_ERASED).map(target).collect())
+    }
+
+    async fn order_again(
+        &self,
+        case: Uuid,
+        (lost_order, succession): (Hash, Hash),
+        target: ConcernedSubmission,
+    ) -> Result<(), ServiceError> {
+        let scope = match &target.files {
+            None => ErasureScope::Everything,
+            Some(files) => ErasureScope::Files(files.iter().copied().map(Digest).collect()),
+        };
+        let body = ErasureOrdered {
+            subject: SubmissionId(target.submission),
+            case: SubmissionId(case),
+            scope,
+            decision: Digest(lost_order),
+            approval: Digest(succession),
+            ordered_at: timestamp(self.kernel.clock.now())?,
+        };
+        let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
+        let subject = Subject::Submission(target.submission);
+        let effects = vec![Effect::OrderErasure { case, target }];
+        self.kernel.state_sealed(subject, &payload, (vec![], effects)).await.map(drop)
+    }
+
+    /// Quarantines doubtful work by a case in each program. Its legal officers end that as in any other case.
+    pub(crate) async fn suspend(
+        &self,
+        (succession, leaf): (&Succession, Hash),
+        doubtful: &Doubtful,
+        recovered: &mut Recovered,
+    ) -> Result<(), ServiceError> {
+        let reason = match doubtful.everything {
+            true => {
+                "The journal of withdrawals, legal holds, revocations and erasures is lost or incomplete"
+            }
+            false => "A takedown case, withdrawal or legal hold about this work was lost",
+        };
+        let notice = format!(
+            "Opened by `attestry restore`: {succession}. {reason}, so the listed work is suspended. \
+             Check it against your own records, and repeat what was lost. To release all of it, \
+             reject this case and close it. To release a part, take a step with a list of what \
+             stays suspended."
+        );
+        for (program, submissions) in self.doubtful_work(doubtful).await? {
+            for (page, some) in Vec::from_iter(submissions).chunks(SUSPENDED_MAX).enumerate() {
+                let case = derived_id(leaf, &format!("suspension {program} {page}"));
+                if self.kernel.ledger.legal().case(case).await?.is_none() {
+                    let whole = |id: &Uuid| ConcernedSubmission { submission: *id, files: None };
+                    let new = NewCase {
+                        program: program.clone(),
+                        ground: GROUND.to_owned(),
+                        channel: CaseChannel::Officer,
+                        entered: None,
+                        notice: Some(notice.clone().into_bytes()),
+                        link: None,
+                        concerned: some.iter().map(whole).collect(),
+                        marks: Vec::new(),
+                    };
+                    self.state_opened(case, new).await?;
+                }
+                self.acknowledge(case).await;
+                recovered.suspended += some.len() as u64;
+                recovered.cases.push(SubmissionId(case));
+            }
+        }
+        Ok(())
+    }
+
+    /// By program. What is withdrawn or being erased cannot be used anyway.
+    async fn doubtful_work(
+        &self,
+        doubtful: &Doubtful,
+    ) -> Result<BTreeMap<String, BTreeSet<Uuid>>, ServiceError> {
+        let (ledger, mut work) = (&self.kernel.ledger, BTreeMap::<String, BTreeSet<Uuid>>::new());
+        let mut add = |record: SubmissionRecord| {
+            if !record.withdrawn && !record.ordered {
+                work.entry(record.program).or_default().insert(record.id);
+            }
+        };
+        for id in &doubtful.submissions {
+            ledger.submission(*id).await?.into_iter().for_each(&mut add);
+        }
+        let mut programs = doubtful.programs.clone();
+        if doubtful.everything {
+            let all = ledger.people().programs("", u32::MAX).await?;
+            programs.extend(all.into_iter().map(|program| program.name));
+        }
+        for program in &programs {
+            let mut before = LeafIndex(self.kernel.log.head().size.0);
+            loop {
+                let page = ledger.people().submissions_in(program, WorkFilter::All, before, PAGE);
+                let page = page.await?;
+                let Some(last) = page.last() else { break };
+                before = last.opened;
+                page.into_iter().for_each(&mut add);
+            }
+        }
+        Ok(work)
+    }
+}

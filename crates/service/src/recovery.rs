@@ -1,0 +1,152 @@
+//! Continues a restored log under a new origin, and applies again what the journals say was lost.
+//!
+//! Every step is idempotent. Nothing is served meanwhile, and the caller moves the guard only afterwards.
+
+mod journal;
+mod statements;
+
+use std::{collections::BTreeSet, sync::Arc};
+
+use attestry_platform::keys::LogSigners;
+use attestry_proof::{
+    cose::{ContentType, Subject},
+    hash::Hash,
+    payload::{
+        Announcement, Payload,
+        fields::{Digest, MatterId},
+        genesis::Genesis,
+        succession::Succession,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{identity::sessions::SessionMethod, ledger::Candidate};
+use chrono::{DateTime, Utc};
+use uuid::Uuid;
+
+pub use self::journal::Safeguards;
+use crate::{
+    Service, ServiceError,
+    kernel::{
+        genesis::{genesis_body, timestamp},
+        policies::Policies,
+        safeguards::Safeguard,
+        state::state,
+    },
+};
+
+/// Keys or invitations read at a time.
+const PAGE: u32 = 1_000;
+
+/// What a restore applied again.
+#[derive(Clone, Debug, Default, serde::Serialize)]
+#[non_exhaustive]
+pub struct Recovered {
+    /// Withdrawals.
+    pub withdrawals: u64,
+    /// Legal holds placed.
+    pub holds: u64,
+    /// Legal holds released.
+    pub hold_releases: u64,
+    /// Keys revoked or rotated.
+    pub revocations: u64,
+    /// Keys enrolled. Their holders' names and addresses are lost.
+    pub enrollments: u64,
+    /// Erasure orders.
+    pub erasures: u64,
+    /// Submissions that are suspended until a legal officer releases them.
+    pub suspended: u64,
+    /// The cases that suspend them.
+    pub cases: Vec<MatterId>,
+}
+
+/// Restored work that a lost statement may have restricted.
+#[derive(Debug, Default)]
+pub(crate) struct Doubtful {
+    pub everything: bool,
+    pub programs: BTreeSet<String>,
+    pub submissions: BTreeSet<Uuid>,
+}
+
+/// Signs a succession with the checkpoint key, and makes the successor's first entry of it.
+///
+/// # Errors
+/// The new origin is no valid name, or a key cannot sign.
+pub fn succession_entry(
+    signers: &LogSigners,
+    unsigned: Succession,
+    now: DateTime<Utc>,
+) -> Result<Candidate, ServiceError> {
+    let signature = signers.note.sign(&unsigned.to_be_signed())?;
+    let origin = unsigned.new_origin().to_owned();
+    let body: Genesis = genesis_body(signers, &origin, timestamp(now)?)?;
+    let about = (ContentType::Genesis, Subject::Key(body.service_key.thumbprint.0));
+    let payload = Payload::from(Announcement::succeeding(body, unsigned.signed(&signature))?);
+    state(&*signers.service, &origin, now.timestamp(), about, &payload, (vec![], vec![]))
+}
+
+impl Service {
+    /// Applies the journals to a log whose newest succession was just logged.
+    ///
+    /// # Errors
+    /// A failing store, vault, journal or log. It can be repeated.
+    #[doc(hidden)]
+    pub async fn recover(&self, safeguards: &Safeguards) -> Result<Recovered, ServiceError> {
+        let mut recovered = Recovered::default();
+        let Some(succession) = self.kernel.log.lineage().successions().last() else {
+            return Ok(recovered);
+        };
+        let leaf: Hash = self.kernel.entry(LeafIndex(succession.size)).await?.leaf_hash;
+        Box::pin(crate::upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
+        self.use_restored_policies().await?;
+        self.end_sessions_and_invitations().await?;
+        self.legal.complete_erasure_journal().await?;
+        let mut doubtful =
+            Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };
+        let lost = safeguards.since_restore(&*self.kernel.ledger).await?;
+        self.restate(lost, &mut recovered, &mut doubtful).await?;
+        recovered.erasures = self.legal.order_lost_erasures(leaf).await?;
+        self.erase_due().await?;
+        self.replay_journal().await?;
+        self.legal.suspend((succession, leaf), &doubtful, &mut recovered).await?;
+
+        let (origin, head) = (self.kernel.log.origin().to_owned(), self.kernel.log.head());
+        let done = Safeguard::Restored { origin, size: head.size.0, root: Digest(head.root) };
+        Safeguard::append_to(self.kernel.log.journal(), &[done])?;
+        self.kernel.mark_journal().await;
+        Ok(recovered)
+    }
+
+    /// Decides by the bundle that was in force, so that a restore logs no policy change.
+    async fn use_restored_policies(&self) -> Result<(), ServiceError> {
+        let (digest, _) = self.kernel.ledger.policy().await?.unwrap_or_default();
+        let files = self.kernel.archived_policies(digest).await?;
+        match files.and_then(|files| Policies::load(files).ok()) {
+            Some(policies) => self.adopt_policies(Arc::new(policies)).await.map(drop),
+            None => self.register_policies().await,
+        }
+    }
+
+    /// They may have been ended, canceled or used in the lost time, and that is not logged.
+    async fn end_sessions_and_invitations(&self) -> Result<(), ServiceError> {
+        let (ledger, mut from) = (&self.kernel.ledger, LeafIndex(0));
+        loop {
+            let keys = ledger.keys(from, PAGE).await?;
+            let Some(last) = keys.last() else { break };
+            from = LeafIndex(last.enrolled.0 + 1);
+            for key in &keys {
+                for method in [SessionMethod::Key, SessionMethod::Oidc] {
+                    ledger.sessions().end_sessions_of(key.key.thumbprint(), method).await?;
+                }
+            }
+        }
+        let mut after = None;
+        loop {
+            let open = ledger.open_invitations(self.kernel.now(), after, PAGE).await?;
+            let Some(last) = open.last() else { return Ok(()) };
+            after = Some(last.code_digest);
+            for invitation in &open {
+                ledger.cancel_invitation(invitation.code_digest).await?;
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! What the journal of safeguards says about a restored ledger.
+
+use attestry_log::journal::Journal;
+use attestry_proof::{hash::Hash, size::LeafIndex};
+use attestry_store::ledger::{Ledger, StoreError};
+
+use crate::{ServiceError, kernel::safeguards::Safeguard};
+
+/// The journal's records, without those of entries that were refused.
+#[derive(Debug, Default)]
+pub struct Safeguards {
+    records: Vec<Safeguard>,
+}
+
+impl Safeguards {
+    /// Reads the whole journal.
+    ///
+    /// # Errors
+    /// The journal fails, or has a record that this version does not know.
+    pub fn read(journal: &dyn Journal) -> Result<Self, ServiceError> {
+        let mut records: Vec<Safeguard> = Vec::new();
+        for bytes in journal.safeguards()? {
+            let record = serde_json::from_slice(&bytes).map_err(|error| {
+                let reason = format!("{error}; use the version of Attestry that wrote it");
+                ServiceError::Malformed { what: "journal of safeguards", reason }
+            })?;
+            match record {
+                Safeguard::Refused { leaf } => records.retain(|it| it.leaf() != Some(leaf.0)),
+                record => records.push(record),
+            }
+        }
+        Ok(Self { records })
+    }
+
+    /// Whether it belongs to another log than the one whose entry 0 has this leaf hash.
+    #[must_use]
+    pub fn is_foreign(&self, own: Hash) -> bool {
+        let is_other =
+            |it: &Safeguard| matches!(it, Safeguard::Started { first, .. } if first.0 != own);
+        self.records.iter().any(is_other)
+    }
+
+    /// The origins that earlier restores began, oldest first.
+    #[must_use]
+    pub fn successors(&self) -> Vec<String> {
+        let origins = self.records.iter().filter_map(|record| match record {
+            Safeguard::Restored { origin, .. } => Some(origin.clone()),
+            _ => None,
+        });
+        let mut origins: Vec<String> = origins.collect();
+        origins.dedup();
+        origins
+    }
+
+    /// Whether it was being written by the time that the ledger ends.
+    ///
+    /// # Errors
+    /// A failing store.
+    pub async fn reaches_back_to(&self, ledger: &dyn Ledger) -> Result<bool, StoreError> {
+        for record in &self.records {
+            if let Safeguard::Started { size, root, .. } = record
+                && had_head(ledger, *size, root.0).await?
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// The records after the last restore that the ledger contains.
+    pub(super) async fn since_restore(
+        &self,
+        ledger: &dyn Ledger,
+    ) -> Result<&[Safeguard], StoreError> {
+        for (place, record) in self.records.iter().enumerate().rev() {
+            if let Safeguard::Restored { size, root, .. } = record
+                && had_head(ledger, *size, root.0).await?
+            {
+                return Ok(&self.records[place + 1..]);
+            }
+        }
+        Ok(&self.records)
+    }
+}
+
+async fn had_head(ledger: &dyn Ledger, size: u64, root: Hash) -> Result<bool, StoreError> {
+    let batch = ledger.batch_of(LeafIndex(size.saturating_sub(1))).await?;
+    Ok(batch.is_some_and(|batch| batch.size.0 == size && batch.root == root))
+}

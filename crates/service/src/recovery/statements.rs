@@ -1,0 +1,299 @@
+//! Logs lost statements again, byte for byte, so each still bears its own signer's signature.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use attestry_proof::{
+    cose::{SignedStatement, Subject},
+    hash::Hash,
+    payload::{
+        Payload,
+        fields::SubmissionId,
+        hold::{Hold, HoldScope},
+        key_event::{KeyEnrolled, KeyRotated},
+        withdrawal::{Scope, Withdrawal},
+    },
+};
+use attestry_store::{
+    ledger::{Candidate, Effect, KeyRecord, Precondition, Roles, StoredPayload},
+    legal::Held,
+};
+use attestry_vault::open_payload;
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use uuid::Uuid;
+
+use super::{Doubtful, Recovered};
+use crate::{
+    Service, ServiceError,
+    kernel::{
+        judgement::Judgement, own_ids::is_own_id, safeguards::Safeguard, sealing::sealing_id,
+    },
+};
+
+fn decode(text: &str) -> Result<Vec<u8>, ServiceError> {
+    STANDARD.decode(text).map_err(|error| ServiceError::Malformed {
+        what: "journal of safeguards",
+        reason: error.to_string(),
+    })
+}
+
+/// `None` if the restored state refuses it, as opposed to failing.
+fn if_allowed<T>(judged: Result<T, ServiceError>) -> Result<Option<T>, ServiceError> {
+    match judged {
+        Err(
+            ServiceError::Forbidden(_)
+            | ServiceError::NotFound { .. }
+            | ServiceError::UnknownKey { .. }
+            | ServiceError::Malformed { .. },
+        ) => Ok(None),
+        judged => judged.map(Some),
+    }
+}
+
+impl Service {
+    /// Goes through the records in order. What cannot be logged again makes the work that it was about doubtful.
+    pub(super) async fn restate(
+        &self,
+        records: &[Safeguard],
+        recovered: &mut Recovered,
+        doubtful: &mut Doubtful,
+    ) -> Result<(), ServiceError> {
+        // For each case, the last entry that changed its quarantine.
+        let mut quarantines: BTreeMap<Uuid, (i64, Hash, Vec<SubmissionId>)> = BTreeMap::new();
+        for record in records {
+            match record {
+                Safeguard::Statement { entry, payload, under, .. } => {
+                    let statement = SignedStatement::parse_entry(&decode(entry)?)?;
+                    let stored = (decode(payload)?, under.map(|id| id.0));
+                    self.restate_one(&statement, stored, recovered, doubtful).await?;
+                }
+                Safeguard::Quarantine { leaf, issued_at, case, submissions } => {
+                    let last = quarantines.entry(case.0).or_default();
+                    if last.1 != leaf.0 {
+                        *last = (*issued_at, leaf.0, Vec::new());
+                    }
+                    last.2.extend(submissions);
+                }
+                _ => {}
+            }
+        }
+        for (issued_at, leaf, submissions) in quarantines.into_values() {
+            if self.kernel.ledger.find_statement(issued_at, leaf).await?.is_none() {
+                doubtful.submissions.extend(submissions.iter().map(|id| id.0));
+            }
+        }
+        Ok(())
+    }
+
+    async fn restate_one(
+        &self,
+        statement: &SignedStatement,
+        (stored, under): (Vec<u8>, Option<Uuid>),
+        recovered: &mut Recovered,
+        doubtful: &mut Doubtful,
+    ) -> Result<(), ServiceError> {
+        let (kernel, header) = (&self.kernel, statement.header());
+        let (leaf_hash, digest) = (statement.leaf_hash(), statement.payload_digest());
+        if kernel.ledger.find_statement(header.issued_at, leaf_hash).await?.is_some() {
+            return Ok(());
+        }
+        let bytes = match under {
+            None => stored,
+            Some(id) => {
+                let is_gone = !is_own_id(id)
+                    && kernel.ledger.submission(id).await?.is_none_or(|it| it.ordered);
+                if is_gone {
+                    return Ok(());
+                }
+                open_payload(&kernel.vault.existing_key(id).await?, id, &digest, &stored)?.to_vec()
+            }
+        };
+        if Hash::of(&bytes) != digest {
+            return Err(ServiceError::DigestMismatch { found: Hash::of(&bytes), required: digest });
+        }
+        let payload = Payload::parse(&bytes, under.is_some())?;
+        payload.check(header)?;
+        let signer =
+            if_allowed(kernel.key(header.issuer).await)?.filter(|key| key.revoked.is_none());
+        // The guard's storage is not trusted to enroll keys or to speak for members.
+        match (&signer, under) {
+            (_, None) => statement.verify(&kernel.log.signers().service.public_key())?,
+            (Some(signer), Some(_)) => statement.verify(&signer.key)?,
+            (None, Some(_)) => {}
+        }
+        let (judged, count) = match (&payload, header.subject) {
+            (Payload::KeyEnrolled(said), _) => {
+                (self.enrollment(said.body()).await?, &mut recovered.enrollments)
+            }
+            (Payload::KeyRotated(said), _) => {
+                (self.rotation(said.body()).await?, &mut recovered.revocations)
+            }
+            (Payload::KeyRevoked(_), Subject::Key(key)) => {
+                let valid = kernel.ledger.key(key).await?.filter(|key| key.revoked.is_none());
+                (valid.map(|_| (vec![], vec![Effect::RevokeKey(key)])), &mut recovered.revocations)
+            }
+            (Payload::Withdrawal(said), Subject::Submission(id)) => {
+                if signer.is_none() {
+                    doubtful.submissions.insert(id);
+                }
+                (self.withdrawal(signer, id, said.body()).await?, &mut recovered.withdrawals)
+            }
+            (Payload::Hold(said), _) => {
+                let judged = self.hold_again(signer, said.body()).await?;
+                if judged.is_none() {
+                    self.doubt_held(said.body(), doubtful).await?;
+                }
+                (judged, &mut recovered.holds)
+            }
+            (Payload::HoldRelease(said), _) => {
+                let judged = match signer {
+                    Some(key) => {
+                        if_allowed(self.legal.judge_hold_release(&key, said.body()).await)?
+                    }
+                    None => None,
+                };
+                (judged, &mut recovered.hold_releases)
+            }
+            _ => return Ok(()),
+        };
+        let Some((preconditions, effects)) = judged else { return Ok(()) };
+        let stored = match under {
+            None => StoredPayload::Public(bytes),
+            Some(_) => {
+                let under = sealing_id(header.subject, &payload);
+                let key = kernel.vault.submission_key(under).await?;
+                let body = kernel.vault.seal_payload(&key, under, &digest, &bytes)?;
+                StoredPayload::Sealed { under: Some(under), body }
+            }
+        };
+        let candidate = Candidate {
+            entry: statement.entry_bytes(),
+            leaf_hash,
+            issued_at: header.issued_at,
+            subject: header.subject,
+            issuer: header.issuer,
+            content_type: header.content_type.as_str(),
+            payload_digest: digest,
+            payload: stored,
+            preconditions,
+            effects,
+        };
+        kernel.log.append(candidate).await?;
+        *count += 1;
+        match (header.subject, &payload) {
+            (Subject::Key(key), _) => kernel.forget_key(key),
+            (Subject::Submission(id), Payload::Withdrawal(_)) => {
+                self.clearance.publish_status(id).await?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// A replacement for a lost key is left out: its approvals are lost, and officers give them again.
+    async fn enrollment(&self, said: &KeyEnrolled) -> Result<Option<Judgement>, ServiceError> {
+        let (ledger, key) = (&self.kernel.ledger, said.key.public_key.0);
+        let is_possible = said.replaces.is_none()
+            && ledger.key(key.thumbprint()).await?.is_none()
+            && ledger.people().program(said.program.as_str()).await?.is_some();
+        let enroll = Effect::EnrolKey {
+            key: Box::new(key),
+            roles: Roles::new(said.roles.clone()),
+            program: said.program.as_str().to_owned(),
+            person: None,
+            replaces: None,
+        };
+        Ok(is_possible.then(|| (vec![], vec![enroll])))
+    }
+
+    async fn rotation(&self, said: &KeyRotated) -> Result<Option<Judgement>, ServiceError> {
+        let (from, key) = (said.previous.0, said.key.public_key.0);
+        let old = self.kernel.ledger.key(from).await?.filter(|old| old.revoked.is_none());
+        let Some(old) = old else { return Ok(None) };
+        if self.kernel.ledger.key(key.thumbprint()).await?.is_some() {
+            return Ok(None);
+        }
+        let person = self.identity.holder_of(&old).await?;
+        let KeyRecord { roles, program, replaces, .. } = old;
+        let enroll = Effect::EnrolKey { key: Box::new(key), roles, program, person, replaces };
+        Ok(Some((vec![], vec![enroll, Effect::HandOver { from, to: key.thumbprint() }])))
+    }
+
+    async fn withdrawal(
+        &self,
+        signer: Option<Arc<KeyRecord>>,
+        submission: Uuid,
+        said: &Withdrawal,
+    ) -> Result<Option<Judgement>, ServiceError> {
+        let record = self.kernel.ledger.submission(submission).await?;
+        let (Some(signer), Some(record)) = (signer, record) else { return Ok(None) };
+        let (owner, program) = (record.owner, record.program);
+        let is_heir = self.kernel.as_heir_of(&signer, owner).await?.replaces == Some(owner);
+        if signer.key.thumbprint() != owner && !is_heir {
+            return Ok(None);
+        }
+        let (purposes, notices) = match &said.scope {
+            Scope::Everything => (None, Vec::new()),
+            Scope::Purposes(purposes) => (
+                Some(purposes.iter().copied().collect()),
+                self.releases.notices_of_narrowing(submission, purposes).await?,
+            ),
+        };
+        let owned =
+            Precondition::SubmissionOf { submission, owner, program, may_be_withdrawn: true };
+        let effects = std::iter::once(Effect::Withdraw { submission, purposes }).chain(notices);
+        Ok(Some((vec![owned], effects.collect())))
+    }
+
+    /// Unlike a new hold, it may name submissions and custodians that the restore lost.
+    async fn hold_again(
+        &self,
+        signer: Option<Arc<KeyRecord>>,
+        said: &Hold,
+    ) -> Result<Option<Judgement>, ServiceError> {
+        let (ledger, program) = (&self.kernel.ledger, said.program.as_str());
+        let Some(signer) = signer else { return Ok(None) };
+        if ledger.legal().hold(said.hold.0).await?.is_some()
+            || ledger.people().program(program).await?.is_none()
+        {
+            return Ok(None);
+        }
+        let on = match &said.scope {
+            HoldScope::Program => Some(Held::Program),
+            HoldScope::Contractor(owner) => if_allowed(self.identity.latest_key(owner.0).await)?
+                .map(|key| Held::Contractor(key.key.thumbprint())),
+            HoldScope::Release(version) => {
+                let release = ledger.releases().release(program, version.as_str()).await?;
+                release.map(|release| Held::Release(release.id))
+            }
+            HoldScope::Submissions(_) | HoldScope::Query(_) => {
+                Some(Held::Submissions(said.scope.submissions().iter().map(|id| id.0).collect()))
+            }
+        };
+        let Some(on) = on else { return Ok(None) };
+        let mut known = Hold { custodians: Vec::new(), ..said.clone() };
+        for custodian in &said.custodians {
+            if ledger.key(custodian.0).await?.is_some() {
+                known.custodians.push(*custodian);
+            }
+        }
+        let letters = if_allowed(self.legal.name_custodians(&signer, &known).await)?;
+        let place = Effect::PlaceHold { hold: said.hold.0, program: program.to_owned(), on };
+        Ok(letters.map(|letters| (vec![], std::iter::once(place).chain(letters).collect())))
+    }
+
+    async fn doubt_held(&self, said: &Hold, doubtful: &mut Doubtful) -> Result<(), ServiceError> {
+        match &said.scope {
+            HoldScope::Submissions(_) | HoldScope::Query(_) => {
+                doubtful.submissions.extend(said.scope.submissions().iter().map(|id| id.0));
+            }
+            HoldScope::Contractor(owner) => {
+                let key = self.kernel.ledger.key(owner.0).await?;
+                doubtful.programs.extend(key.map(|key| key.program));
+            }
+            HoldScope::Program | HoldScope::Release(_) => {
+                doubtful.programs.insert(said.program.as_str().to_owned());
+            }
+        }
+        Ok(())
+    }
+}
