@@ -5,6 +5,7 @@
 
 mod agreement;
 pub mod answers;
+mod backup;
 mod ban;
 mod bench;
 mod configuration;
@@ -31,6 +32,7 @@ mod program;
 mod purge;
 mod register;
 mod release;
+mod restore;
 mod review;
 mod scrub;
 mod selection;
@@ -139,8 +141,12 @@ enum Command {
     Program(program::Command),
     /// Check the integrity of a data directory while the service is stopped.
     Fsck(fsck::Arguments),
-    /// Move a stopped service from SQLite to PostgreSQL, and verify the copy.
+    /// Move a stopped service to PostgreSQL, S3 or Transit, and verify the copy.
     Migrate(migrate::Arguments),
+    /// Back up a service while it runs, with its secret keys in a separate place.
+    Backup(backup::Arguments),
+    /// Verify and restore a backup, or continue a log that has lost entries or its guard.
+    Restore(restore::Arguments),
     /// Validate policies, explain access decisions and replay clearance decisions.
     #[command(subcommand)]
     Policy(policy::Command),
@@ -190,6 +196,8 @@ pub fn run() -> ExitCode {
         Command::Program(command) => program::run(command, &output),
         Command::Fsck(arguments) => fsck::run(arguments, &output),
         Command::Migrate(arguments) => migrate::run(&arguments, &output),
+        Command::Backup(arguments) => backup::run(&arguments, &output),
+        Command::Restore(arguments) => restore::run(&arguments, &output),
         Command::Policy(command) => policy::run(command, &output),
         Command::Bench(command) => bench::run(command, &output),
         Command::DrawPage(arguments) => draw::run(&arguments),

@@ -2,11 +2,11 @@
 
 use crate::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 32] = [
+const COMMANDS: [&str; 34] = [
     "serve", "key", "trust", "enroll", "invite", "scrub", "submit", "review", "clear", "withdraw",
     "custody", "verify", "fsck", "bench", "demo", "program", "policy", "notice", "case", "hold",
     "export", "search", "sync", "release", "use", "lineage", "purge", "removals", "webhook",
-    "waive", "ban", "migrate",
+    "waive", "ban", "migrate", "backup", "restore",
 ];
 
 /// Commands that have commands of their own.
@@ -15,7 +15,7 @@ const GROUPS: [(&str, &[&str]); 11] = [
     ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
     ("program", &["open", "list", "members", "forget", "retention", "agreement", "work"]),
     ("policy", &["check", "explain", "replay"]),
-    ("bench", &["append", "pack", "search", "takedown", "release", "verify"]),
+    ("bench", &["append", "pack", "search", "takedown", "erase", "release", "verify"]),
     ("notice", &["send", "follow", "answer", "attach"]),
     (
         "case",

@@ -10,15 +10,21 @@ mod authority;
 mod browser;
 #[path = "../support/postgres.rs"]
 mod cluster;
+#[path = "../support/daemon.rs"]
+mod daemon;
 mod folder;
 #[path = "../support/kept.rs"]
 mod kept;
 mod prepared;
 mod proxy;
+#[path = "../support/s3.rs"]
+mod s3;
 mod scene;
 mod scrub;
 mod support;
 mod time_server;
+#[path = "../support/transit.rs"]
+mod transit;
 // The same witness as in the tests of the API; here it fails in fewer ways.
 #[allow(dead_code)]
 #[path = "../support/witness.rs"]
@@ -40,6 +46,7 @@ mod mail;
 mod members;
 mod membership;
 mod nginx;
+mod nodes;
 mod outages;
 mod page;
 mod page_attacked;
@@ -51,7 +58,9 @@ mod purge;
 mod readme;
 mod releases;
 mod reload;
+mod remote;
 mod replay;
+mod restore;
 mod review;
 mod serve;
 mod shown;

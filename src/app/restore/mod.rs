@@ -1,0 +1,165 @@
+//! Restores a backup, and continues a log that has lost entries or its guard under a new origin.
+//!
+//! A file in the data directory records how far a restore has come, and keeps the service from starting. The guard
+//! moves last, so an interrupted restore has signed nothing that anyone has seen.
+
+mod assess;
+mod fetch;
+mod progress;
+mod succeed;
+
+use std::sync::Arc;
+
+use attestry_client::failure::Failure;
+use attestry_log::guard::{Guard, GuardError, lock_directory};
+use attestry_platform::keys::LogSigners;
+use attestry_proof::payload::succession::Succession;
+use attestry_remote::Ownership;
+use attestry_service::recovery::Recovered;
+use attestry_store::postgres::{Address, Contents, Database};
+use serde::Serialize;
+
+use self::progress::Progress;
+pub(super) use self::progress::refuse_unfinished;
+use super::{
+    backends::Backends, backup::copy::describe, database, fsck::fsck_unguarded, pairing,
+    stores::Stores,
+};
+use crate::config::Storage;
+
+/// What the operator asked for.
+pub(crate) struct Request<'a> {
+    pub storage: &'a Storage,
+    pub address: Option<&'a Address>,
+    /// Where the backup and its keys are; `None` continues with the data that is in place.
+    pub source: Option<(&'a str, &'a str)>,
+    pub successor: Option<&'a str>,
+    pub is_confirmed: bool,
+}
+
+/// What a restore did.
+#[derive(Debug, Serialize)]
+pub(crate) struct Restored {
+    pub backup: Option<String>,
+    /// The origin under which the log continues.
+    pub origin: String,
+    pub entries: u64,
+    pub succession: Option<Succession>,
+    pub applied: Option<Recovered>,
+}
+
+/// Restores, or finishes a restore that was interrupted.
+pub(crate) async fn restore(
+    request: &Request<'_>,
+    backends: Backends,
+) -> Result<Restored, Failure> {
+    let storage = request.storage;
+    let (_lock, mut backends, mut progress) = match (request.source, Progress::read(storage)?) {
+        (Some(source), found) if found.as_ref().is_none_or(|it| !it.is_copied) => {
+            fetch::run(request, backends, source, found.is_some()).await?
+        }
+        (_, Some(found)) if !found.is_copied => {
+            return Err(Failure::usage(
+                "the interrupted restore had not copied its backup; run it again with --from and --keys-from",
+            ));
+        }
+        (_, found) => in_place(request, backends, found).await?,
+    };
+    let stores = Stores::open(storage, backends.take_database()).await;
+    let mut stores = stores.map_err(Failure::service)?;
+    let restored = succeed::run(request, &backends, &mut stores, &mut progress).await;
+    stores.close().await;
+    let restored = restored?;
+    Progress::finish(storage)?;
+    Ok(restored)
+}
+
+/// Takes the data that is in place. It is checked, unless an interrupted restore has done that.
+async fn in_place(
+    request: &Request<'_>,
+    backends: Backends,
+    found: Option<Progress>,
+) -> Result<(std::fs::File, Backends, Progress), Failure> {
+    let storage = request.storage;
+    let nothing = || {
+        Failure::usage(format!(
+            "there is no log for {}; check --data and --database, or name a backup with --from and --keys-from",
+            storage.data.display()
+        ))
+    };
+    if !storage.log_keys().is_dir() {
+        return Err(nothing());
+    }
+    let lock = lock_directory(&storage.data).map_err(Failure::usage)?;
+    let database = match request.address.filter(|_| found.is_some()) {
+        Some(address) => Some(Database::claim(address).await.map_err(Failure::usage)?),
+        None => database::claim(storage, request.address, false).await.map_err(Failure::usage)?,
+    };
+    let is_fetched = found.as_ref().is_some_and(|it| it.backup.is_some());
+    if let Some(database) =
+        database.as_ref().filter(|it| is_fetched && it.contents() == Contents::Import)
+    {
+        database.finish_import().await.map_err(Failure::service)?;
+    }
+    let backends = backends.with_database(database);
+    if !backends.has_ledger(storage) {
+        return Err(nothing());
+    }
+    backends.check_locations(storage, true).map_err(Failure::usage)?;
+    if let Some(progress) = found {
+        return Ok((lock, backends, progress));
+    }
+    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
+    require_own_buckets(&backends, &signers).await?;
+    let report =
+        fsck_unguarded(storage, &backends, false, &|_| {}).await.map_err(Failure::usage)?;
+    match describe(&report.findings) {
+        None => Ok((lock, backends, Progress { is_copied: true, ..Progress::default() })),
+        Some(findings) => Err(Failure::refused(format!(
+            "the data cannot be continued, and nothing was changed. {findings}\nA database that was \
+             recovered to a time before an erasure lacks its root key and its files. Recover it to \
+             a later time, or restore a backup with --from and --keys-from"
+        ))),
+    }
+}
+
+/// Refuses buckets that hold anything but this log's data. Returns whether the vault's bucket holds that already.
+async fn require_own_buckets(backends: &Backends, signers: &LogSigners) -> Result<bool, Failure> {
+    let mut has_vault = false;
+    for (role, bucket) in [("vault", &backends.vault), ("guard", &backends.guard)] {
+        let Some(bucket) = bucket else { continue };
+        match bucket.ownership().await.map_err(Failure::service)? {
+            Ownership::Vacant => {}
+            Ownership::Owned(owner) if owner == pairing::owner(role, signers) => {
+                has_vault |= role == "vault";
+            }
+            _ => {
+                return Err(Failure::refused(format!(
+                    "{bucket} belongs to another log, or holds other data; check --{role}"
+                )));
+            }
+        }
+    }
+    Ok(has_vault)
+}
+
+/// Opens the guard of the log that was founded as `origin`; `None` if its directory is gone.
+fn find_guard(
+    storage: &Storage,
+    backends: &Backends,
+    origin: &str,
+) -> Result<Option<Arc<dyn Guard>>, Failure> {
+    let is_there = backends.has_remote_guard() || storage.guard.exists();
+    is_there.then(|| backends.guard(storage, origin).map_err(guard_failure)).transpose()
+}
+
+fn guard_failure(error: GuardError) -> Failure {
+    match error {
+        GuardError::Io { .. } => Failure::service(error),
+        GuardError::Locked { .. } => Failure::usage(error),
+        _ => Failure::refused(format!(
+            "{error}. Check --guard. If a file of the guard is damaged and you have no current \
+             copy, move that file away and run this again"
+        )),
+    }
+}

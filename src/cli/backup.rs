@@ -1,0 +1,49 @@
+//! `attestry backup`: backs up a service, running or not.
+
+use std::process::ExitCode;
+
+use super::{
+    block_on,
+    output::{Failure, Output},
+    storage::StorageArguments,
+};
+use crate::app::backup::{Source, backup};
+
+/// What to back up, and where.
+#[derive(clap::Args)]
+pub struct Arguments {
+    #[command(flatten)]
+    storage: StorageArguments,
+    /// Directory or s3://BUCKET/PREFIX for the ledger, the keyring and the encrypted files. Backups older than 30 days
+    /// are deleted there.
+    #[arg(long, value_name = "DEST")]
+    to: String,
+    /// Another such place for the secret keys. Restrict access to it.
+    #[arg(long, value_name = "DEST")]
+    keys_to: String,
+}
+
+pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let (storage, address) = (arguments.storage.storage(), arguments.storage.address()?);
+    let written = block_on(async {
+        let backends = arguments.storage.backends()?;
+        let source = Source { storage: &storage, backends: &backends, address: address.as_ref() };
+        backup(&source, (&arguments.to, &arguments.keys_to)).await
+    })?;
+    output.good(format_args!("wrote and checked the backup {} of {}", written.id, written.origin));
+    output.line(format_args!("  entries  {}", written.entries));
+    output.line(format_args!("  root     {}", written.root));
+    output.line(format_args!(
+        "  objects  {}, {} copied now",
+        written.objects, written.objects_copied
+    ));
+    for id in &written.expired {
+        output.line(format_args!("  deleted  {id}"));
+    }
+    output.line(format_args!(
+        "Its keys must be deleted by {}. Later backups to the same places do that; delete any other copies yourself.",
+        written.delete_keys_by
+    ));
+    output.json(&written);
+    Ok(ExitCode::SUCCESS)
+}

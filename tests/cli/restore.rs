@@ -1,0 +1,576 @@
+//! `attestry backup` and `attestry restore`: a lost disk, a lost guard, and backups that must be refused.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::atomic::{AtomicBool, Ordering},
+};
+
+use attestry_proof::{hash::Hash, log::note::VerifierKey, size::TreeSize};
+use serde_json::{Value, json};
+
+use crate::{
+    cluster::Schema,
+    export::{export, files},
+    prepared::Prepared,
+    releases::Released,
+    review::reviewed_program_with,
+    scene::Scene,
+    support::{
+        DONE, REFUSED, Run, SERVICE, Service, USAGE, attestry, finish, names, program, text,
+    },
+    takedown::{reaches, step, until},
+    time_server::{self, TimeServer},
+    witness::{self, Witness},
+};
+
+const SECOND: [&str; 3] = ["--successor", "log.example/second", "--yes"];
+const THIRD: [&str; 3] = ["--successor", "log.example/third", "--yes"];
+const MATTER: [&str; 5] = ["--matter", "Alder v. Birch", "--authority", "A letter.", "--yes"];
+
+/// Two cleared submissions, of cara and carl, in a release; two legal officers; and an old trust policy.
+fn office() -> (Scene, [String; 2]) {
+    static MADE: Prepared<[String; 2]> = Prepared::new();
+    MADE.copy(|| {
+        let Released { scene, mut ids } = Released::taken_along();
+        scene.join("pilot", "legal", "lena");
+        scene.join("pilot", "legal", "leo");
+        ids.sort_by_key(|id| scene.run("cara", &["custody", id]).code != DONE);
+        // Further submissions must not repeat a file that an erasure bans.
+        fs::write(scene.path("work/large.bin"), vec![9; 200_000]).unwrap();
+        (scene, ids)
+    })
+}
+
+/// Runs a command on the scene in `home`, with its backups in `data` and `keys`.
+fn on(home: &Path, command: &str, more: &[&str]) -> Run {
+    let at = |name: &str| text(&home.join(name)).to_owned();
+    let (log, data, keys) = (at("log"), at("data"), at("keys"));
+    let places = match command {
+        "backup" => vec!["--to", &data, "--keys-to", &keys],
+        "restore" => vec!["--from", &data, "--keys-from", &keys],
+        _ => Vec::new(),
+    };
+    let command = command.trim_end_matches(" in place");
+    attestry(&[&["--json", command, "--data", &log], &places[..], more].concat())
+}
+
+fn backup(scene: &Scene, more: &[&str]) -> Value {
+    on(scene.directory.path(), "backup", more).exits(DONE).json()
+}
+
+#[track_caller]
+fn fails(run: Run, code: i32, words: &str) {
+    let error = run.exits(code).json()["error"].as_str().unwrap().to_owned();
+    assert!(error.contains(words), "{words}: {error}");
+}
+
+/// Kills the service, deletes its data directory and more, restores, checks the result and starts again.
+fn after_loss(scene: Scene, lost: &[&str], more: &[&str]) -> (Scene, Value) {
+    let (directory, settings) = scene.killed();
+    let home = directory.path();
+    lost.iter().chain(&["log"]).for_each(|name| fs::remove_dir_all(home.join(name)).unwrap());
+    let restored = on(home, "restore", more).exits(DONE).json();
+    on(home, "fsck", &["--files"]).exits(DONE);
+    (Scene::resumed(directory, settings), restored)
+}
+
+fn state(scene: &Scene, id: &str) -> Value {
+    let custody = scene.run("lena", &["custody", id, "--purpose", "legal"]).exits(DONE).json();
+    custody["submission"]["state"].clone()
+}
+
+/// Opens a case and quarantines a submission.
+fn quarantine(scene: &Scene, id: &str) -> String {
+    fs::write(scene.path("letter.txt"), "Please erase this.").unwrap();
+    let open = ["case", "open", "--ground", "gdpr-erasure", "--received", &scene.at("letter.txt")];
+    let opened = scene.run("lena", &open).exits(DONE).json();
+    let case = opened["case"].as_str().unwrap().to_owned();
+    step(scene, &case, "triaged", "content-identified", &["--concerns", id]);
+    step(scene, &case, "quarantined", "content-locked", &[]);
+    case
+}
+
+fn erase(scene: &Scene, id: &str) {
+    let case = quarantine(scene, id);
+    step(scene, &case, "reviewing", "review-begun", &[]);
+    step(scene, &case, "upheld", "erasure-due", &["--because", "It is personal data."]);
+    scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
+    step(scene, &case, "remediating", "erasure-approved", &[]);
+    reaches(scene, &case, "propagating");
+}
+
+fn verify(scene: &Scene, name: &str, trust: &str) -> Value {
+    attestry(&["--json", "verify", &scene.at(name), "--trust", trust]).exits(DONE).json()
+}
+
+/// The folder of the only backup under `data` or `keys`.
+fn folder(place: &Path) -> PathBuf {
+    fs::read_dir(place.join("backups")).unwrap().next().unwrap().unwrap().path()
+}
+
+#[test]
+fn backups_under_load_and_erasure_restore_and_a_level_one_continues_the_log() {
+    let (scene, [_, erased]) = office();
+    let is_done = AtomicBool::new(false);
+    let first = std::thread::scope(|scope| {
+        scope.spawn(|| {
+            let work = std::panic::AssertUnwindSafe(|| {
+                erase(&scene, &erased);
+                scene.submitted("during");
+            });
+            let outcome = std::panic::catch_unwind(work);
+            is_done.store(true, Ordering::Relaxed);
+            outcome.unwrap();
+        });
+        let first = backup(&scene, &[]);
+        while !is_done.load(Ordering::Relaxed) {
+            backup(&scene, &[]);
+        }
+        first
+    });
+    assert_eq!(first["objects_copied"], first["objects"], "{first}");
+    let (directory, settings) = scene.killed();
+    let home = directory.path();
+    on(home, "backup", &[]).exits(DONE);
+
+    // An expired backup, and one that was interrupted long ago.
+    let [old, torn] = ["20200101T000000.000Z-0", "20200102T000000.000Z-0"];
+    for name in [
+        format!("data/backups/{old}/manifest"),
+        format!("keys/backups/{old}/kek/epoch-1.key"),
+        format!("keys/backups/{torn}/keys/note.pem"),
+    ] {
+        fs::create_dir_all(home.join(&name).parent().unwrap()).unwrap();
+        fs::write(home.join(name), "old").unwrap();
+    }
+    let last = on(home, "backup", &[]).exits(DONE).json();
+    assert_eq!(
+        (&last["objects_copied"], &last["expired"]),
+        (&json!(0), &json!([old, torn])),
+        "{last}"
+    );
+    let (data, keys) = (names(&home.join("data")), names(&home.join("keys")));
+    let is_secret = |name: &String| name.ends_with(".pem") || name.ends_with(".key");
+    assert!(
+        !data.iter().any(|name| is_secret(name) || name.contains("search") || name.contains(old)),
+        "{data:?}"
+    );
+    assert!(keys.iter().all(|name| is_secret(name) || name.ends_with(".txt")), "{keys:?}");
+
+    // The first backup is still whole, though its objects were erased from the vault since.
+    let named = format!("{}/backups/{}", text(&home.join("data")), first["id"].as_str().unwrap());
+    let (drill, keys) = (home.join("drill"), home.join("keys"));
+    let restore = ["restore", "--from", &named, "--keys-from", text(&keys), "--data", text(&drill)];
+    attestry(&[&restore[..], &SECOND].concat()).exits(DONE);
+
+    fs::remove_dir_all(home.join("log")).unwrap();
+    let restored = on(home, "restore", &[]).exits(DONE).json();
+    assert_eq!((&restored["entries"], &restored["succession"]), (&last["entries"], &Value::Null));
+    on(home, "fsck", &["--files"]).exits(DONE);
+    let scene = Scene::resumed(directory, settings);
+    assert_eq!(scene.service.announced()["origin"], last["origin"]);
+    assert_eq!(state(&scene, &erased), "erased");
+    scene.submitted("after");
+}
+
+#[test]
+fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
+    let (scene, [kept, erased]) = office();
+    let old_trust = scene.at("old.policy");
+    fs::copy(scene.path("trust.policy"), &old_trust).unwrap();
+    let withdrawn = scene.submitted("withdrawn")["submission"].as_str().unwrap().to_owned();
+    let size = backup(&scene, &[])["entries"].clone();
+    scene.submitted("lost");
+    scene.run("me", &["withdraw", &withdrawn, "--yes"]).exits(DONE);
+    erase(&scene, &erased);
+    scene.join("pilot", "legal", "nora");
+    let place = ["hold", "place", "--program", "pilot", "--submission", &kept];
+    let hold = scene.run("nora", &[&place[..], &MATTER].concat()).exits(DONE).json();
+    let revoke = ["key", "revoke", &scene.thumbprint("carl"), "--reason", "compromised"];
+    scene.run("eve", &revoke).exits(DONE);
+    scene.run("eve", &["program", "forget", &scene.thumbprint("carl"), "--yes"]).exits(DONE);
+    attestry(&["key", "new", "--out", &scene.key("cara-new")]).exits(DONE);
+    scene.run("cara", &["key", "rotate", "--to", &scene.key("cara-new")]).exits(DONE);
+    let sync = ["sync", "--state", &scene.at("log.state")];
+    scene.run("lab", &sync).exits(DONE);
+    let journal = fs::read(scene.path("log.guard/safeguards")).unwrap();
+    assert!(!String::from_utf8_lossy(&journal).contains("Alder"));
+
+    let (directory, settings) = scene.killed();
+    let home = directory.path();
+    fs::rename(home.join("log"), home.join("old-disk")).unwrap();
+    fails(on(home, "restore", &[]), REFUSED, &format!("entries {size} to "));
+    fails(on(home, "restore", &SECOND[..2]), REFUSED, "--successor ORIGIN --yes");
+    assert!(!home.join("log").exists());
+    let restored = on(home, "restore", &SECOND).exits(DONE).json();
+    let applied = json!({
+        "withdrawals": 1, "holds": 1, "hold_releases": 0, "revocations": 2, "enrollments": 1,
+        "erasures": 2, "suspended": 0, "cases": [],
+    });
+    assert_eq!((&restored["applied"], &restored["succession"]["size"]), (&applied, &size));
+    on(home, "fsck", &["--files"]).exits(DONE);
+    let (old_disk, guard) = (home.join("old-disk"), home.join("log.guard"));
+    let serve =
+        ["serve", "--listen", "127.0.0.1:0", "--data", text(&old_disk), "--guard", text(&guard)];
+    attestry(&serve).exits(SERVICE).says("fork");
+
+    let scene = Scene::resumed(directory, settings);
+    let custody = ["custody", withdrawn.as_str()];
+    let told = scene.run("me", &custody).exits(DONE).says("continues as log.example/second");
+    assert_eq!(told.json()["submission"]["withdrawn"], true);
+    assert_eq!(scene.run("me", &custody).exits(DONE).stderr, "");
+    assert_eq!(state(&scene, &erased), "erased");
+    fails(scene.run("carl", &["custody", &erased]), REFUSED, "revoked");
+    fails(scene.run("cara", &["custody", &kept]), REFUSED, "revoked");
+    scene.run("cara-new", &["custody", &kept]).exits(DONE);
+    let members = scene.run("eve", &["program", "members", "pilot"]).exits(DONE).stdout;
+    assert!(members.contains("cara@example.org") && !members.contains("carl@"), "{members}");
+    let hold = hold["hold"].as_str().unwrap();
+    assert_eq!(
+        scene.run("lena", &["hold", "show", hold]).exits(DONE).json()["submissions"],
+        json!([kept])
+    );
+    assert!(scene.get("/log").contains("Successor of"));
+    let synced = scene.run("lab", &sync).exits(DONE).json();
+    assert_eq!(
+        (&synced["from"], &synced["recalled"].as_array().unwrap().contains(&json!(erased))),
+        (&json!(0), &true)
+    );
+
+    // Old receipts verify, and the pin tells which of them are lost.
+    let pin = scene.at("me.pem.log");
+    assert!(verify(&scene, "withdrawn", &pin)["lost_entries"].is_null());
+    assert_eq!(verify(&scene, "lost", &pin)["lost_entries"].as_array().unwrap().len(), 7);
+    scene.submitted("new");
+    verify(&scene, "new", &old_trust);
+
+    scene.run("lena", &["hold", "release", hold, "--reason", "Settled.", "--yes"]).exits(DONE);
+    until("clearance", || (state(&scene, &kept) == "cleared").then_some(()));
+    backup(&scene, &[]);
+    scene.submitted("lost-again");
+    let (scene, again) = after_loss(scene, &[], &THIRD);
+    assert_eq!(again["applied"]["holds"], 0, "{again}");
+    let released = Released { scene, ids: [kept.clone(), erased.clone()] };
+    released.create("2.0");
+    assert_eq!(released.export("2.0", "second-release").0, DONE);
+    let scene = released.scene;
+    let packs = [
+        export(&scene, &kept, "kept.zip", &["--natives"]),
+        export(&scene, &erased, "erased.zip", &[]),
+    ];
+    let mut page = crate::page::Page::open();
+    for trust in [old_trust, scene.trust()] {
+        for name in ["kept.zip", "erased.zip", "second-release"] {
+            assert_eq!(verify(&scene, name, &trust)["successions"].as_array().unwrap().len(), 2);
+        }
+        verify(&scene, "release", &trust);
+        page.trust(&trust);
+        for pack in &packs {
+            page.judge(&fs::read(pack).unwrap()).verified().shows("Continues log.example/second");
+        }
+    }
+    let (directory, _) = scene.killed();
+    on(directory.path(), "fsck", &[]).exits(DONE);
+}
+
+#[test]
+fn without_the_guard_work_is_suspended_until_an_officer_releases_it() {
+    let (scene, [first, second]) = office();
+    scene.run("eve", &["program", "forget", &scene.thumbprint("lab"), "--yes"]).exits(DONE);
+    backup(&scene, &[]);
+    let (scene, restored) = after_loss(scene, &["log.guard"], &SECOND);
+    assert_eq!(restored["succession"]["last_head"], Value::Null);
+    assert_eq!(restored["applied"]["suspended"], 2, "{restored}");
+    let case = restored["applied"]["cases"][0].as_str().unwrap();
+    assert_eq!(state(&scene, &first), "quarantined");
+    let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "2.0"];
+    scene.run("eve", &create).exits(REFUSED);
+
+    step(&scene, case, "triaged", "content-identified", &["--concerns", &second]);
+    until("one release", || (state(&scene, &first) == "cleared").then_some(()));
+    assert_eq!(state(&scene, &second), "quarantined");
+    step(&scene, case, "rejected", "not-shown", &["--because", "Nothing was withdrawn."]);
+    step(&scene, case, "closed", "parties-told", &[]);
+    until("the other", || (state(&scene, &second) == "cleared").then_some(()));
+    scene.run("eve", &create).exits(DONE);
+
+    // A lost takedown suspends only its own work, and an abandoned successor's name is not used again.
+    backup(&scene, &[]);
+    quarantine(&scene, &first);
+    let (scene, restored) = after_loss(scene, &[], &THIRD);
+    assert_eq!(restored["applied"]["suspended"], 1, "{restored}");
+    assert_eq!(
+        (state(&scene, &first), state(&scene, &second)),
+        (json!("quarantined"), json!("cleared"))
+    );
+    let (directory, settings) = scene.killed();
+    fs::remove_dir_all(directory.path().join("log")).unwrap();
+    fails(on(directory.path(), "restore", &THIRD), USAGE, "before");
+    let fourth = ["--successor", "log.example/fourth", "--yes"];
+    let restored = on(directory.path(), "restore", &fourth).exits(DONE).json();
+    assert_eq!(restored["succession"]["abandoned"], json!(["log.example/third"]), "{restored}");
+    let scene = Scene::resumed(directory, settings);
+    erase(&scene, &second);
+    assert_eq!(state(&scene, &second), "erased");
+}
+
+#[test]
+fn a_single_file_stays_erased_and_witnesses_and_timestamps_span_the_succession() {
+    let witness = Witness::start("w.example", witness::Manner::Honest);
+    let authority = TimeServer::start(time_server::Manner::By("stamper"));
+    let (asked, root) = (tempfile::NamedTempFile::new().unwrap(), authority.pin("root"));
+    fs::write(asked.path(), witness::quorum(&[&witness], 1)).unwrap();
+    let scene = reviewed_program_with(&[
+        "--witnesses",
+        text(asked.path()),
+        "--witnesses-every",
+        "1",
+        "--timestamp-url",
+        &authority.url,
+        "--timestamp-trust",
+        &root,
+        "--timestamp-every",
+        "1",
+    ]);
+    let log_key = |scene: &Scene| {
+        VerifierKey::parse(scene.service.announced()["log_key"].as_str().unwrap()).unwrap()
+    };
+    let covered = |scene: &Scene| {
+        for path in ["/api/v1/cosignatures", "/api/v1/timestamps"] {
+            until(path, || (scene.get_json(path)[0]["size"] == scene.entries()).then_some(()));
+        }
+    };
+    witness.know(&log_key(&scene));
+    let trust = scene.at("witnessed.policy");
+    fs::write(&trust, format!("log {}\n{}", log_key(&scene), witness::quorum(&[&witness], 1)))
+        .unwrap();
+    scene.join("pilot", "legal", "lena");
+    scene.join("pilot", "legal", "leo");
+    let id = scene.submission_of("cara");
+    covered(&scene);
+    let size = backup(&scene, &[])["entries"].as_u64().unwrap();
+    let file = Hash::of(&fs::read(scene.path("work/large.bin")).unwrap());
+    erase(&scene, &format!("{id}:{file}"));
+
+    let (scene, restored) = after_loss(scene, &[], &SECOND);
+    assert_eq!(restored["applied"]["erasures"], 1, "{restored}");
+    // To a witness, the successor is a new log.
+    while witness.forget() > TreeSize(0) {}
+    witness.know(&log_key(&scene));
+    until("statuses", || (state(&scene, &id) == "quarantined").then_some(()));
+    let pack = scene.at("pack.zip");
+    let report = until("a witnessed pack", || {
+        let _absent = fs::remove_file(&pack);
+        covered(&scene);
+        export(&scene, &id, "pack.zip", &["--natives", "--at", &scene.entries().to_string()]);
+        let run =
+            attestry(&["--json", "verify", &pack, "--trust", &trust, "--timestamp-trust", &root]);
+        (run.code == DONE).then(|| run.json())
+    });
+    let stamps = report["packs"][0]["time"]["stamps"].as_array().unwrap();
+    let sizes: Vec<u64> = stamps.iter().map(|stamp| stamp["size"].as_u64().unwrap()).collect();
+    assert!(sizes.iter().any(|it| *it <= size) && sizes.iter().any(|it| *it > size), "{sizes:?}");
+    let index: Value = serde_json::from_slice(&files(&pack)["pack.json"]).unwrap();
+    assert_eq!(index["erased_files"], json!([file.to_hex()]));
+    let (directory, _) = scene.killed();
+    on(directory.path(), "fsck", &["--files"]).exits(DONE);
+}
+
+#[test]
+fn intact_data_continues_under_a_successor_when_only_the_guard_is_lost() {
+    let (directory, settings) = Scene::new().killed();
+    let home = directory.path();
+    assert!(on(home, "restore in place", &[]).exits(DONE).json()["succession"].is_null());
+    fs::remove_dir_all(home.join("log.guard")).unwrap();
+    fails(on(home, "serve", &["--listen", "127.0.0.1:0"]), SERVICE, "attestry restore");
+    fails(on(home, "restore in place", &[]), REFUSED, "suspended");
+    fails(
+        on(home, "restore in place", &["--successor", "no spaces", "--yes"]),
+        USAGE,
+        "valid log name",
+    );
+
+    // The succession is logged, and then the journal cannot be written.
+    fs::create_dir_all(home.join("log.guard")).unwrap();
+    std::os::unix::fs::symlink(home.join("gone/safeguards"), home.join("log.guard/safeguards"))
+        .unwrap();
+    fails(on(home, "restore in place", &SECOND), SERVICE, "unfinished");
+    assert!(on(home, "serve", &["--listen", "127.0.0.1:0"]).stdout.contains("attestry restore"));
+    fs::remove_file(home.join("log.guard/safeguards")).unwrap();
+    fails(on(home, "restore in place", &THIRD), USAGE, "log.example/second");
+    on(home, "restore in place", &SECOND).exits(DONE);
+    let scene = Scene::resumed(directory, settings);
+    assert_eq!(scene.get_json("/api/v1/log")["successions"].as_array().unwrap().len(), 1);
+    scene.submitted("after");
+
+    // A key that is pinned to another log does not follow.
+    let other = Scene::with(&[]);
+    let rotate = [
+        "key",
+        "rotate",
+        "--to",
+        &other.key("admin"),
+        "--key",
+        &other.key("me"),
+        "--server",
+        &scene.url(),
+    ];
+    attestry(&rotate).exits(REFUSED).says("Nothing was signed");
+}
+
+#[test]
+fn a_damaged_or_foreign_backup_is_refused_and_leaves_nothing() {
+    let scene = Scene::new();
+    scene.submitted("out");
+    let (directory, _) = scene.killed();
+    let home = directory.path();
+    let (log, data, keys) = (home.join("log"), home.join("data"), home.join("keys"));
+    let to = |to: &Path, keys_to: &Path| {
+        attestry(&[
+            "--json",
+            "backup",
+            "--data",
+            text(&log),
+            "--to",
+            text(to),
+            "--keys-to",
+            text(keys_to),
+        ])
+    };
+    fails(to(&data, &data.join("keys")), USAGE, "separate");
+    fails(to(&log.join("copy"), &keys), USAGE, "overlaps");
+    to(&data, &keys).exits(DONE);
+    fails(to(&keys, &data), USAGE, "swapped");
+    fails(on(home, "restore", &[]), USAGE, "not empty");
+    fs::remove_dir_all(&log).unwrap();
+
+    let backup = folder(&data);
+    let object = data.join("objects").join(&names(&data.join("objects"))[0]);
+    let flip: fn(Vec<u8>) -> Option<Vec<u8>> = |mut bytes| {
+        *bytes.last_mut().unwrap() ^= 1;
+        Some(bytes)
+    };
+    let cut: fn(Vec<u8>) -> Option<Vec<u8>> = |bytes| Some(bytes[..bytes.len() / 2].to_vec());
+    let edit: fn(Vec<u8>) -> Option<Vec<u8>> = |bytes| {
+        Some(String::from_utf8(bytes).unwrap().replace("\"origin\":\"", "\"origin\":\"x").into())
+    };
+    let newer: fn(Vec<u8>) -> Option<Vec<u8>> =
+        |bytes| Some(String::from_utf8(bytes).unwrap().replace("backup/v1", "backup/v2").into());
+    let delete: fn(Vec<u8>) -> Option<Vec<u8>> = |_| None;
+    for (path, damage, words) in [
+        (backup.join("manifest"), delete, "no complete backup"),
+        (backup.join("manifest"), cut, "cannot be read"),
+        (backup.join("manifest"), edit, "invalid signature"),
+        (backup.join("manifest"), newer, "newer version"),
+        (backup.join("ledger.db"), cut, "wrong size"),
+        (backup.join("keyring.db"), flip, "digest"),
+        (object.clone(), flip, "digest"),
+        (object, delete, "is missing"),
+        (folder(&keys).join("kek/epoch-0000000001.key"), flip, "does not have the keys"),
+        (folder(&keys).join("keys/note.pem"), delete, "does not have the keys"),
+    ] {
+        let whole = fs::read(&path).unwrap();
+        damage(whole.clone())
+            .map_or_else(|| fs::remove_file(&path), |it| fs::write(&path, it))
+            .unwrap();
+        fails(on(home, "restore", &[]), REFUSED, words);
+        assert!(!log.exists(), "{words}");
+        fs::write(&path, whole).unwrap();
+    }
+
+    // Another log of the same name.
+    let (other, _) = Scene::with(&[]).killed();
+    let foreign = other.path().join("log.guard");
+    fails(
+        on(home, "restore", &[&["--guard", text(&foreign)], &SECOND[..]].concat()),
+        REFUSED,
+        "another log",
+    );
+    let back_up = ["--json", "backup", "--to", text(&data), "--keys-to", text(&keys), "--data"];
+    fails(
+        attestry(&[&back_up[..], &[text(&other.path().join("log"))]].concat()),
+        USAGE,
+        "other than",
+    );
+    on(home, "restore", &[]).exits(DONE);
+}
+
+#[test]
+fn postgresql_is_backed_up_restored_and_continued_after_a_recovery_to_an_earlier_time() {
+    let (live, restored, earlier) = (Schema::create(), Schema::create(), Schema::create());
+    let urls = [live.url(), restored.url(), earlier.url()];
+    let [live, restored, earlier] = urls.each_ref().map(|url| ["--database", url.as_str()]);
+    let scene = Scene::with(&live);
+    let id = scene.submission_of("me");
+    backup(&scene, &live);
+    scene.run("me", &["withdraw", &id, "--yes"]).exits(DONE);
+    let (directory, _) = scene.killed();
+    let home = directory.path();
+    let serve = |database: &[&str; 2]| {
+        Vec::from(["--no-scan", database[0], database[1]].map(str::to_owned))
+    };
+    fs::remove_dir_all(home.join("log")).unwrap();
+    fails(on(home, "restore", &live), USAGE, "holds a log");
+    let done = on(home, "restore", &[&restored[..], &SECOND].concat()).exits(DONE).json();
+    assert_eq!(done["applied"]["withdrawals"], 1, "{done}");
+    assert!(!home.join("log/ledger.db").exists());
+    on(home, "fsck", &[&restored[..], &["--files"]].concat()).exits(DONE);
+
+    // A copy of the database and its directory stands in for a recovery to this time.
+    on(home, "backup", &restored).exits(DONE);
+    fs::rename(home.join("log"), home.join("later")).unwrap();
+    on(home, "restore", &earlier).exits(DONE);
+    fs::rename(home.join("log"), home.join("earlier")).unwrap();
+    fs::rename(home.join("later"), home.join("log")).unwrap();
+    let scene = Scene::resumed(directory, serve(&restored));
+    scene.submitted("lost");
+    let (directory, _) = scene.killed();
+    let home = directory.path();
+    fs::remove_dir_all(home.join("log")).unwrap();
+    fs::rename(home.join("earlier"), home.join("log")).unwrap();
+    fails(on(home, "restore in place", &earlier), REFUSED, "of log.example/second are lost");
+    on(home, "restore in place", &[&earlier[..], &THIRD].concat()).exits(DONE);
+    let scene = Scene::resumed(directory, serve(&earlier));
+    assert_eq!(scene.custody(&id)["submission"]["withdrawn"], true);
+    scene.submitted("after");
+}
+
+#[test]
+#[ignore = "needs MinIO and Vault"]
+fn buckets_and_a_transit_key_are_backed_up_to_buckets_and_restored() {
+    let (s3, transit) = (crate::s3::S3::start(), crate::transit::Transit::start());
+    for bucket in ["live", "backups", "secrets"] {
+        s3.create_bucket(bucket);
+    }
+    let (variables, kek) = (s3.variables(), transit.flags());
+    let mut stores = vec!["--vault", "s3://live/vault", "--guard", "s3://live/guard"];
+    stores.extend(kek.iter().map(String::as_str));
+    let settings = [&stores[..], &["--no-scan"]].concat();
+    let serve = |data: &Path| Service::start_in(data, &settings, &variables);
+    let scene = Scene::served_by(serve);
+    let log = scene.at("log");
+    let run = |command: &[&str], stores: &[&str]| {
+        let mut program = program(&[&["--json"], command, &["--data", &log], stores].concat());
+        program.envs(variables.iter().cloned());
+        finish(program)
+    };
+    // Large enough to be copied in parts.
+    fs::write(scene.path("work/large.bin"), vec![7; 17 << 20]).unwrap();
+    let id = scene.submission_of("me");
+    let backup = ["backup", "--to", "s3://backups/a", "--keys-to", "s3://secrets/a"];
+    run(&backup, &stores).exits(DONE);
+    assert_eq!(run(&backup, &stores).exits(DONE).json()["objects_copied"], 0);
+    scene.run("me", &["withdraw", &id, "--yes"]).exits(DONE);
+    let (directory, _) = scene.killed();
+    fs::remove_dir_all(&log).unwrap();
+
+    let restore = ["restore", "--from", "s3://backups/a", "--keys-from", "s3://secrets/a"];
+    let restore = [&restore[..], &SECOND].concat();
+    fails(run(&restore, &stores[..2]), USAGE, "without the log's guard");
+    assert_eq!(run(&restore, &stores).exits(DONE).json()["applied"]["withdrawals"], 1);
+    run(&["fsck", "--files"], &stores).exits(DONE);
+    let scene = Scene::resumed_by(directory, serve);
+    assert_eq!(scene.custody(&id)["submission"]["withdrawn"], true);
+    scene.submitted("after");
+}
