@@ -19,7 +19,7 @@ use crate::{
     support::{
         DONE, REFUSED, Run, SERVICE, Service, USAGE, attestry, finish, names, program, text,
     },
-    takedown::{reaches, step, until},
+    takedown::{step, until},
     time_server::{self, TimeServer},
     witness::{self, Witness},
 };
@@ -97,7 +97,8 @@ fn erase(scene: &Scene, id: &str) {
     step(scene, &case, "upheld", "erasure-due", &["--because", "It is personal data."]);
     scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
     step(scene, &case, "remediating", "erasure-approved", &[]);
-    reaches(scene, &case, "propagating");
+    let show = ["case", "show", &case];
+    until("the erasure", || (scene.run("lena", &show).json()["erased"] == 1).then_some(()));
 }
 
 fn verify(scene: &Scene, name: &str, trust: &str) -> Value {
@@ -270,6 +271,17 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
             page.judge(&fs::read(pack).unwrap()).verified().shows("Continues log.example/second");
         }
     }
+    // One released file in the browser, with the policy that was written last.
+    let file = format!("submissions/{kept}/request/request/mail.txt");
+    for part in ["openings.jsonl", "attestations.cose", "checkpoint", &file] {
+        page.browser.choose("#pack-file", &scene.path("second-release").join(part));
+    }
+    page.browser.wait("return document.body.innerText.includes('The contractor attested that')");
+    assert!(
+        page.browser
+            .text("return document.getElementById('verdict').innerText")
+            .contains("Verified")
+    );
     let (directory, _) = scene.killed();
     on(directory.path(), "fsck", &[]).exits(DONE);
 }
