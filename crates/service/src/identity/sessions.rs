@@ -134,8 +134,15 @@ impl IdentityService {
     ) -> Result<Challenge, ServiceError> {
         let Some(nodes) = self.kernel.ledger.nodes() else { return Ok(self.challenge(thumbprint)) };
         let nonce = URL_SAFE_NO_PAD.encode(self.kernel.random::<32>());
-        nodes.put(challenge_name(&nonce, thumbprint), &[], CHALLENGE_SECONDS_MAX).await?;
-        Ok(Challenge { nonce, expires_at: self.kernel.now() + CHALLENGE_SECONDS_MAX })
+        let expires_at = self.kernel.now() + CHALLENGE_SECONDS_MAX;
+        nodes
+            .put(
+                challenge_name(&nonce, thumbprint),
+                &expires_at.to_be_bytes(),
+                CHALLENGE_SECONDS_MAX,
+            )
+            .await?;
+        Ok(Challenge { nonce, expires_at })
     }
 
     /// As [`Self::answer_challenge`], for a challenge from [`Self::issue_challenge`].
@@ -147,7 +154,9 @@ impl IdentityService {
         let Some(nodes) = self.kernel.ledger.nodes() else {
             return self.answer_challenge(nonce, thumbprint);
         };
-        nodes.redeem(challenge_name(nonce, thumbprint)).await?.map(drop).ok_or_else(unknown_nonce)
+        let kept = nodes.redeem(challenge_name(nonce, thumbprint)).await?;
+        let expires_at = kept.and_then(|kept| kept.try_into().ok()).map(i64::from_be_bytes);
+        expires_at.filter(|end| self.kernel.now() < *end).map(drop).ok_or_else(unknown_nonce)
     }
 
     /// Begins a session for a key.
