@@ -46,6 +46,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         "GET /api/v1/cases/{id}/messages" => {
             server.get(format!("/api/v1/cases/{}/messages", world.matter(target).case))
         }
+        "POST /api/v1/cases/{id}/messages/resend" => {
+            server.post(format!("/api/v1/cases/{}/messages/resend", world.matter(target).case))
+        }
         "POST /api/v1/cases/{id}/recipients/{key}/escalation" => {
             let (case, key) = (world.matter(target).case, caller.key().thumbprint());
             let path = format!("/api/v1/cases/{case}/recipients/{key}/escalation");
