@@ -204,3 +204,37 @@ async fn an_erased_persons_unsent_mail_is_deleted() {
     assert_eq!(unsent().await, 0);
     fsck(scene.server).await;
 }
+
+#[tokio::test]
+async fn a_person_of_an_earlier_release_is_still_found_by_address_once_converted() {
+    use attestry::{service::own_ids::own_id, store::people::PersonRecord};
+    use attestry_proof::hash::Hash;
+    use sqlx::Connection as _;
+
+    crate::support::stay_on_sqlite();
+    let server = clock::start().await;
+    let (vault, people) = (server.service.vault(), server.service.ledger().people());
+    let id = own_id([7; 16]);
+    let book = vault.submission_key(own_id(*b"attestry-address")).await.unwrap();
+    let address = book.fingerprint("attestry/address/v1", &format!("pilot\n{OWNER}"));
+    let plain = json!({ "name": "Olga", "email": OWNER }).to_string();
+    let (key, digest) = (vault.submission_key(id).await.unwrap(), Hash::of(plain.as_bytes()));
+    let sealed = vault.seal_payload(&key, id, &digest, plain.as_bytes()).unwrap();
+    let profile = Some([&digest.0[..], &sealed[..]].concat());
+    people.add_person(&PersonRecord { id, address, profile }).await.unwrap();
+    let path = Storage::new(server.directory.path().join("data"), None).ledger();
+    let mut ledger = sqlx::SqliteConnection::connect(path.to_str().unwrap()).await.unwrap();
+    let pending = sqlx::query("INSERT INTO unconverted VALUES (?)").bind(id.as_bytes().to_vec());
+    pending.execute(&mut ledger).await.unwrap();
+    ledger.close().await.unwrap();
+
+    server.service.replay_journal().await.unwrap();
+    assert_eq!(people.person_by_address(address).await.unwrap(), None);
+    let converted = people.person(id).await.unwrap().unwrap();
+    assert!(!converted.profile.unwrap().starts_with(&digest.0));
+    let member = server.person(&["contractor"], OWNER).await;
+    assert_eq!(server.service.key(member.thumbprint()).await.unwrap().person, Some(id));
+    let members = server.get("/api/v1/programs/pilot/members");
+    let officer = server.person(&["legal"], "first@example.org").await;
+    assert!(members.by(&officer).send().await.status(200).json().to_string().contains("Olga"));
+}
