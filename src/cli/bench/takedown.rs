@@ -193,9 +193,11 @@ impl Office {
         let agreement = agreement(&self.second.case(case).await?, None)?;
         self.say(&self.second, case, agreement).await?;
         let started = Instant::now();
-        self.step(case, (CaseState::Remediating, "erasure-approved"), vec![]).await?;
-        self.reaches(case, CaseState::Closed).await?;
-        let elapsed = started.elapsed();
+        // The officer's client goes on to wait for a checkpoint, which is no part of the erasure.
+        let ordering = self.step(case, (CaseState::Remediating, "erasure-approved"), vec![]);
+        let closing =
+            async { self.reaches(case, CaseState::Closed).await.map(|()| started.elapsed()) };
+        let ((), elapsed) = tokio::try_join!(ordering, closing)?;
         Ok((elapsed, self.first.case(case).await?.erased))
     }
 
