@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use super::{
     block_on,
-    output::{Failure, Output},
+    output::{Failure, Output, REFUSED},
     storage::StorageArguments,
 };
 use crate::app::backup::{Source, backup};
@@ -44,6 +44,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         "Its keys must be deleted by {}. Later backups to the same places do that; delete any other copies yourself.",
         written.delete_keys_by
     ));
+    if let Some(damage) = &written.damage {
+        output.line(format_args!(
+            "This backup is damaged, and restoring it needs --accept-damage. {damage}\nIf a large erasure was under way, \
+             back up again. Otherwise run: attestry fsck"
+        ));
+    }
     output.json(&written);
-    Ok(ExitCode::SUCCESS)
+    Ok(if written.damage.is_some() { ExitCode::from(REFUSED) } else { ExitCode::SUCCESS })
 }

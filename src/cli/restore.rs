@@ -29,6 +29,9 @@ pub struct Arguments {
     /// Confirm that the old origin ends permanently.
     #[arg(long, requires = "successor")]
     yes: bool,
+    /// Restore although files are missing or damaged, or fsck has other findings. Such files stay unreadable.
+    #[arg(long)]
+    accept_damage: bool,
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
@@ -39,14 +42,20 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         source: arguments.from.as_deref().zip(arguments.keys_from.as_deref()),
         successor: arguments.successor.as_deref(),
         is_confirmed: arguments.yes,
+        accepts_damage: arguments.accept_damage,
     };
     let restored = block_on(async { restore(&request, arguments.storage.backends()?).await })?;
     if let Some(backup) = &restored.backup {
         output.good(format_args!("verified and restored the backup {backup}"));
     }
+    if let Some(damage) = &restored.damage {
+        output.line(format_args!(
+            "Restored with damage. {damage}\nFor the whole list, run: attestry fsck"
+        ));
+    }
     match restored.succession.as_ref().zip(restored.applied.as_ref()) {
         None => output.good(format_args!(
-            "nothing is lost: {} continues with {} entries",
+            "no entry is lost: {} continues with {} entries",
             restored.origin, restored.entries
         )),
         Some((succession, applied)) => {

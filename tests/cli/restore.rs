@@ -509,6 +509,38 @@ fn a_damaged_or_foreign_backup_is_refused_and_leaves_nothing() {
 }
 
 #[test]
+fn one_bad_file_is_reported_and_stops_neither_the_backup_nor_the_restore_of_the_rest() {
+    let scene = Scene::new();
+    let id = scene.submitted("out")["submission"].as_str().unwrap().to_owned();
+    let (directory, settings) = scene.killed();
+    let home = directory.path();
+    let largest = |folder: PathBuf| {
+        let files = names(&folder).into_iter().map(|name| folder.join(name));
+        files.max_by_key(|file| fs::metadata(file).unwrap().len()).unwrap()
+    };
+    fs::remove_file(largest(home.join("log/vault/objects"))).unwrap();
+    let written = on(home, "backup", &[]).exits(REFUSED).json();
+    assert!(written["damage"].as_str().unwrap().contains("missing"), "{written}");
+
+    fs::remove_dir_all(home.join("log")).unwrap();
+    fails(on(home, "restore", &[]), REFUSED, "--accept-damage");
+    // Another one decays in the backup.
+    fs::write(largest(home.join("data/objects")), "decayed").unwrap();
+    fails(on(home, "restore", &[]), REFUSED, "--accept-damage");
+    let restored = on(home, "restore", &["--accept-damage"]).exits(DONE).json();
+    assert!(restored["damage"].as_str().unwrap().contains("missing"), "{restored}");
+    assert_eq!(
+        names(&home.join("log/vault/objects")).len() + 1,
+        names(&home.join("data/objects")).len()
+    );
+    on(home, "fsck", &[]).exits(REFUSED);
+
+    let scene = Scene::resumed(directory, settings);
+    scene.run("me", &["withdraw", &id, "--yes"]).exits(DONE);
+    scene.submitted("after");
+}
+
+#[test]
 fn postgresql_is_backed_up_restored_and_continued_after_a_recovery_to_an_earlier_time() {
     let (live, restored, earlier) = (Schema::create(), Schema::create(), Schema::create());
     let urls = [live.url(), restored.url(), earlier.url()];

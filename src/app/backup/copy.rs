@@ -86,3 +86,8 @@ pub(in crate::app) fn describe(findings: &Findings) -> Option<String> {
     let total = findings.total();
     (total > 0).then(|| format!("fsck has {total} findings:{}", shown.collect::<String>()))
 }
+
+/// Whether the keyring's root key does not open, so that nothing can be decrypted.
+pub(in crate::app) fn lacks_root_key(findings: &Findings) -> bool {
+    findings.kept().iter().any(|finding| finding.place.kind == "kek")
+}

@@ -1,7 +1,8 @@
 //! Backs up a service while it runs.
 //!
 //! The ledger, the keyring and the vault cannot be read at one instant. So they are copied in the order in which they
-//! depend on each other, `fsck` checks the copy, and the copy is taken again if an erasure came in between.
+//! depend on each other, `fsck` checks the copy, and the copy is taken again if an erasure came in between. Damage that
+//! stays is reported, and does not stop the backup: one bad file must not leave everything else without a copy.
 
 pub(super) mod copy;
 pub(super) mod manifest;
@@ -70,6 +71,8 @@ pub(crate) struct Written {
     pub delete_keys_by: Timestamp,
     /// Earlier backups that were deleted.
     pub expired: Vec<String>,
+    /// What `fsck` found wrong with the copy.
+    pub damage: Option<String>,
 }
 
 /// What is backed up.
@@ -79,11 +82,12 @@ pub(crate) struct Source<'a> {
     pub address: Option<&'a Address>,
 }
 
-/// A copy that `fsck` accepted.
+/// A copy that `fsck` has checked.
 struct Checked {
     origin: String,
     head: Head,
     objects: u64,
+    damage: Option<String>,
     /// The backup's own key-encryption key. It is kept outside the data directory, away from the copied keyring.
     kek: tempfile::TempDir,
 }
@@ -153,17 +157,17 @@ async fn write(
     pool.fill(&vault).await?;
     let mut pauses = PAUSES_MS.into_iter();
     let checked = loop {
-        let problem = match attempt(source, signers, (&vault, data), &mut pool, copy).await? {
-            Ok(checked) => break checked,
-            Err(problem) => problem,
-        };
-        let Some(pause) = pauses.next() else {
-            return Err(Failure::service(format!(
-                "no backup was written, because no copy was consistent: {problem}\nIf a large \
-                 erasure is under way, run this again afterwards. Otherwise run: attestry fsck"
-            )));
-        };
-        tokio::time::sleep(Duration::from_millis(pause)).await;
+        let attempt = attempt(source, signers, (&vault, data), &mut pool, copy).await?;
+        match (attempt, pauses.next()) {
+            (Ok(checked), pause) if checked.damage.is_none() || pause.is_none() => break checked,
+            (Err(problem), None) => {
+                return Err(Failure::service(format!(
+                    "no backup was written, because no copy could be decrypted: {problem}\nIf \
+                     erasures are under way, run this again afterwards. Otherwise run: attestry fsck"
+                )));
+            }
+            (_, pause) => tokio::time::sleep(Duration::from_millis(pause.unwrap_or(0))).await,
+        }
     };
 
     let (staged, mut files) = (Place::directory(&copy.data)?, BTreeMap::new());
@@ -198,6 +202,7 @@ async fn write(
         objects_copied: pool.copied,
         delete_keys_by: timestamp(now + TimeDelta::days(KEY_BACKUPS_KEPT_DAYS))?,
         expired,
+        damage: checked.damage,
     })
 }
 
@@ -253,7 +258,7 @@ async fn fetch_list(data: &Place, id: &str, scratch: &Path) -> Result<Option<Pat
     }
 }
 
-/// Takes a copy and checks it. The inner error says why it is not consistent.
+/// Takes a copy and checks it. The inner error says why it cannot be decrypted.
 async fn attempt(
     source: &Source<'_>,
     signers: &LogSigners,
@@ -303,7 +308,10 @@ async fn attempt(
     ledger.close().await;
     let (first, origin, head, objects) = read?;
     let findings = copy::findings(copy, (&first, signers), own, Arc::clone(&data.store)).await?;
-    Ok(copy::describe(&findings).map_or(Ok(Checked { origin, head, objects, kek }), Err))
+    Ok(match copy::describe(&findings) {
+        Some(problem) if copy::lacks_root_key(&findings) => Err(problem),
+        damage => Ok(Checked { origin, head, objects, damage, kek }),
+    })
 }
 
 async fn write_keys(

@@ -8,7 +8,7 @@ use std::{
     sync::Arc,
 };
 
-use attestry_client::failure::Failure;
+use attestry_client::failure::{Failure, REFUSED};
 use attestry_log::guard::lock_directory;
 use attestry_platform::{entropy::OsEntropy, keys::LogSigners};
 use attestry_proof::hash::Hash;
@@ -21,7 +21,7 @@ use attestry_vault::FileKek;
 use futures_util::{TryStreamExt as _, stream};
 
 use super::{
-    Request,
+    OVERRULE, Request,
     assess::plan,
     find_guard,
     progress::{self, Progress},
@@ -31,7 +31,7 @@ use crate::{
     app::{
         backends::Backends,
         backup::{
-            copy::{describe, findings, rewrap},
+            copy::{describe, findings, lacks_root_key, rewrap},
             manifest::{
                 BACKUPS, FILES, Manifest, OBJECTS, SIGNING_KEYS, SMALL_BYTES_MAX, Unverified,
                 complete, in_backup,
@@ -54,6 +54,7 @@ struct Verified {
     source: Place,
     id: String,
     kek: Arc<FileKek>,
+    damage: Option<String>,
 }
 
 /// Returns with the data directory locked and whole. `is_repeated` says that an interrupted restore has written there.
@@ -102,7 +103,7 @@ pub(super) async fn run(
             return Err(failure);
         }
     };
-    let progress = install(storage, &backends, verified).await.map_err(|failure| {
+    let progress = install(request, &backends, verified).await.map_err(|failure| {
         Failure::service(format!(
             "the restore is unfinished: {failure}. Correct that, and run it again"
         ))
@@ -196,12 +197,17 @@ async fn verify(
     let kek = Arc::new(kek.map_err(Failure::refused)?);
     let vault = (!backends.has_remote_vault()).then(|| Place::directory(&storage.vault()));
     let vault = vault.transpose()?;
-    copy_objects(storage, &source, vault.as_ref()).await?;
+    copy_objects(request, &source, vault.as_ref()).await?;
     let objects = Arc::clone(&vault.as_ref().unwrap_or(&source).store);
     let found = findings(storage, (&first, &signers), Arc::clone(&kek) as _, objects).await?;
     match describe(&found) {
-        Some(found) => Err(Failure::refused(format!("the backup {id} is damaged. {found}"))),
-        None => Ok(Verified { id: id.to_owned(), source, kek }),
+        Some(damage) if lacks_root_key(&found) => {
+            Err(Failure::refused(format!("the backup {id} cannot be decrypted. {damage}")))
+        }
+        Some(damage) if !request.accepts_damage => {
+            Err(Failure::refused(format!("the backup {id} is damaged. {damage}\n{OVERRULE}")))
+        }
+        damage => Ok(Verified { id: id.to_owned(), source, kek, damage }),
     }
 }
 
@@ -254,31 +260,38 @@ async fn fetch_keys(
     Ok((manifest, signers))
 }
 
-/// Verifies every listed object, and copies it if there is a target.
+/// Verifies every listed object, and copies it if there is a target. A damaged one is never copied.
 async fn copy_objects(
-    storage: &Storage,
+    request: &Request<'_>,
     source: &Place,
     target: Option<&Place>,
 ) -> Result<(), Failure> {
     let copy = |(part, required): (Part, _)| async move {
         let name = part.name();
         let target = target.map(|place| (place, name.as_str()));
-        source.copy_existing(&name, target, Some(required)).await.map(drop)
+        match source.copy_existing(&name, target, Some(required)).await {
+            Err(failure) if failure.code() != REFUSED => Err(failure),
+            Err(failure) if !request.accepts_damage => {
+                Err(Failure::refused(format!("{failure}. {OVERRULE}")))
+            }
+            _ => Ok(()),
+        }
     };
-    let listed = stream::iter(read_list(&storage.data.join(OBJECTS))?);
+    let listed = stream::iter(read_list(&request.storage.data.join(OBJECTS))?);
     listed.try_for_each_concurrent(COPIES_AT_ONCE, copy).await
 }
 
 /// Writes to the stores outside the data directory.
 async fn install(
-    storage: &Storage,
+    request: &Request<'_>,
     backends: &Backends,
     verified: Verified,
 ) -> Result<Progress, Failure> {
+    let storage = request.storage;
     backends.adopt(storage).await.map_err(Failure::service)?;
     if backends.has_remote_vault() {
         let vault = Place::of(backends.objects(storage).map_err(Failure::service)?, "the vault");
-        copy_objects(storage, &verified.source, Some(&vault)).await?;
+        copy_objects(request, &verified.source, Some(&vault)).await?;
     }
     let kek = backends.kek(storage).map_err(Failure::service)?;
     rewrap(storage, &*verified.kek, &*kek).await?;
@@ -296,7 +309,12 @@ async fn install(
     for path in spent.iter().map(|name| storage.data.join(name)).filter(|path| path.exists()) {
         fs::remove_file(path).map_err(Failure::service)?;
     }
-    let progress = Progress { is_copied: true, backup: Some(verified.id), successor: None };
+    let progress = Progress {
+        is_copied: true,
+        backup: Some(verified.id),
+        damage: verified.damage,
+        successor: None,
+    };
     // Before the database counts as a log, which a repeated restore would refuse to overwrite.
     progress.write(storage)?;
     if let Some(database) = backends.database() {

@@ -22,7 +22,11 @@ use serde::Serialize;
 use self::progress::Progress;
 pub(super) use self::progress::refuse_unfinished;
 use super::{
-    backends::Backends, backup::copy::describe, database, fsck::fsck_unguarded, pairing,
+    backends::Backends,
+    backup::copy::{describe, lacks_root_key},
+    database,
+    fsck::fsck_unguarded,
+    pairing,
     stores::Stores,
 };
 use crate::config::Storage;
@@ -35,7 +39,11 @@ pub(crate) struct Request<'a> {
     pub source: Option<(&'a str, &'a str)>,
     pub successor: Option<&'a str>,
     pub is_confirmed: bool,
+    pub accepts_damage: bool,
 }
+
+/// Ends each refusal that the operator can overrule.
+const OVERRULE: &str = "To go on with whatever is intact, add --accept-damage";
 
 /// What a restore did.
 #[derive(Debug, Serialize)]
@@ -46,6 +54,7 @@ pub(crate) struct Restored {
     pub entries: u64,
     pub succession: Option<Succession>,
     pub applied: Option<Recovered>,
+    pub damage: Option<String>,
 }
 
 /// Restores, or finishes a restore that was interrupted.
@@ -114,12 +123,16 @@ async fn in_place(
     let report =
         fsck_unguarded(storage, &backends, false, &|_| {}).await.map_err(Failure::usage)?;
     match describe(&report.findings) {
-        None => Ok((lock, backends, Progress { is_copied: true, ..Progress::default() })),
-        Some(findings) => Err(Failure::refused(format!(
-            "the data cannot be continued, and nothing was changed. {findings}\nA database that was \
-             recovered to a time before an erasure lacks its root key and its files. Recover it to \
-             a later time, or restore a backup with --from and --keys-from"
+        Some(findings) if lacks_root_key(&report.findings) => Err(Failure::refused(format!(
+            "the data cannot be decrypted, and nothing was changed. {findings}\nA database that was \
+             recovered to a time before an erasure lacks its root key. Recover it to a later time, \
+             or restore a backup with --from and --keys-from"
         ))),
+        Some(findings) if !request.accepts_damage => Err(Failure::refused(format!(
+            "the data is damaged, and nothing was changed. {findings}\nA database that was recovered \
+             to a time before an erasure still lists the erased files. {OVERRULE}"
+        ))),
+        damage => Ok((lock, backends, Progress { is_copied: true, damage, ..Progress::default() })),
     }
 }
 

@@ -20,6 +20,8 @@ pub(super) struct Progress {
     /// Whether the data is whole and verified. Until then, the directory holds nothing of value.
     pub is_copied: bool,
     pub backup: Option<String>,
+    /// What `fsck` found, if the operator accepted that.
+    pub damage: Option<String>,
     /// The origin whose succession is being logged.
     pub successor: Option<String>,
 }

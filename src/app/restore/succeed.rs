@@ -77,6 +77,7 @@ pub(super) async fn run(
     let first = origin(&*ledger, None).await.map_err(Failure::refused)?;
     let before = lineage::read(&*ledger).await.map_err(Failure::refused)?;
     let (current, backup) = (before.current(&first), progress.backup.clone());
+    let damage = progress.damage.clone();
     let guard = find_guard(storage, backends, &first)?;
     let replaced = guard.as_ref().map(|guard| guard.read()).transpose();
     let replaced = replaced.map_err(guard_failure)?.flatten();
@@ -91,7 +92,14 @@ pub(super) async fn run(
             plan(request, (&*ledger, &first), guard.as_deref(), &signers).await?
         else {
             let (origin, entries) = (current.to_owned(), head(&*ledger).await?.size.0);
-            return Ok(Restored { backup, origin, entries, succession: None, applied: None });
+            return Ok(Restored {
+                backup,
+                origin,
+                entries,
+                succession: None,
+                applied: None,
+                damage,
+            });
         };
         progress.successor = Some(succession.new_origin().to_owned());
         let now = SystemClock.now();
@@ -126,6 +134,7 @@ pub(super) async fn run(
         entries: head.size.0,
         succession: lineage.successions().last().cloned(),
         applied: Some(applied),
+        damage,
     })
 }
 
