@@ -130,7 +130,9 @@ fn backups_under_load_and_erasure_restore_and_a_level_one_continues_the_log() {
         }
         first
     });
-    assert_eq!(first["objects_copied"], first["objects"], "{first}");
+    // It also copies objects that arrive or are erased meanwhile, which its ledger does not list.
+    let [copied, listed] = ["objects_copied", "objects"].map(|name| first[name].as_u64().unwrap());
+    assert!(copied >= listed && listed > 0, "{first}");
     let (directory, settings) = scene.killed();
     let home = directory.path();
     on(home, "backup", &[]).exits(DONE);
