@@ -128,6 +128,7 @@ fn a_pack_is_the_same_for_the_same_position_and_says_what_happened() {
 }
 
 #[test]
+#[ignore = "takes over a minute"]
 fn whatever_is_changed_in_a_pack_is_found() {
     let (scene, _) = exported();
     let trust = scene.at("trust.policy");

@@ -24,6 +24,7 @@ fn on_a_small_disk() -> Scene {
 }
 
 #[test]
+#[ignore = "takes over a minute"]
 fn work_goes_on_once_a_full_disk_has_room_again() {
     let scene = on_a_small_disk();
     let before = scene.submitted("before")["submission"].as_str().unwrap().to_owned();

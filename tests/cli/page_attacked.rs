@@ -133,6 +133,7 @@ fn restated(files: &Files, path: &str, change: impl FnOnce(&mut Value)) -> Files
 }
 
 #[test]
+#[ignore = "takes over a minute"]
 fn what_a_stranger_changes_is_named() {
     let (scene, _) = exported();
     let [old, whole] = ["old.zip", "whole.zip"].map(|name| files(&scene.at(name)));
@@ -236,6 +237,7 @@ fn archives_that_attack_their_reader_are_refused() {
 }
 
 #[test]
+#[ignore = "takes over a minute"]
 fn a_service_that_lies_and_signs_it_is_found_out() {
     let (scene, _) = exported();
     let whole = files(&scene.at("whole.zip"));

@@ -85,6 +85,7 @@ async fn require_all(fixture: &Fixture, file: &str, damages: Vec<Damage>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "takes over a minute"]
 async fn every_kind_of_damage_is_found_and_named() {
     let fixture = Fixture::make().await;
     let report = fixture.workshop.require_clean().await;

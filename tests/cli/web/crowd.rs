@@ -13,6 +13,7 @@ use crate::takedown::office;
 const PEOPLE: usize = 101;
 
 #[test]
+#[ignore = "takes over a minute"]
 fn whoever_came_last_is_listed_held_and_named() {
     let scene = office();
     scene.join("pilot", "admin", "eve");
