@@ -100,7 +100,10 @@ async fn the_last_events_are_told_however_many_there_are() {
     let opened = (AccessAct::View, AccessObject::Record);
     let looks = (0..CUSTODY_EVENTS_MAX)
         .map(|_| service.open_sealed(&auditor, Action::ReadSubmission, id, opened, &stated));
-    for looked in futures_util::future::join_all(looks).await {
+    // All at once, they would wait longer for a connection than a request may on a busy machine.
+    let mut looks =
+        futures_util::StreamExt::buffer_unordered(futures_util::stream::iter(looks), 50);
+    while let Some(looked) = futures_util::StreamExt::next(&mut looks).await {
         looked.unwrap();
     }
     let last_before =

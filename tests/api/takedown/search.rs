@@ -88,9 +88,11 @@ async fn what_an_objection_is_about_is_found_and_the_search_is_on_record() {
     let both = search(&scene, &scene.first, json!({ "words": "hours OR employer" })).await;
     assert!(ids(&both).is_empty(), "{both}");
     let both = search(&scene, &scene.first, json!({ "words": "Contractor" })).await;
-    let mut expected = vec![wanted.id, other.id];
+    // Their order depends on which of them the index read together.
+    let (mut found, mut expected) = (ids(&both), [wanted.id, other.id]);
+    found.sort_unstable();
     expected.sort_unstable();
-    assert_eq!(ids(&both), expected, "{both}");
+    assert_eq!(found, expected, "{both}");
 
     // Whoever is found can see that, and the case says what was looked for.
     let custody = server.get(format!("/api/v1/submissions/{}/custody", wanted.id));
