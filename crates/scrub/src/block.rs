@@ -110,6 +110,13 @@ impl Block {
         &self.text
     }
 
+    /// Whether a range of the text names a spreadsheet function, as `MAX` does in `MAX(A1:A9)`.
+    pub(crate) fn is_function_name(&self, range: std::ops::Range<usize>) -> bool {
+        (self.sheet.is_some() || self.part() == "xl/workbook.xml")
+            && self.text[range.end..].starts_with('(')
+            && self.text[range].bytes().all(|byte| byte.is_ascii_uppercase())
+    }
+
     /// Name of the part; empty for a whole file.
     pub(crate) fn part(&self) -> &str {
         self.part.as_deref().unwrap_or_default()

@@ -227,7 +227,8 @@ impl Location {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
-    /// Stable: made of rule, location, what was found, and all bytes of the file that it is in.
+    /// Stable: made of rule, location, what was found, and all bytes of the file that it is in. Findings of the
+    /// same value in one file or repository all have the id of the first.
     pub id: String,
     /// Id of the rule.
     pub rule: String,

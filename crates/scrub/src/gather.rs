@@ -299,6 +299,11 @@ impl Gathering {
     }
 }
 
+/// Whether text of a channel was written for people to read.
+pub(crate) const fn is_read(channel: Channel) -> bool {
+    is_seen(channel) || is_overlooked(channel)
+}
+
 const fn is_seen(channel: Channel) -> bool {
     matches!(channel, Channel::Visible | Channel::HeaderFooter | Channel::Output | Channel::Form)
 }

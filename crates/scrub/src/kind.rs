@@ -244,7 +244,7 @@ impl Kind {
         let signed = SIGNATURES.iter().find(|(signature, _)| bytes.starts_with(signature));
         if let Some((signature, kind)) = signed {
             // Two or three letters may also begin a text.
-            let is_weak = signature.is_ascii() && signature.len() < 5;
+            let is_weak = signature.is_ascii() && signature.len() < 5 && *kind != Self::Tiff;
             let may_be_text = is_weak && *kind != Self::Zip && is_text(bytes);
             if !may_be_text {
                 return *kind;
@@ -292,6 +292,12 @@ fn boxed(bytes: &[u8]) -> Option<Kind> {
     }
     if bytes.starts_with(b"\x01\0\0\0") && bytes.get(40..44) == Some(b" EMF") {
         return Some(Kind::Metafile);
+    }
+    // The pixels of a white bitmap look like text in a one-byte encoding.
+    if bytes.starts_with(b"BM")
+        && matches!(bytes.get(14..18), Some([12 | 40 | 56 | 108 | 124, 0, 0, 0]))
+    {
+        return Some(Kind::Bmp);
     }
     if bytes.get(4..8) == Some(b"ftyp") {
         return Some(match bytes.get(8..12) {

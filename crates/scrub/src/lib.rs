@@ -5,7 +5,8 @@
 //! bytes and rules give the same report. What could not be read is said, never passed over.
 //!
 //! Not here, on purpose: files, clocks, networks, processes and everything else that could make the
-//! same scan have two answers. [`fix`](mod@fix) makes copies of files; it never changes one.
+//! same scan have two answers. [`Copier`] makes cleaned or [anonymized](anonymize) copies of files;
+//! it never changes one.
 //!
 //! ```
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
@@ -29,17 +30,20 @@
 #![forbid(unsafe_code)]
 #![deny(missing_docs)]
 
+pub mod anonymize;
 pub mod finding;
 pub mod fix;
 pub mod input;
 pub mod kind;
 pub mod limits;
 pub mod ocr;
+pub mod recognize;
 pub mod report;
 pub mod rules;
 
 mod block;
 mod detect;
+mod fold;
 mod gather;
 mod listed;
 mod lookalike;
@@ -47,6 +51,7 @@ mod mapped;
 mod page;
 mod picture;
 mod read;
+mod repeats;
 mod scan;
 mod search;
 mod show;
@@ -55,9 +60,10 @@ mod stream;
 mod text;
 mod window;
 
+pub use anonymize::Plan;
 pub use detect::deny_list::{DenyList, DenyListError};
 pub use finding::{Category, Channel, Finding, Location, Severity};
-pub use fix::{Fixed, FixedFiles, Removed, fix, fix_files};
+pub use fix::{Copied, Copier, Effect, Fixed, FixedFiles, Hidden, Note, Removed, fix, fix_files};
 pub use gather::{Passage, Shown, Table};
 pub use input::{File, Unit, units};
 pub use kind::Kind;

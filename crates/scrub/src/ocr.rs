@@ -1,9 +1,15 @@
 //! Where text in the pixels of a picture comes from: whoever calls brings an engine, since it is a
 //! process or a library with data of its own. Its name and version stand in the report.
 
+use std::collections::BTreeMap;
 use std::fmt::Debug;
+use std::sync::{Arc, Mutex, PoisonError};
 
+use sha2::{Digest as _, Sha256};
 use thiserror::Error;
+
+/// Most lines that [`cached`] remembers; an image without text counts as one.
+const CACHED_LINES_MAX: usize = 200_000;
 
 /// A picture in shades of grey, dark on light or light on dark, as it is shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,6 +31,15 @@ pub struct Line {
     pub place: [u32; 4],
     /// How sure the engine is, of 100.
     pub confidence: u8,
+}
+
+/// A line with the positions of its words.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LineWithWords {
+    /// The line.
+    pub line: Line,
+    /// Left, top, width and height of each space-separated word of its text; empty if unknown.
+    pub words: Vec<[u32; 4]>,
 }
 
 /// Why an engine has no answer.
@@ -51,4 +66,94 @@ pub trait Ocr: Debug + Send + Sync {
     /// # Errors
     /// [`OcrError`], where the picture was not read; the report then says so.
     fn lines(&self, picture: &Gray) -> Result<Vec<Line>, OcrError>;
+
+    /// The same lines with word positions. Without them, anonymizing blacks out whole lines.
+    ///
+    /// # Errors
+    /// As [`Self::lines`].
+    fn lines_with_words(&self, picture: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
+        let lines = self.lines(picture)?.into_iter();
+        Ok(lines.map(|line| LineWithWords { line, words: Vec::new() }).collect())
+    }
+}
+
+/// Wraps an engine so that it reads each image once. The text stays in memory until the wrapper is dropped.
+#[must_use]
+pub fn cached(engine: Arc<dyn Ocr>) -> Arc<dyn Ocr> {
+    Arc::new(Cached { engine, cache: Mutex::default() })
+}
+
+struct Cached {
+    engine: Arc<dyn Ocr>,
+    cache: Mutex<Cache>,
+}
+
+#[derive(Default)]
+struct Cache {
+    /// By width and SHA-256 of the pixels.
+    results: BTreeMap<(u32, Vec<u8>), Vec<LineWithWords>>,
+    lines: usize,
+}
+
+impl Debug for Cached {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Cached").field(&self.engine).finish()
+    }
+}
+
+impl Ocr for Cached {
+    fn name_and_version(&self) -> String {
+        self.engine.name_and_version()
+    }
+
+    fn lines(&self, picture: &Gray) -> Result<Vec<Line>, OcrError> {
+        Ok(self.lines_with_words(picture)?.into_iter().map(|it| it.line).collect())
+    }
+
+    fn lines_with_words(&self, picture: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
+        let key = (picture.width, Sha256::digest(&picture.pixels).to_vec());
+        let lock = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = lock().results.get(&key).cloned();
+        if let Some(lines) = known {
+            return Ok(lines);
+        }
+        let lines = self.engine.lines_with_words(picture)?;
+        let mut cache = lock();
+        if cache.lines < CACHED_LINES_MAX {
+            cache.lines += lines.len().max(1);
+            cache.results.insert(key, lines.clone());
+        }
+        Ok(lines)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    use super::*;
+
+    #[derive(Debug, Default)]
+    struct Counting(AtomicUsize);
+
+    impl Ocr for Counting {
+        fn name_and_version(&self) -> String {
+            "counting".to_owned()
+        }
+
+        fn lines(&self, _: &Gray) -> Result<Vec<Line>, OcrError> {
+            let text = self.0.fetch_add(1, Ordering::Relaxed).to_string();
+            Ok(vec![Line { text, place: [0; 4], confidence: 90 }])
+        }
+    }
+
+    #[test]
+    fn a_cached_engine_reads_each_image_once() {
+        let engine = cached(Arc::new(Counting::default()));
+        let read = |width: u32, shade: u8| {
+            let image = Gray { width, height: 2 / width, pixels: vec![shade; 2] };
+            engine.lines(&image).unwrap().remove(0).text
+        };
+        assert_eq!([read(1, 0), read(1, 9), read(2, 0), read(1, 0)], ["0", "1", "2", "0"]);
+    }
 }

@@ -10,12 +10,17 @@ use crate::finding::{Category, Finding, Severity};
 use crate::kind::Kind;
 use crate::limits::Limits;
 use crate::listed;
+use crate::recognize::RULE_PREFIX;
 
 /// Name of the report's form.
 pub const SCHEMA: &str = "attestry-scrub-report/v1";
 
 /// Name of the tool in reports.
 pub const TOOL: &str = "attestry-scrub";
+
+/// Version of the tool in reports. The number after `+` rises whenever the same files and rules give another report,
+/// so that the service does not take an older client's report for a false one.
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+2");
 
 /// Domain tag that starts the bytes hashed into the id of something not read.
 const NOT_READ_ID_TAG: &[u8] = b"attestry/scrub-not-read/v1";
@@ -256,10 +261,27 @@ pub(crate) struct Setup {
 
 impl Report {
     /// The report as canonical JSON: members sorted by name, no white space, whole numbers only
-    /// (a subset of RFC 8785).
+    /// (a subset of RFC 8785). It leaves out the model's findings, which may differ between processors.
     #[must_use]
     pub fn to_canonical_json(&self) -> Vec<u8> {
-        canonical(self)
+        match self.model_findings().next() {
+            Some(_) => canonical(&self.without_model()),
+            None => canonical(self),
+        }
+    }
+
+    /// The names that a model found.
+    pub fn model_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(|finding| finding.rule.starts_with(RULE_PREFIX))
+    }
+
+    /// The same as if there had been no model.
+    #[must_use]
+    pub fn without_model(&self) -> Self {
+        let mut report = self.clone();
+        report.findings.retain(|finding| !finding.rule.starts_with(RULE_PREFIX));
+        report.counts = count(&report.read, &report.not_read, &report.findings);
+        report
     }
 
     /// SHA-256 of the canonical JSON.
@@ -285,7 +307,7 @@ impl Report {
         };
         findings.sort_by(by_place);
         findings.dedup_by(|next, kept| {
-            let is_same = next.id == kept.id;
+            let is_same = next.id == kept.id && next.location == kept.location;
             if is_same {
                 kept.count = kept.count.saturating_add(next.count);
             }
@@ -297,7 +319,7 @@ impl Report {
         Self {
             schema: SCHEMA,
             tool: TOOL,
-            version: env!("CARGO_PKG_VERSION"),
+            version: VERSION,
             rules_digest: setup.rules_digest,
             deny_list_digest: setup.deny_list_digest,
             ocr: setup.ocr,
@@ -388,10 +410,12 @@ impl<'r> Blocking<'r> {
         self.not_read.iter().map(|entry| entry.count).sum()
     }
 
-    /// The ids, of findings first.
+    /// The ids, each once and those of findings first. Each needs one decision.
     pub fn ids(&self) -> impl Iterator<Item = &'r str> {
         let findings = self.findings.iter().map(|finding| finding.id.as_str());
-        findings.chain(self.not_read.iter().map(|entry| entry.id.as_str()))
+        let mut seen = std::collections::BTreeSet::new();
+        let all = findings.chain(self.not_read.iter().map(|entry| entry.id.as_str()));
+        all.filter(move |id| seen.insert(*id))
     }
 }
 

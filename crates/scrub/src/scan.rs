@@ -7,6 +7,7 @@ use std::sync::Arc;
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use sha2::{Digest as _, Sha256};
 
+use crate::anonymize::{Probe, stand_in};
 use crate::block::{Block, Place};
 use crate::detect::deny_list::DenyList;
 use crate::finding::{Binding, ByteRange, Category, Channel, Finding, Location, Severity, mask};
@@ -17,6 +18,8 @@ use crate::limits::{Budget, Limits};
 use crate::ocr::Ocr;
 use crate::read;
 use crate::read::git::{self, WorkTree};
+use crate::recognize::{RULE_PREFIX, Recognizer};
+use crate::repeats::{self, Values};
 use crate::report::{Encoding, Input, NotRead, Partial, Read, Reason, Report};
 use crate::rules::{Notice, RuleSet, Trigger, Wording};
 use crate::search::{Hit, What};
@@ -30,13 +33,17 @@ pub struct Scanner {
     pub(crate) deny_list: Option<DenyList>,
     pub(crate) limits: Limits,
     pub(crate) ocr: Option<Arc<dyn Ocr>>,
+    pub(crate) recognizer: Option<Arc<dyn Recognizer>>,
+    /// Set to search for the values of a plan, and for nothing else.
+    pub(crate) probe: Option<Arc<Probe>>,
 }
 
 impl Scanner {
     /// A scanner with the usual limits and no deny-list.
     #[must_use]
     pub fn new(rules: RuleSet) -> Self {
-        Self { rules, deny_list: None, limits: Limits::default(), ocr: None }
+        let limits = Limits::default();
+        Self { rules, deny_list: None, limits, ocr: None, recognizer: None, probe: None }
     }
 
     /// The same with a deny-list.
@@ -50,6 +57,13 @@ impl Scanner {
     #[must_use]
     pub fn with_ocr(mut self, ocr: Arc<dyn Ocr>) -> Self {
         self.ocr = Some(ocr);
+        self
+    }
+
+    /// The same with a model that finds names. Its findings stay out of a report's digest.
+    #[must_use]
+    pub fn with_recognizer(mut self, recognizer: Arc<dyn Recognizer>) -> Self {
+        self.recognizer = Some(recognizer);
         self
     }
 
@@ -77,9 +91,16 @@ impl Scanner {
     /// hold for each file, and for each repository.
     #[must_use]
     pub fn scan_unit(&self, unit: Unit<'_>) -> Partial {
+        let (mut partial, values) = self.read_unit(unit);
+        partial.findings = repeats::share_ids(partial.findings, &values);
+        partial
+    }
+
+    /// Every finding of a unit under an id of its own, with the values.
+    pub(crate) fn read_unit(&self, unit: Unit<'_>) -> (Partial, Values) {
         let Unit { files, repositories, .. } = unit;
         let is_work_tree = !repositories.is_empty();
-        let done: Vec<(Partial, WorkTree)> = files
+        let done: Vec<((Partial, Values), WorkTree)> = files
             .into_par_iter()
             .map(|file| {
                 let mut scan = Scan::new(self);
@@ -95,19 +116,29 @@ impl Scanner {
                 (scan.finish(vec![input]), ids)
             })
             .collect();
-        let (mut all, mut work_tree) = (Partial::default(), WorkTree::new());
+        let (mut parts, mut work_tree) = (Vec::new(), WorkTree::new());
         for (part, ids) in done {
-            all.add(part);
+            parts.push(part);
             work_tree.extend(ids);
         }
         for (root, files) in repositories {
-            all.add(self.scan_repository(&root, files, &work_tree));
+            parts.push(self.scan_repository(&root, files, &work_tree));
         }
-        all
+        let (mut all, mut values) = (Partial::default(), Values::new());
+        for (part, more) in parts {
+            all.add(part);
+            values.extend(more);
+        }
+        (all, values)
     }
 
     /// Scans the files of one repository. What the work tree has is not searched again.
-    fn scan_repository(&self, root: &str, files: Vec<File<'_>>, work_tree: &WorkTree) -> Partial {
+    fn scan_repository(
+        &self,
+        root: &str,
+        files: Vec<File<'_>>,
+        work_tree: &WorkTree,
+    ) -> (Partial, Values) {
         let mut scan = Scan::new(self);
         let (mut inputs, mut contents) = (Vec::new(), BTreeMap::new());
         for file in files {
@@ -173,6 +204,9 @@ pub(crate) struct Scan<'s> {
     read: Vec<Read>,
     missing: Vec<NotRead>,
     findings: Vec<Finding>,
+    /// Findings of the model. They take no room from the others, which are the same on every machine.
+    named: Vec<Finding>,
+    values: Values,
     /// The bytes of all files that were handed in, which ids are bound to at the end.
     pub(crate) binding: Binding,
     /// The text of the file, where somebody wants to read it.
@@ -189,6 +223,8 @@ impl<'s> Scan<'s> {
             read: Vec::new(),
             missing: Vec::new(),
             findings: Vec::new(),
+            named: Vec::new(),
+            values: Values::new(),
             binding: Binding::default(),
             shown: None,
         }
@@ -223,12 +259,14 @@ impl<'s> Scan<'s> {
         (Input { name, bytes: bytes.len() as u64, sha256 }, Some(bytes))
     }
 
-    fn finish(self, inputs: Vec<Input>) -> Partial {
-        let Self { read, mut missing, mut findings, binding, .. } = self;
+    fn finish(self, inputs: Vec<Input>) -> (Partial, Values) {
+        let Self { read, mut missing, mut findings, named, values, binding, .. } = self;
+        findings.extend(named);
         let bound = binding.finish();
         findings.iter_mut().for_each(|finding| finding.id = bound.id(&finding.id));
         missing.iter_mut().for_each(|entry| entry.id = bound.id(&entry.id));
-        Partial { inputs, read, not_read: missing, findings }
+        let values = values.into_iter().map(|(id, value)| (bound.id(&id), value)).collect();
+        (Partial { inputs, read, not_read: missing, findings }, values)
     }
 
     /// Notes a link: where it points to is searched, and not followed.
@@ -375,7 +413,11 @@ impl<'s> Scan<'s> {
         value: &str,
         count: u64,
     ) {
-        if self.room() == 0 {
+        let is_named = rule.starts_with(RULE_PREFIX);
+        if is_named && self.named.len() >= self.budget.limits().findings_max {
+            return;
+        }
+        if !is_named && self.room() == 0 {
             return self.no_room(location.path);
         }
         if let Some(commit) = &self.commit {
@@ -384,7 +426,7 @@ impl<'s> Scan<'s> {
                 location.channel = Channel::History;
             }
         }
-        self.findings.push(Finding {
+        let finding = Finding {
             id: Finding::id_of(rule, &location, value),
             rule: rule.to_owned(),
             category: said.category,
@@ -394,7 +436,12 @@ impl<'s> Scan<'s> {
             count,
             why: said.why.to_owned(),
             what: said.what.to_owned(),
-        });
+        };
+        if !value.is_empty() && repeats::is_about_value(&finding) {
+            self.values.insert(finding.id.clone(), value.to_owned());
+        }
+        let list = if is_named { &mut self.named } else { &mut self.findings };
+        list.push(finding);
     }
 
     /// Says that there are more findings than the report has room for.
@@ -424,7 +471,12 @@ impl<'s> Scan<'s> {
             scan
         };
         for scan in in_parallel(items, one, || meanwhile(self)) {
-            let Scan { read, missing, findings, shown, .. } = scan;
+            let Scan { read, missing, findings, named, values, shown, .. } = scan;
+            let room = self.budget.limits().findings_max.saturating_sub(self.named.len());
+            self.named.extend(named.into_iter().take(room));
+            if self.room() > 0 {
+                self.values.extend(values);
+            }
             if let (Some(all), Some(more)) = (&mut self.shown, shown) {
                 all.append(more);
             }
@@ -445,7 +497,11 @@ impl<'s> Scan<'s> {
         if block.is_empty() {
             return;
         }
-        self.block_hits(site, block, &self.scanner.hits(block.text()));
+        let mut hits = self.scanner.hits(block.text());
+        if self.scanner.probe.is_none() {
+            crate::detect::columns::add_to(self.scanner, block, &mut hits);
+        }
+        self.block_hits(site, block, &hits);
     }
 
     /// Notes what was found in the text of a part.
@@ -453,7 +509,14 @@ impl<'s> Scan<'s> {
         if let Some(shown) = self.shown.as_mut().filter(|_| site.depth == 1) {
             shown.add(block);
         }
-        for Hit { start, end, what } in hits {
+        let has_prose = self.scanner.recognizer.is_some()
+            && block.each().any(|(place, _)| crate::gather::is_read(place.channel));
+        let names =
+            has_prose.then(|| crate::detect::model::names(self.scanner, block.text(), hits));
+        for Hit { start, end, what } in hits.iter().chain(names.iter().flatten()) {
+            if *what != What::DenyList && block.is_function_name(*start..*end) {
+                continue;
+            }
             let location = block.locate_range(&site.path, *start, *end);
             self.hit(*what, location, &block.text()[*start..*end]);
         }
@@ -502,14 +565,18 @@ impl<'s> Scan<'s> {
     /// Notes what a search found.
     pub(crate) fn hit(&mut self, what: What, location: Location, value: &str) {
         let rules = &self.scanner().rules;
+        // Parts of styles, themes and fonts have words with capitals, and no people.
+        let is_profile = location.part.as_deref().is_some_and(|part| part.contains("ICC"));
+        let is_technical = location.channel == Channel::OtherPart || is_profile;
+        let (category, severity) = (Category::PersonalData, Severity::Low);
         match what {
             What::Rule(at) => {
                 let rule = &rules.rules[at];
-                // Parts of styles, themes and fonts have words with capitals, and no people.
-                let is_named = matches!(rule.trigger, Trigger::Entity(_));
-                let is_profile = location.part.as_deref().is_some_and(|part| part.contains("ICC"));
-                if is_named && (location.channel == Channel::OtherPart || is_profile) {
+                if is_technical && matches!(rule.trigger, Trigger::Entity(_)) {
                     return;
+                }
+                if stand_in::covers(rule, value, 0..value.len()) {
+                    return self.hit(What::StandIn, location, value);
                 }
                 let said = Said {
                     category: rule.category,
@@ -522,6 +589,26 @@ impl<'s> Scan<'s> {
             What::DenyList => {
                 let said = rules.wording(Notice::DenyList).into();
                 self.found(Notice::DenyList.id(), said, location, value, 1);
+            }
+            What::Model(_) if is_technical => {}
+            What::Model(label) => {
+                let (rule, severity, why) = label.wording();
+                let what = "Replace it if it identifies a person, a client or an employer.";
+                self.found(rule, Said { category, severity, why, what }, location, value, 1);
+            }
+            What::StandIn => {
+                let (why, what) = ("Stand-in", "No action is needed if anonymizing put it there.");
+                let said = Said { category, severity, why, what };
+                self.found(stand_in::RULE, said, location, value, 1);
+            }
+            What::Planned(row) => {
+                let probe = self.scanner.probe.as_ref();
+                if !(is_technical
+                    && probe.is_some_and(|it| it.is_coincidence(row, value, &location)))
+                {
+                    let said = Said { category, severity, why: "", what: "" };
+                    self.found(Probe::RULE, said, location, &row.to_string(), 1);
+                }
             }
         }
     }
@@ -541,6 +628,9 @@ impl<'s> Scan<'s> {
         match what {
             What::Rule(at) => &self.scanner.rules.rules[at].id,
             What::DenyList => Notice::DenyList.id(),
+            What::Model(label) => label.wording().0,
+            What::Planned(_) => Probe::RULE,
+            What::StandIn => stand_in::RULE,
         }
     }
 

@@ -2,8 +2,10 @@
 
 use std::ops::Range;
 
+use crate::anonymize::stand_in;
 use crate::detect::pattern::Match;
 use crate::lookalike;
+use crate::recognize::Label;
 use crate::scan::Scanner;
 use crate::window::{self, Window, in_parallel, windows};
 
@@ -17,6 +19,12 @@ pub(crate) enum What {
     Rule(usize),
     /// A term of the deny-list.
     DenyList,
+    /// A name that the model found.
+    Model(Label),
+    /// A value of the plan, by its row.
+    Planned(usize),
+    /// A match of a rule that is part of a stand-in.
+    StandIn,
 }
 
 /// Something found, with its bytes in the text.
@@ -79,8 +87,14 @@ impl Scanner {
 
     /// Everything in a text, in no order.
     fn found_in(&self, text: &str) -> Vec<Hit> {
+        if let Some(probe) = &self.probe {
+            return probe.hits(text);
+        }
         let matches = self.rules.detector.search(&self.rules.rules, text);
-        let by_rule = |m: Match| Hit { start: m.start, end: m.end, what: What::Rule(m.rule) };
+        let by_rule = |Match { start, end, rule, .. }: Match| {
+            let is_stand_in = stand_in::covers(&self.rules.rules[rule], text, start..end);
+            Hit { start, end, what: if is_stand_in { What::StandIn } else { What::Rule(rule) } }
+        };
         let mut hits: Vec<Hit> = matches.into_iter().map(by_rule).collect();
         if let Some(seen) = Seen::of(text) {
             let matches = self.rules.detector.search(&self.rules.rules, &seen.text);

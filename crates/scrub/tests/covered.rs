@@ -15,7 +15,7 @@ const BAR: &str = "15 34 100 20 re f";
 const WIDTH: usize = 200;
 const HEIGHT: usize = 100;
 
-fn stream(entries: &str, content: &str) -> String {
+pub(crate) fn stream(entries: &str, content: &str) -> String {
     format!("<<{entries}/Length {}>>\nstream\n{content}\nendstream", content.len())
 }
 
@@ -30,7 +30,7 @@ fn image(entries: &str, width: usize, samples: &str) -> String {
 }
 
 /// One page with these annotations; `more` are the objects from 5 on.
-fn pdf(content: &str, annotations: &str, catalog: &str, more: &[String]) -> Vec<u8> {
+pub(crate) fn pdf(content: &str, annotations: &str, catalog: &str, more: &[String]) -> Vec<u8> {
     let font = "/Font<</F<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>>>";
     let pictures = if content.contains(" Do") { "/XObject<</Scan 5 0 R>>" } else { "" };
     let first = [
@@ -55,7 +55,7 @@ fn annotated(entries: &str, more: &[String]) -> Vec<u8> {
     pdf(PAGE, &format!("<</Type/Annot{RECT}{entries}>>"), "", more)
 }
 
-fn poppler(program: &str, arguments: &[&str], file: &[u8]) -> Vec<u8> {
+pub(crate) fn poppler(program: &str, arguments: &[&str], file: &[u8]) -> Vec<u8> {
     let mut command = Command::new(program);
     let child = command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
     let mut child = child.unwrap_or_else(|e| panic!("{program} is needed: {e}"));
@@ -65,7 +65,7 @@ fn poppler(program: &str, arguments: &[&str], file: &[u8]) -> Vec<u8> {
     done.stdout
 }
 
-fn text(file: &[u8]) -> String {
+pub(crate) fn text(file: &[u8]) -> String {
     String::from_utf8_lossy(&poppler("pdftotext", &["-", "-"], file)).into_owned()
 }
 
@@ -211,7 +211,7 @@ fn covered_words_leave_fields_and_bookmarks() {
 }
 
 /// The parts of an archive among the test files, with changes to some of them.
-fn changed(name: &str, change: impl Fn(&str, String) -> String) -> Vec<u8> {
+pub(crate) fn changed(name: &str, change: impl Fn(&str, String) -> String) -> Vec<u8> {
     let file = std::fs::read(format!("{}/tests/files/{name}", env!("CARGO_MANIFEST_DIR")));
     let mut parts = parts(&file.expect("a test file"));
     for (name, content) in parts.iter_mut().filter(|(name, _)| name.ends_with(".xml")) {
@@ -225,7 +225,7 @@ fn changed(name: &str, change: impl Fn(&str, String) -> String) -> Vec<u8> {
     )
 }
 
-fn parts(file: &[u8]) -> Vec<(String, Vec<u8>)> {
+pub(crate) fn parts(file: &[u8]) -> Vec<(String, Vec<u8>)> {
     let mut archive = zip::ZipArchive::new(Cursor::new(file)).expect("an archive");
     let part = |at: usize| {
         let (mut entry, mut content) = (archive.by_index(at).expect("an entry"), Vec::new());
@@ -235,40 +235,8 @@ fn parts(file: &[u8]) -> Vec<(String, Vec<u8>)> {
     (0..zip::ZipArchive::new(Cursor::new(file)).expect("an archive").len()).map(part).collect()
 }
 
-fn holds(file: &[u8], words: &str) -> bool {
+pub(crate) fn holds(file: &[u8], words: &str) -> bool {
     parts(file).iter().any(|(_, content)| String::from_utf8_lossy(content).contains(words))
-}
-
-#[test]
-fn a_conditional_blackout_keeps_the_hidden_cells_that_it_reads() {
-    for (fill, stays) in [("000000", true), ("FFFF00", false)] {
-        let workbook = changed("ooxml/plain.xlsx", |name, text| {
-            match name {
-            "xl/styles.xml" => text.replace(
-                "<cellStyles",
-                &format!("<dxfs><dxf><fill><patternFill><bgColor rgb=\"FF{fill}\"/></patternFill></fill></dxf></dxfs><cellStyles"),
-            ),
-            "xl/worksheets/sheet1.xml" => text.replace(
-                "</sheetData>",
-                "<row r=\"90\" hidden=\"1\"><c r=\"A90\"><v>4711</v></c></row></sheetData><conditionalFormatting sqref=\"A1\">\
-                 <cfRule type=\"expression\" dxfId=\"0\" priority=\"1\"><formula>$A$90&gt;0</formula></cfRule></conditionalFormatting>",
-            ),
-            _ => text,
-        }
-        });
-        let copy = fixed("a.xlsx", &workbook);
-        assert_eq!((holds(&copy, "$A$90"), holds(&copy, "4711")), (stays, stays), "{fill}");
-        let flat = format!(
-            "<?xml version=\"1.0\"?><office:document xmlns:office=\"urn:oasis:names:tc:opendocument:xmlns:office:1.0\" \
-             office:mimetype=\"application/vnd.oasis.opendocument.spreadsheet\"><style:style style:name=\"Out\">\
-             <style:table-cell-properties fo:background-color=\"#{fill}\"/></style:style><style:style style:name=\"ce1\">\
-             <style:map style:condition=\"is-true-formula([.A2]&gt;0)\" style:apply-style-name=\"Out\"/></style:style>\
-             <office:spreadsheet><table:table><table:table-row table:visibility=\"collapse\">\
-             <table:table-cell office:value=\"4711\"/></table:table-row></table:table></office:spreadsheet></office:document>"
-        );
-        let copy = fixed("a.fods", flat.as_bytes());
-        assert_eq!(String::from_utf8_lossy(&copy).contains("4711"), stays, "{fill}");
-    }
 }
 
 #[test]

@@ -7,7 +7,7 @@ use attestry_scrub::report::{Encoding, Reason};
 use attestry_scrub::{DenyList, Limits, Report};
 
 fn emails(report: &Report) -> usize {
-    of(report, "personal.email").len()
+    of(report, "personal.email").iter().map(|finding| finding.count as usize).sum()
 }
 
 fn gzipped(content: &[u8]) -> Vec<u8> {

@@ -268,7 +268,10 @@ fn comments_links_connections_and_caches_of_workbooks_are_found() {
                 "<connections><connection><dbPr connection=\"Server=db1;UID=sa;PWD=t5Gq9vWx;\"/></connection></connections>",
             ),
             ("xl/pivotCache/pivotCacheRecords1.xml", "<r><s v=\"carl@corp.com\"/></r>"),
-            ("xl/externalLinks/externalLink1.xml", "<externalLink/>"),
+            (
+                "xl/externalLinks/externalLink1.xml",
+                "<externalLink><cell><v>17</v></cell></externalLink>",
+            ),
             (
                 "xl/externalLinks/_rels/externalLink1.xml.rels",
                 "<Relationships><Relationship Id=\"r1\" Type=\"x/externalLinkPath\" Target=\"file:///S:/Globodyne.xlsx\" TargetMode=\"External\"/></Relationships>",

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::support::{of, rules_of, scanner};
-use attestry_scrub::{Channel, Fixed, Limits, Report, fix};
+use attestry_scrub::{Channel, Fixed, Hidden, Limits, Report, fix};
 
 /// Rules that a fixed copy may still meet: a header is seen, and a name may be needed.
 const MAY_STAY: [&str; 3] = ["hidden.header-footer", "hidden.defined-name", "personal.name"];
@@ -24,8 +24,12 @@ fn scan(name: &str, bytes: &[u8]) -> Report {
     scanner().scan(name, bytes)
 }
 
+/// A copy without hidden cells, even those that formulas read.
 fn fixed(name: &str) -> Fixed {
-    fix(name, &bytes(name), Limits::default()).unwrap_or_else(|e| panic!("{name}: {e:?}"))
+    let copied = support::cleaned(name, &bytes(name), Hidden::Remove);
+    assert_eq!(copied.unchanged, None, "{name}");
+    let bytes = copied.bytes.unwrap_or_else(|| panic!("{name}: {:?}", copied.notes));
+    Fixed { bytes, removed: copied.removed }
 }
 
 fn channels(fixed: &Fixed) -> Vec<Channel> {

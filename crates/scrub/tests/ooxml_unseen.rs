@@ -63,10 +63,9 @@ fn text_under_shapes_and_pictures_is_found_and_other_text_is_not() {
     stands(&(placed((8, 8, 30, 20), BLACK, "") + &text), Channel::Visible);
     let turned = cover((8, 8, 30, 20), BLACK);
     let at = turned.rfind("<a:xfrm>").expect("a frame");
-    stands(
-        &format!("{}<a:xfrm rot=\"2700000\">{}", &turned[..at], &turned[at + 8..]),
-        Channel::Visible,
-    );
+    let rotated = |by: u32| format!("{}<a:xfrm rot=\"{by}\">{}", &turned[..at], &turned[at + 8..]);
+    stands(&rotated(10_800_000), Channel::CoveredText);
+    stands(&rotated(5_400_000), Channel::Visible);
     let picture = "<p:pic><p:blipFill><a:blip r:embed=\"r1\"/></p:blipFill><p:spPr><a:xfrm><a:off x=\"0\" \
         y=\"0\"/><a:ext cx=\"90\" cy=\"40\"/></a:xfrm><a:prstGeom prst=\"rect\"/></p:spPr></p:pic>";
     stands(&(text.clone() + picture), Channel::CoveredText);

@@ -120,7 +120,7 @@ fn ids_are_stable_and_differ() {
         report.findings.iter().map(|finding| finding.id.clone()).collect()
     };
     assert_eq!(ids(&first), ids(&again));
-    assert_eq!(ids(&first).into_iter().collect::<BTreeSet<_>>().len(), 3);
+    assert_eq!(ids(&first).into_iter().collect::<BTreeSet<_>>().len(), 2);
 }
 
 fn ids(name: &str, bytes: &[u8]) -> Vec<(String, String)> {

@@ -78,7 +78,7 @@ fn a_large_text_has_each_finding_once_and_in_its_place() {
         let line = email.location.line.expect("a line") - 1;
         assert_eq!(found, format!("eva{line}@corp.com").into_bytes());
     }
-    assert_eq!(of(&report, "deny-list.term").len(), 150);
+    assert_eq!(of(&report, "deny-list.term").iter().map(|it| it.count).sum::<u64>(), 150);
 }
 
 #[test]
@@ -144,15 +144,21 @@ fn the_number_of_threads_does_not_matter() {
     assert_eq!(digest(1), digest(2));
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 3, failure_persistence: None, ..ProptestConfig::default() })]
-
-    #[test]
-    fn no_chunking_changes_a_report(piece in 1000_usize..3_000_000, cut in 70_000_usize..1_400_000) {
-        let scanner = listed();
-        let mut bytes = lines(45_000);
-        bytes.truncate(cut);
-        let found = streamed(&scanner, "a.txt", &bytes, piece);
-        prop_assert!(found == whole(&scanner, "a.txt", &bytes));
-    }
+/// Each case scans megabytes, so `PROPTEST_CASES` does not apply.
+#[test]
+fn no_chunking_changes_a_report() {
+    let config =
+        ProptestConfig { cases: 3, failure_persistence: None, ..ProptestConfig::default() };
+    let outcome = proptest::test_runner::TestRunner::new(config).run(
+        &(1000_usize..3_000_000, 70_000_usize..1_400_000),
+        |(piece, cut)| {
+            let scanner = listed();
+            let mut bytes = lines(45_000);
+            bytes.truncate(cut);
+            let found = streamed(&scanner, "a.txt", &bytes, piece);
+            prop_assert!(found == whole(&scanner, "a.txt", &bytes));
+            Ok(())
+        },
+    );
+    assert_eq!(outcome, Ok(()));
 }

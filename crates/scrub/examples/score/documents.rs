@@ -77,7 +77,7 @@ impl Score {
             let Some(range) = finding.location.bytes else { continue };
             let is_meant = matches!(finding.category, Category::PersonalData);
             let at = |n: u64| usize::try_from(n).unwrap_or(usize::MAX).saturating_sub(LEAD.len());
-            if is_meant && finding.location.field.is_none() {
+            if is_meant && finding.location.line.is_some() {
                 found.push((at(range.start), at(range.end), finding.rule.clone()));
             }
         }

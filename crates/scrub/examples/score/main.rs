@@ -1,13 +1,16 @@
 //! Scores the scanner against labelled sets.
 //!
 //! `cargo run --release -p attestry-scrub --example score -- documents [--misses] [FILE...]`,
-//! `… -- secrets tuned held-out [--misses]`, `… -- code [--show] FOLDER...`
+//! `… -- secrets tuned held-out [--misses]`, `… -- code [--show] FOLDER...`,
+//! `… -- names [--model FOLDER [--cache FILE]] [--odd] [--misses] CONLL-FILE...`
 
 #![expect(clippy::print_stdout, clippy::print_stderr, reason = "what it prints is what it is for")]
 #![forbid(unsafe_code)]
 
 mod code;
 mod documents;
+mod model;
+mod names;
 mod secrets;
 
 use std::error::Error;
@@ -17,7 +20,8 @@ use std::process::ExitCode;
 use attestry_scrub::{RuleSet, Scanner};
 
 const USAGE: &str = "usage: score documents [--misses] [FILE...] | secrets [--misses] \
-    [tuned] [held-out] | code [--show] FOLDER...";
+    [tuned] [held-out] | code [--show] FOLDER... | names [--model FOLDER [--cache FILE]] [--odd] \
+    [--misses] CONLL-FILE...";
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -25,6 +29,7 @@ fn main() -> ExitCode {
         Some((command, rest)) if command == "documents" => documents::run(rest),
         Some((command, rest)) if command == "secrets" => secrets::run(rest),
         Some((command, rest)) if command == "code" => code::run(rest),
+        Some((command, rest)) if command == "names" => names::run(rest),
         _ => Err(USAGE.into()),
     };
     match outcome {
@@ -48,7 +53,7 @@ fn scanner() -> Result<Scanner, Box<dyn Error>> {
         files.push((path.display().to_string(), std::fs::read(&path)?));
     }
     let files: Vec<(&str, &[u8])> = files.iter().map(|(p, c)| (p.as_str(), c.as_slice())).collect();
-    Ok(Scanner::new(RuleSet::load(&files)?))
+    Ok(Scanner::new(RuleSet::load_trusted(&files)?))
 }
 
 /// A file of the folder `evaluation`.

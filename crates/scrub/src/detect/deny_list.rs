@@ -1,9 +1,13 @@
-//! Words that must not occur anywhere, however they are spelled: capitals, accents, spaces and
-//! punctuation do not matter.
+//! Terms that must not occur anywhere, however they are spelled: case, accents, spaces and punctuation do not
+//! matter, and a person's name also matches as `Berg, Anna`, `A. Berg` and `Ms Berg`.
 
-use aho_corasick::{AhoCorasick, AhoCorasickKind, MatchKind};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use aho_corasick::AhoCorasick;
 use sha2::{Digest as _, Sha256};
-use unicode_normalization::UnicodeNormalization as _;
+
+use crate::fold::{self, Spelling, folded};
 
 /// Domain tag that starts the bytes hashed into the digest of a deny-list.
 const TAG: &[u8] = b"attestry/scrub-deny-list/v1";
@@ -15,11 +19,13 @@ pub const MAX_TERMS: usize = 10_000;
 const TERM_CHARS: (usize, usize) = (2, 128);
 
 /// From this many letters on, a term also counts inside a longer word.
-const INSIDE_FROM: usize = 7;
+pub(crate) const INSIDE_FROM: usize = 7;
 
-/// Text folded at a time, and how much of it is folded again with the next piece.
-const PIECE_BYTES: usize = 1 << 20;
-const OVERLAP_BYTES: usize = 4096;
+/// Legal forms, which stay with the name before their comma.
+const LEGAL_FORMS: [&str; 16] = [
+    "inc", "llc", "llp", "lp", "ltd", "limited", "plc", "corp", "co", "gmbh", "ag", "sa", "na",
+    "pc", "jr", "sr",
+];
 
 /// Why a deny-list is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -45,45 +51,86 @@ pub enum DenyListError {
 /// Words that must not occur: client, project, colleagues.
 #[derive(Clone, Debug)]
 pub struct DenyList {
-    automaton: Option<AhoCorasick>,
+    automaton: AhoCorasick,
+    /// How each key of the automaton has to stand in a text.
+    forms: Vec<(Form, Spelling)>,
+    /// The terms as they were given, by their folded form.
+    terms: BTreeMap<String, String>,
     digest: [u8; 32],
 }
 
+#[derive(Clone, Copy, Debug)]
+enum Form {
+    /// The term itself, with the length of its key.
+    Whole(usize),
+    /// `Berg, Anna`.
+    Reversed,
+    /// The last word, after a title or after this initial.
+    Surname(char),
+}
+
 impl DenyList {
-    /// Makes a list of terms.
+    /// Makes a list of terms. One of two or three words also matches in the forms of a person's name.
     ///
     /// # Errors
     /// See [`DenyListError`].
     pub fn new<'a>(terms: impl IntoIterator<Item = &'a str>) -> Result<Self, DenyListError> {
-        let mut folded = Vec::new();
-        for (at, term) in terms.into_iter().enumerate() {
-            let term: String = term.chars().flat_map(fold).collect();
-            let found = term.chars().count();
+        Self::build(terms, true)
+    }
+
+    /// Like [`Self::new`], for phrases: only a whole term matches.
+    ///
+    /// # Errors
+    /// See [`DenyListError`].
+    pub fn of_phrases<'a>(terms: impl IntoIterator<Item = &'a str>) -> Result<Self, DenyListError> {
+        Self::build(terms, false)
+    }
+
+    /// Reads a file in any encoding. Line breaks, commas, semicolons and tabs separate terms, except inside
+    /// quotation marks; a line that starts with `#` is a comment.
+    ///
+    /// # Errors
+    /// See [`DenyListError`].
+    pub fn parse(bytes: &[u8]) -> Result<Self, DenyListError> {
+        let (text, _) = crate::text::decode(bytes);
+        let lines = text.split(['\n', '\r', '\u{feff}', '\u{2028}']).map(str::trim);
+        let lines = lines.filter(|line| !line.starts_with('#') && !line.starts_with("sep="));
+        Self::new(lines.flat_map(terms_of))
+    }
+
+    fn build<'a>(
+        given: impl IntoIterator<Item = &'a str>,
+        has_names: bool,
+    ) -> Result<Self, DenyListError> {
+        let mut terms = BTreeMap::new();
+        let mut keys: Vec<(String, Form, Spelling)> = Vec::new();
+        for (at, term) in given.into_iter().enumerate() {
+            let key = folded(term);
+            let found = key.chars().count();
             if !(TERM_CHARS.0..=TERM_CHARS.1).contains(&found) {
                 return Err(DenyListError::Length { at, found });
             }
-            folded.push(term);
+            terms.entry(key).or_insert_with(|| term.to_owned());
+            if terms.len() <= MAX_TERMS {
+                keys.extend(keys_of(term, has_names));
+            }
         }
-        folded.sort_unstable();
-        folded.dedup();
-        let too_many = DenyListError::TooMany { found: folded.len(), limit: MAX_TERMS };
-        if folded.len() > MAX_TERMS {
+        let too_many = DenyListError::TooMany { found: terms.len(), limit: MAX_TERMS };
+        if terms.len() > MAX_TERMS {
             return Err(too_many);
         }
-        let mut hasher = Sha256::new();
-        hasher.update(TAG);
-        for term in &folded {
+        let mut hasher = Sha256::new_with_prefix(TAG);
+        for term in terms.keys() {
             hasher.update((term.len() as u64).to_be_bytes());
             hasher.update(term.as_bytes());
         }
-        let automaton = if folded.is_empty() {
-            None
-        } else {
-            let builder = &mut AhoCorasick::builder();
-            builder.match_kind(MatchKind::Standard).kind(Some(AhoCorasickKind::ContiguousNFA));
-            Some(builder.build(&folded).map_err(|_| too_many)?)
-        };
-        Ok(Self { automaton, digest: hasher.finalize().into() })
+        Ok(Self {
+            automaton: fold::automaton(keys.iter().map(|(key, ..)| key.as_str()))
+                .ok_or(too_many)?,
+            forms: keys.iter().map(|(_, form, spelling)| (*form, *spelling)).collect(),
+            terms,
+            digest: hasher.finalize().into(),
+        })
     }
 
     /// SHA-256 over the folded terms in order, so that the order given does not matter.
@@ -92,28 +139,24 @@ impl DenyList {
         self.digest
     }
 
+    /// The distinct terms.
+    pub fn terms(&self) -> impl ExactSizeIterator<Item = &str> {
+        self.terms.values().map(String::as_str)
+    }
+
+    pub(crate) fn contains(&self, term: &str) -> bool {
+        self.terms.contains_key(&folded(term))
+    }
+
     /// Byte ranges of the text at which a term stands, in order; of overlapping ones the longest.
     pub(crate) fn search(&self, text: &str) -> Vec<(usize, usize)> {
-        let Some(automaton) = &self.automaton else { return Vec::new() };
         let mut found = Vec::new();
-        let mut start = 0;
-        loop {
-            let end = text.ceil_char_boundary((start + PIECE_BYTES).min(text.len()));
-            let (folded, places) = fold_all(text, start, end);
-            for hit in automaton.find_overlapping_iter(&folded) {
-                let (first, last) = (places[hit.start()], places[hit.end() - 1]);
-                let stop = last as usize + start;
-                let width = text[stop..].chars().next().map_or(0, char::len_utf8);
-                let range = (first as usize + start, stop + width);
-                if folded.is_char_boundary(hit.start()) && stands(text, range, hit.len()) {
-                    found.push(range);
-                }
+        fold::search(&self.automaton, text, |key, range| {
+            let (form, spelling) = self.forms[key];
+            if spelling.allows(&text[range.clone()]) && form.matches(text, range.clone()) {
+                found.push((range.start, range.end));
             }
-            if end == text.len() {
-                break;
-            }
-            start = text.floor_char_boundary(end - OVERLAP_BYTES);
-        }
+        });
         found.sort_unstable_by_key(|(start, end)| (*start, std::cmp::Reverse(*end)));
         let mut kept: Vec<(usize, usize)> = Vec::new();
         for range in found {
@@ -125,44 +168,80 @@ impl DenyList {
     }
 }
 
-/// Folded text of a range, and for each of its bytes the offset, from `start`, of the character
-/// that it comes from.
-fn fold_all(text: &str, start: usize, end: usize) -> (String, Vec<u32>) {
-    let mut folded = String::with_capacity(end - start);
-    let mut places = Vec::with_capacity(end - start);
-    for (at, c) in text[start..end].char_indices() {
-        // A piece is far shorter than 4 GiB.
-        let at = at as u32;
-        if c.is_ascii() {
-            if c.is_ascii_alphanumeric() {
-                folded.push(c.to_ascii_lowercase());
-                places.push(at);
+impl Form {
+    fn matches(self, text: &str, Range { start, end }: Range<usize>) -> bool {
+        let matched = &text[start..end];
+        match self {
+            Self::Whole(letters) => stands(text, (start, end), letters),
+            Self::Reversed => {
+                matched.contains(',') && !matched.contains('\n') && stands(text, (start, end), 0)
             }
-            continue;
-        }
-        for c in fold(c) {
-            folded.push(c);
-            places.extend(std::iter::repeat_n(at, c.len_utf8()));
+            Self::Surname(initial) => {
+                let before = fold::last_word(&text[..start]);
+                let is_initial = before.starts_with(char::is_uppercase)
+                    && folded(before).chars().eq([initial])
+                    && (initial != 'a' && initial != 'i'
+                        || text[..start].trim_end().ends_with('.'));
+                (is_initial || fold::is_title(before))
+                    && matched.starts_with(char::is_uppercase)
+                    && fold::words(matched).len() == 1
+                    && stands(text, (start, end), 0)
+            }
         }
     }
-    (folded, places)
 }
 
-/// A character without case and accents; nothing for what is neither letter nor digit.
-fn fold(c: char) -> impl Iterator<Item = char> {
-    let spelled: &[char] = match c {
-        'ß' | 'ẞ' => &['s', 's'],
-        'ø' | 'Ø' => &['o'],
-        'ł' | 'Ł' => &['l'],
-        'đ' | 'Đ' => &['d'],
-        'æ' | 'Æ' => &['a', 'e'],
-        'œ' | 'Œ' => &['o', 'e'],
-        'ı' => &['i'],
-        _ => &[],
-    };
-    let plain = spelled.is_empty().then(|| std::iter::once(c).nfkd().flat_map(char::to_lowercase));
-    let plain = plain.into_iter().flatten();
-    spelled.iter().copied().chain(plain).filter(|c| c.is_alphanumeric())
+/// The words of a term that could be a person's name.
+pub(crate) fn name_words(term: &str) -> Option<Vec<&str>> {
+    let words: Vec<&str> = fold::words(term).into_iter().map(|word| &term[word]).collect();
+    let last = folded(words.last()?);
+    let is_name = (2..=3).contains(&words.len())
+        && !term.contains(|c: char| c.is_numeric() || "&@/,".contains(c))
+        && term.contains(char::is_whitespace)
+        && last.len() >= 2
+        && !LEGAL_FORMS.contains(&last.as_str());
+    is_name.then_some(words)
+}
+
+fn keys_of(term: &str, has_names: bool) -> Vec<(String, Form, Spelling)> {
+    let mut keys: Vec<(String, Form, Spelling)> = Vec::new();
+    for spelling in Spelling::ALL {
+        let whole = spelling.fold(term);
+        if keys.iter().any(|(key, ..)| *key == whole) {
+            continue;
+        }
+        let letters = whole.len();
+        keys.push((whole, Form::Whole(letters), spelling));
+        if let Some([given, .., surname]) = name_words(term).filter(|_| has_names).as_deref() {
+            let (given, surname) = (spelling.fold(given), spelling.fold(surname));
+            keys.push((format!("{surname}{given}"), Form::Reversed, spelling));
+            keys.extend(given.chars().next().map(|it| (surname, Form::Surname(it), spelling)));
+        }
+    }
+    keys
+}
+
+/// The terms of a line.
+fn terms_of(line: &str) -> Vec<&str> {
+    let (mut terms, mut start, mut is_quoted) = (Vec::<Range<usize>>::new(), 0, false);
+    for (at, c) in line.char_indices().chain([(line.len(), '\n')]) {
+        is_quoted ^= matches!(c, '"' | '“' | '”');
+        if c == '\n' || !is_quoted && matches!(c, ',' | ';' | '\t') {
+            let key = folded(&line[start..at]);
+            let is_tail = key.chars().count() == 1
+                || LEGAL_FORMS.contains(&key.as_str())
+                || line[start..].starts_with(char::is_numeric)
+                    && line[..start].trim_end_matches(',').ends_with(char::is_numeric);
+            match terms.last_mut() {
+                _ if key.is_empty() => {}
+                Some(term) if is_tail => term.end = at,
+                _ => terms.push(start..at),
+            }
+            start = at + 1;
+        }
+    }
+    let is_around = |c: char| c.is_whitespace() || "\"“”•*-".contains(c);
+    terms.into_iter().map(|term| line[term].trim_matches(is_around)).collect()
 }
 
 /// Whether a range stands for itself and is no mere part of a longer word.
@@ -180,6 +259,7 @@ fn stands(text: &str, (start, end): (usize, usize), letters: usize) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fold::PIECE_BYTES;
 
     fn hits<'t>(terms: &[&str], text: &'t str) -> Vec<&'t str> {
         let list = DenyList::new(terms.iter().copied()).unwrap();
@@ -202,6 +282,41 @@ mod tests {
         assert_eq!(hits(&["Acme"], "acme_corp, AcmeCorp, ACME."), ["acme", "Acme", "ACME"]);
         assert!(hits(&["Acme"], "pacmen acmeism").is_empty());
         assert_eq!(hits(&["Globodyne"], "xglobodynes"), ["globodyne"]);
+    }
+
+    #[test]
+    fn a_name_matches_in_its_usual_forms() {
+        let terms = ["Odalys Brennecke", "Grünwald Söhne", "Mueller"];
+        let text = "Gruenwald Soehne signed. Ms Brennecke agreed. Brennecke, Odalys was present. \
+                    O. Brennecke too. Müller, but not Muller or K. Brennecke.";
+        assert_eq!(
+            hits(&terms, text),
+            ["Gruenwald Soehne", "Brennecke", "Brennecke, Odalys", "Brennecke", "Müller"]
+        );
+        assert!(DenyList::of_phrases(terms).unwrap().search("Ms Brennecke").is_empty());
+    }
+
+    #[test]
+    fn a_list_is_read_however_it_was_saved() {
+        let terms = |bytes: &[u8]| -> Vec<String> {
+            DenyList::parse(bytes).unwrap().terms().map(str::to_owned).collect()
+        };
+        let expected = ["Acme, Inc.", "Müller Söhne", "Project Kestrel"];
+        let text = "# clients\nAcme, Inc.\nMüller Söhne\n\nProject Kestrel";
+        let wide: Vec<u8> =
+            format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for saved in [
+            text.as_bytes(),
+            text.replace('\n', "\r").as_bytes(),
+            text.replace('\n', "\r\n").as_bytes(),
+            "\u{feff}Acme, Inc., Müller Söhne; Project Kestrel,,\n".as_bytes(),
+            "\"Acme, Inc.\"\tMüller Söhne\n- Project Kestrel".as_bytes(),
+            b"Acme, Inc.\r\nM\xfcller S\xf6hne\r\nProject Kestrel\r\n".as_slice(),
+            wide.as_slice(),
+        ] {
+            assert_eq!(terms(saved), expected, "{saved:?}");
+        }
+        assert!(terms(b"").is_empty());
     }
 
     #[test]

@@ -3,10 +3,14 @@
 mod anchors;
 mod assigned;
 pub(crate) mod checksum;
+pub(crate) mod columns;
 pub(crate) mod deny_list;
 mod digits;
 mod encoded;
 pub(crate) mod entropy;
+mod generic;
+pub(crate) mod model;
 pub(crate) mod pattern;
 pub(crate) mod people;
+mod setting;
 pub(crate) mod value;

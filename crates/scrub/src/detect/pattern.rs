@@ -2,13 +2,15 @@
 //! tried at all, so that ordinary text costs little.
 
 use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
 
 use regex::{CaptureLocations, Regex, RegexSet};
 
 use super::anchors::Anchors;
 use super::assigned::{Assigned, assigned};
 use super::digits::digit_windows;
-use super::{encoded, entropy, people};
+use super::value::Look;
+use super::{encoded, entropy, people, setting};
 use crate::finding::Category;
 use crate::rules::{Rule, Trigger};
 
@@ -41,7 +43,8 @@ pub(crate) struct Detector {
     anchors: Anchors,
     /// Rules for each anchor.
     owners: Vec<Vec<usize>>,
-    digits: RegexSet,
+    /// The patterns of `digit_rules` together, compiled when a text first has enough digits.
+    digits: Arc<OnceLock<RegexSet>>,
     digit_rules: Vec<usize>,
     lexicon: people::Lexicon,
     entities: Vec<(people::Entity, usize)>,
@@ -67,16 +70,30 @@ impl Detector {
                 Trigger::Entity(entity) => entities.push((*entity, at)),
             }
         }
-        let patterns = digit_rules.iter().map(|at| rules[*at].pattern.as_str());
-        // Each pattern compiled alone within the same bound; together they get more room.
-        let digits = regex::RegexSetBuilder::new(patterns)
-            .size_limit(64 << 20)
-            .dfa_size_limit(16 << 20)
-            .build()
-            .unwrap_or_else(|_| RegexSet::empty());
         let anchors = Anchors::new(owners.keys().map(String::as_str));
         let owners = owners.into_values().collect();
-        Self { anchors, owners, digits, digit_rules, lexicon, entities }
+        Self { anchors, owners, digits: Arc::default(), digit_rules, lexicon, entities }
+    }
+
+    pub(crate) const fn lexicon(&self) -> &people::Lexicon {
+        &self.lexicon
+    }
+
+    /// The index of the rule that reports an entity.
+    pub(crate) fn rule_for(&self, entity: people::Entity) -> Option<usize> {
+        self.entities.iter().find(|(owned, _)| *owned == entity).map(|(_, rule)| *rule)
+    }
+
+    fn digits(&self, rules: &[Rule]) -> &RegexSet {
+        self.digits.get_or_init(|| {
+            let patterns = self.digit_rules.iter().map(|at| rules[*at].pattern.source());
+            // Each pattern compiled alone within the same bound; together they get more room.
+            regex::RegexSetBuilder::new(patterns)
+                .size_limit(64 << 20)
+                .dfa_size_limit(16 << 20)
+                .build()
+                .unwrap_or_else(|_| RegexSet::empty())
+        })
     }
 
     /// All matches, of each place those of the rule with the highest rank, in order of place.
@@ -170,12 +187,14 @@ impl Detector {
             found.searched += end - start;
             if let Some(only) = only {
                 // A set that could not be built leads nowhere.
-                if !self.digits.is_empty() && rules[only].pattern.is_match(&text[start..end]) {
+                let pattern =
+                    rules[only].pattern.regex().filter(|_| !self.digits(rules).is_empty());
+                if pattern.is_some_and(|pattern| pattern.is_match(&text[start..end])) {
                     search_window(rules, only, text, window, found);
                 }
                 continue;
             }
-            for at in self.digits.matches(&text[start..end]) {
+            for at in self.digits(rules).matches(&text[start..end]) {
                 search_window(rules, self.digit_rules[at], text, window, found);
             }
         }
@@ -189,20 +208,22 @@ fn within(text: &str, (start, end): (usize, usize)) -> (usize, usize) {
 
 fn search_window(rules: &[Rule], at: usize, text: &str, window: (usize, usize), found: &mut Found) {
     let rule = &rules[at];
+    let Some(pattern) = rule.pattern.regex() else { return };
     let (mut from, end) = within(text, window);
     let clipped = &text[..end];
     let mut groups = None;
     loop {
-        let next = rule.pattern.find_at(clipped, from);
+        let next = pattern.find_at(clipped, from);
         found.searched += next.map_or(end, |whole| whole.end()).saturating_sub(from);
         let Some(whole) = next else { break };
-        let (start, stop) = group(&rule.pattern, &mut groups, clipped, whole);
+        let (start, stop) = group(pattern, &mut groups, clipped, whole);
         let is_hit = start < stop && holds(rule, text, start, stop);
         if is_hit {
             found.matches.push(Match { start, end: stop, rule: at });
         }
-        // After a miss another match may begin within this one.
-        let next = if is_hit { whole.end() } else { whole.start() + 1 };
+        // The separator after a value may also be the one before the next. After a miss another match
+        // may begin within this one.
+        let next = if is_hit { stop } else { whole.start() + 1 };
         from = text.ceil_char_boundary(next.max(from + 1));
         if from >= end {
             break;
@@ -274,8 +295,9 @@ fn try_assigned<'t>(
     };
     let shown = &text[value.0..value.1];
     let judge = || {
-        let whole = rule.pattern.find(shown)?;
-        let (start, end) = group(&rule.pattern, &mut None, shown, whole);
+        let pattern = rule.pattern.regex()?;
+        let whole = pattern.find(shown)?;
+        let (start, end) = group(pattern, &mut None, shown, whole);
         let looks = look.is_none_or(|look| look.holds(&shown[start..end], is_quoted));
         (looks && start < end).then_some((start, end))
     };
@@ -288,6 +310,11 @@ fn try_assigned<'t>(
             matched
         }
     };
+    let is_setting = || {
+        *look == Some(Look::Password)
+            && setting::is_password(text, Assigned { name, value, is_quoted })
+    };
+    let matched = matched.or_else(|| is_setting().then_some((0, shown.len())));
     let Some((start, end)) = matched else { return };
     let place = (value.0 + start, value.0 + end);
     if !has_part(&text[name.0..name.1], not_names) && holds(rule, text, place.0, place.1) {
@@ -319,14 +346,14 @@ fn has_part(name: &str, words: &[String]) -> bool {
 /// Tries a rule whose match begins where its anchor does, at the start of a word.
 fn try_prefix(rules: &[Rule], at: usize, text: &str, hit: (usize, usize), found: &mut Found) {
     let (rule, from) = (&rules[at], hit.0);
-    let Trigger::Prefixes { texts, after, least } = &rule.trigger else { return };
+    let Trigger::Prefixes { texts, after } = &rule.trigger else { return };
     let is_inside = from > 0 && {
         let before = text.as_bytes()[from - 1];
         before.is_ascii_alphanumeric() || before == b'_'
     };
     let here = &text[hit.0..hit.1];
     let is_short = || {
-        let run = text.as_bytes().get(from..from + least);
+        let run = text.as_bytes().get(from..from + rule.pattern.minimum_len());
         run.is_none_or(|run| run.iter().any(|byte| byte.is_ascii_whitespace() || *byte == b'"'))
     };
     if is_inside || !texts.iter().any(|exact| exact == here) || is_short() {
@@ -335,8 +362,10 @@ fn try_prefix(rules: &[Rule], at: usize, text: &str, hit: (usize, usize), found:
     let (_, end) = within(text, (from, hit.1 + after));
     let rest = &text[from..end];
     found.searched += rest.len();
-    if let Some(whole) = rule.pattern.find(rest) {
-        let (start, stop) = group(&rule.pattern, &mut None, rest, whole);
+    if let Some(pattern) = rule.pattern.regex()
+        && let Some(whole) = pattern.find(rest)
+    {
+        let (start, stop) = group(pattern, &mut None, rest, whole);
         if start < stop && holds(rule, text, from + start, from + stop) {
             found.matches.push(Match { start: from + start, end: from + stop, rule: at });
         }
@@ -355,6 +384,16 @@ fn holds(rule: &Rule, text: &str, start: usize, end: usize) -> bool {
         && (rule.entropy_min == 0 || entropy::hundredths(value) >= rule.entropy_min)
         && !(rule.skip_placeholders && entropy::is_placeholder(value))
         && has_context(rule, text, start, end)
+        && !(rule.id.contains(".email") && is_url_password(text, start))
+}
+
+/// Whether a place follows `scheme://user:`, where `password@host` only looks like an e-mail address.
+fn is_url_password(text: &str, at: usize) -> bool {
+    let before = &text[text.floor_char_boundary(at.saturating_sub(CONTEXT_BYTES))..at];
+    before.rsplit_once("://").is_some_and(|(_, rest)| {
+        rest.contains(':')
+            && !rest.contains(|c: char| c.is_whitespace() || "/?,;|\"'<>@".contains(c))
+    })
 }
 
 /// Whether a context word stands near, as a word of its own or at the start of one.
@@ -370,6 +409,18 @@ fn has_context(rule: &Rule, text: &str, start: usize, end: usize) -> bool {
         let is_part = before.is_some_and(char::is_alphanumeric)
             || is_short && after.is_some_and(char::is_alphabetic);
         !is_part
+    })
+}
+
+/// Whether a lower-case column header is the context or an anchor of a rule for personal data.
+pub(crate) fn is_cue(rules: &[Rule], header: &str) -> bool {
+    let is_anchor = |anchor: &String| {
+        let starts_word = |(at, _): (usize, &str)| !header[..at].ends_with(char::is_alphanumeric);
+        anchor.len() >= 3 && header.match_indices(anchor.as_str()).any(starts_word)
+    };
+    rules.iter().filter(|rule| rule.category == Category::PersonalData).any(|rule| {
+        rule.context.is_some() && has_context(rule, header, 0, 0)
+            || matches!(&rule.trigger, Trigger::Anchors { texts, .. } if texts.iter().any(is_anchor))
     })
 }
 
@@ -414,7 +465,17 @@ mod tests {
         files.push(("more.toml".to_owned(), more.as_bytes().to_vec()));
         let files: Vec<(&str, &[u8])> =
             files.iter().map(|(p, content)| (p.as_str(), content.as_slice())).collect();
-        RuleSet::load(&files).unwrap()
+        RuleSet::load_trusted(&files).unwrap()
+    }
+
+    #[test]
+    fn a_memo_compiles_few_patterns() {
+        let rules = rules_with("");
+        let compiled = || rules.rules.iter().filter(|rule| rule.pattern.is_compiled()).count();
+        assert_eq!(compiled(), 0);
+        let memo = "Dear Anna, the key account will renew during 2026. Call +44 20 7946 0018.";
+        assert!(!rules.detector.search(&rules.rules, memo).is_empty());
+        assert!((1..rules.rules.len() / 10).contains(&compiled()), "{}", compiled());
     }
 
     /// Texts made to be slow: whatever leads to a rule, again and again, and nothing after it.

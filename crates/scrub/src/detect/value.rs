@@ -228,7 +228,7 @@ fn is_code(value: &str) -> bool {
 }
 
 /// Placeholders, references and names of methods.
-fn is_no_secret(value: &str) -> bool {
+pub(super) fn is_no_secret(value: &str) -> bool {
     let lower = value.to_ascii_lowercase();
     let starts = |start: &str| {
         // `sha` in `sha512-crypt` is a method, in `shadow7!` it is not.

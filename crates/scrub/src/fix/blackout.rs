@@ -1,15 +1,13 @@
-//! Conditional formats that black cells out. Such a rule stops working when the hidden cells that it reads are removed,
-//! so a spreadsheet that has one keeps them, and the scan of the copy reports them.
+//! Conditional formats that black cells out. Such a rule stops working when the cells that it reads are removed, so
+//! they stay even with `--hidden remove`, and the scan of the copy reports them.
 
 use std::collections::BTreeSet;
 
 use super::ooxml::edit::{Step, steps};
+use crate::read::office::cover::{BLACK, WHITE, hexadecimal};
 use crate::read::pdf::state::{Colour, UNREADABLE, distance};
 use crate::read::xml::Element;
 use crate::report::Reason;
-
-const BLACK: Colour = [0.0; 3];
-const WHITE: Colour = [1.0; 3];
 
 /// What a format says of a cell; black on white where it says nothing.
 #[derive(Clone, Copy)]
@@ -104,10 +102,4 @@ pub(super) fn is_in_open_document(content: &str, styles: &str) -> Result<bool, R
         })?;
     }
     Ok(!concealing.is_disjoint(&applied))
-}
-
-/// `#RRGGBB` or `AARRGGBB`.
-fn hexadecimal(text: &str) -> Option<Colour> {
-    let bytes = hex::decode(text.trim_start_matches('#')).ok()?;
-    Some(bytes.last_chunk::<3>()?.map(|byte| f32::from(byte) / 255.0))
 }

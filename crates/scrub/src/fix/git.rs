@@ -1,4 +1,4 @@
-//! Git repositories: the files stay, the history goes. A fresh repository has one commit of the fixed
+//! Git repositories: when cleaning, the files stay and the history goes. A fresh repository has one commit of the fixed
 //! files, by nobody, at no particular time (gitrepository-layout(5), gitformat-index(5)).
 
 use std::{
@@ -26,7 +26,7 @@ pub(super) const PROGRAM: u32 = 0o100_755;
 pub(super) const LINK: u32 = 0o120_000;
 
 /// Most folders inside each other; what is deeper stands in the folder and not in the commit.
-const FOLDERS_MAX: usize = 200;
+pub(super) const FOLDERS_MAX: usize = 200;
 
 /// 1 January 2000.
 const DATE: u32 = 946_684_800;
@@ -64,7 +64,7 @@ pub fn fix_files(
         copies.insert(path, fixed);
     }
     copies.extend(repositories.fresh(&mut job, &folder)?);
-    Ok(FixedFiles { files: copies, removed: job.into_removed() })
+    Ok(FixedFiles { files: copies, removed: job.into_removed()? })
 }
 
 /// The repositories among the files of a folder or archive.
@@ -112,43 +112,70 @@ impl Repositories {
         }
     }
 
-    /// The files of the fresh repositories.
+    pub(super) fn roots(&self) -> impl Iterator<Item = &str> {
+        self.old.keys().map(String::as_str)
+    }
+
+    pub(super) fn has_in_work_tree(&self, name: &str) -> bool {
+        self.roots().filter_map(outer).any(|folder| name.starts_with(folder))
+    }
+
+    /// The files of the copies of all repositories.
     pub(super) fn fresh(
         self,
         job: &mut Job,
         path: &[String],
     ) -> Result<BTreeMap<String, Vec<u8>>, Reason> {
         let mut made = BTreeMap::new();
-        let outers: BTreeSet<&str> = self.old.keys().filter_map(|root| outer(root)).collect();
-        for (root, old) in &self.old {
-            let inner: Vec<String> = path.iter().cloned().chain([root.clone()]).collect();
-            let files = match outer(root) {
-                Some(outer) => {
-                    let tracked = git::tracked(old);
-                    let mine = self.work.iter().filter_map(|(name, file)| {
-                        let name = name.strip_prefix(outer)?;
-                        // What belongs to a repository inside this one is its own affair.
-                        let is_inner = outers.iter().any(|other| {
-                            other.len() > outer.len()
-                                && other.strip_prefix(outer).is_some_and(|o| name.starts_with(o))
-                        });
-                        // A part from another repository is tracked as a whole.
-                        let mut parts = name.match_indices('/').map(|(at, _)| &name[..at]);
-                        let is_tracked = tracked.as_ref().is_none_or(|names| {
-                            names.contains(name) || parts.any(|part| names.contains(part))
-                        });
-                        (!is_inner && is_tracked).then(|| (name.to_owned(), file.clone()))
-                    });
-                    mine.collect()
-                }
-                None => bare(job, &inner, old)?,
-            };
-            let is_bare = outer(root).is_none();
-            let fresh = repository(&files, is_bare)?;
-            job.removed(&inner, None, Channel::History, 1);
-            made.extend(fresh.into_iter().map(|(name, file)| (format!("{root}/{name}"), file)));
+        for root in self.roots() {
+            made.extend(self.copy(job, path, root)?);
         }
         Ok(made)
+    }
+
+    /// The files of one repository's copy: its rewritten history when anonymizing, and otherwise one commit.
+    pub(super) fn copy(
+        &self,
+        job: &mut Job,
+        path: &[String],
+        root: &str,
+    ) -> Result<BTreeMap<String, Vec<u8>>, Reason> {
+        let old = self.old.get(root).ok_or(Reason::Broken)?;
+        let inner: Vec<String> = path.iter().cloned().chain([root.to_owned()]).collect();
+        let is_bare = outer(root).is_none();
+        let made = if job.is_anonymizing() {
+            super::history::rewrite(job, &inner, old, is_bare)?
+        } else {
+            let files = match outer(root) {
+                Some(folder) => self.tracked(folder, old),
+                None => bare(job, &inner, old)?,
+            };
+            job.removed(&inner, None, Channel::History, 1);
+            repository(&files, is_bare)?
+        };
+        let root = job.replace_path(root);
+        Ok(made.into_iter().map(|(name, file)| (format!("{root}/{name}"), file)).collect())
+    }
+
+    /// The copied files that the repository in a folder tracks, with the modes that it gives them.
+    fn tracked(&self, folder: &str, old: &BTreeMap<String, Vec<u8>>) -> BTreeMap<String, WorkFile> {
+        let modes = git::modes(old);
+        let inside = self.roots().filter_map(outer).filter(|other| other.len() > folder.len());
+        let inside: BTreeSet<&str> =
+            inside.filter_map(|other| other.strip_prefix(folder)).collect();
+        let mine = self.work.iter().filter_map(|(name, (mode, content))| {
+            let name = name.strip_prefix(folder)?;
+            // A repository inside this one has its own files, and a submodule is tracked as a whole.
+            let is_inner = inside.iter().any(|other| name.starts_with(other));
+            let mut parts = name.match_indices('/').map(|(at, _)| &name[..at]);
+            let is_tracked = modes.as_ref().is_none_or(|modes| {
+                modes.contains_key(name) || parts.any(|part| modes.contains_key(part))
+            });
+            let staged = modes.as_ref().and_then(|modes| modes.get(name));
+            let mode = if *mode == FILE && staged == Some(&PROGRAM) { PROGRAM } else { *mode };
+            (!is_inner && is_tracked).then(|| (name.to_owned(), (mode, content.clone())))
+        });
+        mine.collect()
     }
 }
 
@@ -200,17 +227,37 @@ fn repository(
     let commit = write(&mut made, Kind::Commit, commit.as_bytes())?;
     made.insert("HEAD".to_owned(), b"ref: refs/heads/main\n".to_vec());
     made.insert("refs/heads/main".to_owned(), format!("{commit}\n").into_bytes());
-    let config =
-        format!("[core]\n\trepositoryformatversion = 0\n\tfilemode = false\n\tbare = {is_bare}\n");
-    made.insert("config".to_owned(), config.into_bytes());
+    made.insert("config".to_owned(), config(is_bare));
     if !is_bare {
         made.insert("index".to_owned(), index_of(&mut index)?);
     }
     Ok(made)
 }
 
+pub(super) fn config(is_bare: bool) -> Vec<u8> {
+    format!("[core]\n\trepositoryformatversion = 0\n\tfilemode = false\n\tbare = {is_bare}\n")
+        .into_bytes()
+}
+
+/// Adds a tree of names, modes and ids.
+pub(super) fn write_tree(
+    made: &mut BTreeMap<String, Vec<u8>>,
+    entries: &mut [(String, u32, ObjectId)],
+) -> Result<ObjectId, Reason> {
+    // A folder sorts as if its name ended in a slash.
+    entries.sort_by_cached_key(
+        |(name, mode, _)| if *mode == TREE { format!("{name}/") } else { name.clone() },
+    );
+    let mut tree = Vec::new();
+    for (name, mode, id) in entries {
+        tree.extend_from_slice(format!("{mode:o} {name}\0").as_bytes());
+        tree.extend_from_slice(id.as_slice());
+    }
+    write(made, Kind::Tree, &tree)
+}
+
 /// Adds a loose object.
-fn write(
+pub(super) fn write(
     made: &mut BTreeMap<String, Vec<u8>>,
     kind: Kind,
     content: &[u8],
@@ -263,17 +310,7 @@ impl Folder {
             let Some((name, folder)) = open.pop() else { return Err(Reason::Broken) };
             let mut entries: Vec<(String, u32, ObjectId)> = Vec::new();
             entries.extend(folder.files.into_iter().map(|(name, (mode, id))| (name, mode, id)));
-            // A folder sorts as if its name ended in a slash.
-            let key = |(name, mode, _): &(String, u32, ObjectId)| {
-                if *mode == TREE { format!("{name}/") } else { name.clone() }
-            };
-            entries.sort_by_key(key);
-            let mut tree = Vec::new();
-            for (name, mode, id) in &entries {
-                tree.extend_from_slice(format!("{mode:o} {name}\0").as_bytes());
-                tree.extend_from_slice(id.as_slice());
-            }
-            let id = write(made, Kind::Tree, &tree)?;
+            let id = write_tree(made, &mut entries)?;
             match open.last_mut() {
                 Some((_, outer)) => {
                     outer.files.insert(name, (TREE, id));
@@ -285,10 +322,10 @@ impl Folder {
 }
 
 /// Mode of a folder.
-const TREE: u32 = 0o040_000;
+pub(super) const TREE: u32 = 0o040_000;
 
 /// An index in which every file is as the commit has it; times are left for git to fill in.
-fn index_of(entries: &mut [(&[u8], u32, ObjectId, usize)]) -> Result<Vec<u8>, Reason> {
+pub(super) fn index_of(entries: &mut [(&[u8], u32, ObjectId, usize)]) -> Result<Vec<u8>, Reason> {
     const NAME_LENGTH_MAX: usize = 0xfff;
     entries.sort_unstable_by_key(|(name, ..)| *name);
     let count = u32::try_from(entries.len()).map_err(|_| Reason::TooManyEntries)?;

@@ -4,21 +4,27 @@
 //! What a fixer does not know it leaves as it is; a scan of the copy says what remains.
 
 mod blackout;
+mod copier;
 mod git;
+mod history;
+mod job;
+mod mail;
 mod odf;
+mod office;
 mod ooxml;
 mod pdf;
 mod picture;
 mod tar;
+mod text;
+mod verify;
 mod zip;
-
-use std::borrow::Cow;
 
 use serde::Serialize;
 
+pub use self::copier::{Copied, Copier};
 pub use self::git::{FixedFiles, fix_files};
+pub(crate) use self::job::Job;
 use crate::finding::Channel;
-use crate::kind::Kind;
 use crate::limits::{Budget, Limits};
 use crate::report::Reason;
 
@@ -53,62 +59,48 @@ pub struct Removed {
 pub fn fix(name: &str, bytes: &[u8], limits: Limits) -> Result<Fixed, Reason> {
     let mut job = Job::new(Budget::new(limits));
     let bytes = job.file(&[name.to_owned()], bytes)?.into_owned();
-    Ok(Fixed { bytes, removed: job.removed })
+    Ok(Fixed { bytes, removed: job.into_removed()? })
 }
 
-/// One file that is being fixed, with all that is inside it.
-pub(crate) struct Job {
-    pub(crate) budget: Budget,
-    removed: Vec<Removed>,
+/// What a copy does with hidden sheets, rows and columns that visible content depends on, and with filtered rows.
+/// Other hidden cells are always removed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Hidden {
+    /// They stay hidden, so every formula keeps its result.
+    #[default]
+    Keep,
+    /// They become visible.
+    Unhide,
+    /// They are removed, and formulas that read them become their last results.
+    Remove,
 }
 
-impl Job {
-    const fn new(budget: Budget) -> Self {
-        Self { budget, removed: Vec::new() }
-    }
+/// Something that the user should know about a copy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Note {
+    /// Names from the outermost file inwards.
+    pub path: Vec<String>,
+    /// What it means for the work.
+    pub effect: Effect,
+    /// A stable name for the kind of note, such as `formulas-lost`.
+    pub code: &'static str,
+    /// A plain sentence. It may name sheets and files of the original.
+    pub message: String,
+}
 
-    fn into_removed(self) -> Vec<Removed> {
-        self.removed
-    }
-
-    /// Fixes one file, whatever it is. Borrowed where nothing had to change.
-    pub(crate) fn file<'b>(
-        &mut self,
-        path: &[String],
-        bytes: &'b [u8],
-    ) -> Result<Cow<'b, [u8]>, Reason> {
-        let depth = u32::try_from(path.len()).unwrap_or(u32::MAX);
-        if depth > self.budget.limits().depth_max {
-            return Err(Reason::TooDeep);
-        }
-        match Kind::of(bytes) {
-            Kind::Pdf => pdf::fix(self, path, bytes).map(Cow::Owned),
-            Kind::Zip => zip::fix(self, path, bytes).map(Cow::Owned),
-            Kind::OpenDocument => odf::fix_flat(self, path, bytes).map(Cow::Owned),
-            Kind::Tar => tar::fix(self, path, bytes).map(Cow::Owned),
-            Kind::Gzip => tar::fix_gzip(self, path, bytes).map(Cow::Owned),
-            kind @ (Kind::Png
-            | Kind::Jpeg
-            | Kind::Gif
-            | Kind::Tiff
-            | Kind::Webp
-            | Kind::Heic
-            | Kind::Svg) => picture::fix(self, path, kind, bytes),
-            _ => Ok(Cow::Borrowed(bytes)),
-        }
-    }
-
-    /// Notes what was removed; nothing if `count` is 0.
-    pub(crate) fn removed(
-        &mut self,
-        path: &[String],
-        part: Option<&str>,
-        channel: Channel,
-        count: u64,
-    ) {
-        if count > 0 {
-            let part = part.map(str::to_owned);
-            self.removed.push(Removed { path: path.to_vec(), part, channel, count });
-        }
-    }
+/// What a [`Note`] means for the work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Effect {
+    /// The file cannot be copied safely, so there is no copy.
+    Refused,
+    /// Part of the work is missing from the copy.
+    Lost,
+    /// The copy looks or behaves differently.
+    Changed,
+    /// Something hidden stays, because the work depends on it.
+    Kept,
 }

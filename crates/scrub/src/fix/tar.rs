@@ -6,6 +6,7 @@ use ::tar::{Archive, Builder, EntryType, Header};
 
 use super::Job;
 use super::git::{FILE, LINK, PROGRAM, Repositories};
+use super::verify::Names;
 use crate::finding::Channel;
 use crate::report::Reason;
 
@@ -17,7 +18,7 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
     let mut repositories = Repositories::among(names(bytes)?);
     let mut archive = Archive::new(Cursor::new(bytes));
     let mut copy = Builder::new(Vec::new());
-    let mut owners = 0;
+    let (mut owners, mut renamed) = (0, Names::default());
     for entry in archive.entries().map_err(|_| Reason::Broken)? {
         job.budget.entry()?;
         let mut entry = entry.map_err(|_| Reason::Broken)?;
@@ -28,7 +29,8 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
         if kind.is_dir() {
             if !repositories.is_left_out(name.trim_end_matches('/')) {
                 let mut header = neutral(EntryType::Directory, 0, true);
-                copy.append_data(&mut header, &name, [].as_slice()).map_err(|_| Reason::Broken)?;
+                copy.append_data(&mut header, job.replace_path(&name), [].as_slice())
+                    .map_err(|_| Reason::Broken)?;
             }
             continue;
         }
@@ -37,7 +39,8 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
             if repositories.take(&name, Vec::new()).is_some() {
                 repositories.keep(&name, LINK, target.as_bytes());
                 let mut header = neutral(kind, 0, true);
-                copy.append_link(&mut header, &name, target).map_err(|_| Reason::Broken)?;
+                copy.append_link(&mut header, renamed.of(job, &name), job.replace_path(&target))
+                    .map_err(|_| Reason::Broken)?;
             }
             continue;
         }
@@ -48,9 +51,9 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
         }
         let Some(content) = repositories.take(&name, content) else { continue };
         let inner: Vec<String> = path.iter().cloned().chain([name.clone()]).collect();
-        let fixed = job.file(&inner, &content)?;
+        let Some(fixed) = job.entry(&inner, &content)? else { continue };
         repositories.keep(&name, if is_program { PROGRAM } else { FILE }, &fixed);
-        append(&mut copy, &name, &fixed, is_program)?;
+        append(&mut copy, &renamed.of(job, &name), &fixed, is_program)?;
     }
     job.removed(path, None, Channel::Metadata, owners);
     for (name, content) in repositories.fresh(job, path)? {

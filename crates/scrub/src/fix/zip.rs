@@ -6,7 +6,8 @@ use ::zip::write::SimpleFileOptions;
 use ::zip::{ZipArchive, ZipWriter};
 
 use super::Job;
-use super::git::{FILE, LINK, Repositories};
+use super::git::{FILE, LINK, PROGRAM, Repositories};
+use super::verify::Names;
 use crate::finding::Channel;
 use crate::input::Source;
 use crate::kind::Kind;
@@ -26,7 +27,8 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
         return super::odf::fix(job, path, &mut archive);
     }
     let mut repositories = Repositories::among(archive.file_names().flatten());
-    let mut copy = ZipWriter::new(Cursor::new(Vec::new()));
+    let (mut copy, mut names) = (ZipWriter::new(Cursor::new(Vec::new())), Names::default());
+    let mut folders = std::collections::BTreeSet::new();
     for at in 0..archive.len() {
         job.budget.entry()?;
         let entry = archive.by_index(at).map_err(|_| Reason::Broken)?;
@@ -35,23 +37,28 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
             continue;
         }
         if entry.is_dir() {
-            copy.add_directory(name, plain()).map_err(|_| Reason::Broken)?;
+            let name = job.replace_path(&name);
+            if folders.insert(name.clone()) {
+                copy.add_directory(name, plain()).map_err(|_| Reason::Broken)?;
+            }
             continue;
         }
         let packed = entry.compressed_size();
         let is_link = entry.is_symlink();
+        let is_program = entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0);
         let content = job.budget.unpack(entry, packed)?;
         let Some(content) = repositories.take(&name, content) else { continue };
         if is_link {
             repositories.keep(&name, LINK, &content);
-            let target = String::from_utf8_lossy(&content).into_owned();
-            copy.add_symlink(name, target, plain()).map_err(|_| Reason::Broken)?;
+            let target = job.replace_path(&String::from_utf8_lossy(&content));
+            copy.add_symlink(names.of(job, &name), target, plain()).map_err(|_| Reason::Broken)?;
             continue;
         }
         let inner: Vec<String> = path.iter().cloned().chain([name.clone()]).collect();
-        let fixed = job.file(&inner, &content)?;
-        repositories.keep(&name, FILE, &fixed);
-        copy.start_file(name, plain()).map_err(|_| Reason::Broken)?;
+        let Some(fixed) = job.entry(&inner, &content)? else { continue };
+        repositories.keep(&name, if is_program { PROGRAM } else { FILE }, &fixed);
+        let options = if is_program { plain().unix_permissions(0o755) } else { plain() };
+        copy.start_file(names.of(job, &name), options).map_err(|_| Reason::Broken)?;
         copy.write_all(&fixed).map_err(|_| Reason::Broken)?;
     }
     for (name, content) in repositories.fresh(job, path)? {

@@ -110,7 +110,7 @@ impl Report {
                 "count": finding.count,
             })
         });
-        let findings: Vec<Value> = findings.collect();
+        let findings = by_id(findings);
         let not_read = self.not_read.iter().map(|entry| {
             let reason = word(&entry.reason);
             json!({
@@ -156,6 +156,26 @@ impl Report {
     }
 }
 
+/// One entry for each id, since it needs one decision. It counts and names all places.
+fn by_id(findings: impl Iterator<Item = Value>) -> Vec<Value> {
+    let (mut entries, mut known) = (Vec::<Value>::new(), BTreeMap::new());
+    for finding in findings {
+        let at = *known.entry(finding["id"].to_string()).or_insert(entries.len());
+        let Some(entry) = entries.get_mut(at) else {
+            entries.push(finding);
+            continue;
+        };
+        let count = |it: &Value| it["count"].as_u64().unwrap_or(1);
+        let text = |it: &Value, name: &str| it[name].as_str().unwrap_or_default().to_owned();
+        let is_elsewhere = entry["file"] != finding["file"];
+        let file = if is_elsewhere { text(&finding, "file") + ", " } else { String::new() };
+        let places = format!("{}; {file}{}", text(entry, "place"), text(&finding, "place"));
+        entry["count"] = count(entry).saturating_add(count(&finding)).into();
+        entry["place"] = places.into();
+    }
+    entries
+}
+
 /// The word that a value has in the JSON of a report.
 fn word(value: &impl serde::Serialize) -> String {
     let value = serde_json::to_value(value).unwrap_or_default();
@@ -178,6 +198,7 @@ pub fn meaning(reason: &str) -> String {
         "total-too-large" => "the total extracted content is too large.",
         "too-many-findings" => "there are more findings than a report can hold.",
         "empty" => "it is empty.",
+        "no-ocr" => "text in an image was not read; install tesseract, or check it by eye.",
         "link" => "it is a link, which was not followed.",
         "unreadable" => "the operating system could not read it.",
         other => return format!("{}.", other.replace('-', " ")),

@@ -4,8 +4,10 @@
 pub(crate) mod bmff;
 pub(crate) mod gif;
 pub(crate) mod jpeg;
+pub(crate) mod metafile;
 pub(crate) mod pixels;
 pub(crate) mod png;
+pub(crate) mod raster;
 pub(crate) mod riff;
 pub(crate) mod tiff;
 

@@ -6,7 +6,9 @@ use image::imageops::FilterType;
 use image::metadata::Orientation;
 use image::{AnimationDecoder as _, DynamicImage, GrayImage, ImageDecoder, ImageFormat, Limits};
 
+use super::{gif, png, riff};
 use crate::kind::Kind;
+use crate::ocr::Gray;
 
 /// Most pixels of one picture that are decoded: those of large cameras, and of A3 at 600 dpi.
 pub(crate) const PIXELS_MAX: u64 = 72_000_000;
@@ -40,7 +42,7 @@ pub(crate) enum NoPixels {
     Broken,
 }
 
-const fn format_of(kind: Kind) -> Option<ImageFormat> {
+pub(super) const fn format_of(kind: Kind) -> Option<ImageFormat> {
     match kind {
         Kind::Png => Some(ImageFormat::Png),
         Kind::Jpeg => Some(ImageFormat::Jpeg),
@@ -79,6 +81,19 @@ fn why(error: &image::ImageError) -> NoPixels {
         image::ImageError::Limits(_) => NoPixels::TooMany,
         image::ImageError::Unsupported(_) => NoPixels::Unknown,
         _ => NoPixels::Broken,
+    }
+}
+
+/// The number of frames of an animation; at most 1 for a still image.
+pub(crate) fn frame_count(kind: Kind, bytes: &[u8]) -> usize {
+    match kind {
+        Kind::Gif => {
+            let pieces = gif::parse(bytes).pieces;
+            pieces.iter().filter(|piece| piece.block == gif::Block::Image).count()
+        }
+        Kind::Webp => riff::parse(bytes).chunks.iter().filter(|c| c.name == *b"ANMF").count(),
+        Kind::Png => png::parse(bytes).chunks.iter().filter(|c| c.name == *b"fcTL").count(),
+        _ => 1,
     }
 }
 
@@ -156,7 +171,7 @@ pub(crate) fn under_transparency(picture: &DynamicImage) -> Option<GrayImage> {
 
 /// The picture at a size that engines read well: letters of a screen are too small for them, and
 /// a photograph has more pixels than it needs.
-pub(crate) fn for_reading(picture: &GrayImage) -> GrayImage {
+pub(crate) fn for_reading(picture: &GrayImage) -> Gray {
     const DOUBLED_BELOW: u64 = 4_000_000;
     const ENOUGH: u64 = 16_000_000;
     let (width, height) = picture.dimensions();
@@ -169,7 +184,11 @@ pub(crate) fn for_reading(picture: &GrayImage) -> GrayImage {
     } else {
         picture
     };
-    resized.into_luma8()
+    Gray {
+        width: resized.width(),
+        height: resized.height(),
+        pixels: resized.into_luma8().into_raw(),
+    }
 }
 
 /// Whether nothing can be written in the picture: it is an icon, or has one colour.

@@ -1,6 +1,6 @@
 //! Messages in the form of RFC 5322: headers, texts, and attachments as files of their own.
 
-use mail_parser::{Message, MessageParser, MimeHeaders as _, PartType};
+use mail_parser::{Addr, HeaderValue, Message, MessageParser, MimeHeaders as _, PartType};
 
 use crate::block::{Block, Place};
 use crate::finding::Channel;
@@ -13,7 +13,7 @@ use crate::scan::{Scan, Site};
 const SEEN: [&str; 6] = ["from", "to", "cc", "subject", "date", "reply-to"];
 
 /// Most messages inside each other that are followed without leaving the parser's tree.
-const NESTED_MAX: u32 = 16;
+pub(crate) const NESTED_MAX: u32 = 16;
 
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, bytes: &[u8]) {
     let Some(message) = MessageParser::default().parse(bytes) else {
@@ -111,8 +111,18 @@ fn attachment(
 
 /// A header as text, encoded words resolved where the parser did.
 fn decoded(message: &Message<'_>, name: &str, raw: &str) -> String {
-    let subject = name.eq_ignore_ascii_case("subject").then(|| message.subject()).flatten();
-    subject.map_or_else(|| raw.trim().to_owned(), str::to_owned)
+    let mut headers = message.headers().iter().filter(|it| it.name().eq_ignore_ascii_case(name));
+    let only = headers.next().filter(|_| headers.next().is_none()).map(|it| it.value());
+    match only {
+        Some(HeaderValue::Text(text)) if name.eq_ignore_ascii_case("subject") => text.to_string(),
+        Some(HeaderValue::Address(list)) if raw.contains("=?") => {
+            let mailbox = |it: &Addr<'_>| {
+                format!("{} <{}>", it.name().unwrap_or_default(), it.address().unwrap_or_default())
+            };
+            list.iter().map(mailbox).collect::<Vec<_>>().join(", ")
+        }
+        _ => raw.trim().to_owned(),
+    }
 }
 
 /// Whether a header names machines, programs or further recipients.

@@ -3,15 +3,16 @@
 
 mod archive;
 pub(crate) mod contents;
-mod eml;
-mod escapes;
+pub(crate) mod eml;
+pub(crate) mod escapes;
 mod field;
 pub(crate) mod git;
 mod gzip;
-mod html;
+pub(crate) mod html;
 mod leftover;
 mod notebook;
 pub(crate) mod odf;
+pub(crate) mod office;
 mod ole;
 pub(crate) mod ooxml;
 mod packed;

@@ -97,6 +97,11 @@ fn is_made(name: &str, value: &str) -> bool {
     if is_mark && value.len() == MARK_CHARS && value.bytes().all(|b| b.is_ascii_hexdigit()) {
         return true;
     }
+    // The coordinates of an outline can look like phone or account numbers.
+    let is_outline = matches!(name, "enhanced-path" | "d" | "points" | "path" | "viewBox");
+    if is_outline && value.split(|c: char| !c.is_alphabetic()).all(|word| word.len() <= 2) {
+        return true;
+    }
     value.trim().len() < 2 || SCHEMAS.contains(value)
 }
 
@@ -112,6 +117,7 @@ mod tests {
         }
         rest.value("xmlns:x", "http://www.w3.org/2001/XMLSchema/Globodyne");
         rest.value("rsidR", "00AB12CD");
+        rest.value("enhanced-path", "M 0 0 L 59132 873457 ?f3 Z N");
         rest.value("val", "00AB12CD");
         rest.text("4915112345678");
         let mut block = Block::new("p");

@@ -1,147 +1,239 @@
-//! Tables in text, fields set apart by commas, semicolons, tabs or bars (RFC 4180): what heads a
-//! column is the context of its values.
+//! Delimited text (RFC 4180), with commas, semicolons, tabs or bars between the fields.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
+use crate::detect::columns::label::{self, meaning, spoken};
+use crate::detect::columns::{self, Break, COLUMNS_MAX, Cell, Grid, Row, TITLE_ROWS_MAX};
 use crate::scan::Scanner;
 use crate::search::Hit;
 
-const DELIMITERS: [u8; 4] = [b',', b';', b'\t', b'|'];
+const DELIMITERS: [u8; 4] = *b",;\t|";
 
-/// Lines after the header that have to have as many fields as it has.
-const LINES_TO_TELL: usize = 3;
+/// Records after a header that have to fit it.
+const RECORDS_TO_TELL: usize = 3;
 
-/// Most characters of a column's name.
-const NAME_CHARS_MAX: usize = 48;
-
-/// Most columns of a table, and of them most that are searched with their names.
-const COLUMNS_MAX: usize = 512;
-const TELLING_MAX: usize = 16;
-
-/// Least digits of a value that is searched with the name of its column.
-const DIGITS_MIN: usize = 4;
+/// Most bytes of a quoted field. A quotation mark that is not closed by then is an ordinary character.
+const QUOTED_BYTES_MAX: usize = 8 << 10;
 
 /// How a table is laid out.
 #[derive(Clone, Debug)]
 pub(super) struct Table {
     delimiter: u8,
-    names: Vec<String>,
-    /// Columns whose name is a context of some rule.
-    telling: Vec<usize>,
+    headers: Vec<String>,
 }
+
+/// The cells in a window of a table, in order. Those of title rows have no column.
+pub(super) struct Cells(Vec<(Range<usize>, Option<u32>)>);
 
 impl Table {
-    /// Tells a table by its first lines.
-    pub(super) fn of(scanner: &Scanner, head: &str) -> Option<Self> {
+    /// Recognizes a table by its first lines. Titles, empty lines and Excel's `sep=` line may precede
+    /// the header.
+    pub(super) fn of(head: &str) -> Option<Self> {
+        let head = with_line_feeds(head);
         let head = head.trim_start_matches('\u{feff}');
-        let mut lines = head.lines();
-        let header = lines.next()?;
-        let count = |line: &str, delimiter: u8| fields(line, delimiter).len();
-        let delimiter = DELIMITERS.into_iter().max_by_key(|d| count(header, *d))?;
-        let columns = count(header, delimiter);
-        let mut rest = lines.filter(|line| !line.is_empty()).take(LINES_TO_TELL).peekable();
-        let is_table = (2..=COLUMNS_MAX).contains(&columns)
-            && rest.peek().is_some()
-            && rest.all(|line| count(line, delimiter) == columns);
-        let names: Vec<String> =
-            fields(header, delimiter).into_iter().map(|field| header[field].to_owned()).collect();
-        let is_name = |name: &String| {
-            let letters = name.chars().filter(|c| c.is_alphabetic()).count();
-            name.chars().count() <= NAME_CHARS_MAX && letters * 2 >= name.chars().count()
+        let declared = match head.lines().next()?.trim_matches('"').as_bytes() {
+            [b's' | b'S', b'e' | b'E', b'p' | b'P', b'=', delimiter] => Some(*delimiter),
+            _ => None,
         };
-        if !is_table || !names.iter().all(is_name) {
+        let (mut start, mut first) = (0, None);
+        for (index, line) in head.split_inclusive('\n').take(TITLE_ROWS_MAX).enumerate() {
+            let count = |delimiter: &u8| memchr::memchr_iter(*delimiter, line.as_bytes()).count();
+            let delimiter = declared.or_else(|| DELIMITERS.into_iter().max_by_key(count))?;
+            let is_top = index == usize::from(declared.is_some());
+            let may_be = count(&delimiter) > 0 && (is_top || !line.starts_with("  "));
+            match may_be.then(|| Self::at(&head[start..], delimiter)).flatten() {
+                Some((table, 2..)) => return Some(table),
+                Some((table, known)) if first.is_none() && (is_top || known == 1) => {
+                    first = Some(table);
+                }
+                _ => {}
+            }
+            start += line.len();
+        }
+        first
+    }
+
+    /// The table whose header starts a text, with the number of its well-known headers.
+    fn at(text: &str, delimiter: u8) -> Option<(Self, usize)> {
+        let mut rows = Rows { text, next: 0, end: text.len(), delimiter };
+        let header = rows.next().filter(|row| row.cells.len() >= 2 && row.width <= COLUMNS_MAX)?;
+        let labels = || header.cells.iter().map(|cell| &text[cell.range.clone()]);
+        let known = labels().filter(|label| meaning(label).is_some()).count();
+        let is_label =
+            |text: &str| text.chars().count() <= label::CHARS_MAX && label::is_wordy(text);
+        if known < 2 && !labels().all(is_label) {
             return None;
         }
-        let spoken: Vec<String> = names.iter().map(|name| spoken(name)).collect();
-        let is_telling = |name: &str| {
-            let contexts = scanner.rules.rules.iter().filter_map(|rule| rule.context.as_ref());
-            contexts.into_iter().any(|words| words.is_match(name))
+        let mut rest = rows.take(RECORDS_TO_TELL);
+        let fits = |row: &Row| row.width == header.width || known >= 2 && row.width >= 2;
+        // One record that fits well-known headers is enough: other text may follow it.
+        let is_table = rest.next().is_some_and(|first| {
+            known >= 2 && first.width == header.width || fits(&first) && rest.all(|row| fits(&row))
+        });
+        let mut headers = vec![String::new(); header.width];
+        for cell in &header.cells {
+            headers[cell.column as usize] = text[cell.range.clone()].to_owned();
+        }
+        is_table.then_some((Self { delimiter, headers }, known))
+    }
+
+    /// Reads the records that begin in `core`, and adds what their headers reveal to the sorted
+    /// `hits`. The first window of a file holds the header itself.
+    pub(super) fn read(
+        &self,
+        scanner: &Scanner,
+        text: &str,
+        core: &Range<usize>,
+        is_first: bool,
+        hits: &mut Vec<Hit>,
+    ) -> Cells {
+        let text = with_line_feeds(text);
+        let text: &str = &text;
+        let mut grid = Grid::new(scanner, text);
+        if !is_first {
+            grid.set_headers(
+                (0..).zip(self.headers.iter().map(String::as_str)),
+                self.headers.len(),
+            );
+        }
+        let next = text.len() - text[core.start..].trim_start_matches('\u{feff}').len();
+        let mut cells = Vec::new();
+        let rows = Rows { text, next, end: core.end, delimiter: self.delimiter }.inspect(|row| {
+            let column = |cell: &Cell| (row.width == self.headers.len()).then_some(cell.column);
+            let own = row.cells.iter().filter(|cell| cell.range.start < core.end);
+            cells.extend(own.map(|cell| (cell.range.clone(), column(cell))));
+        });
+        let mut more = grid.hits(rows);
+        more.retain(|hit| core.contains(&hit.start));
+        columns::merge(scanner, hits, more);
+        Cells(cells)
+    }
+
+    /// The header of the column that a byte of the window is in.
+    pub(super) fn header(&self, cells: &Cells, at: usize) -> Option<String> {
+        let index = cells.0.partition_point(|(range, _)| range.start <= at).checked_sub(1)?;
+        let (range, column) = &cells.0[index];
+        let header = self.headers.get(column.filter(|_| at < range.end)? as usize)?;
+        (!header.is_empty()).then(|| spoken(header))
+    }
+}
+
+impl Cells {
+    /// The text with tabs in place of everything between the cells, so that offsets stay the same.
+    pub(super) fn separated(&self, text: &str) -> String {
+        let mut separated = String::with_capacity(text.len());
+        for (range, _) in &self.0 {
+            separated.extend(std::iter::repeat_n('\t', range.start - separated.len()));
+            separated.push_str(&text[range.clone()]);
+        }
+        separated
+    }
+}
+
+/// A text whose lines end in carriage returns, with line feeds in their place. Offsets stay the same.
+fn with_line_feeds(text: &str) -> Cow<'_, str> {
+    let count = |byte: u8| memchr::memchr_iter(byte, text.as_bytes()).count();
+    let has_only_returns = count(b'\r') > 2 * count(b'\n');
+    if has_only_returns { Cow::Owned(text.replace('\r', "\n")) } else { Cow::Borrowed(text) }
+}
+
+/// The records that begin before `end` and are not empty.
+struct Rows<'t> {
+    text: &'t str,
+    next: usize,
+    end: usize,
+    delimiter: u8,
+}
+
+impl Iterator for Rows<'_> {
+    type Item = Row;
+
+    fn next(&mut self) -> Option<Row> {
+        let mut row = Row { cells: Vec::new(), after: Break::None, width: 0 };
+        while self.next < self.end {
+            loop {
+                let (range, end) = self.quoted().unwrap_or_else(|| self.plain());
+                let field = &self.text[range.clone()];
+                let start = range.end - field.trim_start().len();
+                let range = start..start + field.trim().len();
+                if !range.is_empty() {
+                    // A window has far fewer than 2^32 fields.
+                    row.cells.push(Cell { column: row.width as u32, range });
+                }
+                row.width += 1;
+                self.next = end + 1;
+                if self.text.as_bytes().get(end) != Some(&self.delimiter) {
+                    break;
+                }
+            }
+            if !row.cells.is_empty() {
+                return Some(row);
+            }
+            (row.after, row.width) = (Break::Gap, 0);
+        }
+        None
+    }
+}
+
+impl Rows<'_> {
+    /// The next field's content, and the position of the delimiter or line feed that ends it.
+    fn plain(&self) -> (Range<usize>, usize) {
+        let rest = &self.text.as_bytes()[self.next..];
+        let end = self.next + memchr::memchr2(self.delimiter, b'\n', rest).unwrap_or(rest.len());
+        (self.next..end, end)
+    }
+
+    /// As [`Self::plain`], if the field is in quotation marks. It may then span lines.
+    fn quoted(&self) -> Option<(Range<usize>, usize)> {
+        let bytes = self.text.as_bytes();
+        let skip = |from: usize| {
+            let is_blank = |byte: &&u8| matches!(**byte, b' ' | b'\r') && **byte != self.delimiter;
+            from + bytes[from..].iter().take_while(is_blank).count()
         };
-        let telling = (0..columns).filter(|at| is_telling(&spoken[*at])).take(TELLING_MAX);
-        Some(Self { delimiter, telling: telling.collect(), names: spoken })
-    }
-
-    /// Name of the column that a place of a text stands in.
-    pub(super) fn column(&self, text: &str, at: usize) -> Option<&str> {
-        let start = text[..at].rfind('\n').map_or(0, |newline| newline + 1);
-        let before = fields(&text[start..at], self.delimiter).len();
-        self.names.get(before.checked_sub(1)?).map(String::as_str)
-    }
-
-    /// What is found in the values only since the name of their column tells what they are.
-    pub(super) fn hits(&self, scanner: &Scanner, text: &str, core: &Range<usize>) -> Vec<Hit> {
-        let mut columns = vec![(String::new(), Vec::new()); self.telling.len()];
-        let mut start = core.start;
-        while start < core.end {
-            let end = text[start..].find('\n').map_or(text.len(), |length| start + length);
-            let line = &text[start..end];
-            let found = fields(line, self.delimiter);
-            for (column, (spoken, values)) in self.telling.iter().zip(&mut columns) {
-                let Some(value) = found.get(*column).map(|field| &line[field.clone()]) else {
-                    continue;
-                };
-                if value.bytes().filter(u8::is_ascii_digit).count() >= DIGITS_MIN {
-                    spoken.push_str(&self.names[*column]);
-                    spoken.push_str(": ");
-                    values.push((spoken.len(), start + found[*column].start));
-                    spoken.push_str(value);
-                    spoken.push('\n');
-                }
+        let opening = skip(self.next);
+        if bytes.get(opening) != Some(&b'"') {
+            return None;
+        }
+        let limit = bytes.len().min(opening + QUOTED_BYTES_MAX);
+        let mut closing = opening + 1;
+        loop {
+            closing += memchr::memchr(b'"', bytes.get(closing..limit)?)?;
+            if bytes.get(closing + 1) != Some(&b'"') {
+                break;
             }
-            start = end + 1;
+            closing += 2;
         }
-        let mut hits = Vec::new();
-        for (spoken, values) in &columns {
-            for hit in scanner.hits_in(spoken, 0..spoken.len()) {
-                let at = values.partition_point(|(start, _)| *start <= hit.start);
-                let Some((inner, outer)) = at.checked_sub(1).map(|at| values[at]) else { continue };
-                let is_within = !spoken[inner..hit.end].contains('\n');
-                if is_within {
-                    let (start, end) = (hit.start - inner + outer, hit.end - inner + outer);
-                    hits.push(Hit { start, end, what: hit.what });
-                }
-            }
-        }
-        hits
+        let end = skip(closing + 1);
+        let is_end = bytes.get(end).is_none_or(|byte| [self.delimiter, b'\n'].contains(byte));
+        is_end.then_some((opening + 1..closing, end))
     }
-}
-
-/// A name of a column as words: `date_of_birth` is `date of birth`.
-fn spoken(name: &str) -> String {
-    name.replace(['_', '-', '.'], " ").trim().to_lowercase()
-}
-
-/// Ranges of the fields of a line, without quotation marks and spaces around them.
-fn fields(line: &str, delimiter: u8) -> Vec<Range<usize>> {
-    let (mut found, mut start, mut is_quoted) = (Vec::new(), 0, false);
-    for (at, byte) in line.bytes().enumerate() {
-        if byte == b'"' {
-            is_quoted = !is_quoted;
-        } else if byte == delimiter && !is_quoted {
-            found.push(trimmed(line, start..at));
-            start = at + 1;
-        }
-    }
-    found.push(trimmed(line, start..line.len()));
-    found
-}
-
-fn trimmed(line: &str, field: Range<usize>) -> Range<usize> {
-    let is_around = |c: char| c == '"' || c.is_whitespace();
-    let text = &line[field.clone()];
-    let start = field.start + (text.len() - text.trim_start_matches(is_around).len());
-    start..start + text.trim_matches(is_around).len()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn records(text: &str) -> Vec<Vec<&str>> {
+        let rows = Rows { text, next: 0, end: text.len(), delimiter: b',' };
+        rows.map(|row| row.cells.into_iter().map(|cell| &text[cell.range]).collect()).collect()
+    }
+
     #[test]
-    fn fields_are_told_apart_and_quotation_marks_left_out() {
-        let line = "a,\"b, c\" , ,d";
-        let texts: Vec<&str> = fields(line, b',').into_iter().map(|field| &line[field]).collect();
-        assert_eq!(texts, ["a", "b, c", "", "d"]);
-        assert_eq!(spoken("Date_of_Birth"), "date of birth");
+    fn quoted_fields_hold_delimiters_and_line_breaks() {
+        assert_eq!(records("a,\"b, c\" , ,d,"), [["a", "b, c", "d"]]);
+        assert_eq!(records("\"a\n\"\"b\",c\r\n \n,\nd,e"), [["a\n\"\"b", "c"], ["d", "e"]]);
+        assert_eq!(records("\"a,5\" disk\nb,c"), [["\"a", "5\" disk"], ["b", "c"]]);
+    }
+
+    #[test]
+    fn the_header_is_found_below_titles() {
+        for top in ["", "Payees, March\n\n", "sep=;\n", "  \n", "Payees;March;\n;;\n"] {
+            let table = Table::of(&format!("{top}name;account;note\nA;1;x\n")).unwrap();
+            assert_eq!(table.headers, ["name", "account", "note"], "{top:?}");
+        }
+        for text in ["Hello, world\nand goodbye\n", "f(\n    user, password,\n    a, b,\n)\n", ""] {
+            assert!(Table::of(text).is_none(), "{text:?}");
+        }
     }
 }

@@ -4,12 +4,13 @@
 use std::io::Read;
 
 use super::table::Table;
+use crate::detect::model;
 use crate::finding::{ByteRange, Channel, Location};
 use crate::kind::Kind;
 use crate::report::Encoding;
 use crate::rules::Notice;
 use crate::scan::{Scan, Scanner, Site};
-use crate::search::{Hit, What};
+use crate::search::What;
 use crate::text::{Piece, guess, width};
 use crate::window::{
     AFTER_BYTES, BATCH_WINDOWS, BEFORE_BYTES, WINDOW_BYTES, Window, in_parallel, windows,
@@ -20,9 +21,6 @@ const BUFFER_BYTES: usize = BATCH_WINDOWS * WINDOW_BYTES + AFTER_BYTES;
 
 /// Bytes at the start that tell a table.
 const HEAD_BYTES: usize = 64 << 10;
-
-/// Findings before another that may reach into it.
-const NEAR: usize = 8;
 
 /// Reads a text that is in memory.
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, kind: Kind, bytes: &[u8]) {
@@ -70,6 +68,8 @@ struct Pass {
     /// Whether a reader of pages comes after.
     is_page: bool,
     table: Option<Table>,
+    /// Whether the name model reads the text.
+    is_prose: bool,
     /// Of the pieces so far, the first that differs from UTF-8.
     found: Encoding,
     /// Lines and bytes before the next window.
@@ -99,9 +99,11 @@ impl Pass {
         let guess = guess(&bytes[..bytes.len().min(WINDOW_BYTES)]);
         let head = &bytes[..bytes.len().min(HEAD_BYTES)];
         let piece = (kind == Kind::Text).then(|| Piece::new(head, 0..head.len(), guess));
-        let table = piece.and_then(|piece| Table::of(scanner, &piece.text));
+        let head = piece.as_ref().filter(|_| scanner.probe.is_none()).map(|piece| &*piece.text);
+        let table = head.and_then(Table::of);
+        let is_prose = scanner.recognizer.is_some() && head.is_some_and(model::is_prose);
         let is_page = kind == Kind::Html;
-        Self { guess, is_page, table, found: Encoding::Utf8, lines: 0, offset: 0 }
+        Self { guess, is_page, table, is_prose, found: Encoding::Utf8, lines: 0, offset: 0 }
     }
 
     /// Searches the next windows, and says where the rest begins.
@@ -163,31 +165,31 @@ impl Pass {
             text.as_bytes()[range].iter().filter(|byte| **byte == b'\n').count() as u64
         };
         let mut hits = scanner.hits_in(text, piece.core.clone());
-        if let Some(table) = &self.table {
-            let known = hits.clone();
-            // Both are in order, so only what begins shortly before can overlap.
-            let is_new = |hit: &Hit| {
-                let at = known.partition_point(|known| known.start < hit.end);
-                !known[at.saturating_sub(NEAR)..at].iter().any(|known| hit.start < known.end)
-            };
-            let mut more = table.hits(scanner, text, &piece.core);
-            more.sort_unstable();
-            more.retain(is_new);
-            hits.append(&mut more);
-            hits.sort_unstable();
-        }
+        let table = self.table.as_ref();
+        let table =
+            table.map(|it| (it, it.read(scanner, text, &piece.core, start == 0, &mut hits)));
         super::escapes::add(scanner, text, &piece.core, self.is_page, &mut hits);
+        hits.truncate(room.saturating_add(1));
+        let mut names = match &table {
+            Some((_, cells)) if scanner.recognizer.is_some() => {
+                model::names(scanner, &cells.separated(text), &hits)
+            }
+            _ if self.is_prose => model::names(scanner, text, &hits),
+            _ => Vec::new(),
+        };
+        names.retain(|name| piece.core.contains(&name.start));
+        hits.append(&mut names);
+        hits.sort_unstable();
         let (mut spots, mut seen) = (Vec::new(), piece.core.start);
         let (mut lines, mut offset) = (0, 0);
-        for hit in hits.into_iter().take(room.saturating_add(1)) {
+        for hit in hits {
             lines += newlines(seen..hit.start);
             offset += piece.file_bytes(seen..hit.start);
             seen = hit.start;
             let length = piece.file_bytes(hit.start..hit.end);
             let bytes = ByteRange { start: offset, end: offset + length };
             let value = text[hit.start..hit.end].to_owned();
-            let column = self.table.as_ref().and_then(|table| table.column(text, hit.start));
-            let field = column.map(str::to_owned);
+            let field = table.as_ref().and_then(|(table, cells)| table.header(cells, hit.start));
             spots.push(Spot { what: hit.what, lines, bytes, value, field });
         }
         Seen { encoding: piece.encoding, lines: lines + newlines(seen..piece.core.end), spots }

@@ -114,6 +114,12 @@ pub(crate) fn walk_piece(text: &str, around: usize, mut visit: impl FnMut(Node<'
     let mut walked = Walked { is_read: false, open: 0, unmatched: 0 };
     loop {
         match reader.read_event() {
+            // Legacy drawings hold HTML line breaks, which have no end tag.
+            Ok(Event::Start(start)) if start.name().into_inner() == "br" => {
+                visit(Node::Open(Element::new(&start)));
+                visit(Node::Close("br"));
+            }
+            Ok(Event::End(end)) if end.name().into_inner() == "br" => {}
             Ok(Event::Start(start)) => {
                 walked.open += 1;
                 if around + walked.open > DEPTH_MAX {
@@ -182,6 +188,7 @@ mod tests {
 
     #[test]
     fn a_broken_document_is_said_to_be_so() {
+        assert!(texts("<a>one<br>two</a>").1);
         assert_eq!(texts("<a>text"), ("<a>text".to_owned(), false));
         assert!(!texts("<a").1);
         assert!(!texts(&"<a>".repeat(DEPTH_MAX + 1)).1);

@@ -2,13 +2,11 @@
 
 use aho_corasick::AhoCorasick;
 use rayon::prelude::*;
-use regex::{Regex, RegexBuilder};
 use serde::Deserialize;
 
 use super::names::{EntityForm, WordsForm};
 use super::{
-    MAX_FILE_BYTES, MAX_PATTERN_BYTES, MAX_RULES, Rule, RuleError, RuleSet, Trigger, Trouble,
-    Wording,
+    MAX_FILE_BYTES, MAX_RULES, Pattern, Rule, RuleError, RuleSet, Trigger, Trouble, Wording,
 };
 use crate::detect::checksum::Checksum;
 use crate::detect::value::Look;
@@ -141,7 +139,12 @@ pub(super) struct Loaded {
 }
 
 impl Loaded {
-    pub(super) fn add(&mut self, path: &str, content: &[u8]) -> Result<(), RuleError> {
+    pub(super) fn add(
+        &mut self,
+        path: &str,
+        content: &[u8],
+        is_trusted: bool,
+    ) -> Result<(), RuleError> {
         let refuse = |trouble| RuleError::new(path, None, trouble);
         if content.len() > MAX_FILE_BYTES {
             let found = content.len();
@@ -151,7 +154,7 @@ impl Loaded {
             .map_err(|e| refuse(Trouble::Form { message: e.to_string().into() }))?;
         // Most of the time goes into compiling patterns.
         let checked: Vec<_> =
-            file.rule.into_par_iter().map(|form| form.check(&file.defaults)).collect();
+            file.rule.into_par_iter().map(|form| form.check(&file.defaults, is_trusted)).collect();
         for Checked { id, samples, rule } in checked {
             let refuse = |trouble| RuleError::new(path, Some(&id), trouble);
             if self.rules.iter().any(|rule| rule.id == id) {
@@ -203,12 +206,12 @@ struct Checked {
 }
 
 impl RuleForm {
-    fn check(self, defaults: &Defaults) -> Checked {
+    fn check(self, defaults: &Defaults, is_trusted: bool) -> Checked {
         let samples = (self.examples.clone(), self.counter_examples.clone());
-        Checked { id: self.id.clone(), samples, rule: self.rule(defaults) }
+        Checked { id: self.id.clone(), samples, rule: self.rule(defaults, is_trusted) }
     }
 
-    fn rule(self, defaults: &Defaults) -> Result<Rule, Trouble> {
+    fn rule(self, defaults: &Defaults, is_trusted: bool) -> Result<Rule, Trouble> {
         let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "-.".contains(c);
         if self.id.is_empty() || !self.id.chars().all(is_plain) {
             return Err(Trouble::Id);
@@ -228,7 +231,10 @@ impl RuleForm {
             TriggerForm::Anchors if is_prefix => format!("\\A(?:{})", self.pattern),
             TriggerForm::Anchors | TriggerForm::Digits => self.pattern.clone(),
         };
-        let pattern = compile(&source)?;
+        let pattern = Pattern::new(source);
+        if !is_trusted {
+            pattern.check()?;
+        }
         let words = self.anchors.iter().chain(&self.context);
         if words.into_iter().any(|word| word.is_empty() || word.len() > MAX_WORD_BYTES) {
             return Err(Trouble::Word);
@@ -248,9 +254,7 @@ impl RuleForm {
                 let not_names = defaults.not_names.iter().cloned().chain(self.not_names).collect();
                 Trigger::Assigned { texts, look, not_names }
             }
-            TriggerForm::Anchors if is_prefix => {
-                Trigger::Prefixes { texts, after, least: least(&self.pattern) }
-            }
+            TriggerForm::Anchors if is_prefix => Trigger::Prefixes { texts, after },
             TriggerForm::Anchors => Trigger::Anchors { texts, before: self.before, after },
         };
         let checksum = match self.checksum {
@@ -275,19 +279,6 @@ impl RuleForm {
             what,
         })
     }
-}
-
-fn compile(source: &str) -> Result<Regex, Trouble> {
-    let pattern = RegexBuilder::new(source)
-        .size_limit(MAX_PATTERN_BYTES)
-        .build()
-        .map_err(|e| Trouble::Pattern { message: e.to_string().into() })?;
-    if pattern.is_match("") { Err(Trouble::MatchesEmpty) } else { Ok(pattern) }
-}
-
-/// Least bytes of a match of a pattern.
-fn least(pattern: &str) -> usize {
-    regex_syntax::parse(pattern).ok().and_then(|hir| hir.properties().minimum_len()).unwrap_or(0)
 }
 
 fn context(words: &[String]) -> Result<Option<AhoCorasick>, Trouble> {

@@ -4,14 +4,15 @@ mod error;
 mod file;
 mod names;
 mod notice;
+mod pattern;
 
 use aho_corasick::AhoCorasick;
 use rayon::prelude::*;
-use regex::Regex;
 use sha2::{Digest as _, Sha256};
 
 pub use error::{RuleError, Trouble};
 pub(crate) use notice::Notice;
+use pattern::Pattern;
 
 use crate::detect::checksum::Checksum;
 use crate::detect::value::Look;
@@ -26,21 +27,13 @@ pub const MAX_FILE_BYTES: usize = 1024 * 1024;
 /// Most rules altogether.
 pub const MAX_RULES: usize = 4096;
 
-/// Most bytes of a compiled pattern.
-const MAX_PATTERN_BYTES: usize = 4 << 20;
-
 /// What makes a rule be tried at a place.
 #[derive(Clone, Debug)]
 pub(crate) enum Trigger {
     /// One of these texts, in any case, at most `before` bytes after the start of the match.
     Anchors { texts: Vec<String>, before: usize, after: usize },
     /// One of these texts, in this very case, at the start of a word and of the match.
-    Prefixes {
-        texts: Vec<String>,
-        after: usize,
-        /// Bytes that the match has at least, none of them a space.
-        least: usize,
-    },
+    Prefixes { texts: Vec<String>, after: usize },
     /// One of these words in the name of a value; the pattern is that of the whole value.
     Assigned { texts: Vec<String>, look: Option<Look>, not_names: Vec<String> },
     /// Six digits close to each other.
@@ -55,7 +48,7 @@ pub(crate) struct Rule {
     pub(crate) id: String,
     pub(crate) category: Category,
     pub(crate) severity: Severity,
-    pub(crate) pattern: Regex,
+    pub(crate) pattern: Pattern,
     pub(crate) trigger: Trigger,
     /// Words of which one has to stand near the match.
     pub(crate) context: Option<AhoCorasick>,
@@ -97,21 +90,37 @@ impl RuleSet {
     /// # Errors
     /// [`RuleError`] names the file, the rule and the reason.
     pub fn load(files: &[(&str, &[u8])]) -> Result<Self, RuleError> {
-        let mut sorted = files.to_vec();
-        sorted.sort_unstable_by_key(|(path, _)| *path);
-        let mut loaded = file::Loaded::default();
-        for (path, content) in &sorted {
-            loaded.add(path, content)?;
-        }
-        let file::Loaded { rules, wordings, samples, lexicon } = loaded;
-        let wordings = notice::complete(wordings)?;
-        let detector = crate::detect::pattern::Detector::new(&rules, lexicon);
-        let set = Self { rules, detector, wordings, digest: digest(&sorted) };
+        let (set, samples) = Self::read(files, false)?;
         // The first error counts, whichever is found first.
         match samples.par_iter().find_map_first(|sample| sample.check(&set).err()) {
             Some(error) => Err(error),
             None => Ok(set),
         }
+    }
+
+    /// Loads rules that are known to pass [`Self::load`], such as the built-in ones, many times
+    /// faster: examples are not run, and each pattern is compiled when a text first needs it.
+    ///
+    /// # Errors
+    /// [`RuleError`] for a malformed file. An invalid pattern is not noticed, and matches nothing.
+    pub fn load_trusted(files: &[(&str, &[u8])]) -> Result<Self, RuleError> {
+        Self::read(files, true).map(|(set, _)| set)
+    }
+
+    fn read(
+        files: &[(&str, &[u8])],
+        is_trusted: bool,
+    ) -> Result<(Self, Vec<file::Samples>), RuleError> {
+        let mut sorted = files.to_vec();
+        sorted.sort_unstable_by_key(|(path, _)| *path);
+        let mut loaded = file::Loaded::default();
+        for (path, content) in &sorted {
+            loaded.add(path, content, is_trusted)?;
+        }
+        let file::Loaded { rules, wordings, samples, lexicon } = loaded;
+        let wordings = notice::complete(wordings)?;
+        let detector = crate::detect::pattern::Detector::new(&rules, lexicon);
+        Ok((Self { rules, detector, wordings, digest: digest(&sorted) }, samples))
     }
 
     /// SHA-256 over [`RULES_TAG`] and, for each file in the byte order of the paths, path and

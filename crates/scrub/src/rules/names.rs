@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::{Rule, Trigger, Trouble};
+use super::{Pattern, Rule, Trigger, Trouble};
 use crate::detect::people::{Entity, Lexicon, class};
 use crate::finding::{Category, Severity};
 
@@ -49,8 +49,7 @@ impl EntityForm {
             return Err(Trouble::NoExample);
         }
         // Its trigger never leads to the pattern, which matches nothing.
-        let pattern = regex::Regex::new(r"[^\s\S]")
-            .map_err(|e| Trouble::Pattern { message: e.to_string().into() })?;
+        let pattern = Pattern::new(r"[^\s\S]".to_owned());
         Ok(Rule {
             id: self.id,
             category: self.category.unwrap_or(Category::PersonalData),

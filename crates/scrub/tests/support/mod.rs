@@ -5,7 +5,8 @@
 use std::io::{Cursor, Write as _};
 use std::sync::LazyLock;
 
-use attestry_scrub::{Finding, Report, RuleSet, Scanner};
+use attestry_scrub::anonymize::{Action, EntityKind, Row};
+use attestry_scrub::{Copied, Copier, Finding, Hidden, Plan, Report, RuleSet, Scanner};
 use zip::write::SimpleFileOptions;
 
 /// The files of rules in the repository, in the order of their paths.
@@ -61,4 +62,38 @@ pub fn rules_of(report: &Report) -> Vec<&str> {
     rules.sort_unstable();
     rules.dedup();
     rules
+}
+
+/// A plan of rows such as `Anna Berg=Maren Holloway`; nothing after `=` means redact. The kind follows the value.
+pub fn plan_of(rows: &[&str]) -> Plan {
+    let mut plan = Plan::default();
+    for row in rows {
+        let (value, stand_in) = row.split_once('=').expect("value=stand-in");
+        let is_date =
+            value.len() == 10 && value.as_bytes()[4] == b'-' && value.as_bytes()[7] == b'-';
+        let kind = match value.split(' ').count() {
+            _ if value.contains('@') => EntityKind::Email,
+            _ if is_date => EntityKind::BirthDate,
+            _ if value.contains(char::is_numeric) => EntityKind::Identifier,
+            2 => EntityKind::Person,
+            _ => EntityKind::Organization,
+        };
+        let mut row = Row::new(kind, value);
+        row.action = if stand_in.is_empty() { Action::Redact } else { Action::Replace };
+        stand_in.clone_into(&mut row.stand_in);
+        plan.rows.push(row);
+    }
+    plan
+}
+
+pub fn anonymized_with(scanner: &Scanner, name: &str, bytes: &[u8], rows: &[&str]) -> Copied {
+    Copier::new(scanner).with_plan(&plan_of(rows)).expect("a sound plan").copy(name, bytes)
+}
+
+pub fn anonymized(name: &str, bytes: &[u8], rows: &[&str]) -> Copied {
+    anonymized_with(&scanner(), name, bytes, rows)
+}
+
+pub fn cleaned(name: &str, bytes: &[u8], hidden: Hidden) -> Copied {
+    Copier::new(&scanner()).with_hidden(hidden).copy(name, bytes)
 }

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use aho_corasick::AhoCorasick;
 use regex::Regex;
 
-use super::lexicon::class::{COMMON, GIVEN, STREET, SURNAME};
+use super::lexicon::class::{COMMON, GIVEN, PLACE, STREET, SURNAME};
 use super::line::{Style, Token};
 use super::{Entity, Found, Glance, Line};
 
@@ -174,13 +174,14 @@ const STREET_ENDS: &[&str] = &[
     "stubben",
 ];
 
-/// What may follow a street: flats, places with a code, codes with a place.
+/// What may follow a street: flats, places with a code, codes with a place. Letters repeat without a
+/// bound here and below, because each counted repetition compiles the whole Unicode class again.
 static REST: LazyLock<Option<Regex>> = LazyLock::new(|| {
     Regex::new(concat!(
         r"\A(?:(?:,? ?|\n)(?:(?:Apt|Suite|Unit|Flat|Piano|Stiege|Wohnung|Studio|Appartamento|Piso|Puerta|Apto|Level|Floor|Apartamento|Box|Etage|Top|st|tv|th)\b\.? ?[0-9A-Za-zº]{0,5}",
         r"|(?:[ ]{1,2}(?:Bl|Sc|Ap|Et)\.? [0-9A-Z]{1,4}){1,3}|Edificio [0-9A-Z]{1,3}|Interior [0-9A-Z]{1,4}|#[0-9]{1,5}))?",
         r"(?:(?:, ?|\n| )(?:[A-Z]{1,3}-)?[0-9]{2,3}[ ]?[0-9]{2,3}(?:[- ][0-9]{2,4})?(?: [A-Z]{2})?)?",
-        r"(?:(?:, ?|\n| - | )\p{Lu}[\p{L}'’.-]{1,24}(?:[ -](?:\p{Lu}[\p{L}'’.-]{1,24}|de|del|la|le|les|sur|en|am|an|der|i|na|aan|d'\p{Lu}\p{L}+)){0,4})?",
+        r"(?:(?:, ?|\n| - | )\p{Lu}[\p{L}'’.-]+(?:[ -](?:\p{Lu}[\p{L}'’.-]+|de|del|la|le|les|sur|en|am|an|der|i|na|aan|d'\p{Lu}\p{L}+)){0,4})?",
         r"(?:(?:,? ?|\n)(?:\(?[A-Z]{2,3}\)? ?)?(?:[0-9]{4,5}(?:-[0-9]{3,4})?|[A-Z]{1,2}[0-9][0-9A-Z]? ?[0-9][A-Z]{2}|[A-Z][0-9][A-Z][ -]?[0-9][A-Z][0-9]|[0-9]{3} [0-9]{2}|[0-9]{6})?)?",
     ))
     .ok()
@@ -236,8 +237,12 @@ pub(crate) fn find(line: &Line<'_>, tokens: &[Token], text: &str, found: &mut Ve
         let most = text.floor_char_boundary((end + REST_BYTES).min(text.len()));
         let rest =
             REST.as_ref().and_then(|rest| rest.find(&text[end..most])).map_or(0, |m| m.end());
-        let end =
-            start + text[start..end + rest].trim_end_matches([' ', '\t', '.', ',', ';']).len();
+        // A word before a colon is the label of the next field.
+        let is_label = text[end + rest..].starts_with(':');
+        let rest =
+            if is_label { text[end..end + rest].rfind([' ', '\n']).unwrap_or(0) } else { rest };
+        let end = start
+            + text[start..end + rest].trim_end_matches([' ', '\t', '\n', '.', ',', ';']).len();
         found.retain(|f| f.start < start || f.end > end);
         found.push(Found { start, end, entity: Entity::Address });
     }
@@ -246,10 +251,10 @@ pub(crate) fn find(line: &Line<'_>, tokens: &[Token], text: &str, found: &mut Ve
 /// Streets with their word after the name in small letters, or with words that lists of names hold.
 static OTHER: LazyLock<Option<Regex>> = LazyLock::new(|| {
     Regex::new(concat!(
-        r"(?:^|[\s,:(])(\p{Lu}[\p{L}-]{1,30}(?: [\p{L}-]{1,30})? (?:utca|út|útja|tér|tere|köz|körút|sor|fasor|ulica|ulice|cesta|dol|put|trg|gatvė|gatve|iela|tänav|tee|maantee|sokağı|caddesi|mahallesi) [0-9]{1,4}\.?[A-Za-z]?",
+        r"(?:^|[\s,:(])(\p{Lu}[\p{L}-]+(?: [\p{L}-]+)? (?:utca|út|útja|tér|tere|köz|körút|sor|fasor|ulica|ulice|cesta|dol|put|trg|gatvė|gatve|iela|tänav|tee|maantee|sokağı|caddesi|mahallesi) [0-9]{1,4}\.?[A-Za-z]?",
         r"|(?i:Travessa|Rua|Avenida|Av\.?|Alameda|Largo|Praça|Beco|Rampa|Estrada|Cal[çc]ada) (?:d[aeo]s? )?[\p{L}-]{3,}(?: (?:d[aeo]s? )?\p{Lu}[\p{L}-]+){0,3},? (?:s/n|[0-9]{1,5})",
         r"|(?:Strada|Aleea|Bulevardul|Drumul|Calea|Intrarea|Șoseaua|Piața|Splaiul)(?: \p{Lu}[\p{L}-]+){1,3}(?:,? (?:[Nn]r\. ?)?[0-9]{1,4})?",
-        r"|(?i:ул|пер|наб|бул|пр|ш|алл|ул|пл)\.? [\p{L}-]{2,30}, д\. ?[0-9]{1,4}(?:[ /0-9стркв.]{1,16})?(?:, [0-9]{6})?)"
+        r"|(?i:ул|пер|наб|бул|пр|ш|алл|ул|пл)\.? [\p{L}-]{2,}, д\. ?[0-9]{1,4}(?:[ /0-9стркв.]{1,16})?(?:, [0-9]{6})?)"
     ))
     .ok()
 });
@@ -364,13 +369,24 @@ fn street(line: &Line<'_>, run: &[Token]) -> Option<(usize, usize)> {
     }
     // Lindenstraße 12
     let is_end = |token: &&Token| {
+        const GERUNDS: [&str; 5] = ["ering", "oring", "uring", "iring", "earing"];
         let lower = word(token).to_lowercase();
-        STREET_ENDS
-            .iter()
-            .any(|end| lower.ends_with(end) && (lower.len() >= end.len() + 2 || run.len() > 1))
+        // "Spring", "Monitoring" and "Australia" only end like streets.
+        let is_other = || {
+            line.lexicon.of(&lower) & (COMMON | GIVEN | PLACE) != 0
+                || GERUNDS.iter().any(|end| lower.ends_with(end))
+        };
+        STREET_ENDS.iter().any(|end| match lower.strip_suffix(end) {
+            Some("") => run.len() > 1,
+            Some(stem) => (stem.len() >= 2 || run.len() > 1) && !is_other(),
+            None => false,
+        })
     };
+    let is_year =
+        |number: &str| number.trim().parse().is_ok_and(|n: u16| (1900..2100).contains(&n));
     if let Some(street) = run.iter().find(is_end)
         && let Some(end) = after(street.end)
+        && !is_year(&line.text[street.end..end])
     {
         return Some((first.start, end));
     }
@@ -390,11 +406,20 @@ fn field(line: &str) -> Option<(usize, usize)> {
     if !line.contains([':', '=']) {
         return None;
     }
+    let lower = line.to_ascii_lowercase();
+    if !["dres", "street", "anschrift", "direcci", "indirizzo"].iter().any(|it| lower.contains(it))
+    {
+        return None;
+    }
     let value = FIELD.as_ref()?.captures(line)?.get(1)?;
-    let has = |test: fn(&u8) -> bool| value.as_str().bytes().any(|b| test(&b));
-    let is_address =
-        has(u8::is_ascii_digit) && has(u8::is_ascii_uppercase) && value.as_str().contains(' ');
-    is_address.then(|| (value.start(), value.start() + value.as_str().trim_end().len()))
+    // The address ends before the label of the next field.
+    let text = match value.as_str().split_once(": ") {
+        Some((head, _)) => head.rsplit_once(' ').map_or(head, |(address, _)| address),
+        None => value.as_str(),
+    };
+    let has = |test: fn(&u8) -> bool| text.bytes().any(|b| test(&b));
+    let is_address = has(u8::is_ascii_digit) && has(u8::is_ascii_uppercase) && text.contains(' ');
+    is_address.then(|| (value.start(), value.start() + text.trim_end().len()))
 }
 
 fn is_usual(word: &str) -> bool {

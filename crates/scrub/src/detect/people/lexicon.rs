@@ -187,6 +187,17 @@ impl Lexicon {
         (self.table[self.place(hash(word))] & CLASS_BITS) as u16
     }
 
+    /// Whether an unlisted word is an ordinary one with a suffix, such as `Servicer` or `Financed`.
+    pub(crate) fn is_derived(&self, word: &str) -> bool {
+        let word = word.to_lowercase();
+        let is_common = |stem: &str| stem.len() > 3 && self.of(stem) & class::COMMON != 0;
+        let has_stem = |end: &&str| {
+            word.strip_suffix(end).is_some_and(|it| is_common(it) || is_common(&format!("{it}e")))
+        };
+        self.of(&word) == 0
+            && ["er", "ers", "or", "ors", "ee", "ees", "ed", "es", "ly"].iter().any(has_stem)
+    }
+
     /// Classes of a word, of its parts if it has a hyphen, or by its end.
     pub(crate) fn classes(&self, word: &str) -> u16 {
         let known = self.of(word);

@@ -6,6 +6,7 @@
 //! says that it is a name.
 
 mod address;
+mod clause;
 mod context;
 mod glance;
 pub(crate) mod lexicon;
@@ -72,6 +73,8 @@ pub(crate) struct Line<'t> {
     pub(crate) is_signature: bool,
     /// Whether nouns have capitals in the language of the line.
     pub(crate) is_german: bool,
+    /// Whether the line was written in capitals, so that any unlisted word looks like a name.
+    pub(crate) was_capitals: bool,
 }
 
 /// Everything recognised in a text.
@@ -112,6 +115,7 @@ pub(crate) fn search(lexicon: &Lexicon, text: &str) -> Vec<Found> {
                     style: if glance.has_marks() { of_line(style, seen) } else { style },
                     is_signature: signature > 0,
                     is_german: style == Style::Prose && context::is_german(seen),
+                    was_capitals: recased.is_some() && !glance.has_small(),
                 };
                 // What follows a line is looked at only where the line itself is as it was.
                 let text = if recased.is_some() { seen } else { &text[at..] };

@@ -8,7 +8,8 @@ use super::lexicon::class::{
     COMMON, GIVEN, INSTITUTION, LEGAL, NATION, PARTICLE, PLACE, STREET, SURNAME, TITLE,
 };
 use super::line::{Style, Token};
-use super::{Entity, Found, Line, context};
+use super::{Entity, Found, Line, clause, context};
+use crate::detect::generic::is_generic;
 
 /// Most words of a name.
 const WORDS_MAX: usize = 6;
@@ -30,6 +31,25 @@ pub(crate) fn find(line: &Line<'_>, tokens: &[Token], found: &mut Vec<Found>) {
     if line.style == Style::Prose {
         firms(line, found);
     }
+    found.retain(|name| {
+        let text = &line.text[name.start..name.end];
+        let is_guess = line.was_capitals && name.entity == Entity::Person && !is_sure(line, name);
+        let is_call = !text.contains(' ') && line.text[name.end..].starts_with('(');
+        !(is_generic(text)
+            || is_guess
+            || is_call
+            || !text.contains(' ') && line.lexicon.is_derived(text))
+    });
+}
+
+/// Whether more than its capitals says that something is a person's name.
+fn is_sure(line: &Line<'_>, name: &Found) -> bool {
+    let text = &line.text[name.start..name.end];
+    let classes = text.split([' ', ',', '.']).fold(0, |all, word| all | line.lexicon.of(word));
+    classes & (GIVEN | TITLE) != 0
+        || classes & SURNAME != 0 && text.contains(' ')
+        || line.is_signature
+        || line.text[..name.start].trim_end().ends_with(':')
 }
 
 /// Makes one of a surname and the given name after its comma.
@@ -78,7 +98,9 @@ fn firms(line: &Line<'_>, found: &mut Vec<Found>) {
                 .as_str()
                 .split([' ', ','])
                 .filter(|word| line.lexicon.of(word) & (GIVEN | SURNAME) == GIVEN);
-            if names.count() >= 2 && given.count() < 2 {
+            let is_cut = hit.as_str().ends_with(char::is_alphanumeric)
+                && line.text[hit.end()..].starts_with(char::is_alphanumeric);
+            if !is_cut && names.count() >= 2 && given.count() < 2 {
                 found.retain(|f| f.start < hit.start() || f.end > hit.end());
                 found.push(Found {
                     start: hit.start(),
@@ -264,7 +286,10 @@ fn place(line: &Line<'_>, rest: &[Token], found: &mut Vec<Found>) -> Option<usiz
         push(found, &rest[..1], Entity::Place);
         return Some(1);
     }
-    if first.is(NATION) && !is_name {
+    // "English" and "French" are surnames too, but seldom.
+    let is_adjective =
+        || !first.is(GIVEN) && context::before(&line.text[..first.start]) != Some(Entity::Person);
+    if first.is(NATION) && (!is_name || is_adjective()) {
         push(found, &rest[..1], Entity::Nationality);
         return Some(1);
     }
@@ -347,7 +372,9 @@ fn person(
     });
     let is_whole = line.text.trim() == &line.text[first.start..last.end];
     let entity = match count {
-        1 if line.is_signature && !first.is(COMMON) => Some(Entity::Person),
+        1 if line.is_signature && !first.is(COMMON) && (!first.is_upper || given) => {
+            Some(Entity::Person)
+        }
         1 if sure_given && !first.is_upper => Some(Entity::Person),
         1 if given && (before == Some(Entity::Person) || is_comma) => Some(Entity::Person),
         1 if sure_surname && !first.is_upper => Some(Entity::Person),
@@ -358,11 +385,14 @@ fn person(
         _ if follows && !line.is_german && first.class & COMMON == 0 && !given => {
             Some(Entity::Place)
         }
-        1 => unknown(line, name, before, is_first),
+        1 => clause::role(line, first, found.last())
+            .or_else(|| unknown(line, name, before, is_first)),
         _ if given && (surname || !last.is(COMMON)) => Some(Entity::Person),
         _ if surname && !first.is(COMMON) => Some(Entity::Person),
         _ if line.is_signature => Some(Entity::Person),
-        2..5 if is_whole && !first.is(COMMON) && !first.is_upper => Some(Entity::Person),
+        2..5 if is_whole && !first.is(COMMON) && !first.is_upper && !last.is_upper => {
+            Some(Entity::Person)
+        }
         _ => unknown(line, name, before, is_first),
     };
     if let Some(entity) = entity {
@@ -373,8 +403,11 @@ fn person(
 
 /// Whether a name ends as those of typefaces do, which office programs write into every file.
 fn is_typeface(line: &Line<'_>, last: &Token) -> bool {
+    const FAMILIES: [&str; 8] =
+        ["Andale", "Arial", "Calibri", "Helvetica", "Lucida", "Segoe", "Trebuchet", "ＭＳ"];
     match &line.text[last.start..last.end] {
-        "Sans" | "Serif" | "Mono" => true,
+        "Sans" | "Serif" | "Mono" | "Gothic" => true,
+        _ if FAMILIES.iter().any(|it| line.text[..last.start].trim_end().ends_with(it)) => true,
         "Roman" => line.text[..last.end].ends_with("Times New Roman"),
         _ => false,
     }

@@ -1,6 +1,7 @@
 //! Columns of names in text with separators: the heading tells what stands below it.
 
 use super::{Entity, Found};
+use crate::detect::columns::label::{Meaning, meaning};
 
 /// Most columns of a table that is read so.
 const COLUMNS_MAX: usize = 256;
@@ -10,58 +11,6 @@ const CELL_BYTES_MAX: usize = 80;
 
 /// Stands for a gap of two or more spaces between columns.
 const GAP: char = ' ';
-
-/// Headings in small letters, without spaces, `_` and `-`.
-const HEADINGS: &[(&str, Entity)] = &[
-    ("name", Entity::Person),
-    ("fullname", Entity::Person),
-    ("firstname", Entity::Person),
-    ("lastname", Entity::Person),
-    ("surname", Entity::Person),
-    ("givenname", Entity::Person),
-    ("familyname", Entity::Person),
-    ("middlename", Entity::Person),
-    ("vorname", Entity::Person),
-    ("nachname", Entity::Person),
-    ("nom", Entity::Person),
-    ("prénom", Entity::Person),
-    ("nombre", Entity::Person),
-    ("apellido", Entity::Person),
-    ("apellidos", Entity::Person),
-    ("cognome", Entity::Person),
-    ("nome", Entity::Person),
-    ("employeename", Entity::Person),
-    ("customername", Entity::Person),
-    ("contactname", Entity::Person),
-    ("patientname", Entity::Person),
-    ("company", Entity::Organisation),
-    ("employer", Entity::Organisation),
-    ("organisation", Entity::Organisation),
-    ("organization", Entity::Organisation),
-    ("companyname", Entity::Organisation),
-    ("firma", Entity::Organisation),
-    ("city", Entity::Place),
-    ("town", Entity::Place),
-    ("country", Entity::Place),
-    ("stadt", Entity::Place),
-    ("ville", Entity::Place),
-    ("ort", Entity::Place),
-    ("birthplace", Entity::Place),
-    ("location", Entity::Place),
-    ("address", Entity::Address),
-    ("street", Entity::Address),
-    ("streetaddress", Entity::Address),
-    ("postcode", Entity::Address),
-    ("postalcode", Entity::Address),
-    ("zip", Entity::Address),
-    ("zipcode", Entity::Address),
-    ("plz", Entity::Address),
-    ("nationality", Entity::Nationality),
-    ("dateofbirth", Entity::Date),
-    ("dob", Entity::Date),
-    ("birthdate", Entity::Date),
-    ("birthday", Entity::Date),
-];
 
 /// The columns in force.
 #[derive(Default)]
@@ -106,10 +55,19 @@ impl Columns {
         else {
             return false;
         };
-        let columns: Vec<_> = cells(line, separator)
+        let meanings: Vec<_> = cells(line, separator)
             .into_iter()
-            .map(|(start, end)| heading(&line[start..end]))
+            .map(|(start, end)| meaning(line[start..end].trim()))
             .collect();
+        let is_personal = |it: &Meaning| it.implies_people() || matches!(it, Meaning::Entity(_));
+        let is_about_people = meanings.iter().flatten().any(is_personal);
+        let entity = |meaning: Option<Meaning>| match meaning? {
+            Meaning::Entity(entity) => Some(entity),
+            Meaning::Name if is_about_people => Some(Entity::Person),
+            Meaning::BirthDate => Some(Entity::Date),
+            _ => None,
+        };
+        let columns: Vec<_> = meanings.into_iter().map(entity).collect();
         let is_heading = columns.iter().flatten().count() >= 2
             || columns.first().is_some_and(Option::is_some) && columns.len() >= 3;
         if is_heading {
@@ -128,7 +86,10 @@ impl Columns {
             let content = cell.trim().trim_matches('"').trim();
             let Some(entity) = *column else { continue };
             let is_text = match entity {
-                Entity::Address | Entity::Date => content.chars().any(char::is_alphanumeric),
+                Entity::PostCode | Entity::Date => content.chars().any(char::is_alphanumeric),
+                // Memory, network and cell addresses have no space.
+                Entity::Address => content.contains(' '),
+                Entity::Person if content.contains(|c: char| c.is_ascii_digit()) => false,
                 _ => content.chars().any(char::is_alphabetic),
             };
             if is_text && content.len() <= CELL_BYTES_MAX && content.len() > 1 {
@@ -138,15 +99,6 @@ impl Columns {
         }
         true
     }
-}
-
-fn heading(cell: &str) -> Option<Entity> {
-    if cell.len() > 40 {
-        return None;
-    }
-    let plain: String =
-        cell.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();
-    HEADINGS.iter().find(|(name, _)| *name == plain).map(|(_, entity)| *entity)
 }
 
 /// Cells of a row; a separator between quotation marks is part of its cell (RFC 4180).

@@ -230,7 +230,7 @@ fn is_account(lexicon: &Lexicon, line: &str, start: usize, word: &str) -> bool {
     if digits > 0 && digits < 5 && letters.bytes().all(|b| b.is_ascii_lowercase()) {
         return is_short() || is_glued(6);
     }
-    if digits > 0 || letters.contains('_') {
+    if digits > 0 || letters.contains('_') || letters.ends_with("tory") {
         return false;
     }
     let cue = lead.trim_end_matches([' ', ':', '"', '\'', '<', '=', '`']);

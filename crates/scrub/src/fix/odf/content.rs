@@ -1,19 +1,26 @@
-//! Content, styles, metadata and settings of an OpenDocument: changes are accepted, comments, notes,
-//! hidden text, sheets and slides, scripts and links to other files go. Where rows, columns or sheets
-//! go, formulas become the values that they had.
+//! Content, styles, metadata and settings of an OpenDocument: changes are accepted; comments, notes, hidden text and
+//! slides, scripts and links to other files are removed, and so are the hidden cells that nothing needs.
 
 use std::collections::BTreeSet;
 
-use super::Tally;
+use super::Plan;
+use super::book::Book;
+use super::vocabulary::source;
 use crate::finding::Channel;
-use crate::fix::ooxml::edit::{Edits, Step, apply, steps};
-use crate::read::odf::story::{leads_outside, repeats};
+use crate::fix::Hidden;
+use crate::fix::office::formula::{Dialect, quoted_sheet};
+use crate::fix::office::tally::{Loss, Tally};
+use crate::fix::office::workbook::{Cause, Origin, Workbook};
+use crate::fix::ooxml::edit::{Edits, Step, apply, escaped_attribute, steps};
+use crate::read::odf::canvas::{Concealed, Veil};
+use crate::read::odf::grid::{Grid, Part};
+use crate::read::odf::story::leads_outside;
 use crate::read::odf::styles::Styles;
 use crate::read::xml::Element;
 use crate::report::Reason;
 
 /// Elements that go with all they hold, and what they are.
-const DROPPED: [(&str, Channel); 20] = [
+const DROPPED: [(&str, Channel); 19] = [
     ("tracked-changes", Channel::TrackedDeletion),
     ("change", Channel::TrackedChange),
     ("change-start", Channel::TrackedChange),
@@ -25,7 +32,6 @@ const DROPPED: [(&str, Channel); 20] = [
     ("scripts", Channel::Macro),
     ("event-listeners", Channel::Macro),
     ("event-listener", Channel::Macro),
-    ("data-pilot-tables", Channel::Cache),
     ("scenario", Channel::Cache),
     ("table-source", Channel::ExternalLink),
     ("section-source", Channel::ExternalLink),
@@ -48,107 +54,85 @@ const SETTINGS: [&str; 8] = [
     "TrackedChangesViewSettings",
 ];
 
-/// What a cell has its value in.
+/// Attributes with a cell's formula, and with its value.
+const FORMULA: [&str; 3] =
+    ["formula", "number-matrix-rows-spanned", "number-matrix-columns-spanned"];
 const VALUES: [&str; 8] = [
-    "formula",
     "value",
     "value-type",
     "string-value",
     "date-value",
     "time-value",
     "boolean-value",
+    "currency",
     "content-validation-name",
 ];
 
-/// Columns from which their numbers do not matter.
-const COLUMNS_MAX: u32 = 1 << 14;
+/// What has to be known of a part before anything is cut out of it.
+pub(super) struct Known<'k> {
+    pub(super) plan: &'k Plan,
+    pub(super) styles: &'k Styles,
+    pub(super) concealed: &'k Concealed,
+    pub(super) book: &'k Book,
+    /// The spreadsheet that the part refers to: its own, or for a chart the one around it.
+    pub(super) model: &'k Workbook,
+    pub(super) policy: Hidden,
+}
 
-/// One part without what is hidden in it; with `keeps_cells`, hidden sheets, rows and columns stay.
-pub(super) fn fix(
-    text: &str,
-    objects_gone: &BTreeSet<String>,
-    keeps_cells: bool,
-    tally: &mut Tally,
-) -> Result<String, Reason> {
-    let survey = Survey::of(text, keeps_cells)?;
+/// One part without what is hidden in it.
+pub(super) fn fix(text: &str, known: &Known<'_>, tally: &mut Tally) -> Result<String, Reason> {
+    let survey = Survey::of(text, known.styles)?;
     let mut edits = Edits::default();
     let mut story = Story {
+        known,
         survey: &survey,
-        objects_gone,
         edits: &mut edits,
         tally,
         open: Vec::new(),
-        hidden_columns: Vec::new(),
-        column: 0,
-        is_row_hidden: false,
+        grid: Grid::default(),
+        has_chart: false,
     };
     steps(text, |step| match step {
         Step::Open(element, at) => story.open(element, at),
-        Step::Close(..) => drop(story.open.pop()),
+        Step::Close(name, _) => story.close(name),
         Step::Text(_) => {}
     })?;
     let (text, comments) = apply(text, &edits)?;
-    *tally.entry(Channel::OtherPart).or_default() += comments;
+    tally.add(Channel::OtherPart, comments);
     Ok(text)
 }
 
-/// What has to be known of a part before anything is cut out of it.
 #[derive(Default)]
 struct Survey {
-    styles: Styles,
-    keeps_cells: bool,
-    /// Something with cells in it goes, so no formula may be worked out again.
-    is_frozen: bool,
-    /// Sheets and slides that stay to be seen.
-    seen_sheets: usize,
-    seen_slides: usize,
+    has_visible_slide: bool,
     /// Paragraphs that a field hides.
     hidden_paragraphs: BTreeSet<usize>,
+    /// Notes pages with text.
+    written_notes: BTreeSet<usize>,
 }
 
 impl Survey {
-    fn of(text: &str, keeps_cells: bool) -> Result<Self, Reason> {
-        let mut survey = Self { styles: Styles::new(text), keeps_cells, ..Self::default() };
-        let (mut open, mut is_book) = (Vec::new(), false);
+    fn of(text: &str, styles: &Styles) -> Result<Self, Reason> {
+        let (mut survey, mut open, mut notes) =
+            (Self::default(), Vec::<usize>::new(), None::<usize>);
         steps(text, |step| match step {
-            Step::Open(element, at) => {
-                let is_hidden = survey.hides(element);
-                match element.name() {
-                    "spreadsheet" => is_book = true,
-                    "table" if is_book => {
-                        survey.seen_sheets += usize::from(!is_hidden);
-                        survey.is_frozen |= is_hidden;
-                    }
-                    "table-row" | "table-column" if is_book => survey.is_frozen |= is_hidden,
-                    "page" => survey.seen_slides += usize::from(!is_hidden),
-                    "p" | "h" => open.push(at),
-                    "hidden-paragraph" if element.get("is-hidden").as_deref() == Some("true") => {
-                        survey.hidden_paragraphs.extend(open.last().copied());
-                    }
-                    _ => {}
+            Step::Open(element, at) => match element.name() {
+                "page" => survey.has_visible_slide |= !styles.of(element).is_hidden,
+                "notes" => notes = Some(at),
+                "p" | "h" => open.push(at),
+                "hidden-paragraph" if element.get("is-hidden").as_deref() == Some("true") => {
+                    survey.hidden_paragraphs.extend(open.last().copied());
                 }
-            }
+                _ => {}
+            },
             Step::Close("p" | "h", _) => drop(open.pop()),
+            Step::Close("notes", _) => notes = None,
+            Step::Text(text) if survey.has_visible_slide && !text.trim().is_empty() => {
+                survey.written_notes.extend(notes);
+            }
             Step::Close(..) | Step::Text(_) => {}
         })?;
         Ok(survey)
-    }
-
-    /// Whether an element is hidden by its style or by itself.
-    fn hides(&self, element: &Element<'_>) -> bool {
-        let style = element.get("style-name");
-        let by_style = |channel| self.styles.notice(style.as_deref(), &[channel]).is_some();
-        match element.name() {
-            "p" | "h" | "span" => by_style(Channel::HiddenText),
-            "section" => element.get("display").as_deref() == Some("none"),
-            "table" | "table-row" | "table-column" if self.keeps_cells => false,
-            "table" => by_style(Channel::HiddenSheet),
-            "page" => by_style(Channel::HiddenSlide),
-            "table-row" | "table-column" => {
-                matches!(element.get("visibility").as_deref(), Some("collapse" | "filter"))
-            }
-            _ => false,
-        }
     }
 }
 
@@ -161,77 +145,104 @@ struct Frame {
 
 /// What is known while a part is gone through.
 struct Story<'s> {
+    known: &'s Known<'s>,
     survey: &'s Survey,
-    objects_gone: &'s BTreeSet<String>,
     edits: &'s mut Edits,
     tally: &'s mut Tally,
     open: Vec<Frame>,
-    hidden_columns: Vec<(u32, u32)>,
-    column: u32,
-    is_row_hidden: bool,
+    grid: Grid,
+    /// Whether the open frame holds a chart as XML, which is followed by a preview.
+    has_chart: bool,
 }
 
 impl Story<'_> {
     fn open(&mut self, element: &Element<'_>, at: usize) {
-        let parent = self.open.last();
-        let is_inside = parent.is_some_and(|parent| parent.is_gone);
+        let part = self.grid.open(element);
+        let is_inside = self.open.last().is_some_and(|parent| parent.is_gone);
         if is_inside {
             self.edits.drop(at);
         }
-        let is_gone = is_inside || self.decide(element, at);
+        let is_gone = is_inside || self.decide(element, at, part);
         self.open.push(Frame { name: element.name().to_owned(), is_gone });
     }
 
-    fn is_in(&self, name: &str) -> bool {
-        self.open.iter().any(|frame| frame.name == name)
+    fn close(&mut self, name: &str) {
+        self.grid.close(name);
+        self.open.pop();
+        self.has_chart = name == "chart" || (self.has_chart && name != "frame");
     }
 
     fn note(&mut self, channel: Channel) {
-        *self.tally.entry(channel).or_default() += 1;
+        self.tally.add(channel, 1);
     }
 
     fn drop(&mut self, at: usize, channel: Channel) -> bool {
         self.edits.drop(at);
         self.note(channel);
+        let loss = match channel {
+            Channel::Embedded => Loss::Objects,
+            Channel::ExternalLink => Loss::Links,
+            Channel::HiddenSlide => Loss::Slides,
+            Channel::Notes if self.survey.written_notes.contains(&at) => Loss::SpeakerNotes,
+            _ => return true,
+        };
+        self.tally.lose(loss, 1);
         true
     }
 
     /// Decides about an element; `true` if nothing of what it holds stays.
-    fn decide(&mut self, element: &Element<'_>, at: usize) -> bool {
-        let (name, survey) = (element.name(), self.survey);
-        let parent = self.open.last().map_or("", |frame| frame.name.as_str());
-        if let Some((_, channel)) = DROPPED.iter().find(|(known, _)| *known == name) {
-            return self.drop(at, *channel);
+    fn decide(&mut self, element: &Element<'_>, at: usize, part: Option<Part>) -> bool {
+        let (name, survey, known) = (element.name(), self.survey, self.known);
+        let listed = DROPPED.iter().find(|(dropped, _)| *dropped == name).map(|it| it.1);
+        if let Some(channel) = listed.or(known.book.dropped.get(&at).copied()) {
+            return self.drop(at, channel);
         }
-        if parent == "meta" {
+        if self.open.last().is_some_and(|parent| parent.name == "meta") {
             return self.drop(at, Channel::Property);
         }
         self.sessions(element, at);
-        let is_hidden = survey.hides(element);
+        self.rebase(element, at);
+        if let Some(part) = part {
+            return self.of_sheet(element, at, part);
+        }
+        let is_hidden = || known.styles.of(element).is_hidden;
+        let unhides = known.policy == Hidden::Unhide;
+        // A field or link holds its text a second time.
+        let is_redacted = known.concealed.texts.get(&at).is_some_and(|it| *it != Veil::Background);
         match name {
             "config-item" | "config-item-set" | "config-item-map-indexed" => {
-                self.setting(element, at)
+                return self.setting(element, at);
             }
-            "p" | "h" | "span" | "section"
-                if is_hidden || survey.hidden_paragraphs.contains(&at) =>
+            "p" | "h" | "span" if is_hidden() || survey.hidden_paragraphs.contains(&at) => {
+                return self.drop(at, Channel::HiddenText);
+            }
+            "section" if element.get("display").as_deref() == Some("none") => {
+                return self.drop(at, Channel::HiddenText);
+            }
+            "page" if is_hidden() && survey.has_visible_slide => {
+                return self.drop(at, Channel::HiddenSlide);
+            }
+            "p" | "h" | "span" => {}
+            _ if is_redacted || known.concealed.links.contains(&at) => self.edits.unwrap(at),
+            "table-properties" | "table-row-group" | "table-column-group" if unhides => {
+                self.remove(element, at, &["display"]);
+            }
+            "filter"
+                if unhides && self.open.last().is_some_and(|it| it.name == "database-range") =>
             {
-                self.drop(at, Channel::HiddenText)
+                self.edits.drop(at);
             }
-            "page" if is_hidden && survey.seen_slides > 0 => self.drop(at, Channel::HiddenSlide),
-            "table" if self.is_in("spreadsheet") => {
-                (self.hidden_columns, self.column) = (Vec::new(), 0);
-                is_hidden && survey.seen_sheets > 0 && self.drop(at, Channel::HiddenSheet)
+            _ => return self.references(element, at) || self.link(element, at),
+        }
+        false
+    }
+
+    /// Removes attributes by their names without prefix.
+    fn remove(&mut self, element: &Element<'_>, at: usize, names: &[&str]) {
+        for (attribute, _) in element.raw_attributes() {
+            if names.contains(&attribute.rsplit(':').next().unwrap_or(attribute)) {
+                self.edits.attribute(at, attribute, None);
             }
-            "named-range" | "named-expression" | "database-range" if survey.is_frozen => {
-                self.drop(at, Channel::DefinedName)
-            }
-            "table-column" => self.columns(element, is_hidden),
-            "table-row" => {
-                (self.is_row_hidden, self.column) = (is_hidden, 0);
-                false
-            }
-            "table-cell" | "covered-table-cell" => self.cell(element, at),
-            _ => self.link(element, at),
         }
     }
 
@@ -251,61 +262,105 @@ impl Story<'_> {
         (is_view || SETTINGS.contains(&name.as_str())) && self.drop(at, Channel::Metadata)
     }
 
-    fn columns(&mut self, element: &Element<'_>, is_hidden: bool) -> bool {
-        let first = self.column.saturating_add(1);
-        let count = repeats(element, "number-columns-repeated");
-        self.column = self.column.saturating_add(count).min(COLUMNS_MAX);
-        match self.hidden_columns.last_mut() {
-            _ if !is_hidden => {}
-            // A cell may be repeated over columns of several elements.
-            Some((_, last)) if last.saturating_add(1) >= first => *last = self.column,
-            _ => self.hidden_columns.push((first, self.column)),
+    /// A sheet, or its lines or cells.
+    fn of_sheet(&mut self, element: &Element<'_>, at: usize, part: Part) -> bool {
+        let (known, area) = (self.known, self.grid.area);
+        let Some(sheet) = self.grid.sheet.and_then(|at| known.model.sheets.get(at)) else {
+            return false;
+        };
+        let is_kept = match part {
+            Part::Sheet => return sheet.is_removed() && self.drop(at, Channel::HiddenSheet),
+            Part::Rows => sheet.kept_rows.meets(area.rows) || sheet.filtered.meets(area.rows),
+            Part::Columns => sheet.kept_columns.meets(area.columns),
+            Part::Cells => return self.cell(element, at, sheet.removes(area)),
+        };
+        if is_kept && known.policy == Hidden::Unhide {
+            self.remove(element, at, &["visibility"]);
         }
         false
     }
 
-    /// A cell: empty if it is hidden, else without its formula where that has lost its ground.
-    fn cell(&mut self, element: &Element<'_>, at: usize) -> bool {
-        let first = self.column.saturating_add(1);
-        let count = repeats(element, "number-columns-repeated");
-        self.column = self.column.saturating_add(count).min(COLUMNS_MAX);
-        let last = self.column;
-        let is_within = |(from, to): &(u32, u32)| *from <= first && last <= *to;
-        let is_hidden = self.is_row_hidden || self.hidden_columns.iter().any(is_within);
-        let is_hidden = is_hidden && self.is_in("spreadsheet");
-        for (attribute, _) in element.raw_attributes() {
-            let local = attribute.rsplit(':').next().unwrap_or(attribute);
-            let is_formula = local == "formula" && self.survey.is_frozen;
-            if is_formula || (is_hidden && VALUES.contains(&local)) {
-                self.edits.attribute(at, attribute, None);
-                if is_hidden && local == "value-type" {
-                    let row = self.is_row_hidden;
-                    self.note(if row { Channel::HiddenRow } else { Channel::HiddenColumn });
+    /// A cell is emptied if it is hidden or blacked out, and loses its formula if that loses its source.
+    fn cell(&mut self, element: &Element<'_>, at: usize, is_hidden: bool) -> bool {
+        let origin = Origin::on(self.grid.sheet);
+        let cause = |formula: String| self.known.model.cause_of(&formula, Dialect::Open, origin);
+        if is_hidden || self.known.concealed.cells.contains(&at) {
+            self.remove(element, at, &VALUES);
+        } else if let Some(cause) = element.get("formula").and_then(cause) {
+            self.tally
+                .lose_formula(cause, element.attributes().any(|(name, _)| name.contains("value")));
+        } else {
+            return false;
+        }
+        self.remove(element, at, &FORMULA);
+        is_hidden
+    }
+
+    /// Rules, charts and controls that refer to removed cells.
+    fn references(&mut self, element: &Element<'_>, at: usize) -> bool {
+        let (model, origin, name) = (self.known.model, Origin::on(self.grid.sheet), element.name());
+        if model.sheets.is_empty() || name.starts_with("named-") {
+            return false;
+        }
+        for (attribute, value) in element.attributes() {
+            let cause =
+                source(name, attribute).and_then(|dialect| model.cause_of(&value, dialect, origin));
+            match (name, cause) {
+                (_, None) | ("condition" | "map" | "content-validation", Some(Cause::Redacted)) => {
+                }
+                ("condition" | "map", _) => {
+                    self.edits.drop(at);
+                    self.tally.lose(Loss::Rules, u64::from(name == "condition"));
+                    return true;
+                }
+                _ => {
+                    self.remove(element, at, &[attribute]);
+                    self.tally.lose(Loss::Rules, u64::from(name == "content-validation"));
+                    self.tally.lose(
+                        Loss::ChartRanges,
+                        u64::from(matches!(name, "series" | "categories")),
+                    );
                 }
             }
         }
-        is_hidden
+        false
+    }
+
+    /// Relative references count from a base cell, which may be on any sheet.
+    fn rebase(&mut self, element: &Element<'_>, at: usize) -> Option<()> {
+        let (attribute, _) =
+            element.raw_attributes().find(|it| it.0.ends_with(":base-cell-address"))?;
+        let (address, model) = (element.get("base-cell-address")?, self.known.model);
+        let (sheet, cell) = address.rsplit_once('.')?;
+        let sheet = sheet.trim_start_matches('$').trim_matches('\'').replace("''", "'");
+        if model.sheets[model.sheet(&sheet)?].is_removed() {
+            let first = model.sheets.iter().find(|sheet| !sheet.is_removed())?;
+            let address = format!("${}.{cell}", quoted_sheet(&first.name));
+            self.edits.attribute(at, attribute, Some(&escaped_attribute(&address)));
+        }
+        Some(())
     }
 
     /// What leads to other files or to objects that go.
     fn link(&mut self, element: &Element<'_>, at: usize) -> bool {
         let target = element.get("href").unwrap_or_default();
         let inside = target.trim_start_matches("./");
+        let (plan, model) = (self.known.plan, self.known.model);
+        let is_dead = |place: &str| {
+            model.cause_of(place, Dialect::Addresses, Origin::default()) == Some(Cause::Hidden)
+        };
         match element.name() {
-            "object" if self.objects_gone.contains(inside.trim_end_matches('/')) => {
+            "object" if plan.objects_gone.contains(inside.trim_end_matches('/')) => {
                 self.drop(at, Channel::Embedded)
             }
-            // A chart is drawn anew.
-            "image"
-                if inside
-                    .strip_prefix("ObjectReplacements/")
-                    .is_some_and(|object| !self.objects_gone.contains(object)) =>
-            {
+            // An object that stays is drawn again.
+            "image" if self.has_chart || plan.previews_gone.contains(inside) => {
                 self.drop(at, Channel::Cache)
             }
-            "a" if leads_outside(&target) => {
+            "a" if leads_outside(&target) || target.strip_prefix('#').is_some_and(is_dead) => {
                 self.edits.unwrap(at);
                 self.note(Channel::ExternalLink);
+                self.tally.lose(Loss::Links, 1);
                 false
             }
             "hidden-paragraph" => self.drop(at, Channel::HiddenText),
@@ -323,11 +378,14 @@ impl Story<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use crate::fix::Job;
+    use crate::limits::{Budget, Limits};
 
     fn fixed(text: &str) -> String {
         let text = format!("<office:body>{text}</office:body>");
-        let fixed = fix(&text, &BTreeSet::new(), false, &mut Tally::new()).expect("sound");
+        let mut job = Job::new(Budget::new(Limits::default()));
+        let fixed = crate::fix::odf::fix_flat(&mut job, &[], text.as_bytes()).expect("sound");
+        let fixed = String::from_utf8(fixed).expect("UTF-8");
         fixed.replace("<office:body>", "").replace("</office:body>", "")
     }
 
@@ -358,13 +416,14 @@ mod tests {
         for same in [
             "<text:section><text:p>a</text:p></text:section>",
             "<text:a xlink:href=\"http://a\">b</text:a>",
+            "<chart:chart xlink:href=\"..\"><chart:series/></chart:chart>",
         ] {
             assert_eq!(fixed(same), same);
         }
     }
 
     #[test]
-    fn hidden_cells_are_emptied_and_formulas_become_values() {
+    fn hidden_cells_are_emptied() {
         let book = |row: &str| {
             format!(
                 "<office:spreadsheet><table:table><table:table-column/><table:table-row{row}><table:table-cell \

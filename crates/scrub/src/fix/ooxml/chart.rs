@@ -19,13 +19,9 @@ struct Reference {
     first: String,
 }
 
-/// Makes plain values of references to what is gone. Without a function all references stay.
-pub(super) fn edit(
-    text: &str,
-    edits: &mut Edits,
-    is_gone: Option<IsGone<'_>>,
-) -> Result<(), Reason> {
-    let Some(is_gone) = is_gone else { return Ok(()) };
+/// Makes plain values of references to what is gone, and returns their number.
+pub(super) fn edit(text: &str, edits: &mut Edits, is_gone: IsGone<'_>) -> Result<u64, Reason> {
+    let mut count = 0;
     let mut names: Vec<String> = Vec::new();
     let mut open: Option<Reference> = None;
     steps(text, |step| match step {
@@ -60,9 +56,11 @@ pub(super) fn edit(
                 && is_gone(&reference.formula)
             {
                 edits.swap(span.at, literal(text, &reference, name));
+                count += 1;
             }
         }
-    })
+    })?;
+    Ok(count)
 }
 
 /// The values of a reference without their source.
@@ -94,7 +92,7 @@ mod tests {
             </c:v></c:pt></c:numCache></c:numRef></c:val><c:cat><c:strRef><c:f>A!$A$1</c:f></c:strRef>\
             </c:cat></c:ser>";
         let mut edits = Edits::default();
-        assert_eq!(edit(text, &mut edits, Some(&|formula| formula.starts_with("B!"))), Ok(()));
+        assert_eq!(edit(text, &mut edits, &|formula| formula.starts_with("B!")), Ok(2));
         let expected = "<c:ser><c:tx><c:v>n</c:v></c:tx><c:val><c:numLit><c:pt><c:v>7</c:v></c:pt>\
             </c:numLit></c:val><c:cat><c:strRef><c:f>A!$A$1</c:f></c:strRef></c:cat></c:ser>";
         assert_eq!(apply(text, &edits).map(|c| c.0).as_deref(), Ok(expected));

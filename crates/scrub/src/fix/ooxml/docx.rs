@@ -119,7 +119,7 @@ impl Document {
         tally: &mut Tally,
     ) -> Result<(), Reason> {
         if root == "chartSpace" {
-            return super::chart::edit(text, edits, None);
+            return Ok(());
         }
         let fields = Vec::new();
         let mut story = Story { document: self, edits, tally, open: Vec::new(), gone: 0, fields };

@@ -3,6 +3,7 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::reader::Reader;
@@ -38,6 +39,8 @@ enum Act {
     Drop,
     /// Something else stands in its place.
     Swap(String),
+    /// Its tags stay, around this escaped text.
+    Text(String),
     /// What it holds stays.
     Unwrap,
     /// Attributes by full name get a value or go.
@@ -71,6 +74,18 @@ impl Edits {
         }
     }
 
+    /// Like [`Self::swap`], even if the element was to be dropped.
+    pub(in crate::fix) fn replace(&mut self, at: usize, with: String) {
+        self.acts.insert(at, Act::Swap(with));
+    }
+
+    /// Replaces the content of an element that has some with plain text.
+    pub(in crate::fix) fn text(&mut self, at: usize, text: &str) {
+        if !self.drops(at) {
+            self.acts.insert(at, Act::Text(escaped(text)));
+        }
+    }
+
     /// Gives an attribute a value, escaped already, or takes it away.
     pub(in crate::fix) fn attribute(&mut self, at: usize, name: &str, value: Option<&str>) {
         let act = self.acts.entry(at).or_insert_with(|| Act::Attributes(Vec::new()));
@@ -99,7 +114,8 @@ impl Edits {
                 }
                 if let Some(parent) = open.last_mut() {
                     parent.0 += 1;
-                    parent.1 += usize::from(!self.drops(span.at));
+                    let is_void = kept == 0 && self.acts.get(&span.at) == Some(&Act::Unwrap);
+                    parent.1 += usize::from(!self.drops(span.at) && !is_void);
                 }
             }
             Step::Text(_) => {}
@@ -149,6 +165,14 @@ fn position(reader: &Reader<&[u8]>) -> usize {
 /// # Errors
 /// If it is no well-formed XML, so that nothing can be cut out of it safely.
 pub(in crate::fix) fn steps(text: &str, mut visit: impl FnMut(Step<'_>)) -> Result<(), Reason> {
+    located_steps(text, |step, _| visit(step))
+}
+
+/// Like [`steps`], with the bytes of each tag or piece of text.
+pub(in crate::fix) fn located_steps(
+    text: &str,
+    mut located: impl FnMut(Step<'_>, Range<usize>),
+) -> Result<(), Reason> {
     let mut reader = reader(text);
     let mut open: Vec<(usize, usize, &str)> = Vec::new();
     let mut count = 0;
@@ -156,6 +180,7 @@ pub(in crate::fix) fn steps(text: &str, mut visit: impl FnMut(Step<'_>)) -> Resu
         let start = position(&reader);
         let event = reader.read_event().map_err(|_| Reason::Broken)?;
         let end = position(&reader);
+        let mut visit = |step: Step<'_>| located(step, start..end);
         match event {
             Event::Empty(tag) => {
                 visit(Step::Open(&Element::new(&tag), count));
@@ -260,10 +285,12 @@ impl<'e> Copy<'e> {
             return;
         }
         match act {
-            None => self.out.push_str(raw),
+            None | Some(Act::Text(_)) => self.out.push_str(raw),
             Some(Act::Drop | Act::Unwrap) => {}
             Some(Act::Swap(with)) => self.out.push_str(with),
-            Some(Act::Attributes(changes)) => rewrite(&mut self.out, tag, changes, is_closed),
+            Some(Act::Attributes(changes)) => {
+                rewrite(&mut self.out, &Element::new(tag), changes, is_closed)
+            }
         }
     }
 
@@ -280,8 +307,14 @@ impl<'e> Copy<'e> {
                 self.out.push_str(with);
                 self.dropped = 1;
             }
+            Some(Act::Text(text)) => {
+                self.out.extend([raw, text.as_str(), "</", tag.name().into_inner(), ">"]);
+                self.dropped = 1;
+            }
             Some(Act::Unwrap) => {}
-            Some(Act::Attributes(changes)) => rewrite(&mut self.out, tag, changes, false),
+            Some(Act::Attributes(changes)) => {
+                rewrite(&mut self.out, &Element::new(tag), changes, false)
+            }
         }
         if self.dropped == 0 {
             self.kept.push(act != Some(&Act::Unwrap));
@@ -298,13 +331,12 @@ impl<'e> Copy<'e> {
 }
 
 /// Writes a tag with other attributes.
-fn rewrite(
+pub(in crate::fix) fn rewrite(
     out: &mut String,
-    tag: &BytesStart<'_>,
+    element: &Element<'_>,
     changes: &[(String, Option<String>)],
     is_closed: bool,
 ) {
-    let element = Element::new(tag);
     let mut seen = BTreeSet::new();
     let mut pairs: Vec<(String, String)> = Vec::new();
     for (name, value) in element.raw_attributes() {
@@ -316,7 +348,9 @@ fn rewrite(
             }
         }
     }
-    for (name, value) in changes.iter().filter(|(name, _)| !seen.contains(name.as_str())) {
+    // The last change of an attribute counts.
+    let added = changes.iter().rev().filter(|(name, _)| seen.insert(name.as_str()));
+    for (name, value) in added.collect::<Vec<_>>().into_iter().rev() {
         pairs.extend(value.clone().map(|value| (name.clone(), value)));
     }
     out.push('<');
@@ -334,6 +368,25 @@ fn rewrite(
 /// Text as content of an element.
 pub(in crate::fix) fn escaped(text: &str) -> String {
     quick_xml::escape::partial_escape(text).into_owned()
+}
+
+/// Text as the value of an attribute.
+pub(in crate::fix) fn escaped_attribute(text: &str) -> String {
+    quick_xml::escape::escape(text).replace('\n', "&#10;").replace('\t', "&#9;")
+}
+
+/// A text with ranges replaced. A range inside an earlier one is skipped.
+pub(in crate::fix) fn spliced(text: &str, mut splices: Vec<(Range<usize>, String)>) -> String {
+    splices.sort_by_key(|(range, _)| range.start);
+    splices.dedup();
+    let (mut copy, mut at) = (String::with_capacity(text.len()), 0);
+    for (range, with) in &splices {
+        if range.start >= at {
+            copy.extend([&text[at..range.start], with.as_str()]);
+            at = range.end;
+        }
+    }
+    copy + &text[at..]
 }
 
 #[cfg(test)]
@@ -363,7 +416,8 @@ mod tests {
     fn containers_that_are_left_with_nothing_go() {
         let text = "<a><hyperlinks><h/><h/></hyperlinks><tableParts><t/><t/></tableParts></a>";
         let mut edits = Edits::default();
-        [2, 3, 5].into_iter().for_each(|at| edits.drop(at));
+        [2, 5].into_iter().for_each(|at| edits.drop(at));
+        edits.unwrap(3);
         assert_eq!(edits.drop_emptied(text), Ok(()));
         assert_eq!(
             apply(text, &edits).map(|c| c.0),

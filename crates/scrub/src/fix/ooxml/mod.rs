@@ -6,56 +6,64 @@ mod docx;
 pub(in crate::fix) mod edit;
 mod package;
 mod pptx;
+mod redact;
 mod refer;
+mod vocabulary;
 mod xlsx;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{Cursor, Write as _};
+
+use ::zip::ZipWriter;
 
 use super::Job;
+use super::office::markup;
+use super::office::rename::{self, Renamer};
+use super::office::tally::Tally;
+use super::zip::plain;
 use crate::finding::Channel;
 use crate::kind::Kind;
 use crate::read::zip::Archive;
 use crate::report::Reason;
 use edit::{Edits, Step, apply, steps};
-use package::{Package, Plan, text_of};
-
-/// What was removed from one part.
-#[derive(Debug, Default)]
-struct Tally {
-    counts: BTreeMap<Channel, u64>,
-}
-
-impl Tally {
-    fn add(&mut self, channel: Channel, count: u64) {
-        if count > 0 {
-            *self.counts.entry(channel).or_default() += count;
-        }
-    }
-}
+use package::{Cuts, Package, Plan, text_of};
+use vocabulary::OfficeOpenXml;
 
 /// What the parts of each kind of document need to know of the others.
 enum Editor {
-    Docx(docx::Document),
-    Xlsx(xlsx::Book),
+    Docx(Box<docx::Document>),
+    Xlsx(Box<xlsx::Book>),
     Pptx(pptx::Deck),
 }
 
 impl Editor {
-    fn new(kind: Kind, package: &Package) -> Result<Self, Reason> {
+    fn new(
+        job: &Job,
+        kind: Kind,
+        package: &mut Package,
+        tally: &mut Tally,
+    ) -> Result<Self, Reason> {
         Ok(match kind {
-            Kind::Docx => Self::Docx(docx::Document::of(package)),
-            Kind::Xlsx => Self::Xlsx(xlsx::Book::of(package)?),
+            Kind::Docx => Self::Docx(Box::new(docx::Document::of(package))),
+            Kind::Xlsx => {
+                let book = xlsx::Book::of(package, job.hidden, tally)?;
+                book.erase(package, tally);
+                Self::Xlsx(Box::new(book))
+            }
             _ => Self::Pptx(pptx::Deck::of(package)?),
         })
     }
 
-    /// Parts that are hidden.
-    fn doomed(&self) -> BTreeMap<String, Channel> {
+    fn cuts(&self) -> Cuts {
         match self {
-            Self::Docx(_) => BTreeMap::new(),
-            Self::Xlsx(book) => book.doomed(),
-            Self::Pptx(deck) => deck.doomed(),
+            Self::Docx(_) => Cuts::default(),
+            Self::Xlsx(book) => book.cuts.clone(),
+            Self::Pptx(deck) => Cuts { parts: deck.doomed(), ..Cuts::default() },
         }
+    }
+
+    fn book(&self) -> Option<&xlsx::Book> {
+        if let Self::Xlsx(book) = self { Some(&**book) } else { None }
     }
 }
 
@@ -66,29 +74,76 @@ pub(super) fn fix(
     archive: &mut Archive<'_>,
 ) -> Result<Vec<u8>, Reason> {
     let comments = u64::from(!archive.comment().is_empty());
-    let package = Package::load(job, archive)?;
-    let editor = Editor::new(kind, &package)?;
-    let plan = Plan::new(&package, &editor.doomed());
+    let mut package = Package::load(job, archive)?;
+    redact::redact(job, path, kind, &mut package)?;
+    let mut tally = Tally::default();
+    let editor = Editor::new(job, kind, &mut package, &mut tally)?;
+    tally.add(Channel::Comment, comments);
+    tally.end_part(job, path, None);
+    let (plan, mut objects) = decide(job, path, &package, editor.cuts());
     if package.main().is_none_or(|main| !plan.kept.contains(&main)) {
         return Err(Reason::Broken);
     }
-    job.removed(path, None, Channel::Comment, comments);
-    let copy = plan.write(job, path, &package, |job, name| {
-        let content = package.bytes(name);
-        if is_xml(name) {
-            let mut tally = Tally::default();
-            let text = part(&editor, &plan, name, &text_of(content), &mut tally)?;
-            for (channel, count) in tally.counts {
-                job.removed(path, Some(name), channel, count);
+    let renamer = Renamer::new(job, editor.book().map(|book| &book.model).as_slice());
+    let mut replaced = xlsx::Replaced::default();
+    let mut copy = ZipWriter::new(Cursor::new(Vec::new()));
+    for (mut name, text) in plan.entries(&package, path.last().map_or("", String::as_str))? {
+        let content = package.bytes(&name);
+        let content = if is_xml(&name) {
+            let mut text = match text {
+                Some(text) => text,
+                None => clean(job, &editor, &plan, &name, &text_of(content), &mut tally)?,
+            };
+            tally.end_part(job, path, Some(&name));
+            if job.is_anonymizing() {
+                if let Some(book) = editor.book() {
+                    text = book.replace_values(job, &renamer, &name, text, &mut replaced)?;
+                }
+                text = markup::anonymize(job, &renamer, &mut OfficeOpenXml::default(), &text)?;
             }
-            return Ok(text.into_bytes());
+            text.into_bytes()
+        } else {
+            // What cannot be fixed stays as it is; a scan of the copy says so.
+            let fixed = objects.remove(&name).unwrap_or_else(|| {
+                let fixed = job.file(&inner(path, &name), content);
+                fixed.map_or_else(|_| content.to_vec(), |fixed| fixed.into_owned())
+            });
+            name = rename::path(job, &name);
+            fixed
+        };
+        copy.start_file(name, plain()).map_err(|_| Reason::Broken)?;
+        copy.write_all(&content).map_err(|_| Reason::Broken)?;
+    }
+    plan.note(job, path, &package, &mut tally);
+    if let Some(book) = editor.book() {
+        book.model.warn(&replaced.changes, renamer.renamed_sheets(), &mut tally);
+    }
+    tally.tell(job, path);
+    Ok(copy.finish().map_err(|_| Reason::Broken)?.into_inner())
+}
+
+fn inner(path: &[String], name: &str) -> Vec<String> {
+    path.iter().cloned().chain([name.to_owned()]).collect()
+}
+
+/// What stays, with the copies of embedded objects. Cleaning removes all objects; anonymizing removes those in which a
+/// planned value would remain.
+fn decide(
+    job: &mut Job,
+    path: &[String],
+    package: &Package,
+    mut cuts: Cuts,
+) -> (Plan, BTreeMap<String, Vec<u8>>) {
+    let plan = Plan::new(package, &cuts, job.is_anonymizing());
+    let mut objects = BTreeMap::new();
+    for name in &plan.objects {
+        match job.verified(&inner(path, name), package.bytes(name), false) {
+            Ok(copy) => drop(objects.insert(name.clone(), copy.into_owned())),
+            Err(_) => drop(cuts.parts.insert(name.clone(), Channel::Embedded)),
         }
-        let inner: Vec<String> = path.iter().cloned().chain([name.to_owned()]).collect();
-        // What cannot be fixed stays as it is; a scan of the copy says so.
-        Ok(job.file(&inner, content).map_or_else(|_| content.to_vec(), |fixed| fixed.into_owned()))
-    })?;
-    plan.note(job, path, &package);
-    Ok(copy)
+    }
+    let is_complete = objects.len() == plan.objects.len();
+    (if is_complete { plan } else { Plan::new(package, &cuts, true) }, objects)
 }
 
 fn is_xml(name: &str) -> bool {
@@ -108,7 +163,8 @@ fn root_of(text: &str) -> Result<String, Reason> {
 }
 
 /// One part of XML without what is hidden in it.
-fn part(
+fn clean(
+    job: &Job,
     editor: &Editor,
     plan: &Plan,
     name: &str,
@@ -117,16 +173,18 @@ fn part(
 ) -> Result<String, Reason> {
     let root = root_of(text)?;
     if matches!(root.as_str(), "coreProperties" | "Properties") {
-        return package::properties(text, tally);
+        return package::properties(job, text, tally);
     }
     let mut edits = Edits::default();
-    if let Some(gone) = plan.gone(name) {
+    let none = BTreeSet::new();
+    let gone = plan.gone(name).unwrap_or(&none);
+    if !gone.is_empty() {
         refer::edit(text, gone, &mut edits)?;
     }
     match editor {
         Editor::Docx(document) => document.edit(&root, text, &mut edits, tally)?,
         Editor::Xlsx(book) => book.edit(name, &root, text, &mut edits, tally)?,
-        Editor::Pptx(deck) => deck.edit(&root, text, &mut edits, tally)?,
+        Editor::Pptx(deck) => deck.edit(&root, text, gone, &mut edits, tally)?,
     }
     edits.drop_emptied(text)?;
     let (text, comments) = apply(text, &edits)?;

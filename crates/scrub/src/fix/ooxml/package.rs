@@ -3,16 +3,14 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{Cursor, Write as _};
-
-use ::zip::ZipWriter;
 
 use super::Tally;
 use super::edit::{Edits, Step, apply, steps};
 use crate::finding::Channel;
 use crate::fix::Job;
-use crate::fix::zip::{parts, plain};
-use crate::read::ooxml::package::{Relation, relations, resolve};
+use crate::fix::office::tally::Loss;
+use crate::fix::zip::parts;
+use crate::read::ooxml::package::{Relation, relations, rels_name, resolve};
 use crate::read::zip::Archive;
 use crate::report::Reason;
 
@@ -20,7 +18,7 @@ use crate::report::Reason;
 pub(super) const CONTENT_TYPES: &str = "[Content_Types].xml";
 
 /// Relations that go with what they lead to, by the last word of their type.
-const UNWANTED: [(&str, Channel); 69] = [
+const UNWANTED: [(&str, Channel); 67] = [
     ("thumbnail", Channel::Thumbnail),
     ("comments", Channel::Comment),
     ("commentsExtended", Channel::Comment),
@@ -78,8 +76,6 @@ const UNWANTED: [(&str, Channel); 69] = [
     ("externalLinkPath", Channel::ExternalLink),
     ("subDocument", Channel::ExternalLink),
     ("frame", Channel::ExternalLink),
-    ("pivotTable", Channel::Cache),
-    ("pivotCacheDefinition", Channel::Cache),
     ("pivotCacheRecords", Channel::Cache),
     ("slicer", Channel::Cache),
     ("slicerCache", Channel::Cache),
@@ -141,17 +137,32 @@ pub(super) struct Package {
     /// In the order of the file.
     pub(super) names: Vec<String>,
     parts: BTreeMap<String, Vec<u8>>,
+    /// Names in lower case, since references to parts ignore case.
+    folded: BTreeMap<String, String>,
 }
 
 impl Package {
     pub(super) fn load(job: &mut Job, archive: &mut Archive<'_>) -> Result<Self, Reason> {
-        let mut package = Self { names: Vec::new(), parts: BTreeMap::new() };
+        let mut package =
+            Self { names: Vec::new(), parts: BTreeMap::new(), folded: BTreeMap::new() };
         for (name, content) in parts(job, archive)? {
-            if package.parts.insert(name.clone(), content).is_none() {
-                package.names.push(name);
-            }
+            package.set(&name, content);
         }
         Ok(package)
+    }
+
+    /// Adds a part, or gives it new content.
+    pub(super) fn set(&mut self, name: &str, content: Vec<u8>) {
+        if self.parts.insert(name.to_owned(), content).is_none() {
+            self.names.push(name.to_owned());
+            self.folded.entry(name.to_ascii_lowercase()).or_insert_with(|| name.to_owned());
+        }
+    }
+
+    /// A name as the package spells it.
+    fn find(&self, name: &str) -> Option<&String> {
+        let exact = self.parts.get_key_value(name).map(|(name, _)| name);
+        exact.or_else(|| self.folded.get(&name.to_ascii_lowercase()))
     }
 
     pub(super) fn bytes(&self, name: &str) -> &[u8] {
@@ -160,11 +171,11 @@ impl Package {
 
     /// Text of a part, without a mark at its start.
     pub(super) fn text(&self, name: &str) -> Option<Cow<'_, str>> {
-        self.parts.get(name).map(|bytes| text_of(bytes))
+        self.find(name).map(|name| text_of(self.bytes(name)))
     }
 
     pub(super) fn relations(&self, part: &str) -> Vec<Relation> {
-        self.text(&rels_of(part)).map_or_else(Vec::new, |text| relations(&text))
+        self.text(&rels_name(part)).map_or_else(Vec::new, |text| relations(&text))
     }
 
     /// The part that a relation leads to: names do not depend on case.
@@ -173,11 +184,13 @@ impl Package {
             return None;
         }
         let path = relation.target.split('#').next().unwrap_or_default();
-        let wanted = resolve(part, path);
-        if self.parts.contains_key(&wanted) {
-            return Some(wanted);
-        }
-        self.names.iter().find(|name| name.eq_ignore_ascii_case(&wanted)).cloned()
+        self.find(&resolve(part, path)).cloned()
+    }
+
+    /// The kind and name of each part that a part has a relationship to.
+    pub(super) fn related(&self, part: &str) -> Vec<(String, String)> {
+        let relations = self.relations(part);
+        relations.iter().filter_map(|it| Some((it.kind.clone(), self.target(part, it)?))).collect()
     }
 
     /// The main part.
@@ -195,22 +208,52 @@ pub(super) fn text_of(bytes: &[u8]) -> Cow<'_, str> {
     }
 }
 
-/// Name of the part that holds the relations of a part.
-fn rels_of(part: &str) -> String {
-    let (folder, base) = part.rsplit_once('/').unwrap_or(("", part));
-    format!("{folder}/_rels/{base}.rels").trim_start_matches('/').to_owned()
-}
-
 /// Whether a link may stay: to a page or an address, as anybody may have them.
 fn is_ordinary(relation: &Relation) -> bool {
     let target = relation.target.to_ascii_lowercase();
     relation.kind == "hyperlink" && (target.starts_with("http") || target.starts_with("mailto:"))
 }
 
+/// What the user loses with a relationship, and how many of it.
+fn loss_of(
+    package: &Package,
+    part: &str,
+    relation: &Relation,
+    channel: Channel,
+) -> Option<(Loss, u64)> {
+    let text = || package.target(part, relation).and_then(|target| package.text(&target));
+    let loss = match relation.kind.as_str() {
+        "oleObject" | "package" if part.contains("/charts/") => Loss::ChartData,
+        "oleObject" | "package" => Loss::Objects,
+        "control" => Loss::Controls,
+        "slicerCache" | "timelineCache" => Loss::Slicers,
+        "vbaProject" | "xlMacrosheet" | "xlIntlMacrosheet" => Loss::Macros,
+        "slide" if part.ends_with("presentation.xml") => Loss::Slides,
+        "notesSlide" if text()?.contains("<a:r>") => Loss::SpeakerNotes,
+        "connections" => {
+            return Some((Loss::Connections, text()?.matches("<connection ").count() as u64));
+        }
+        _ if channel == Channel::ExternalLink => Loss::Links,
+        _ => return None,
+    };
+    Some((loss, 1))
+}
+
+/// What is removed from a document because of its content.
+#[derive(Clone, Default)]
+pub(super) struct Cuts {
+    pub(super) parts: BTreeMap<String, Channel>,
+    /// Links, by their part and ID.
+    pub(super) relations: BTreeSet<(String, String)>,
+}
+
 /// What stays of a document.
 #[derive(Default)]
 pub(super) struct Plan {
     pub(super) kept: BTreeSet<String>,
+    /// The embedded objects among them.
+    pub(super) objects: BTreeSet<String>,
+    losses: Vec<(Loss, u64)>,
     /// Ids of the relations that go, by the part that has them.
     gone: BTreeMap<String, BTreeSet<String>>,
     /// Parts that go, and what they were.
@@ -222,7 +265,8 @@ pub(super) struct Plan {
 impl Plan {
     /// Follows the relations that stay from the root on. What is not reached goes, and so do the
     /// parts that were found to be hidden.
-    pub(super) fn new(package: &Package, doomed: &BTreeMap<String, Channel>) -> Self {
+    pub(super) fn new(package: &Package, cuts: &Cuts, keeps_objects: bool) -> Self {
+        let doomed = &cuts.parts;
         let mut plan = Self { channels: doomed.clone(), ..Self::default() };
         let mut waiting = vec![String::new()];
         while let Some(part) = waiting.pop() {
@@ -231,13 +275,23 @@ impl Plan {
                 let unwanted = UNWANTED.iter().find(|(kind, _)| *kind == relation.kind);
                 let channel = match (&target, unwanted) {
                     (Some(target), _) if doomed.contains_key(target) => doomed.get(target).copied(),
+                    (Some(target), _)
+                        if keeps_objects && matches!(&*relation.kind, "oleObject" | "package") =>
+                    {
+                        plan.objects.insert(target.clone());
+                        None
+                    }
                     (_, Some((_, channel))) => Some(*channel),
+                    _ if cuts.relations.contains(&(part.clone(), relation.id.clone())) => {
+                        Some(Channel::ExternalLink)
+                    }
                     (None, None) if relation.is_external && !is_ordinary(&relation) => {
                         Some(Channel::ExternalLink)
                     }
                     _ => None,
                 };
                 if let Some(channel) = channel {
+                    plan.losses.extend(loss_of(package, &part, &relation, channel));
                     plan.gone.entry(part.clone()).or_default().insert(relation.id.clone());
                     match target {
                         Some(target) => drop(plan.channels.entry(target).or_insert(channel)),
@@ -259,7 +313,14 @@ impl Plan {
     }
 
     /// Notes the parts and links that go, in the order of the file.
-    pub(super) fn note(&self, job: &mut Job, path: &[String], package: &Package) {
+    pub(super) fn note(
+        &self,
+        job: &mut Job,
+        path: &[String],
+        package: &Package,
+        tally: &mut Tally,
+    ) {
+        self.losses.iter().for_each(|(loss, count)| tally.lose(*loss, *count));
         let is_tie = |name: &str| {
             let name = name.to_ascii_lowercase();
             name.ends_with(".rels") || name.starts_with("[content_types]")
@@ -270,13 +331,13 @@ impl Plan {
             job.removed(path, Some(name), channel, 1);
         }
         for ((part, channel), count) in &self.links {
-            job.removed(path, Some(&rels_of(part)), *channel, *count);
+            job.removed(path, Some(&rels_name(part)), *channel, *count);
         }
     }
 
     /// The relations of a part without those that go; `None` if it has none.
     fn relations(&self, package: &Package, part: &str) -> Result<Option<String>, Reason> {
-        let Some(text) = package.text(&rels_of(part)) else { return Ok(None) };
+        let Some(text) = package.text(&rels_name(part)) else { return Ok(None) };
         let none = BTreeSet::new();
         let gone = self.gone(part).unwrap_or(&none);
         let mut edits = Edits::default();
@@ -331,43 +392,32 @@ impl Plan {
         Ok(apply(&text, &edits)?.0)
     }
 
-    /// Writes the parts that stay, as the given function makes them.
-    pub(super) fn write(
+    /// The names of the copy's entries in order, with the text of those that tie the parts together.
+    pub(super) fn entries(
         &self,
-        job: &mut Job,
-        path: &[String],
         package: &Package,
-        mut part: impl FnMut(&mut Job, &str) -> Result<Vec<u8>, Reason>,
-    ) -> Result<Vec<u8>, Reason> {
-        let mut copy = ZipWriter::new(Cursor::new(Vec::new()));
-        let mut add = |name: &str, content: &[u8]| {
-            copy.start_file(name, plain()).map_err(|_| Reason::Broken)?;
-            copy.write_all(content).map_err(|_| Reason::Broken)
-        };
-        let name = path.last().map_or("", String::as_str);
-        add(CONTENT_TYPES, self.content_types(package, name)?.as_bytes())?;
-        if let Some(text) = self.relations(package, "")? {
-            add(&rels_of(""), text.as_bytes())?;
+        file: &str,
+    ) -> Result<Vec<(String, Option<String>)>, Reason> {
+        let mut entries =
+            vec![(CONTENT_TYPES.to_owned(), Some(self.content_types(package, file)?))];
+        let parts = package.names.iter().filter(|name| self.kept.contains(*name));
+        for name in std::iter::once("").chain(parts.map(String::as_str)) {
+            entries.extend((!name.is_empty()).then(|| (name.to_owned(), None)));
+            entries
+                .extend(self.relations(package, name)?.map(|text| (rels_name(name), Some(text))));
         }
-        for name in package.names.iter().filter(|name| self.kept.contains(*name)) {
-            let content = part(job, name)?;
-            add(name, &content)?;
-            if let Some(text) = self.relations(package, name)? {
-                add(&rels_of(name), text.as_bytes())?;
-            }
-        }
-        let copy = copy.finish().map_err(|_| Reason::Broken)?;
-        Ok(copy.into_inner())
+        Ok(entries)
     }
 }
 
-/// Takes all properties out of a part of properties, or leaves the name of the program.
-pub(super) fn properties(text: &str, tally: &mut Tally) -> Result<String, Reason> {
+/// Removes all properties but the name of the program, and that too if it holds a planned value.
+pub(super) fn properties(job: &Job, text: &str, tally: &mut Tally) -> Result<String, Reason> {
     let mut edits = Edits::default();
-    let (mut depth, mut values, mut is_kept) = (0_usize, 0, false);
+    let (mut depth, mut values, mut is_kept, mut property) = (0_usize, 0, false, 0);
     steps(text, |step| match step {
         Step::Open(element, at) => {
             if depth == 1 {
+                property = at;
                 is_kept = matches!(element.name(), "Application" | "AppVersion");
                 if !is_kept {
                     edits.drop(at);
@@ -376,6 +426,9 @@ pub(super) fn properties(text: &str, tally: &mut Tally) -> Result<String, Reason
             depth += 1;
         }
         Step::Close(_, _) => depth -= 1,
+        Step::Text(text) if is_kept && depth > 1 && !job.find(&text).is_empty() => {
+            edits.drop(property)
+        }
         Step::Text(text) => {
             values += u64::from(depth > 1 && !is_kept && !text.trim().is_empty());
         }

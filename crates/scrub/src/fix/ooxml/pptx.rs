@@ -1,5 +1,5 @@
 //! Presentations: hidden slides, hidden shapes and those outside the slide go, embedded objects
-//! become their pictures.
+//! that are removed become their pictures.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,6 +7,7 @@ use super::Tally;
 use super::edit::{Edits, Step, steps};
 use super::package::Package;
 use crate::finding::Channel;
+use crate::fix::office::tally::Loss;
 use crate::read::xml::{Element, is_on};
 use crate::report::Reason;
 
@@ -73,6 +74,7 @@ impl Deck {
         &self,
         root: &str,
         text: &str,
+        cut: &BTreeSet<String>,
         edits: &mut Edits,
         tally: &mut Tally,
     ) -> Result<(), Reason> {
@@ -80,6 +82,7 @@ impl Deck {
             deck: self,
             is_slide: root == "sld",
             text,
+            cut,
             edits,
             tally,
             open: Vec::new(),
@@ -130,6 +133,8 @@ struct Slide<'e> {
     deck: &'e Deck,
     is_slide: bool,
     text: &'e str,
+    /// IDs of the relationships that are removed.
+    cut: &'e BTreeSet<String>,
     edits: &'e mut Edits,
     tally: &'e mut Tally,
     open: Vec<Frame>,
@@ -169,7 +174,7 @@ impl Slide<'_> {
         }
         let target = element.get("spid").unwrap_or_default();
         let is_tied = self.gone.contains(&target) || (name == "sectionLst" && !self.is_slide);
-        let has_object = name == "oleObj";
+        let has_object = name == "oleObj" && self.cut.contains(&relation_of(element));
         self.open.push(Frame {
             at,
             name: name.to_owned(),
@@ -194,7 +199,8 @@ impl Slide<'_> {
             self.gone.extend(frame.ids.iter().cloned());
         } else if frame.is_tied && (name == "timing" || name == "ext") {
             self.edits.drop(at);
-            self.tally.add(Channel::OtherPart, 1);
+            self.tally.lose(Loss::Animations, u64::from(name == "timing"));
+            self.tally.add(Channel::OtherPart, u64::from(name == "ext"));
             frame.is_tied = false;
         }
         let is_picture = name == "pic";

@@ -5,11 +5,10 @@ use std::collections::BTreeSet;
 
 use lopdf::{Dictionary, Document, Object, ObjectId};
 
+use super::DEPTH_MAX;
 use crate::finding::Channel;
-use crate::read::pdf::document::{dictionary, name_of};
-
-/// Direct objects inside each other that are followed.
-const DEPTH_MAX: usize = 128;
+use crate::read::pdf::annotation::is_typed;
+use crate::read::pdf::document::dictionary;
 
 /// Keys that go wherever they stand, and what they hold.
 const KEYS: [(&[u8], Channel); 9] = [
@@ -31,13 +30,24 @@ const NAMES: [(&[u8], Channel); 2] =
 /// What was taken away, in the order of the objects.
 pub(super) type Gone = Vec<Channel>;
 
-/// Cleans all objects; texts that stand for content go too if content was removed.
-pub(super) fn clean(doc: &mut Document, is_redacted: bool) -> Gone {
+/// Keys of typed text that are not shown.
+const NOT_SHOWN: [&[u8]; 8] =
+    [b"T", b"Subj", b"RC", b"Popup", b"IRT", b"M", b"CreationDate", b"NM"];
+
+#[derive(Clone, Copy)]
+pub(super) struct Options {
+    /// Whether content was removed; the texts that stand for content then go too.
+    pub(super) is_redacted: bool,
+    pub(super) keeps_attachments: bool,
+}
+
+/// Cleans all objects.
+pub(super) fn clean(doc: &mut Document, options: Options) -> Gone {
     let mut gone = Gone::new();
     if doc.trailer.remove(b"Info").is_some() {
         gone.push(Channel::Property);
     }
-    let rules = Rules { comments: comments(doc), named: named(doc), is_redacted };
+    let rules = Rules { comments: comments(doc), named: named(doc), options };
     let ids: Vec<ObjectId> = doc.objects.keys().copied().collect();
     for id in ids {
         let Some(object) = doc.objects.get_mut(&id) else { continue };
@@ -57,7 +67,7 @@ struct Rules {
     comments: Vec<ObjectId>,
     /// Dictionaries whose keys are names that the writer chose.
     named: BTreeSet<ObjectId>,
-    is_redacted: bool,
+    options: Options,
 }
 
 /// Keys whose dictionaries have names that the writer chose.
@@ -84,17 +94,17 @@ fn named(doc: &Document) -> BTreeSet<ObjectId> {
     dicts.chain(inner).flat_map(of).collect()
 }
 
-/// Annotations that are neither links nor fields.
+/// Whether a dictionary is an annotation, but no link, field or typed text.
+pub(super) fn is_markup(dict: &Dictionary) -> bool {
+    let subtype = dict.get(b"Subtype").map(|it| it.as_name().unwrap_or_default());
+    dict.has(b"Rect")
+        && subtype.is_ok_and(|it| !matches!(it, b"Link" | b"Widget" | b"Form" | b"Image"))
+        && !dict.has(b"FT")
+        && !is_typed(dict)
+}
+
 fn comments(doc: &Document) -> Vec<ObjectId> {
-    let is_comment = |object: &Object| {
-        dictionary(object).is_some_and(|dict| {
-            let is_kept = matches!(
-                name_of(doc, dict, b"Subtype"),
-                None | Some(b"Link" | b"Widget" | b"Form" | b"Image")
-            );
-            dict.has(b"Rect") && dict.has(b"Subtype") && !is_kept && !dict.has(b"FT")
-        })
-    };
+    let is_comment = |object: &Object| dictionary(object).is_some_and(is_markup);
     doc.objects.iter().filter(|(_, object)| is_comment(object)).map(|(id, _)| *id).collect()
 }
 
@@ -116,18 +126,25 @@ fn visit(object: &mut Object, rules: &Rules, is_named: bool, gone: &mut Gone, de
 fn is_comment(item: &Object, comments: &[ObjectId]) -> bool {
     match item {
         Object::Reference(id) => comments.binary_search(id).is_ok(),
-        Object::Dictionary(dict) => {
-            let subtype = dict.get(b"Subtype").and_then(Object::as_name);
-            dict.has(b"Rect") && subtype.is_ok_and(|s| !matches!(s, b"Link" | b"Widget"))
-        }
+        Object::Dictionary(dict) => is_markup(dict),
         _ => false,
     }
 }
 
 fn entries(dict: &mut Dictionary, rules: &Rules, is_named: bool, gone: &mut Gone, depth: usize) {
     for (key, channel) in KEYS.iter().chain(&NAMES) {
-        if !is_named && dict.remove(key).is_some() {
+        let stays = is_named || *channel == Channel::Embedded && rules.options.keeps_attachments;
+        if !stays && dict.remove(key).is_some() {
             gone.push(*channel);
+        }
+    }
+    if is_typed(dict) {
+        gone.extend(dict.has(b"T").then_some(Channel::Author));
+        for key in NOT_SHOWN {
+            dict.remove(key);
+        }
+        if rules.options.is_redacted && dict.has(b"AP") {
+            dict.remove(b"Contents");
         }
     }
     let action = dict.get(b"S").and_then(Object::as_name).unwrap_or_default().to_vec();
@@ -153,10 +170,11 @@ fn entries(dict: &mut Dictionary, rules: &Rules, is_named: bool, gone: &mut Gone
             }
         }
     }
-    if rules.is_redacted && !is_named {
+    if rules.options.is_redacted && !is_named {
         for key in [b"ActualText".as_slice(), b"Alt", b"E"] {
             if dict.get(key).is_ok_and(|value| value.as_str().is_ok()) {
                 dict.remove(key);
+                gone.push(Channel::OtherPart);
             }
         }
     }

@@ -29,9 +29,7 @@ pub(super) fn strip(pdf: &mut Pdf) -> u64 {
         }
         gone += count;
         if let Ok(Object::Stream(stream)) = pdf.doc.get_object_mut(id) {
-            stream.set_plain_content(content);
-            // A stream that cannot be packed stays as it is.
-            let _ = stream.compress();
+            super::set_content(stream, content);
         }
     }
     gone

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lopdf::{Document, Object, ObjectId};
 
-use crate::read::pdf::annotation::place_of;
+use crate::read::pdf::annotation::{is_typed, place_of};
 use crate::read::pdf::canvas::Cover;
 use crate::read::pdf::cover::Standing;
 use crate::read::pdf::document::{PageDict, get, name_of, text_of};
@@ -43,7 +43,10 @@ impl Copies {
             looked.canvas.covers.iter().filter(|it| it.brush.is_markup()).collect();
         let is_covered = |id: &ObjectId| {
             let field = doc.get_dictionary(*id).ok();
-            let field = field.filter(|it| name_of(doc, it, b"Subtype") == Some(b"Widget"));
+            // Typed text without an appearance is drawn from its string, like a field.
+            let field = field.filter(|it| {
+                name_of(doc, it, b"Subtype") == Some(b"Widget") || is_typed(it) && !it.has(b"AP")
+            });
             field.and_then(|field| place_of(doc, field)).is_some_and(|place| {
                 bars.iter()
                     .map(|bar| bar.bounds())
@@ -65,7 +68,7 @@ impl Copies {
                     break;
                 };
                 count += u64::from(field.remove(b"V").is_some());
-                for key in [b"DV".as_slice(), b"RV", b"AP", b"AS", b"MK", b"I"] {
+                for key in [b"DV".as_slice(), b"RV", b"AP", b"AS", b"MK", b"I", b"Contents"] {
                     field.remove(key);
                 }
                 next = field.get(b"Parent").and_then(Object::as_reference).ok();

@@ -1,17 +1,21 @@
-//! Changes of content streams: glyphs are taken out and what follows stays where it was; whole
+//! Changes of content streams: glyphs are taken out or replaced, and what follows stays where it was; whole
 //! operators are left out (ISO 32000-2 §9.4.3).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
+use super::fonts::Fonts;
+use super::stand_in::StandIn;
 use crate::read::pdf::canvas::Show;
 use crate::read::pdf::lex::{Lexer, Token};
+
+/// Glyphs that go, counted from the first of their operator, and what is drawn in their place.
+type Removed = BTreeMap<usize, Option<StandIn>>;
 
 /// What is to be done with one operator.
 #[derive(Debug)]
 enum Edit {
-    /// Leave out some of the glyphs, counted from the first one of the operator.
-    Glyphs(Box<Show>, BTreeSet<usize>),
+    Glyphs(Box<Show>, Removed),
     /// Leave it out.
     Drop(Range<usize>),
 }
@@ -23,13 +27,14 @@ pub(super) struct Edits {
 }
 
 impl Edits {
-    pub(super) fn drop_glyph(&mut self, show: &Show, at: usize) {
+    pub(super) fn replace_glyph(&mut self, show: &Show, at: usize, with: Option<StandIn>) {
         let edit = self
             .by_start
             .entry(show.range.start)
-            .or_insert_with(|| Edit::Glyphs(Box::new(show.clone()), BTreeSet::new()));
+            .or_insert_with(|| Edit::Glyphs(Box::new(show.clone()), Removed::new()));
         if let Edit::Glyphs(_, glyphs) = edit {
-            glyphs.insert(at);
+            let known = glyphs.entry(at).or_default();
+            *known = known.take().or(with);
         }
     }
 
@@ -37,12 +42,8 @@ impl Edits {
         self.by_start.insert(range.start, Edit::Drop(range.clone()));
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.by_start.is_empty()
-    }
-
     /// The content with the changes made. Texts that stand for content are left out with it.
-    pub(super) fn apply(&self, content: &[u8]) -> Vec<u8> {
+    pub(super) fn apply(&self, content: &[u8], fonts: &mut Fonts<'_>) -> Vec<u8> {
         let mut out = Vec::with_capacity(content.len());
         let mut at = 0;
         for (start, edit) in &self.by_start {
@@ -54,8 +55,9 @@ impl Edits {
                 continue;
             }
             out.extend(without_alternates(&content[at..*start]));
+            out.push(b'\n');
             if let Edit::Glyphs(show, glyphs) = edit {
-                without(&content[range.clone()], show, glyphs, &mut out);
+                without(&content[range.clone()], show, glyphs, fonts, &mut out);
             }
             out.push(b'\n');
             at = range.end;
@@ -66,7 +68,13 @@ impl Edits {
 }
 
 /// A show operator without some of its glyphs.
-fn without(operator: &[u8], show: &Show, removed: &BTreeSet<usize>, out: &mut Vec<u8>) {
+fn without(
+    operator: &[u8],
+    show: &Show,
+    removed: &Removed,
+    fonts: &mut Fonts<'_>,
+    out: &mut Vec<u8>,
+) {
     let Some(font) = &show.font else { return };
     let mut lexer = Lexer::new(operator);
     let mut tokens: Vec<Token<'_>> = std::iter::from_fn(|| lexer.next().map(|(_, t)| t)).collect();
@@ -94,15 +102,24 @@ fn without(operator: &[u8], show: &Show, removed: &BTreeSet<usize>, out: &mut Ve
     for token in &tokens {
         match token {
             Token::Number(back) => {
+                // Shifts within a gap are summed, so that they do not reveal the widths of its letters.
+                if !kept.is_empty() {
+                    flush(&mut kept, &mut shift, out);
+                }
                 shift += back;
-                flush(&mut kept, &mut shift, out);
             }
             Token::Text(text) => {
                 let mut bytes: &[u8] = text;
                 while let Some(code) = font.code(bytes) {
                     let (glyph, rest) = bytes.split_at(code.length);
-                    if removed.contains(&at) {
-                        flush(&mut kept, &mut shift, out);
+                    if let Some(stand_in) = removed.get(&at) {
+                        if !kept.is_empty() || stand_in.is_some() {
+                            flush(&mut kept, &mut shift, out);
+                        }
+                        if let Some(stand_in) = stand_in {
+                            let operators = stand_in.operators(show, &font.object, fonts);
+                            out.extend_from_slice(format!("] TJ\n{operators}\n[").as_bytes());
+                        }
                         let spacing =
                             show.char_space + if code.is_space { show.word_space } else { 0.0 };
                         let width = if font.is_vertical { -1.0 } else { code.width };
@@ -131,33 +148,23 @@ fn without_alternates(content: &[u8]) -> Vec<u8> {
     }
     let mut out = Vec::with_capacity(content.len());
     let mut lexer = Lexer::new(content);
-    let (mut copied, mut start, mut operands) = (0, 0, Vec::new());
+    let (mut copied, mut key) = (0, None);
     while let Some((at, token)) = lexer.next() {
-        if operands.is_empty() {
-            start = at;
-        }
-        let Token::Word(word) = token else {
-            operands.push(token);
-            continue;
-        };
-        let tells = operands.windows(2).any(|pair| {
-            matches!(pair, [Token::Name(key), Token::Text(_)]
-                if matches!(key.as_ref(), b"ActualText" | b"Alt" | b"E"))
-        });
-        if matches!(word, b"BDC" | b"DP") && tells {
+        if let (Some(start), Token::Text(_)) = (key.take(), &token) {
             out.extend_from_slice(&content[copied..start]);
-            if word == b"BDC" {
-                out.extend_from_slice(b"/Span BMC");
-            }
             copied = lexer.position();
         }
+        if matches!(token.name(), Some(b"ActualText" | b"Alt" | b"E")) {
+            key = Some(at);
+        }
         // The data of a picture in the content is no text.
-        if word == b"ID" {
+        if token == Token::Word(b"ID") {
             let rest = &content[lexer.position()..];
-            let end = rest.windows(3).position(|mark| mark == b"\nEI").unwrap_or(rest.len());
+            let end =
+                rest.windows(3).position(|it| it[0].is_ascii_whitespace() && it.ends_with(b"EI"));
+            let end = end.unwrap_or(rest.len());
             lexer.seek(lexer.position() + end);
         }
-        operands.clear();
     }
     out.extend_from_slice(&content[copied..]);
     out
@@ -169,8 +176,8 @@ mod tests {
 
     #[test]
     fn alternates_are_left_out() {
-        let content = b"/Span <</ActualText (x)>> BDC (a) Tj EMC /P <</MCID 0>> BDC";
-        let expected = b"/Span BMC (a) Tj EMC /P <</MCID 0>> BDC";
+        let content = b"/Span <</ActualText (x)>> BDC (a) Tj EMC /P <</Alt<78>/MCID 0>> BDC";
+        let expected = b"/Span <<>> BDC (a) Tj EMC /P <</MCID 0>> BDC";
         assert_eq!(without_alternates(content), expected);
     }
 }

@@ -1,230 +1,171 @@
 //! PDF: a fresh file of what the pages show. What lies under boxes, is invisible or outside the page
-//! is taken out of the content itself; the boxes stay. Metadata, scripts, attachments, comments,
-//! earlier revisions and what nothing points to are left out.
+//! is taken out of the content itself; the boxes stay. Metadata, scripts, comments, earlier revisions
+//! and what nothing points to are left out. Anonymizing also replaces the planned values on the pages,
+//! in images, in strings and in attachments.
 
+mod attachments;
+mod bitmap;
 mod clean;
 mod comments;
 mod copies;
 mod edits;
-mod pictures;
+mod fonts;
+mod images;
+mod pages;
+mod stand_in;
+mod strings;
+mod text_layer;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use lopdf::{Object, ObjectId, Stream};
+use lopdf::{Document, Object};
 
-use super::Job;
+use super::{Effect, Job};
 use crate::finding::Channel;
-use crate::read::pdf::annotation::path_of;
-use crate::read::pdf::canvas::Canvas;
-use crate::read::pdf::content::{Fonts, Shared};
-use crate::read::pdf::cover::Standing;
-use crate::read::pdf::document::Pdf;
-use crate::read::pdf::geometry::Area;
-use crate::read::pdf::layers::Layers;
-use crate::read::pdf::page::{Looked, view};
-use crate::read::pdf::pages::standing_of;
+use crate::read::pdf::document::{Pdf, dict_of, dictionary, get, name_of};
 use crate::report::Reason;
-use copies::Copies;
-use edits::Edits;
-use pictures::Covered;
+use clean::Options;
+use pages::Changes;
 
-/// What is to be changed in the objects of a document.
-#[derive(Default)]
-struct Plan {
-    /// Content of pages, as it will be.
-    pages: BTreeMap<ObjectId, Vec<u8>>,
-    forms: BTreeMap<ObjectId, Edits>,
-    pictures: BTreeMap<ObjectId, Stream>,
-    /// Pictures that are seen somewhere, wholly or in part.
-    seen: BTreeSet<ObjectId>,
-    covered: BTreeSet<ObjectId>,
-    copies: Copies,
-    removed: BTreeMap<Channel, u64>,
-}
+/// Direct objects inside each other that are followed.
+const DEPTH_MAX: usize = 128;
+
+/// What the user loses with each kind of thing that cleaning removes.
+const LOSSES: [(Channel, &str, &str); 5] = [
+    (Channel::Embedded, "attachments-removed", "Attached files were removed."),
+    (
+        Channel::Macro,
+        "scripts-removed",
+        "Scripts were removed, so fields no longer calculate, format or check their values.",
+    ),
+    (
+        Channel::ExternalLink,
+        "links-removed",
+        "Links and buttons that open other files or submit the form no longer work.",
+    ),
+    (
+        Channel::Form,
+        "form-data-removed",
+        "The values of hidden fields, or the XFA version of the form, were removed.",
+    ),
+    (
+        Channel::OtherPart,
+        "alternative-text-removed",
+        "Alternative text for screen readers was removed, because it may repeat hidden text.",
+    ),
+];
 
 pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8>, Reason> {
     let limits = *job.budget.limits();
     let mut pdf = Pdf::open(bytes, limits, job.budget.left())?;
-    let plan = plan(&pdf)?;
-    job.budget.spent(pdf.spent());
-    let repeated = plan.copies.remove(&mut pdf.doc);
-    job.removed(path, None, Channel::CoveredText, repeated);
-    let is_redacted = !plan.removed.is_empty();
-    for (channel, count) in &plan.removed {
-        job.removed(path, None, *channel, *count);
-    }
-    carry_out(&mut pdf, plan)?;
-    let mut gone: BTreeMap<Channel, u64> = BTreeMap::new();
-    gone.insert(Channel::Comment, comments::strip(&mut pdf));
-    for channel in clean::clean(&mut pdf.doc, is_redacted) {
-        *gone.entry(channel).or_default() += 1;
-    }
+    let revisions = memchr::memmem::find_iter(bytes, b"%%EOF").count();
+    let revisions = revisions.saturating_sub(1 + usize::from(pdf.is_linearized()));
     for key in [b"Prev".as_slice(), b"XRefStm", b"Encrypt", b"ID"] {
         pdf.doc.trailer.remove(key);
     }
-    let orphans = pdf.doc.prune_objects().len();
-    *gone.entry(Channel::Orphan).or_default() += orphans as u64;
-    let ends = bytes.windows(5).filter(|window| *window == b"%%EOF").count();
-    *gone.entry(Channel::EarlierRevision).or_default() += ends.saturating_sub(1) as u64;
+    let mut orphans = pdf.doc.prune_objects().len();
+    let changes = Changes::find(job, &pdf)?;
+    job.budget.spent(pdf.spent());
+    let options =
+        Options { is_redacted: changes.is_redacted(), keeps_attachments: job.is_anonymizing() };
+    note_annotations(job, path, &pdf);
+    changes.apply(job, path, &mut pdf)?;
+    let mut gone = BTreeMap::from([(Channel::Comment, comments::strip(&mut pdf))]);
+    for channel in clean::clean(&mut pdf.doc, options) {
+        *gone.entry(channel).or_default() += 1;
+    }
+    for (_, code, message) in LOSSES.into_iter().filter(|(channel, ..)| gone.contains_key(channel))
+    {
+        job.note(path, Effect::Lost, code, message);
+    }
+    if remove_signatures(&mut pdf.doc) {
+        let message =
+            "Digital signatures were removed, because they are not valid for a changed file.";
+        job.note(path, Effect::Lost, "signatures-removed", message);
+    }
+    orphans += pdf.doc.prune_objects().len();
+    gone.extend([(Channel::Orphan, orphans as u64), (Channel::EarlierRevision, revisions as u64)]);
     for (channel, count) in gone {
         job.removed(path, None, channel, count);
     }
-    inner_pictures(job, path, &mut pdf)?;
+    if job.is_anonymizing() {
+        attachments::anonymize(job, path, &mut pdf);
+        strings::anonymize(job, &mut pdf.doc);
+        images::anonymize(job, path, &mut pdf);
+        pdf.doc.prune_objects();
+    }
+    images::strip_metadata(job, path, &mut pdf.doc)?;
+    // The trailer states this number, and checkers compare it with the objects that are left.
+    pdf.doc.max_id = pdf.doc.objects.keys().next_back().map_or(0, |id| id.0);
     let mut out = Vec::new();
     pdf.doc.save_to(&mut out).map_err(|_| Reason::Broken)?;
     Ok(out)
 }
 
-/// Looks at all pages and decides. A page that cannot be read wholly cannot be fixed.
-fn plan(pdf: &Pdf) -> Result<Plan, Reason> {
-    let layers = Layers::of(&pdf.doc);
-    let fonts = Fonts::default();
-    let shared = Shared { pdf, layers: &layers, fonts: &fonts };
-    let mut plan = Plan::default();
-    for id in pdf.pages() {
-        let page = pdf.page(id).ok_or(Reason::Broken)?;
-        let looked = view(&shared, &page);
-        if let Some(reason) = looked.canvas.troubles.first() {
-            return Err(*reason);
-        }
-        let mut own = Edits::default();
-        plan.text(&looked, &mut own);
-        plan.pictures(pdf, &looked.canvas, &mut own);
-        plan.copies.note(&pdf.doc, &page, &looked);
-        let boxes = boxes(&looked);
-        if !own.is_empty() || !boxes.is_empty() {
-            let content = pdf.content(&page).content;
-            let mut fresh = b"q\n".to_vec();
-            fresh.extend(own.apply(&content));
-            fresh.extend_from_slice(b"\nQ\n");
-            fresh.extend(boxes);
-            plan.pages.insert(id, fresh);
-        }
-    }
-    Ok(plan)
-}
-
-impl Plan {
-    /// Takes out every glyph that is not seen.
-    fn text(&mut self, looked: &Looked, own: &mut Edits) {
-        let canvas = &looked.canvas;
-        for show in &canvas.shows {
-            let source = canvas.sources.get(show.source as usize).copied().flatten();
-            for (at, glyph) in show.glyphs.clone().enumerate() {
-                let standing = looked.sight.standings.get(glyph).copied();
-                let Some(standing) = standing.filter(|s| *s != Standing::Seen) else { continue };
-                let edits = match source {
-                    Some(form) => self.forms.entry(form).or_default(),
-                    None => &mut *own,
-                };
-                edits.drop_glyph(show, at);
-                *self.removed.entry(standing_of(standing).0).or_default() += 1;
-            }
-        }
-    }
-
-    fn pictures(&mut self, pdf: &Pdf, canvas: &Canvas, own: &mut Edits) {
-        for picture in &canvas.pictures {
-            let covers = pictures::over(canvas, picture);
-            let standing = pictures::covered(picture, &covers);
-            let stream = picture.id.and_then(|id| pdf.doc.get_object(id).ok());
-            let stream = stream.and_then(|object| object.as_stream().ok());
-            match (standing, picture.id, stream) {
-                (Covered::Not, id, _) => self.seen.extend(id),
-                (_, None, _) => {
-                    // A picture in the content goes with its operator, in part or not.
-                    match canvas.sources.get(picture.source as usize).copied().flatten() {
-                        Some(form) => {
-                            self.forms.entry(form).or_default().drop_operator(&picture.range)
-                        }
-                        None => own.drop_operator(&picture.range),
-                    }
-                    *self.removed.entry(Channel::CoveredText).or_default() += 1;
-                }
-                (Covered::Wholly, Some(id), _) => {
-                    self.covered.insert(id);
-                    *self.removed.entry(Channel::CoveredText).or_default() += 1;
-                }
-                (Covered::Partly, Some(id), Some(stream)) => {
-                    let known = self.pictures.get(&id).unwrap_or(stream);
-                    let fresh = pictures::without(&pdf.doc, known, picture, &covers, pdf.limits);
-                    // What cannot be unpacked cannot be cleared in part.
-                    self.pictures.insert(id, fresh.unwrap_or_else(pictures::blank));
-                    self.seen.insert(id);
-                    *self.removed.entry(Channel::CoveredText).or_default() += 1;
-                }
-                (Covered::Partly, Some(_), None) => {}
-            }
-        }
+/// Tells the user how many annotations cleaning will remove.
+fn note_annotations(job: &mut Job, path: &[String], pdf: &Pdf) {
+    let doc = &pdf.doc;
+    let pages = pdf.pages().into_iter().filter_map(|id| doc.get_dictionary(id).ok());
+    let entries = pages.filter_map(|page| get(doc, page, b"Annots")?.as_array().ok()).flatten();
+    let count = entries
+        .filter_map(|entry| dictionary(doc.dereference(entry).ok()?.1))
+        .filter(|it| clean::is_markup(it) && name_of(doc, it, b"Subtype") != Some(b"Popup"))
+        .count();
+    if count > 0 {
+        let message = format!(
+            "Comments, highlights, drawings and stamps were removed ({count}). Those that covered something became plain boxes."
+        );
+        job.note(path, Effect::Lost, "annotations-removed", message);
     }
 }
 
-/// Operators that paint what annotations cover, since those go themselves.
-fn boxes(looked: &Looked) -> Vec<u8> {
-    let mut out = String::new();
-    for cover in looked.canvas.covers.iter().filter(|cover| cover.brush.is_markup()) {
-        let within = cover.bounds().meet(&looked.shown);
-        if within.is_empty() {
-            continue;
+/// Removes signatures with their certificates, which name the signer; `false` if there are none.
+fn remove_signatures(doc: &mut Document) -> bool {
+    let is_signed = |object: &Object| {
+        let value = dictionary(object).and_then(|field| dict_of(doc, field, b"V"));
+        value.is_some_and(|value| value.has(b"ByteRange"))
+    };
+    let fields: Vec<_> =
+        doc.objects.iter().filter(|(_, it)| is_signed(it)).map(|(id, _)| *id).collect();
+    for id in &fields {
+        if let Ok(field) = doc.get_dictionary_mut(*id) {
+            field.remove(b"V");
         }
-        let [red, green, blue] = cover.colour.unwrap_or([0.0; 3]);
-        let within = path_of(&[within.corners().to_vec()]);
-        let painted = match &cover.area {
-            Area::Box(_) => format!("{within}f"),
-            Area::Outline { outlines, is_even_odd, .. } => {
-                format!(
-                    "{within}W n {}{}",
-                    path_of(outlines),
-                    if *is_even_odd { "f*" } else { "f" }
-                )
+    }
+    if let Ok(catalog) = doc.catalog_mut() {
+        catalog.remove(b"Perms");
+        catalog.remove(b"DSS");
+    }
+    !fields.is_empty()
+}
+
+/// Visits every object of a document, direct ones too, with the key that it stands under.
+fn visit_all(doc: &mut Document, visit: &mut dyn FnMut(&[u8], &mut Object)) {
+    fn within(
+        key: &[u8],
+        object: &mut Object,
+        depth: usize,
+        visit: &mut dyn FnMut(&[u8], &mut Object),
+    ) {
+        visit(key, object);
+        let dict = match object {
+            _ if depth >= DEPTH_MAX => return,
+            Object::Array(items) => {
+                items.iter_mut().for_each(|item| within(key, item, depth + 1, visit));
+                return;
             }
+            Object::Dictionary(dict) => dict,
+            Object::Stream(stream) => &mut stream.dict,
+            _ => return,
         };
-        out += &format!("q {red:.3} {green:.3} {blue:.3} rg {painted} Q\n");
+        dict.iter_mut().for_each(|(key, value)| within(key, value, depth + 1, visit));
     }
-    out.into_bytes()
+    doc.objects.values_mut().for_each(|object| within(b"", object, 0, visit));
 }
 
-fn carry_out(pdf: &mut Pdf, plan: Plan) -> Result<(), Reason> {
-    for (id, content) in plan.pages {
-        let mut stream = Stream::new(lopdf::Dictionary::new(), content);
-        // A stream that cannot be packed stays as it is.
-        let _ = stream.compress();
-        let fresh = pdf.doc.add_object(stream);
-        let page = pdf.doc.get_dictionary_mut(id).map_err(|_| Reason::Broken)?;
-        page.set("Contents", Object::Reference(fresh));
-    }
-    for (id, edits) in plan.forms {
-        let Ok(Object::Stream(stream)) = pdf.doc.get_object(id) else { continue };
-        let content = edits.apply(&pdf.unpack(stream).content);
-        if let Ok(Object::Stream(stream)) = pdf.doc.get_object_mut(id) {
-            stream.set_plain_content(content);
-            // A stream that cannot be packed stays as it is.
-            let _ = stream.compress();
-        }
-    }
-    for (id, stream) in plan.pictures {
-        pdf.doc.objects.insert(id, Object::Stream(stream));
-    }
-    for id in plan.covered.difference(&plan.seen) {
-        pdf.doc.objects.insert(*id, Object::Stream(pictures::blank()));
-    }
-    Ok(())
-}
-
-/// Pictures that are files of their own are fixed as such.
-fn inner_pictures(job: &mut Job, path: &[String], pdf: &mut Pdf) -> Result<(), Reason> {
-    for (id, object) in &mut pdf.doc.objects {
-        let Object::Stream(stream) = object else { continue };
-        let filters = stream.filters().unwrap_or_default();
-        if !matches!(filters.as_slice(), [b"DCTDecode" | b"JPXDecode"]) {
-            continue;
-        }
-        let name = format!("image of object {}", id.0);
-        let inner: Vec<String> = path.iter().cloned().chain([name]).collect();
-        let fixed = job.file(&inner, &stream.content)?;
-        if let std::borrow::Cow::Owned(fixed) = fixed {
-            stream.set_content(fixed);
-        }
-    }
-    Ok(())
+/// Gives a stream new content, compressed if that makes it smaller.
+fn set_content(stream: &mut lopdf::Stream, content: Vec<u8>) {
+    stream.set_plain_content(content);
+    // A stream that cannot be compressed stays as it is.
+    let _ = stream.compress();
 }

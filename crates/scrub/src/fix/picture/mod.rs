@@ -1,27 +1,48 @@
 //! Pictures: everything beside the pixels and what they need to be shown right is dropped. Pixels
-//! are copied as they are coded, never decoded.
+//! are copied as they are coded, unless they show a value that is to be anonymized.
 
 mod gif;
 mod heic;
 mod jpeg;
+mod metafile;
 mod png;
 mod svg;
+mod svg_text;
+pub(super) mod text;
 mod tiff;
 mod webp;
 
 use std::borrow::Cow;
 
-use super::Job;
+use super::{Effect, Job};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::picture::raster::exif_of;
 use crate::picture::tiff as structure;
 use crate::report::Reason;
 
 /// Tag that says how a picture is to be turned.
 const ORIENTATION: u16 = 0x0112;
 
-/// Makes a copy without what is not shown.
+/// Makes a copy without what is not shown, and without the planned values.
 pub(super) fn fix<'b>(
+    job: &mut Job,
+    path: &[String],
+    kind: Kind,
+    bytes: &'b [u8],
+) -> Result<Cow<'b, [u8]>, Reason> {
+    let stripped = strip(job, path, kind, bytes)?;
+    let anonymized = match kind {
+        _ if !job.is_anonymizing() => None,
+        Kind::Svg => svg_text::anonymize(job, &stripped)?,
+        Kind::Metafile => metafile::anonymize(job, path, &stripped),
+        _ => text::anonymize(job, path, kind, &stripped)?,
+    };
+    Ok(anonymized.map_or(stripped, Cow::Owned))
+}
+
+/// Makes a copy without what is not shown.
+pub(super) fn strip<'b>(
     job: &mut Job,
     path: &[String],
     kind: Kind,
@@ -44,6 +65,14 @@ pub(super) fn fix<'b>(
     copy.gone.sort_unstable();
     for run in copy.gone.chunk_by(|one, other| one == other) {
         job.removed(path, None, run[0], run.len() as u64);
+    }
+    if kind == Kind::Svg && copy.gone.contains(&Channel::Macro) {
+        let message = "Scripts were removed, so the drawing is no longer interactive.";
+        job.note(path, Effect::Lost, "scripts-removed", message);
+    }
+    if kind == Kind::Svg && copy.gone.contains(&Channel::HiddenText) {
+        let message = "Hidden layers and elements of the drawing were removed.";
+        job.note(path, Effect::Lost, "hidden-elements-removed", message);
     }
     Ok(Cow::Owned(copy.bytes))
 }
@@ -81,13 +110,7 @@ fn orientation(exif: &[u8]) -> Option<u16> {
     u16::try_from(value).ok().filter(|value| (2..=8).contains(value))
 }
 
-/// A block of Exif that says nothing else.
-fn exif_of(orientation: u16) -> Vec<u8> {
-    let head = b"MM\0*\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01".as_slice();
-    [head, orientation.to_be_bytes().as_slice(), &[0; 6]].concat()
-}
-
-/// Whether a block of Exif is such a one already.
+/// Whether a block of Exif holds nothing but this orientation.
 fn is_bare(exif: &[u8], orientation: u16) -> bool {
     exif.strip_prefix(b"Exif\0\0").unwrap_or(exif) == exif_of(orientation)
 }

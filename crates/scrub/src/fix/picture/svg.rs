@@ -3,6 +3,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::{Reader, Writer};
 
@@ -97,7 +98,9 @@ fn element(
         let file =
             attribute.value.strip_prefix("data:").and_then(|data| data.split_once(";base64,"));
         let Some((media, packed)) = file else {
-            element.push_attribute((name, attribute.value.as_ref()));
+            // Pushing escapes the value again.
+            let value = unescape(&attribute.value).unwrap_or_else(|_| attribute.value.clone());
+            element.push_attribute((name, &*value));
             continue;
         };
         *number += 1;

@@ -53,6 +53,34 @@ pub(super) fn fix(copy: &mut Copy, bytes: &[u8]) -> Result<(), Reason> {
     Ok(())
 }
 
+/// A file for each page, in which that page comes first, since the decoder reads only that one.
+pub(super) fn split(bytes: &[u8]) -> impl Iterator<Item = Vec<u8>> {
+    let links = parse(bytes).map_or_else(Vec::new, |tiff| {
+        pages(&tiff).map(|page| tiff.form.bytes_of(page.at as u64, width(tiff.form))).collect()
+    });
+    links.into_iter().map(move |link| {
+        // The offset of the first page follows a header of its own length.
+        let (header, rest) = (bytes.get(..link.len()), bytes.get(2 * link.len()..));
+        [header.unwrap_or_default(), link.as_slice(), rest.unwrap_or_default()].concat()
+    })
+}
+
+/// One file with the pages of several that have the same byte order and offset size.
+pub(super) fn join(files: &[Vec<u8>]) -> Result<Vec<u8>, Reason> {
+    let (mut copy, mut link) = (Copy { bytes: Vec::new(), gone: Vec::new() }, 0);
+    for file in files {
+        let tiff = parse(file).ok_or(Reason::Broken)?;
+        if copy.bytes.is_empty() {
+            copy.keep(&head(tiff.form));
+            link = width(tiff.form);
+        }
+        for page in pages(&tiff) {
+            link = write(&mut copy, &tiff, page, link)?;
+        }
+    }
+    Ok(copy.bytes)
+}
+
 /// Pages of the main chain that are no smaller copies.
 fn pages<'a, 'b>(tiff: &'a Tiff<'b>) -> impl Iterator<Item = &'a Directory<'b>> {
     tiff.directories.iter().filter(|directory| {

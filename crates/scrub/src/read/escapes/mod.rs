@@ -72,6 +72,27 @@ fn decoded(text: &str, escapes: &[Escape]) -> Mapped {
     Mapped::near(text, changes, AROUND_BYTES)
 }
 
+/// A whole text with its escapes decoded, `\n`, `\t` and `&amp;` among them; `None` if it has none.
+pub(crate) fn view(text: &str) -> Option<Mapped> {
+    let mut changes: Vec<(Range<usize>, Option<char>)> = forms::escapes(text, false)
+        .into_iter()
+        .map(|escape| (escape.range, escape.means))
+        .collect();
+    let others = [("\\n", '\n'), ("\\r", '\n'), ("\\t", '\t'), ("&amp;", '&'), ("&nbsp;", ' ')];
+    for (escape, means) in others {
+        changes
+            .extend(text.match_indices(escape).map(|(at, _)| (at..at + escape.len(), Some(means))));
+    }
+    changes.sort_by_key(|(range, _)| range.start);
+    changes.dedup_by(|next, kept| next.0.start < kept.0.end);
+    (!changes.is_empty()).then(|| Mapped::near(text, changes.into_iter(), text.len()))
+}
+
+/// A short text with its escapes decoded.
+pub(crate) fn unescaped(text: &str) -> String {
+    view(text).map_or_else(|| text.to_owned(), |mapped| mapped.text)
+}
+
 #[cfg(test)]
 mod tests {
     use super::{decoded, forms::escapes};

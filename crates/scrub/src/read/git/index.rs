@@ -7,14 +7,23 @@ use super::object::text;
 /// Bytes of times, owner and size before the id of an entry.
 const STAT_BYTES: usize = 40;
 
+/// Where among them the mode is.
+const MODE_AT: usize = 24;
+
 /// Staged names with their ids; `None` if the index is broken.
 pub(super) fn staged(bytes: &[u8], hash: gix_hash::Kind) -> Option<Vec<(String, ObjectId)>> {
+    Some(entries(bytes, hash)?.into_iter().map(|(name, id, _)| (name, id)).collect())
+}
+
+/// The same with their modes.
+pub(super) fn entries(bytes: &[u8], hash: gix_hash::Kind) -> Option<Vec<(String, ObjectId, u32)>> {
     let rest = bytes.strip_prefix(b"DIRC")?;
     let (version, rest) = number(rest)?;
     let (count, mut rest) = number(rest)?;
     let (mut found, mut name) = (Vec::new(), Vec::new());
     for _ in 0..count {
         let before = rest.len();
+        let (mode, _) = number(rest.get(MODE_AT..)?)?;
         let (id, after) = rest.get(STAT_BYTES..)?.split_at_checked(hash.len_in_bytes())?;
         let flags = *after.first()?;
         let is_extended = flags & 0x40 != 0 && version > 2;
@@ -34,7 +43,7 @@ pub(super) fn staged(bytes: &[u8], hash: gix_hash::Kind) -> Option<Vec<(String, 
             let used = before - after.len();
             after = after.get((8 - used % 8) % 8..)?;
         }
-        found.push((text(&name).into_owned(), ObjectId::try_from(id).ok()?));
+        found.push((text(&name).into_owned(), ObjectId::try_from(id).ok()?, mode));
         rest = after;
     }
     Some(found)

@@ -7,10 +7,11 @@ mod config;
 mod files;
 mod history;
 mod index;
-mod object;
+pub(crate) mod object;
 mod objects;
 mod pack;
 mod refs;
+mod repository;
 mod signature;
 mod store;
 mod tell;
@@ -19,6 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use gix_hash::ObjectId;
 
+pub(crate) use self::repository::Repository;
 use self::{config::Config, refs::Refs, store::Store};
 use crate::{
     input::repository_of,
@@ -107,9 +109,14 @@ pub(crate) const NOBODY: &str = "Redacted <redacted>";
 /// damaged.
 #[must_use]
 pub fn tracked(files: &BTreeMap<String, Vec<u8>>) -> Option<BTreeSet<String>> {
+    Some(modes(files)?.into_keys().collect())
+}
+
+/// The same with their modes.
+pub(crate) fn modes(files: &BTreeMap<String, Vec<u8>>) -> Option<BTreeMap<String, u32>> {
     let config = Config::of(files.get("config").map_or(&[], Vec::as_slice));
-    let staged = index::staged(files.get("index")?, config.hash)?;
-    Some(staged.into_iter().map(|(name, _)| name).collect())
+    let staged = index::entries(files.get("index")?, config.hash)?;
+    Some(staged.into_iter().map(|(name, _, mode)| (name, mode)).collect())
 }
 
 /// Modes and contents of the files of the commit that is checked out.
@@ -117,16 +124,9 @@ pub(crate) fn present(
     budget: &mut Budget,
     files: &BTreeMap<String, Vec<u8>>,
 ) -> Result<BTreeMap<String, (u32, Vec<u8>)>, Reason> {
-    let files: Files<'_> =
-        files.iter().map(|(path, content)| (path.as_str(), content.as_slice())).collect();
-    let config = Config::of(files.get("config").copied().unwrap_or_default());
-    let mut store = Store::new(config.hash, budget);
-    for (path, content) in &files {
-        objects::add(budget, &mut store, path, content);
-    }
-    store.settle(budget)?;
+    let Repository { mut store, head, .. } = Repository::open(budget, files)?;
     let entries_max = budget.limits().entries_max;
-    let head = Refs::of(&files).head.ok_or(Reason::Broken)?;
+    let head = head.ok_or(Reason::Broken)?;
     let (_, commit) = store.get(&head)?.ok_or(Reason::Broken)?;
     let tree = object::Record::of(&commit).ids("tree").next().ok_or(Reason::Broken)?;
     let mut found = BTreeMap::new();

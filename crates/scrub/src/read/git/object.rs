@@ -9,12 +9,12 @@ pub(super) const FOLDER: u32 = 0o040_000;
 /// Mode of a symbolic link in a tree.
 pub(super) const LINK: u32 = 0o120_000;
 /// Mode of a commit of another repository in a tree.
-pub(super) const COMMIT: u32 = 0o160_000;
+pub(crate) const COMMIT: u32 = 0o160_000;
 /// The bits of a mode that tell what an entry is.
-pub(super) const TYPE_BITS: u32 = 0o170_000;
+pub(crate) const TYPE_BITS: u32 = 0o170_000;
 
 /// Text as it stands: UTF-8, else one character a byte, so that nothing is lost.
-pub(super) fn text(bytes: &[u8]) -> Cow<'_, str> {
+pub(crate) fn text(bytes: &[u8]) -> Cow<'_, str> {
     match std::str::from_utf8(bytes) {
         Ok(text) => Cow::Borrowed(text),
         Err(_) => Cow::Owned(bytes.iter().map(|byte| char::from(*byte)).collect()),
@@ -23,14 +23,14 @@ pub(super) fn text(bytes: &[u8]) -> Cow<'_, str> {
 
 /// A commit or a tag: named fields, then a message.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Record {
-    pub(super) fields: Vec<(String, String)>,
-    pub(super) message: String,
+pub(crate) struct Record {
+    pub(crate) fields: Vec<(String, String)>,
+    pub(crate) message: String,
 }
 
 impl Record {
     /// Takes any bytes; what is no field is no reason to stop.
-    pub(super) fn of(bytes: &[u8]) -> Self {
+    pub(crate) fn of(bytes: &[u8]) -> Self {
         let text = text(bytes);
         let (head, message) = text.split_once("\n\n").unwrap_or((&text, ""));
         let mut record = Self { message: message.to_owned(), ..Self::default() };
@@ -50,12 +50,12 @@ impl Record {
     }
 
     /// Values of a field.
-    pub(super) fn all<'r>(&'r self, name: &'r str) -> impl Iterator<Item = &'r str> {
+    pub(crate) fn all<'r>(&'r self, name: &'r str) -> impl Iterator<Item = &'r str> {
         self.fields.iter().filter(move |(field, _)| field == name).map(|(_, value)| value.as_str())
     }
 
     /// Ids in a field.
-    pub(super) fn ids<'r>(&'r self, name: &'r str) -> impl Iterator<Item = ObjectId> + 'r {
+    pub(crate) fn ids<'r>(&'r self, name: &'r str) -> impl Iterator<Item = ObjectId> + 'r {
         self.all(name).filter_map(|value| ObjectId::from_hex(value.as_bytes()).ok())
     }
 
@@ -79,14 +79,14 @@ pub(super) fn identity(value: &str) -> &str {
 
 /// An entry of a tree.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct TreeEntry<'b> {
-    pub(super) mode: u32,
-    pub(super) name: Cow<'b, str>,
-    pub(super) id: ObjectId,
+pub(crate) struct TreeEntry<'b> {
+    pub(crate) mode: u32,
+    pub(crate) name: Cow<'b, str>,
+    pub(crate) id: ObjectId,
 }
 
 /// Entries of a tree, and whether that was all of it.
-pub(super) fn entries(bytes: &[u8], hash: gix_hash::Kind) -> (Vec<TreeEntry<'_>>, bool) {
+pub(crate) fn entries(bytes: &[u8], hash: gix_hash::Kind) -> (Vec<TreeEntry<'_>>, bool) {
     let (mut entries, mut rest) = (Vec::new(), bytes);
     while let Some((entry, after)) = entry(rest, hash.len_in_bytes()) {
         entries.push(entry);

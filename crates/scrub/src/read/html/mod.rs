@@ -51,6 +51,14 @@ pub(super) fn body(scan: &mut Scan<'_>, site: &Site, part: &str, html: &str) {
     source.finish(scan, &page);
 }
 
+/// The text that a page shows and the text that it hides, without tags.
+pub(crate) fn texts(html: &str) -> [Mapped; 2] {
+    let mut builder = Builder::new(html);
+    Lexer::new(html).for_each(|token| builder.token(token));
+    let page = builder.finish();
+    [page.shown, page.hidden]
+}
+
 /// Something found, by its place in the source.
 struct Spot {
     range: Range<usize>,

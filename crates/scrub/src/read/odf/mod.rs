@@ -1,6 +1,10 @@
 //! OpenDocument (ISO/IEC 26300, OASIS 1.3): texts, sheets and presentations, as packages or as one
 //! flat XML file.
 
+pub(crate) mod canvas;
+pub(crate) mod grid;
+pub(crate) mod images;
+pub(crate) mod scene;
 pub(crate) mod story;
 pub(crate) mod styles;
 
@@ -12,14 +16,16 @@ use super::zip::{Archive, unpack};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::picture::raster::{Raster, region};
 use crate::report::Reason;
 use crate::rules::Notice;
 use crate::scan::{Scan, Site};
+use images::Image;
 use styles::Styles;
 
 /// Reads all parts of a package.
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, archive: &mut Archive<'_>) {
-    let mut parts = BTreeMap::new();
+    let mut parts = BTreeMap::<String, Vec<u8>>::new();
     for at in 0..archive.len() {
         let entry = unpack(scan, archive, at);
         match entry.content {
@@ -38,8 +44,15 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, archive: &mut Archive<'_>) 
     if is_sealed(&crate::text::decode(&manifest).0) {
         return scan.refuse(site, None, Kind::OpenDocument, Reason::Encrypted);
     }
-    for (name, content) in parts {
-        part(scan, site, &name, &content);
+    let mut images = Vec::new();
+    for (name, content) in &parts {
+        let styles = parts.get(&styles_of(name)).map_or(&[][..], Vec::as_slice);
+        images.append(&mut part(scan, site, name, content, styles));
+    }
+    for (name, uses) in images::by_part(&images) {
+        if let Some(bytes) = parts.get(name) {
+            hidden_pixels(scan, site, name, bytes, &uses);
+        }
     }
 }
 
@@ -47,7 +60,42 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, archive: &mut Archive<'_>) 
 pub(super) fn flat(scan: &mut Scan<'_>, site: &Site, bytes: &[u8]) {
     let (text, encoding) = crate::text::decode(bytes);
     scan.was_read(site, Kind::OpenDocument, bytes, Some(encoding));
-    story::read(scan, site, "document", &text, &Styles::new(&text));
+    read_content(scan, site, "document", &text, "");
+}
+
+/// The part with the named styles of a content part; empty for any other.
+pub(crate) fn styles_of(part: &str) -> String {
+    part.strip_suffix("content.xml").map(|folder| format!("{folder}styles.xml")).unwrap_or_default()
+}
+
+/// Reads a part with text, and returns the images that it uses.
+fn read_content(
+    scan: &mut Scan<'_>,
+    site: &Site,
+    part: &str,
+    text: &str,
+    styles: &str,
+) -> Vec<Image> {
+    let styles = Styles::new(&[styles, text]);
+    let concealed = scene::concealed(text, &styles);
+    story::read(scan, site, part, text, &styles, &concealed);
+    for image in &concealed.images {
+        if let Some(bytes) = image.bytes() {
+            hidden_pixels(scan, site, part, &bytes, &[image]);
+        }
+    }
+    concealed.images
+}
+
+/// Reports an image that shows something where it is cropped or covered.
+fn hidden_pixels(scan: &mut Scan<'_>, site: &Site, part: &str, bytes: &[u8], uses: &[&Image]) {
+    let images::Regions { cropped, covered } = images::hidden(bytes, uses);
+    for (regions, notice) in [(cropped, Notice::CroppedPicture), (covered, Notice::CoveredText)] {
+        let has_detail = |raster: Raster| regions.iter().any(|at| raster.has_detail(&region(*at)));
+        if !regions.is_empty() && Raster::open(bytes).is_none_or(has_detail) {
+            note(scan, site, part, notice, "");
+        }
+    }
 }
 
 /// Whether a manifest says that parts are encrypted.
@@ -59,7 +107,8 @@ pub(crate) fn is_sealed(manifest: &str) -> bool {
     is_sealed
 }
 
-fn part(scan: &mut Scan<'_>, site: &Site, name: &str, content: &[u8]) {
+/// Reads a part, and returns the images that it uses.
+fn part(scan: &mut Scan<'_>, site: &Site, name: &str, content: &[u8], styles: &[u8]) -> Vec<Image> {
     let base = name.rsplit('/').next().unwrap_or(name);
     let folder = name.split('/').next().unwrap_or(name);
     let text = || crate::text::decode(content).0.into_owned();
@@ -102,14 +151,14 @@ fn part(scan: &mut Scan<'_>, site: &Site, name: &str, content: &[u8]) {
             if folder != base && base == "content.xml" {
                 seen(Notice::Embedded);
             }
-            let text = text();
-            story::read(scan, site, name, &text, &Styles::new(&text));
+            return read_content(scan, site, name, &text(), &crate::text::decode(styles).0);
         }
         _ if base.ends_with(".xml") || base.ends_with(".rdf") => {
             generic(scan, site, name, &text(), Channel::OtherPart);
         }
         _ => scan.file(&site.inner(name), content),
     }
+    Vec::new()
 }
 
 /// Notes something about a part as a whole.

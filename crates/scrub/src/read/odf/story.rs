@@ -5,19 +5,19 @@ use std::collections::BTreeSet;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
+use super::canvas::{Concealed, Veil};
 use super::note;
 use super::styles::Styles;
-use crate::block::{Block, Place, Shape};
+use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::read::ooxml::sheet::numbers::{day_of, without_midnight};
+use crate::read::ooxml::tables::Tables;
 use crate::read::rest::Rest;
 use crate::read::xml::{Element, Node, walk};
 use crate::report::Reason;
 use crate::rules::Notice;
 use crate::scan::{Scan, Site};
-
-/// Channels that a style of letters may hide them in.
-const LETTERS: [Channel; 3] = [Channel::HiddenText, Channel::WhiteText, Channel::TinyText];
 
 /// Bytes of a marked text from which no more of it is kept to be shown.
 const SHOWN_BYTES: usize = 512;
@@ -50,8 +50,15 @@ const TELLING: [&str; 9] = [
     "href",
 ];
 
-pub(super) fn read(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str, styles: &Styles) {
-    let mut story = Story::new(part, styles);
+pub(super) fn read(
+    scan: &mut Scan<'_>,
+    site: &Site,
+    part: &str,
+    text: &str,
+    styles: &Styles,
+    concealed: &Concealed,
+) {
+    let mut story = Story::new(part, styles, concealed);
     let is_whole = walk(text, |node| match node {
         Node::Open(element) => story.open(&element),
         Node::Close(_) => story.close(),
@@ -75,12 +82,18 @@ struct Frame {
     notice: Option<Notice>,
     shown: String,
     field: String,
+    /// The value of a date cell, which follows its text whatever the format.
+    date: Option<String>,
 }
 
 /// What is known while a part is read.
 struct Story<'s> {
     part: String,
     styles: &'s Styles,
+    concealed: &'s Concealed,
+    /// Elements so far.
+    count: usize,
+    tables: Tables,
     blocks: Vec<Block>,
     frames: Vec<Frame>,
     pending: String,
@@ -102,10 +115,13 @@ struct Story<'s> {
 }
 
 impl<'s> Story<'s> {
-    fn new(part: &str, styles: &'s Styles) -> Self {
+    fn new(part: &str, styles: &'s Styles, concealed: &'s Concealed) -> Self {
         Self {
             part: part.to_owned(),
             styles,
+            concealed,
+            count: 0,
+            tables: Tables::default(),
             blocks: vec![Block::new(part)],
             frames: Vec::new(),
             pending: String::new(),
@@ -142,7 +158,7 @@ impl<'s> Story<'s> {
 
     fn place(&self, channel: Channel) -> Place {
         let paragraph = if self.cell.0 > 0 { 0 } else { self.paragraph };
-        let shape = if self.level > 0 { Shape::Heading(self.level) } else { Shape::Plain };
+        let shape = self.tables.shape(self.level);
         Place { paragraph, slide: self.slide, cell: self.cell, shape, ..Place::of(channel) }
     }
 
@@ -155,7 +171,14 @@ impl<'s> Story<'s> {
         let name = element.name();
         self.rest.element(element);
         self.attributes(element);
-        let notice = self.notice(element);
+        if !self.is_in("spreadsheet") {
+            self.tables.open(table_part(name));
+        }
+        let notice = self.notice(element).or_else(|| self.veil());
+        self.count += 1;
+        if notice.is_some() {
+            self.flush();
+        }
         let at_once = matches!(notice, Some(Notice::HiddenSheet | Notice::HiddenSlide));
         let channel = notice.map_or_else(|| self.channel(), Notice::channel);
         if let Some(notice) = notice.filter(|_| at_once) {
@@ -163,21 +186,41 @@ impl<'s> Story<'s> {
         }
         let field = element.get("name").unwrap_or_default();
         let notice = notice.filter(|_| !at_once);
+        let date = if name == "table-cell" { element.get("date-value") } else { None };
         let name = name.to_owned();
-        self.frames.push(Frame { name, channel, notice, shown: String::new(), field });
+        self.frames.push(Frame { name, channel, notice, shown: String::new(), field, date });
+    }
+
+    /// Whether colours or shapes conceal the text of the element that opens.
+    fn veil(&self) -> Option<Notice> {
+        let veil = self.concealed.texts.get(&self.count)?;
+        let is_shown = matches!(
+            self.channel(),
+            Channel::Visible | Channel::HeaderFooter | Channel::WhiteText | Channel::CoveredText
+        );
+        is_shown.then_some(if *veil == Veil::Shape {
+            Notice::CoveredText
+        } else {
+            Notice::WhiteText
+        })
+    }
+
+    /// What the style of a paragraph or span does to its text.
+    fn letters(&self, element: &Element<'_>) -> Option<Notice> {
+        let look = self.styles.of(element);
+        look.is_hidden.then_some(Notice::HiddenText).or(look.is_tiny().then_some(Notice::TinyText))
     }
 
     /// What an element hides or marks; also counts what is counted.
     fn notice(&mut self, element: &Element<'_>) -> Option<Notice> {
         let get = |name: &str| element.get(name);
-        let style = get("style-name");
         match element.name() {
             "p" | "h" => {
                 self.paragraph = self.paragraph.saturating_add(1);
                 self.level = get("outline-level").and_then(|it| it.parse().ok()).unwrap_or(0);
-                self.styles.notice(style.as_deref(), &LETTERS)
+                self.letters(element)
             }
-            "span" => self.styles.notice(style.as_deref(), &LETTERS),
+            "span" => self.letters(element),
             "section" => (get("display").as_deref() == Some("none")).then_some(Notice::HiddenText),
             "annotation" => Some(Notice::Comment),
             "deletion" | "previous" => Some(Notice::TrackedDeletion),
@@ -186,9 +229,9 @@ impl<'s> Story<'s> {
             | "footer-first" => Some(Notice::HeaderFooter),
             "page" => {
                 self.slide = self.slide.saturating_add(1);
-                self.styles.notice(style.as_deref(), &[Channel::HiddenSlide])
+                self.styles.of(element).is_hidden.then_some(Notice::HiddenSlide)
             }
-            "table" if self.is_in("spreadsheet") => self.sheet(element, style.as_deref()),
+            "table" if self.is_in("spreadsheet") => self.sheet(element),
             "table-row" if self.is_in("spreadsheet") => {
                 let repeated = repeats(element, "number-rows-repeated");
                 self.cell = (self.cell.0.saturating_add(repeated), 0);
@@ -202,13 +245,13 @@ impl<'s> Story<'s> {
     }
 
     /// A sheet begins.
-    fn sheet(&mut self, element: &Element<'_>, style: Option<&str>) -> Option<Notice> {
+    fn sheet(&mut self, element: &Element<'_>) -> Option<Notice> {
         self.flush();
         let name = element.get("name").unwrap_or_default();
         self.blocks.push(Block::new(&self.part).with_sheet(&name));
         (self.cell, self.hidden_columns) = ((0, 0), Vec::new());
         self.is_column_said = false;
-        let notice = self.styles.notice(style, &[Channel::HiddenSheet]);
+        let notice = self.styles.of(element).is_hidden.then_some(Notice::HiddenSheet);
         let place = Place::of(notice.map_or(Channel::Visible, Notice::channel));
         self.block().field(place, "name", &name);
         notice
@@ -309,12 +352,27 @@ impl<'s> Story<'s> {
         let name = self.frames.last().map_or("", |frame| frame.name.as_str());
         let is_inline = matches!(name, "s" | "tab" | "line-break" | "a" | "bookmark");
         let is_mark = self.frames.last().is_some_and(|frame| frame.notice.is_some());
-        if !is_inline && (name != "span" || is_mark) {
+        if is_mark || (!is_inline && name != "span") {
             self.flush();
         }
+        if let Some(date) = self.frames.last_mut().and_then(|frame| frame.date.take()) {
+            self.date(without_midnight(&date));
+        }
         let Some(frame) = self.frames.pop() else { return };
+        self.tables.close(table_part(&frame.name));
         if let Some(notice) = frame.notice.filter(|_| !frame.shown.trim().is_empty()) {
             self.say(notice, frame.shown.trim());
+        }
+    }
+
+    /// Adds the value of a date cell, unless its text says the same.
+    fn date(&mut self, date: &str) {
+        if self.cell.0 > 0
+            && day_of(date).is_some()
+            && !self.block().text().trim_end().ends_with(date)
+        {
+            self.append(date);
+            self.flush();
         }
     }
 
@@ -395,6 +453,16 @@ impl<'s> Story<'s> {
     }
 }
 
+/// What Office Open XML calls an element of a table.
+fn table_part(name: &str) -> &'static str {
+    match name {
+        "table" => "tbl",
+        "table-row" => "tr",
+        "table-cell" | "covered-table-cell" => "tc",
+        _ => "",
+    }
+}
+
 pub(crate) fn repeats(element: &Element<'_>, name: &str) -> u32 {
     element.get(name).and_then(|count| count.parse().ok()).unwrap_or(1)
 }
@@ -402,7 +470,8 @@ pub(crate) fn repeats(element: &Element<'_>, name: &str) -> u32 {
 /// Whether a reference leads to something that is neither in the package nor an ordinary page.
 pub(crate) fn leads_outside(target: &str) -> bool {
     let is_page = ["http:", "https:", "mailto:"].iter().any(|begin| target.starts_with(begin));
-    let is_inside = target.starts_with('#') || target.starts_with("./");
+    // A chart names the document around it as `..`.
+    let is_inside = target.starts_with('#') || target.starts_with("./") || target == "..";
     let has_scheme = target.contains(':') || target.starts_with("..") || target.starts_with('/');
     has_scheme && !is_page && !is_inside && !target.starts_with("vnd.sun.star.")
 }

@@ -21,6 +21,10 @@ pub(super) struct Look {
     is_white: bool,
     is_tiny: bool,
     has_ground: bool,
+    /// Whether the text is black; `None` if its colour is automatic.
+    is_black: Option<bool>,
+    has_black_highlight: bool,
+    has_black_shading: bool,
     pub(super) inserter: Option<u16>,
     pub(super) deleter: Option<u16>,
 }
@@ -32,6 +36,9 @@ impl Look {
             Self { is_deleted: true, .. } => Some(Notice::TrackedDeletion),
             Self { is_hidden: true, .. } => Some(Notice::HiddenText),
             Self { is_white: true, has_ground: false, .. } => Some(Notice::WhiteText),
+            // Automatic text turns white on black shading, but stays black under a highlight.
+            Self { is_black: None | Some(true), has_black_highlight: true, .. }
+            | Self { is_black: Some(true), has_black_shading: true, .. } => Some(Notice::WhiteText),
             Self { is_tiny: true, .. } => Some(Notice::TinyText),
             Self { is_inserted: true, .. } => Some(Notice::TrackedInsertion),
             _ => None,
@@ -54,10 +61,22 @@ impl Look {
                 0x0800 => look.is_deleted = is_on,
                 0x0801 => look.is_inserted = is_on,
                 0x083c => look.is_hidden = is_on,
-                0x2a42 => look.is_white = byte == 8,
-                0x6870 => look.is_white = operand.starts_with(&[0xff, 0xff, 0xff, 0]),
+                0x2a42 => {
+                    (look.is_white, look.is_black) = (byte == 8, (byte != 0).then_some(byte == 1))
+                }
+                0x6870 => {
+                    look.is_white = operand.starts_with(&[0xff, 0xff, 0xff, 0]);
+                    look.is_black =
+                        (u8_at(operand, 3) == Some(0)).then(|| operand.starts_with(&[0; 3]));
+                }
                 0x4a43 => look.is_tiny = u16_at(operand, 0).is_some_and(|s| s < TINY_HALF_POINTS),
-                0x2a0c | 0x4866 | 0xca71 => look.has_ground = true,
+                0x2a0c => (look.has_ground, look.has_black_highlight) = (true, byte == 1),
+                0x4866 => look.has_ground = true,
+                // Length, foreground, background and pattern (§2.9.247).
+                0xca71 => {
+                    (look.has_ground, look.has_black_shading) =
+                        (true, range(operand, 5, 6) == [0; 6])
+                }
                 0x4804 => look.inserter = u16_at(operand, 0),
                 0x4863 => look.deleter = u16_at(operand, 0),
                 _ => {}
@@ -140,6 +159,8 @@ mod tests {
         assert_eq!(seen(&[0x43, 0x4a, 24, 0, 0x3c, 0x08, 1]), Some("hidden.text"));
         assert_eq!(seen(&[0x70, 0x68, 255, 255, 255, 0]), Some("hidden.white-text"));
         assert_eq!(seen(&[0x43, 0x4a, 2, 0]), Some("hidden.tiny-text"));
+        assert_eq!(seen(&[0x0c, 0x2a, 1]), Some("hidden.white-text"));
+        assert_eq!(seen(&[0x0c, 0x2a, 1, 0x42, 0x2a, 8]), None);
         for plain in [&[][..], &[0x43, 0x4a, 24, 0], &[0x3c, 0x08, 0], &[0x3c]] {
             assert_eq!(seen(plain), None);
         }

@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 
-use super::cell_styles::CellStyles;
 use super::parts::finish;
 use super::rows;
+use super::sheet::cursor::Cursor;
+use super::sheet::surface::Surface;
+use super::sheet::{Resources, margins};
 use super::xlsx::Sheet;
 use crate::block::{Block, Place, column_name};
 use crate::finding::Channel;
@@ -21,9 +23,6 @@ const HIDDEN_RANGES_MAX: usize = 64;
 
 /// Columns narrower than this, in characters, and rows lower than this, in points, show nothing.
 pub(crate) const NARROW: f64 = 0.5;
-
-/// Letters of the last column.
-const LETTERS_MAX: usize = 3;
 
 /// Attributes that hold text, outside the cells.
 const TEXTS: [&str; 16] = [
@@ -45,21 +44,11 @@ const TEXTS: [&str; 16] = [
     "objectPr",
 ];
 
-/// Which text of a cell is open.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum Slot {
-    #[default]
-    None,
-    Value,
-    Formula,
-    Inline,
-}
-
-/// What all sheets of a workbook share.
+/// What the cells of a sheet are read with.
 #[derive(Clone, Copy)]
 pub(super) struct Common<'w> {
-    pub(super) styles: &'w CellStyles,
-    pub(super) strings: &'w [String],
+    pub(super) resources: &'w Resources,
+    pub(super) surface: &'w Surface,
     /// Which of the strings some cell shows.
     pub(super) used: &'w [AtomicBool],
 }
@@ -67,19 +56,13 @@ pub(super) struct Common<'w> {
 /// What is known while a sheet is read.
 #[derive(Default)]
 pub(super) struct Cells {
-    row: u32,
-    column: u32,
+    cursor: Cursor,
     is_row_hidden: bool,
     hidden_columns: Vec<(u32, u32)>,
-    in_cell: bool,
-    is_shared: bool,
-    format: usize,
-    slot: Slot,
-    value: String,
-    formula: String,
-    inline: String,
     /// Element outside the cells that is open.
     element: String,
+    /// The header or footer that is open.
+    margin: String,
     /// Hidden rows and columns that have content; empty ones hide nothing.
     filled_rows: Vec<u32>,
     filled_columns: BTreeSet<u32>,
@@ -107,31 +90,25 @@ pub(crate) fn is_unseen(element: &Element<'_>) -> bool {
 
 impl Cells {
     /// Takes note of a cell that has content.
-    fn fill(&mut self, styles: &CellStyles) {
-        match self.channel(Channel::Visible, styles) {
-            Channel::HiddenRow if self.filled_rows.last() != Some(&self.row) => {
-                self.filled_rows.push(self.row);
+    fn fill(&mut self, channel: Channel) {
+        let (row, column) = self.cursor.at;
+        match channel {
+            Channel::HiddenRow if self.filled_rows.last() != Some(&row) => {
+                self.filled_rows.push(row);
             }
-            Channel::HiddenColumn => drop(self.filled_columns.insert(self.column)),
-            channel @ (Channel::WhiteText | Channel::TinyText | Channel::HiddenText) => {
-                let cell = (self.row, self.column);
-                self.unseen.entry(channel).or_insert((cell, 0)).1 += 1;
-            }
-            _ => {}
+            Channel::HiddenColumn => drop(self.filled_columns.insert(column)),
+            Channel::Visible | Channel::HiddenRow => {}
+            _ => self.unseen.entry(channel).or_insert(((row, column), 0)).1 += 1,
         }
     }
 
-    fn open(&mut self, element: &Element<'_>) {
+    fn open(&mut self, element: &Element<'_>, resources: &Resources) {
+        self.cursor.open(element, &resources.colours, |name, value| self.rest.value(name, value));
         match element.name() {
-            "c" => self.open_cell(element),
-            "v" if self.in_cell => self.slot = Slot::Value,
-            "f" if self.in_cell => self.slot = Slot::Formula,
-            "t" if self.in_cell => self.slot = Slot::Inline,
+            // No row begins before it.
+            "c" => self.is_bound |= self.cursor.at.0 == 0,
             "row" => {
-                let number = element.get("r").and_then(|value| value.parse().ok());
-                self.is_bound |= number.is_none();
-                self.row = number.unwrap_or(self.row.saturating_add(1));
-                self.column = 0;
+                self.is_bound |= element.get("r").is_none_or(|row| row.parse::<u32>().is_err());
                 self.is_row_hidden = is_unseen(element);
             }
             "col" if is_unseen(element) => {
@@ -139,7 +116,7 @@ impl Cells {
                 let min = number("min").unwrap_or(1);
                 self.hide_columns(min, number("max").unwrap_or(min).max(min));
             }
-            name if !self.in_cell => {
+            name if !self.cursor.is_in_cell => {
                 self.element.clear();
                 self.element.push_str(name);
             }
@@ -147,32 +124,29 @@ impl Cells {
         }
     }
 
-    fn open_cell(&mut self, element: &Element<'_>) {
-        let mut column = None;
-        // No row begins before it.
-        self.is_bound |= self.row == 0;
-        (self.is_shared, self.format, self.in_cell) = (false, 0, true);
-        for (name, value) in element.attributes() {
-            match name {
-                "r" if is_name(&value) => column = column_of(&value),
-                "t" if matches!(&*value, "s" | "n" | "b") => self.is_shared = value == "s",
-                "s" if value.parse::<usize>().is_ok() => self.format = value.parse().unwrap_or(0),
-                _ => self.rest.value(name, &value),
+    fn text(&mut self, text: &str, block: &mut Block) {
+        if self.cursor.is_in_cell {
+            if !self.cursor.text(text) {
+                self.rest.text(text);
             }
+        } else if margins::ELEMENTS.contains(&self.element.as_str()) {
+            self.margin.push_str(text);
+        } else {
+            block.field(Place::of(Channel::OtherPart), &self.element, text);
         }
-        self.column = column.unwrap_or(self.column.saturating_add(1));
-        self.value.clear();
-        self.formula.clear();
-        self.inline.clear();
     }
 
-    fn text(&mut self, text: &str) {
-        match self.slot {
-            Slot::Value => self.value.push_str(text),
-            Slot::Formula => self.formula.push_str(text),
-            Slot::Inline => self.inline.push_str(text),
-            Slot::None => self.rest.text(text),
+    /// Hands on the header or footer that ends, if there is one.
+    fn close_margin(&mut self, block: &mut Block) {
+        if self.margin.is_empty() {
+            return;
         }
+        let mut text = String::new();
+        for (code, literal) in margins::pieces(&std::mem::take(&mut self.margin)) {
+            self.rest.text(code);
+            text.push_str(literal);
+        }
+        block.field(Place::of(Channel::HeaderFooter), &self.element, text.trim());
     }
 
     /// Adds a range of hidden columns, merged with the last one where they meet. Where there are too
@@ -187,44 +161,33 @@ impl Cells {
         }
     }
 
-    fn channel(&self, sheet: Channel, styles: &CellStyles) -> Channel {
-        let is_hidden = |(min, max): &(u32, u32)| (*min..=*max).contains(&self.column);
-        match sheet {
-            Channel::Visible if self.is_row_hidden => Channel::HiddenRow,
-            Channel::Visible if self.hidden_columns.iter().any(is_hidden) => Channel::HiddenColumn,
-            Channel::Visible => styles.channel(self.format).unwrap_or(Channel::Visible),
-            other => other,
+    /// What hides the current cell within its sheet.
+    fn channel(&self, common: Common<'_>) -> Channel {
+        let is_hidden = |(min, max): &(u32, u32)| (*min..=*max).contains(&self.cursor.at.1);
+        if self.is_row_hidden {
+            return Channel::HiddenRow;
         }
+        if self.hidden_columns.iter().any(is_hidden) {
+            return Channel::HiddenColumn;
+        }
+        let concealment = common.surface.conceals(&self.cursor, common.resources);
+        concealment.map_or(Channel::Visible, |concealment| concealment.channel)
     }
 
-    /// Hands on the texts of the cell that ends.
-    fn close_cell(
-        &mut self,
-        sheet: Channel,
-        styles: &CellStyles,
-        block: &mut Block,
-        strings: &[String],
-    ) {
-        self.is_bound |= !self.in_cell;
-        self.in_cell = false;
-        if self.value.is_empty() && self.formula.is_empty() && self.inline.is_empty() {
-            return;
+    /// Hands on the texts of the cell that ends; its value comes last.
+    fn close_cell(&mut self, sheet: Channel, common: Common<'_>, block: &mut Block) {
+        let channel = self.channel(common);
+        self.fill(channel);
+        let channel = if sheet == Channel::Visible { channel } else { sheet };
+        let cell = &self.cursor;
+        let place = Place { cell: cell.at, ..Place::of(channel) };
+        block.push(place, &cell.formula);
+        if !cell.value.is_empty() {
+            block.push(place, &cell.inline);
         }
-        self.fill(styles);
-        let channel = self.channel(sheet, styles);
-        let place = Place { cell: (self.row, self.column), ..Place::of(channel) };
-        block.push(place, &self.formula);
-        block.push(place, &self.inline);
-        let at = self.value.trim().parse::<usize>().ok().filter(|_| self.is_shared);
-        match at.and_then(|at| strings.get(at).map(|text| (at, text))) {
-            Some((at, text)) => {
-                if self.shown.last() != Some(&at) {
-                    self.shown.push(at);
-                }
-                block.push(place, text);
-            }
-            None => block.push(place, &self.value),
-        }
+        block.push(place, &common.resources.shown(cell));
+        let string = common.resources.string_of(cell).filter(|at| self.shown.last() != Some(at));
+        self.shown.extend(string);
     }
 }
 
@@ -246,11 +209,11 @@ impl Part {
     ) -> Self {
         let mut block = Block::new(&sheet.part).with_sheet(&sheet.name);
         let mut cells = Cells { hidden_columns: hidden_columns.to_vec(), ..Cells::default() };
-        let Common { styles, strings, .. } = common;
         let walked = walk_piece(text, around, |node| match node {
             Node::Open(element) => {
-                cells.open(&element);
-                if !cells.in_cell && TEXTS.contains(&element.name()) {
+                cells.close_margin(&mut block);
+                cells.open(&element, common.resources);
+                if !cells.cursor.is_in_cell && TEXTS.contains(&element.name()) {
                     for (name, value) in element.attributes() {
                         block.field(Place::of(sheet.channel), name, &value);
                     }
@@ -258,19 +221,18 @@ impl Part {
                     cells.rest.element(&element);
                 }
             }
-            Node::Close("c") => cells.close_cell(sheet.channel, styles, &mut block, strings),
-            Node::Close(_) => {
-                cells.slot = Slot::None;
+            Node::Close(name) => {
+                cells.is_bound |= name == "c" && !cells.cursor.is_in_cell;
+                if cells.cursor.close(name) {
+                    cells.close_cell(sheet.channel, common, &mut block);
+                }
+                cells.close_margin(&mut block);
                 cells.element.clear();
             }
-            Node::Text(text) if cells.in_cell => cells.text(&text),
-            Node::Text(text) => {
-                let is_margin = cells.element == "oddHeader" || cells.element == "oddFooter";
-                let channel = if is_margin { Channel::HeaderFooter } else { Channel::OtherPart };
-                block.field(Place::of(channel), &cells.element, &text);
-            }
+            Node::Text(text) => cells.text(&text, &mut block),
             Node::Comment(text) => block.field(Place::of(Channel::OtherPart), "comment", &text),
         });
+        cells.close_margin(&mut block);
         Self { block, cells, walked }
     }
 
@@ -292,7 +254,7 @@ impl Part {
 
     /// Whether it was read to its end, and leaves no cell open there.
     pub(super) const fn is_closed(&self) -> bool {
-        self.walked.is_read && !self.cells.in_cell
+        self.walked.is_read && !self.cells.cursor.is_in_cell
     }
 
     /// Whether it reads the same whatever rows stand before it, and tells nothing about later ones.
@@ -356,27 +318,12 @@ fn note_sheet(scan: &mut Scan<'_>, site: &Site, sheet: &Sheet, block: &Block, ce
         let notice = match channel {
             Channel::WhiteText => Notice::WhiteText,
             Channel::TinyText => Notice::TinyText,
+            Channel::CoveredText => Notice::CoveredText,
             _ => Notice::HiddenText,
         };
         let place = Place { cell: *cell, ..Place::of(*channel) };
         scan.notice(notice, block.locate(&site.path, place), "", *count);
     }
-}
-
-/// Whether this is the name of a cell, such as `B7`, and nothing else.
-fn is_name(value: &str) -> bool {
-    let digits = value.trim_start_matches(|c: char| c.is_ascii_alphabetic());
-    (1..=LETTERS_MAX).contains(&(value.len() - digits.len()))
-        && digits.parse::<u32>().is_ok_and(|row| row > 0)
-}
-
-/// Column of a cell's name, counted from 1.
-pub(super) fn column_of(name: &str) -> Option<u32> {
-    let letters = name.bytes().take_while(u8::is_ascii_alphabetic);
-    let number = letters
-        .take(4)
-        .fold(0_u32, |n, letter| n * 26 + u32::from(letter.to_ascii_uppercase() - b'A') + 1);
-    (number > 0).then_some(number)
 }
 
 #[cfg(test)]
@@ -385,25 +332,18 @@ mod tests {
 
     #[test]
     fn ranges_of_hidden_columns_are_merged_and_bounded() {
-        let (mut cells, styles) = (Cells::default(), CellStyles::default());
+        let (resources, surface) = (Resources::default(), Surface::default());
+        let common = Common { resources: &resources, surface: &surface, used: &[] };
+        let mut cells = Cells::default();
         cells.hide_columns(2, 3);
         cells.hide_columns(4, 5);
         cells.hide_columns(9, 9);
         assert_eq!(cells.hidden_columns, [(2, 5), (9, 9)]);
         (1..1000).for_each(|at| cells.hide_columns(at * 10, at * 10));
         assert_eq!(cells.hidden_columns.len(), HIDDEN_RANGES_MAX);
-        cells.column = 9990;
-        assert_eq!(cells.channel(Channel::Visible, &styles), Channel::HiddenColumn);
-        cells.column = 7;
-        assert_eq!(cells.channel(Channel::Visible, &styles), Channel::Visible);
-    }
-
-    #[test]
-    fn columns_of_cells() {
-        for (name, column) in
-            [("A1", Some(1)), ("AA10", Some(27)), ("xfd3", Some(16_384)), ("7", None)]
-        {
-            assert_eq!(column_of(name), column, "{name}");
-        }
+        cells.cursor.at = (1, 9990);
+        assert_eq!(cells.channel(common), Channel::HiddenColumn);
+        cells.cursor.at = (1, 7);
+        assert_eq!(cells.channel(common), Channel::Visible);
     }
 }

@@ -9,6 +9,7 @@ use super::package::Package;
 use super::parts::finish;
 use super::styles::{Look, Styles};
 use super::tables::Tables;
+use super::unseen::{Stories, Unseen};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::read::rest::Rest;
@@ -33,30 +34,45 @@ const STORIES: [(&str, Channel, Option<Notice>); 8] = [
     ("word/commentsExtended", Channel::OtherPart, None),
 ];
 
+/// A part with text.
+struct Text {
+    name: String,
+    xml: String,
+    base: Channel,
+    notice: Option<Notice>,
+    unseen: Unseen,
+}
+
 /// What is read here of a package.
 pub(super) struct Parts {
     styles: Styles,
-    stories: Vec<(String, String, (Channel, Option<Notice>))>,
+    stories: Vec<Text>,
     settings: Option<String>,
     people: Vec<(String, String)>,
 }
 
 /// Takes it out of the package.
 pub(super) fn take(package: &mut Package) -> Parts {
-    let styles = package.get("word/styles.xml").map_or_else(Styles::default, Styles::of);
+    let shared = Stories::of(&*package, "word/document.xml");
     let mut stories = Vec::new();
-    for (begin, channel, notice) in STORIES {
-        let texts = package.take_all(begin);
-        stories.extend(texts.into_iter().map(|(name, text)| (name, text, (channel, notice))));
+    for (begin, base, notice) in STORIES {
+        for (name, xml) in package.take_all(begin) {
+            // Building blocks get their background where they are inserted.
+            let unseen = if base == Channel::OtherPart {
+                Unseen::default()
+            } else {
+                shared.unseen(&*package, &name, &xml)
+            };
+            stories.push(Text { name, xml, base, notice, unseen });
+        }
     }
+    let styles = shared.styles;
     let settings = package.take(SETTINGS);
     Parts { styles, stories, settings, people: package.take_all("word/people") }
 }
 
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, parts: &Parts) {
-    let read = |scan: &mut Scan<'_>, (name, text, base): &(String, String, _)| {
-        story(scan, site, name, text, &parts.styles, *base);
-    };
+    let read = |scan: &mut Scan<'_>, text: &Text| story(scan, site, text, &parts.styles);
     scan.side_by_side(&parts.stories, read, |_| {});
     if let Some(text) = &parts.settings {
         settings(scan, site, SETTINGS, text);
@@ -83,11 +99,13 @@ struct Story<'s> {
     look: Look,
     run_style: Option<String>,
     paragraph_style: Option<String>,
-    /// Grounds of the paragraph and of the cells, tables and boxes around it.
-    has_paragraph_ground: bool,
-    grounds: Vec<bool>,
+    unseen: &'s Unseen,
+    /// Elements that have begun.
+    elements: usize,
+    /// The number and the text of the `t` that is open.
+    visible_text: Option<(usize, String)>,
     marks: Vec<Mark>,
-    /// Depth of elements that hold text: `t`, `delText`, `instrText`.
+    /// The channel of the `delText` or `instrText` that is open.
     text_element: Option<Channel>,
     in_run_properties: bool,
     pending: String,
@@ -101,13 +119,14 @@ struct Story<'s> {
 }
 
 impl<'s> Story<'s> {
-    fn new(part: &str, base: Channel, styles: &'s Styles) -> Self {
+    fn new(part: &str, base: Channel, styles: &'s Styles, unseen: &'s Unseen) -> Self {
         Self {
             styles,
             run_style: None,
             paragraph_style: None,
-            has_paragraph_ground: false,
-            grounds: Vec::new(),
+            unseen,
+            elements: 0,
+            visible_text: None,
             block: Block::new(part),
             base,
             paragraph: 0,
@@ -141,7 +160,10 @@ impl<'s> Story<'s> {
         }
         let notice = match channel {
             Channel::OffPage => Some(Notice::OffPage),
+            // Word puts these around forms that are pasted from web pages.
+            Channel::HiddenText if matches!(text.trim(), "Top of Form" | "Bottom of Form") => None,
             Channel::HiddenText => Some(Notice::HiddenText),
+            Channel::CoveredText => Some(Notice::CoveredText),
             Channel::WhiteText => Some(Notice::WhiteText),
             Channel::TinyText => Some(Notice::TinyText),
             _ => None,
@@ -152,18 +174,14 @@ impl<'s> Story<'s> {
         self.block.push(place, &text);
     }
 
-    fn channel(&self) -> Channel {
+    fn channel(&self, unseen: Option<Notice>) -> Channel {
         let mark = self.marks.last().map(|mark| mark.notice.channel());
         let run = self.run_style.as_deref();
         let look = self.styles.look(self.look, run, self.paragraph_style.as_deref());
-        let has_ground = look.has_ground == Some(true)
-            || self.has_paragraph_ground
-            || self.grounds.contains(&true);
-        match look {
-            Look { is_hidden: Some(true), .. } => Channel::HiddenText,
-            Look { is_white: Some(true), .. } if !has_ground => Channel::WhiteText,
-            look if look.is_blotted() => Channel::WhiteText,
-            Look { is_tiny: Some(true), .. } => Channel::TinyText,
+        match unseen {
+            _ if look.is_hidden == Some(true) => Channel::HiddenText,
+            Some(notice) => notice.channel(),
+            _ if look.is_tiny() => Channel::TinyText,
             _ if self.far.is_open() && self.base == Channel::Visible => Channel::OffPage,
             _ => mark.unwrap_or(self.base),
         }
@@ -183,6 +201,7 @@ impl<'s> Story<'s> {
 
     fn open(&mut self, element: &Element<'_>) {
         let name = element.name();
+        self.elements += 1;
         self.alternate.open(name);
         self.far.open(element);
         self.tables.open(name);
@@ -190,27 +209,18 @@ impl<'s> Story<'s> {
             "p" => {
                 self.flush();
                 self.paragraph += 1;
-                (self.paragraph_style, self.has_paragraph_ground) = (None, false);
+                self.paragraph_style = None;
             }
             "r" => (self.look, self.run_style) = (Look::default(), None),
             "rPr" => self.in_run_properties = true,
             "rStyle" => self.run_style = element.get("val"),
             "pStyle" => self.paragraph_style = element.get("val"),
-            "shd" if !self.in_run_properties => self.ground(element),
             // What a run looked like before a change says nothing of how it looks.
             _ if self.in_run_properties && !self.is_earlier() => self.look.note(element),
-            "tbl" | "tc" => self.grounds.push(false),
-            // Boxes have grounds that are drawn; the text in them is not judged by its colour.
-            "txbxContent" => self.grounds.push(true),
-            // Styles of tables colour whole rows.
-            "tblStyle" => {
-                let style = element.get("val").unwrap_or_default();
-                let is_plain = matches!(style.as_str(), "TableGrid" | "TableNormal");
-                if let Some(ground) = self.grounds.last_mut() {
-                    *ground |= !is_plain;
-                }
+            "t" => {
+                self.close_text();
+                self.visible_text = Some((self.elements - 1, String::new()));
             }
-            "t" => self.text_element = Some(self.channel()),
             "delText" | "delInstrText" => self.text_element = Some(Channel::TrackedDeletion),
             "instrText" => self.text_element = Some(Channel::OtherPart),
             "tab" => self.text("\t", self.pending_channel),
@@ -235,14 +245,10 @@ impl<'s> Story<'s> {
         self.marks.iter().any(|mark| mark.element.ends_with("PrChange"))
     }
 
-    /// Shading of a paragraph, cell or table.
-    fn ground(&mut self, element: &Element<'_>) {
-        let mut look = Look::default();
-        look.note(element);
-        let is_dark = look.has_ground == Some(true);
-        self.has_paragraph_ground |= is_dark;
-        if let Some(ground) = self.grounds.last_mut() {
-            *ground |= is_dark;
+    fn close_text(&mut self) {
+        let Some((at, text)) = self.visible_text.take() else { return };
+        for (stretch, unseen) in self.unseen.notices(at, &text) {
+            self.text(stretch, self.channel(unseen));
         }
     }
 
@@ -275,8 +281,8 @@ impl<'s> Story<'s> {
         match name {
             "p" | "anchor" | "pict" => self.flush(),
             "rPr" => self.in_run_properties = false,
-            "tbl" | "tc" | "txbxContent" => drop(self.grounds.pop()),
-            "t" | "delText" | "instrText" | "delInstrText" => self.text_element = None,
+            "t" => self.close_text(),
+            "delText" | "instrText" | "delInstrText" => self.text_element = None,
             _ => {}
         }
         self.alternate.close(name);
@@ -293,29 +299,26 @@ impl<'s> Story<'s> {
     }
 }
 
-fn story(
-    scan: &mut Scan<'_>,
-    site: &Site,
-    part: &str,
-    text: &str,
-    styles: &Styles,
-    (base, notice): (Channel, Option<Notice>),
-) {
-    let mut story = Story::new(part, base, styles);
+fn story(scan: &mut Scan<'_>, site: &Site, source: &Text, styles: &Styles) {
+    let (part, text, notice) = (source.name.as_str(), source.xml.as_str(), source.notice);
+    let mut story = Story::new(part, source.base, styles, &source.unseen);
     let is_whole = walk(text, |node| match node {
         Node::Open(element) => story.open(&element),
         Node::Close(name) => story.close(name),
         Node::Text(text) if story.far.text(&text) => {}
-        Node::Text(text) => match story.text_element {
-            Some(channel) => story.text(&text, channel),
-            None => story.rest.text(&text),
+        Node::Text(text) => match (&mut story.visible_text, story.text_element) {
+            (Some((_, visible)), _) => visible.push_str(&text),
+            (None, Some(channel)) => story.text(&text, channel),
+            (None, None) => story.rest.text(&text),
         },
         Node::Comment(text) => {
             let place = story.place(Channel::OtherPart);
             story.block.field(place, "comment", &text);
         }
     });
+    story.close_text();
     story.flush();
+    source.unseen.report(scan, site, part, 0, is_whole);
     for (notice, place, shown) in &story.found {
         scan.notice_in(site, &story.block, *place, *notice, shown);
     }

@@ -87,18 +87,24 @@ fn is_off(offset: i64, side: i64, is_page: bool) -> bool {
     offset >= PAGE_MAX || end <= if is_page { 0 } else { -BEFORE_MAX }
 }
 
+/// The value of a property in a VML style.
+pub(super) fn property<'s>(style: &'s str, name: &str) -> Option<&'s str> {
+    let mut pairs = style.rsplit(';').filter_map(|pair| pair.split_once(':'));
+    pairs.find(|(known, _)| known.trim() == name).map(|(_, value)| value.trim())
+}
+
+/// A length in a VML style, in points.
+pub(super) fn length(style: &str, name: &str) -> Option<f64> {
+    let value = property(style, name)?;
+    let units = [("pt", 1.0), ("in", 72.0), ("cm", 72.0 / 2.54), ("mm", 7.2 / 2.54), ("px", 0.75)];
+    let points =
+        |(unit, size): &(&str, f64)| Some(value.strip_suffix(*unit)?.parse::<f64>().ok()? * size);
+    units.iter().find_map(points).filter(|it| it.is_finite())
+}
+
 /// Whether a style puts a shape off the page: `margin-left:-900pt;width:100pt`.
 fn is_far_style(style: &str) -> bool {
-    let measure = |name: &str| {
-        let pairs = style.split(';').filter_map(|pair| pair.split_once(':'));
-        let value =
-            pairs.filter(|(known, _)| known.trim() == name).map(|(_, value)| value).next_back()?;
-        let units = [("pt", POINT), ("in", 72.0 * POINT), ("cm", 360_000.0), ("mm", 36_000.0)];
-        units.iter().find_map(|(unit, size)| {
-            let number = value.trim().strip_suffix(unit)?.parse::<f64>().ok()?;
-            Some((number * size) as i64)
-        })
-    };
+    let measure = |name: &str| Some((length(style, name)? * POINT) as i64);
     [("margin-left", "left", "width"), ("margin-top", "top", "height")].iter().any(
         |(margin, place, side)| {
             let offset = measure(margin).or_else(|| measure(place));

@@ -5,17 +5,19 @@
 mod alternate;
 mod cell_styles;
 pub(crate) mod cells;
-mod cropped;
+pub(crate) mod cropped;
 mod docx;
 mod far_box;
 pub(crate) mod package;
-mod palette;
+pub(crate) mod palette;
 mod parts;
 mod pptx;
 mod rows;
-mod slide;
+pub(crate) mod sheet;
 pub(crate) mod styles;
-mod tables;
+pub(crate) mod tables;
+pub(crate) mod tree;
+pub(crate) mod unseen;
 mod xlsx;
 
 use super::zip::{Archive, unpack};

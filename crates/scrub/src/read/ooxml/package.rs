@@ -1,10 +1,12 @@
 //! The parts of one document while it is read. Binary parts are handed on at once, so that only the
-//! XML is kept.
+//! XML and the images are kept.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::block::{Block, Place};
 use crate::finding::Channel;
+use crate::kind::Kind;
 use crate::read::xml::{Node, walk};
 use crate::rules::Notice;
 use crate::scan::{Scan, Site};
@@ -12,10 +14,68 @@ use crate::scan::{Scan, Site};
 /// Shorter runs of characters among the settings of a printer are numbers.
 const PRINTER_CHARS_MIN: usize = 4;
 
+/// Bytes of images that are kept to be compared with the shapes over them.
+const PICTURE_BYTES_MAX: usize = 256 << 20;
+
 /// XML parts that wait for their reader, by name.
 #[derive(Default)]
 pub(super) struct Package {
     parts: BTreeMap<String, String>,
+    /// Empty for an image that there was no room for.
+    pictures: BTreeMap<String, Vec<u8>>,
+    picture_bytes: usize,
+}
+
+/// Access to a document's parts, for the analyses that the reader and the fixer share.
+pub(crate) trait Parts {
+    fn xml(&self, name: &str) -> Option<Cow<'_, str>>;
+
+    fn media(&self, name: &str) -> Option<&[u8]>;
+
+    /// The relationships of a part to other parts, with resolved targets.
+    fn links(&self, part: &str) -> Vec<Relation> {
+        let mut all = self.xml(&rels_name(part)).map_or_else(Vec::new, |text| relations(&text));
+        all.retain(|relation| !relation.is_external);
+        all.iter_mut().for_each(|relation| relation.target = resolve(part, &relation.target));
+        all
+    }
+
+    /// The first part of a kind that a part refers to.
+    fn linked(&self, part: &str, kind: &str) -> Option<String> {
+        self.links(part).into_iter().find(|relation| relation.kind == kind).map(|it| it.target)
+    }
+}
+
+impl Parts for Package {
+    fn xml(&self, name: &str) -> Option<Cow<'_, str>> {
+        self.peek(name).map(Cow::Borrowed)
+    }
+
+    fn media(&self, name: &str) -> Option<&[u8]> {
+        self.picture(name)
+    }
+}
+
+/// Name of the part that holds the relationships of a part.
+pub(crate) fn rels_name(part: &str) -> String {
+    let (folder, base) = part.rsplit_once('/').unwrap_or(("", part));
+    format!("{folder}/_rels/{base}.rels").trim_start_matches('/').to_owned()
+}
+
+/// A legacy drawing without the markers of its conditional sections, such as `<![endif]>`, which are not XML.
+pub(crate) fn without_conditions(text: &str) -> String {
+    let mut pieces = text.split("<![");
+    let mut plain = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        match piece
+            .split_once("]>")
+            .filter(|_| piece.starts_with("if ") || piece.starts_with("endif"))
+        {
+            Some((_, rest)) => plain.push_str(rest),
+            None => plain.extend(["<![", piece]),
+        }
+    }
+    plain
 }
 
 /// A relation of a part to something.
@@ -34,11 +94,23 @@ impl Package {
         let is_xml = lower.ends_with(".xml") || lower.ends_with(".rels") || lower.ends_with(".vml");
         if is_xml {
             let text = crate::text::decoded(content);
+            let text = if lower.ends_with(".vml") { without_conditions(&text) } else { text };
             self.parts.insert(name.to_owned(), text);
+            return;
+        }
+        // Embedded fonts are obfuscated or compressed, and hold only glyphs.
+        let is_font = lower.ends_with(".odttf") || lower.ends_with(".fntdata");
+        if is_font && matches!(Kind::of(&content), Kind::Unknown | Kind::Font | Kind::Empty) {
             return;
         }
         if lower.contains("printersettings") {
             return printer(scan, site, name, &content);
+        }
+        if lower.contains("customproperty") && Kind::of(&content) == Kind::Unknown {
+            return scan.block(site, &wide_words(name, &content));
+        }
+        if lower.starts_with("[trash]/") && content.iter().all(|byte| matches!(byte, 0 | 0xff)) {
+            return;
         }
         if lower.contains("thumbnail") {
             scan.notice_part(site, name, Notice::Thumbnail, "", 1);
@@ -55,7 +127,18 @@ impl Package {
                 scan.notice_part(site, name, Notice::Embedded, "", 1);
             }
             scan.file(&site.inner(name), &content);
+            if lower.contains("media/") && Kind::of(&content) != Kind::Media {
+                let has_room = self.picture_bytes + content.len() <= PICTURE_BYTES_MAX;
+                let kept = if has_room { content } else { Vec::new() };
+                self.picture_bytes += kept.len();
+                self.pictures.insert(name.to_owned(), kept);
+            }
         }
+    }
+
+    /// The bytes of an image.
+    pub(super) fn picture(&self, name: &str) -> Option<&[u8]> {
+        self.pictures.get(name).map(Vec::as_slice)
     }
 
     /// Searches the names of the parts that wait.
@@ -65,11 +148,6 @@ impl Package {
             block.field(Place::of(Channel::FileName), "name", name);
         }
         scan.block(site, &block);
-    }
-
-    /// A part by name.
-    pub(super) fn get(&self, name: &str) -> Option<&str> {
-        self.parts.get(name).map(String::as_str)
     }
 
     /// Takes a part out by name.
@@ -98,14 +176,12 @@ impl Package {
 
     /// Relations of a part.
     pub(super) fn relations(&self, part: &str) -> Vec<Relation> {
-        let (folder, base) = part.rsplit_once('/').unwrap_or(("", part));
-        let name = format!("{folder}/_rels/{base}.rels");
-        self.parts.get(name.trim_start_matches('/')).map_or_else(Vec::new, |text| relations(text))
+        self.parts.get(&rels_name(part)).map_or_else(Vec::new, |text| relations(text))
     }
 }
 
-/// Settings of a printer: names in UTF-16 among numbers.
-fn printer(scan: &mut Scan<'_>, site: &Site, name: &str, content: &[u8]) {
+/// The UTF-16 text among the numbers of a binary part.
+fn wide_words(name: &str, content: &[u8]) -> Block {
     let mut block = Block::new(name);
     let units = content.chunks_exact(2).map(|pair| u16::from_le_bytes([pair[0], pair[1]]));
     let text: String = char::decode_utf16(units).map(|unit| unit.unwrap_or('\0')).collect();
@@ -113,6 +189,11 @@ fn printer(scan: &mut Scan<'_>, site: &Site, name: &str, content: &[u8]) {
     for word in words.filter(|word| word.chars().count() >= PRINTER_CHARS_MIN) {
         block.push(Place::of(Channel::Metadata), word);
     }
+    block
+}
+
+fn printer(scan: &mut Scan<'_>, site: &Site, name: &str, content: &[u8]) {
+    let block = wide_words(name, content);
     let first = block.text().lines().next().unwrap_or_default();
     scan.notice_part(site, name, Notice::PrinterSettings, first, 1);
     scan.block(site, &block);
@@ -173,6 +254,12 @@ mod tests {
         assert_eq!(resolve("xl/workbook.xml", "/xl/a.xml"), "xl/a.xml");
         assert_eq!(resolve("ppt/slides/a.xml", "../notes/b.xml"), "ppt/notes/b.xml");
         assert_eq!(resolve("a.xml", "../../b"), "b");
+    }
+
+    #[test]
+    fn conditional_markers_go_and_their_content_stays() {
+        let text = "<![if gte mso 9]><a/><![endif]><![CDATA[b]]>";
+        assert_eq!(without_conditions(text), "<a/><![CDATA[b]]>");
     }
 
     #[test]

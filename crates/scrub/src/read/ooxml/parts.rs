@@ -160,7 +160,9 @@ fn properties(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str) {
         Node::Comment(text) => found.push(("comment".to_owned(), text.into_owned())),
     });
     for (name, value) in &found {
-        block.field(Place::of(Channel::Property), name, value);
+        // The program's own list of fonts, themes, sheets and slide titles.
+        let channel = if name == "lpstr" { Channel::OtherPart } else { Channel::Property };
+        block.field(Place::of(channel), name, value);
         let is_template = name == "Template";
         let is_usual = HARMLESS.contains(&name.as_str())
             || (is_template && matches!(value.as_str(), "Normal" | "Normal.dot" | "Normal.dotm"));

@@ -5,9 +5,8 @@ use std::collections::BTreeSet;
 
 use super::alternate::Alternate;
 use super::package::{Package, number_of};
-use super::palette::Palette;
 use super::parts::finish;
-use super::slide::{Unseen, is_shape};
+use super::unseen::{Deck, Unseen, is_shape};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::read::rest::Rest;
@@ -18,9 +17,12 @@ use crate::scan::{Scan, Site};
 /// Text smaller than this, in hundredths of a point, cannot be read.
 const TINY_HUNDREDTHS: i64 = 400;
 
+const MAIN: &str = "ppt/presentation.xml";
+const SLIDES: &str = "ppt/slides/";
+
 /// Parts with text, and the channel of that text.
 const STORIES: [(&str, Channel); 8] = [
-    ("ppt/slides/", Channel::Visible),
+    (SLIDES, Channel::Visible),
     ("ppt/notesSlides/", Channel::Notes),
     ("ppt/slideLayouts/", Channel::OtherPart),
     ("ppt/slideMasters/", Channel::OtherPart),
@@ -31,26 +33,21 @@ const STORIES: [(&str, Channel); 8] = [
 ];
 
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, package: &mut Package) {
-    let size = package.take("ppt/presentation.xml").and_then(|text| {
-        let size = size_of(&text);
-        super::parts::generic(scan, site, "ppt/presentation.xml", &text, Channel::OtherPart);
-        size
-    });
-    let palette = Palette::of(package);
+    let deck = Deck::of(&*package, MAIN);
+    if let Some(text) = package.take(MAIN) {
+        super::parts::generic(scan, site, MAIN, &text, Channel::OtherPart);
+    }
     for (begin, channel) in STORIES {
-        let names = package.names(begin, ".xml");
-        let grounds = names.iter().map(|name| palette.background(package, name));
-        let grounds: Vec<Option<String>> = grounds.collect();
-        let slides: Vec<_> = package.take_all(begin).into_iter().zip(grounds).collect();
-        let read = |scan: &mut Scan<'_>, ((name, text), ground): &((String, String), _)| {
-            let unseen = if channel == Channel::Visible {
-                Unseen::of(text, size, &palette, Option::as_deref(ground))
+        let parts = package.take_all(begin);
+        let read = |scan: &mut Scan<'_>, (name, text): &(String, String)| {
+            let unseen = if begin == SLIDES {
+                deck.unseen(&*package, name, text)
             } else {
                 Unseen::default()
             };
             story(scan, site, name, text, channel, &unseen);
         };
-        scan.side_by_side(&slides, read, |_| {});
+        scan.side_by_side(&parts, read, |_| {});
     }
     for begin in ["ppt/commentAuthors", "ppt/authors"] {
         for name in package.names(begin, ".xml") {
@@ -65,59 +62,44 @@ fn number(element: &Element<'_>, name: &str) -> Option<i64> {
     element.get(name).and_then(|value| value.parse().ok())
 }
 
-/// Width and height of the slides.
-fn size_of(text: &str) -> Option<(i64, i64)> {
-    let mut size = None;
-    walk(text, |node| {
-        if let Node::Open(element) = node
-            && element.name() == "sldSz"
-        {
-            size = number(&element, "cx").zip(number(&element, "cy"));
-        }
-    });
-    size
-}
-
 /// What is known while a slide is read.
 struct Story<'s> {
     unseen: &'s Unseen,
-    /// Numbers of the shapes that are open, and how many shapes and runs there were.
+    /// Numbers of the shapes that are open, and of the elements that have begun.
     shapes: Vec<usize>,
-    shape_count: usize,
-    run_count: usize,
-    /// Where the text of the run that is open starts.
-    run_start: usize,
-    /// Text in the colour of its ground.
-    is_white: bool,
+    elements: usize,
+    /// What hides the pending text.
+    hiding: Option<Notice>,
     alternate: Alternate,
     block: Block,
     base: Channel,
     slide: u32,
     paragraph: u32,
     is_tiny: bool,
-    in_text: bool,
+    /// The number and the text of the text element that is open.
+    text: Option<(usize, String)>,
     pending: String,
     found: Vec<(Notice, Place, String)>,
     rest: Rest,
 }
 
 impl Story<'_> {
-    /// What hides the shape that is open.
-    fn hiding(&self) -> Option<Notice> {
-        self.shapes.iter().find_map(|at| self.unseen.shape(*at))
+    fn is_off_slide(&self) -> bool {
+        self.shapes.iter().any(|at| self.unseen.off_slide.contains(at))
     }
 
     fn place(&self) -> Place {
-        let channel = match self.base {
-            Channel::Visible if self.is_tiny => Channel::TinyText,
-            Channel::Visible if self.is_white => Channel::WhiteText,
-            Channel::Visible => self.hiding().map_or(self.base, Notice::channel),
-            base => base,
+        let channel = match (self.base, self.hiding) {
+            (Channel::Visible, Some(notice)) => notice.channel(),
+            (Channel::Visible, None) if self.is_off_slide() => Channel::OffSlide,
+            (base, _) => base,
         };
         Place { slide: self.slide, paragraph: self.paragraph, ..Place::of(channel) }
     }
 
     fn open(&mut self, element: &Element<'_>) {
+        let at = self.elements;
+        self.elements += 1;
         self.rest.element(element);
         self.alternate.open(element.name());
         match element.name() {
@@ -125,10 +107,7 @@ impl Story<'_> {
                 self.base = Channel::HiddenSlide;
                 self.found.push((Notice::HiddenSlide, self.place(), String::new()));
             }
-            name if is_shape(name) => {
-                self.shapes.push(self.shape_count);
-                self.shape_count += 1;
-            }
+            name if is_shape(name) => self.shapes.push(at),
             "cNvPr" => {
                 for name in ["descr", "title"] {
                     let value = element.get(name).unwrap_or_default();
@@ -140,16 +119,15 @@ impl Story<'_> {
                 }
                 self.note_shape(&element.get("name").unwrap_or_default());
             }
-            "r" | "fld" => {
-                self.is_white = self.unseen.run(self.run_count);
-                self.run_count += 1;
-                self.run_start = self.pending.len();
-            }
+            "r" | "fld" => self.is_tiny = false,
             "p" => self.paragraph += 1,
             "rPr" => {
                 self.is_tiny = number(element, "sz").is_some_and(|size| size < TINY_HUNDREDTHS)
             }
-            "t" | "text" => self.in_text = true,
+            "t" | "text" => {
+                self.close_text();
+                self.text = Some((at, String::new()));
+            }
             "br" => self.pending.push('\n'),
             _ => {}
         }
@@ -158,8 +136,7 @@ impl Story<'_> {
     /// Notes a shape that is outside the slide or marked as hidden; what lies under something is
     /// noted with its text.
     fn note_shape(&mut self, name: &str) {
-        let at = self.shapes.last().filter(|_| self.base == Channel::Visible);
-        if at.and_then(|at| self.unseen.shape(*at)) == Some(Notice::OffSlide) {
+        if self.base == Channel::Visible && self.is_off_slide() {
             self.found.push((Notice::OffSlide, self.place(), name.to_owned()));
         }
     }
@@ -167,11 +144,10 @@ impl Story<'_> {
     fn close(&mut self, name: &str) {
         self.alternate.close(name);
         match name {
-            "t" => self.in_text = false,
-            "r" | "fld" => self.close_run(),
+            "t" => self.close_text(),
             "p" => self.flush(),
             "text" => {
-                self.in_text = false;
+                self.close_text();
                 self.flush();
             }
             name if is_shape(name) => drop(self.shapes.pop()),
@@ -179,31 +155,28 @@ impl Story<'_> {
         }
     }
 
-    /// Runs of one paragraph are joined, but for those that nobody sees.
-    fn close_run(&mut self) {
-        let unseen = (self.is_tiny, self.is_white);
-        (self.is_tiny, self.is_white) = (false, false);
-        if unseen != (false, false) && self.run_start <= self.pending.len() {
-            let own = self.pending.split_off(self.run_start);
-            self.flush();
-            (self.is_tiny, self.is_white) = unseen;
-            self.pending = own;
-            self.flush();
-            (self.is_tiny, self.is_white) = (false, false);
+    /// Runs of one paragraph are joined as long as they are seen, or hidden in the same way.
+    fn close_text(&mut self) {
+        let Some((at, text)) = self.text.take() else { return };
+        for (stretch, unseen) in self.unseen.notices(at, &text) {
+            let hiding = self.is_tiny.then_some(Notice::TinyText).or(unseen);
+            if hiding != self.hiding && !stretch.trim().is_empty() {
+                self.flush();
+                self.hiding = hiding;
+            }
+            self.pending.push_str(stretch);
         }
     }
 
     fn flush(&mut self) {
-        let text = std::mem::take(&mut self.pending);
+        let (text, place) = (std::mem::take(&mut self.pending), self.place());
+        let hiding = self.hiding.take();
         if self.alternate.repeats(&text) {
             return;
         }
-        let place = self.place();
         if !text.trim().is_empty() {
             let notice = match place.channel {
-                Channel::TinyText => Some(Notice::TinyText),
-                Channel::WhiteText => Some(Notice::WhiteText),
-                Channel::CoveredText => self.hiding(),
+                Channel::TinyText | Channel::WhiteText | Channel::CoveredText => hiding,
                 Channel::Comment => Some(Notice::Comment),
                 _ => None,
             };
@@ -223,13 +196,11 @@ fn story(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str, base: Channel
         paragraph: 0,
         unseen,
         shapes: Vec::new(),
-        shape_count: 0,
-        run_count: 0,
-        run_start: 0,
-        is_white: false,
+        elements: 0,
+        hiding: None,
         alternate: Alternate::default(),
         is_tiny: false,
-        in_text: false,
+        text: None,
         pending: String::new(),
         found: Vec::new(),
         rest: Rest::default(),
@@ -237,11 +208,15 @@ fn story(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str, base: Channel
     let is_whole = walk(text, |node| match node {
         Node::Open(element) => story.open(&element),
         Node::Close(name) => story.close(name),
-        Node::Text(text) if story.in_text => story.pending.push_str(&text),
-        Node::Text(text) => story.rest.text(&text),
+        Node::Text(text) => match &mut story.text {
+            Some((_, open)) => open.push_str(&text),
+            None => story.rest.text(&text),
+        },
         Node::Comment(text) => story.block.field(Place::of(Channel::OtherPart), "comment", &text),
     });
+    story.close_text();
     story.flush();
+    unseen.report(scan, site, part, slide, is_whole);
     for (notice, place, shown) in &story.found {
         scan.notice_in(site, &story.block, *place, *notice, shown.trim());
     }

@@ -65,14 +65,16 @@ mod tests {
 
     use super::*;
     use crate::finding::Channel;
-    use crate::read::ooxml::cell_styles::CellStyles;
+    use crate::read::ooxml::sheet::Resources;
+    use crate::read::ooxml::sheet::surface::Surface;
 
     /// The text of a sheet read in small pieces, if it can be, after that of it read as a whole.
     fn texts(content: &str) -> (String, Option<String>) {
         let sheet = Sheet { name: "S".into(), part: "p".into(), channel: Channel::Visible };
-        let (styles, strings) = (CellStyles::default(), ["one".to_owned(), "two".to_owned()]);
+        let (mut resources, surface) = (Resources::default(), Surface::default());
+        resources.read_strings("<si><t>one</t></si><si><t>two</t></si>", |_| {});
         let used = [const { AtomicBool::new(false) }; 2];
-        let common = Common { styles: &styles, strings: &strings, used: &used };
+        let common = Common { resources: &resources, surface: &surface, used: &used };
         let text = format!("<sheet><cols/>{content}</sheet>");
         let shown = |part: Part| format!("{:?}", part.located());
         let pieces = in_pieces(&sheet, common, &text, 1).map(shown);

@@ -1,129 +1,152 @@
-//! Styles of Word documents as far as they hide text (ISO/IEC 29500-1 §17.7): each style with what
+//! Styles of Word documents as far as they hide or place text (ISO/IEC 29500-1 §17.7): each style with what
 //! it has from the styles that it is based on, and the defaults of the document.
 
 use std::collections::BTreeMap;
 
+use super::palette::{hexadecimal, named};
+use super::unseen::flow::{Leading, is_monospaced};
+use crate::read::pdf::state::Colour;
 use crate::read::xml::{Element, Node, is_on, walk};
 
 /// Styles that are based on each other, at most.
 const CHAIN_MAX: usize = 32;
 
 /// Text smaller than this, in half points, cannot be read.
-const TINY_HALF_POINTS: u32 = 8;
+const TINY_HALF_POINTS: f64 = 8.0;
+
+/// The usual indent of a list, in twentieths of a point.
+const LIST_INDENT: f64 = 720.0;
 
 /// Place in the outline of whatever is no heading.
 const BODY_TEXT: u8 = 9;
 
+/// A colour that somebody has stated.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Paint {
+    /// Automatic for letters, none for what is behind them.
+    Automatic,
+    Solid(Colour),
+    /// A pattern, or a theme colour without its value.
+    Unknown,
+}
+
 /// How text is shown, as far as somebody says so.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Look {
     pub(crate) is_hidden: Option<bool>,
-    pub(crate) is_white: Option<bool>,
-    pub(crate) is_tiny: Option<bool>,
-    /// White letters on a dark ground can be read.
-    pub(crate) has_ground: Option<bool>,
-    /// Colours of letters, of the shading and of the marker, where they are plain.
-    ink: Option<u32>,
-    shade: Option<u32>,
-    marker: Option<u32>,
+    pub(super) half_points: Option<f64>,
+    pub(super) is_bold: Option<bool>,
+    pub(super) is_monospaced: Option<bool>,
+    pub(super) ink: Option<Paint>,
+    pub(super) shading: Option<Paint>,
+    pub(super) highlight: Option<Paint>,
+    /// Space before and after a paragraph, and its indents, in twentieths of a point.
+    pub(super) before: Option<f64>,
+    pub(super) after: Option<f64>,
+    pub(super) left: Option<f64>,
+    pub(super) first_line: Option<f64>,
+    pub(super) leading: Option<Leading>,
+    /// The share of a line's free space that goes before it.
+    pub(super) align: Option<f64>,
+    /// Whether paragraphs of one style have no space between them.
+    pub(super) is_compact: Option<bool>,
     /// Place in the outline of the document, from 0 on; 9 is body text.
     outline: Option<u8>,
 }
 
-/// Names of markers that letters may be the same as.
-const MARKERS: [(&str, u32); 6] = [
-    ("black", 0x00_0000),
-    ("white", 0xff_ffff),
-    ("yellow", 0xff_ff00),
-    ("red", 0xff_0000),
-    ("blue", 0x00_00ff),
-    ("darkBlue", 0x00_0080),
-];
-
-/// Letters are of this colour where nobody says otherwise.
-const BLACK: u32 = 0;
-
 impl Look {
     /// Takes note of an element of run or paragraph properties.
     pub(crate) fn note(&mut self, element: &Element<'_>) {
+        let get = |name: &str| element.get(name).unwrap_or_default();
+        let number = |name: &str| get(name).parse::<f64>().ok().filter(|it| it.is_finite());
+        let switch = || Some(is_on(element.get("val").as_deref()));
         match element.name() {
-            "vanish" | "specVanish" => self.is_hidden = Some(is_on(element.get("val").as_deref())),
+            "vanish" | "specVanish" => self.is_hidden = switch(),
+            "b" => self.is_bold = switch(),
+            "contextualSpacing" => self.is_compact = switch(),
+            "rFonts" => self.is_monospaced = element.get("ascii").map(|name| is_monospaced(&name)),
             "color" => {
-                let value = element.get("val").unwrap_or_default();
-                let theme = element.get("themeColor").unwrap_or_default();
-                let is_paper = matches!(theme.as_str(), "background1" | "light1")
-                    && matches!(value.as_str(), "" | "auto")
-                    && element.get("themeShade").is_none();
-                self.is_white = Some(is_paper || is_white(&value));
-                self.ink = digits(&value);
+                self.ink = Some(paint(element, ["val", "themeColor", "themeShade", "themeTint"]))
             }
             "shd" => {
-                let get = |name: &str| element.get(name).unwrap_or_default();
-                let is_plain = |fill: &str| fill.is_empty() || fill == "auto" || is_white(fill);
-                // A pattern in front of the fill has a colour of its own.
-                let pattern = get("val");
-                let has_pattern = !matches!(pattern.as_str(), "" | "clear" | "nil");
-                self.has_ground = Some(!is_plain(&get("fill")) || has_pattern);
-                self.shade = digits(&get("fill")).filter(|_| !has_pattern);
+                self.shading = Some(match get("val").as_str() {
+                    "" | "clear" => {
+                        paint(element, ["fill", "themeFill", "themeFillShade", "themeFillTint"])
+                    }
+                    "nil" => Paint::Automatic,
+                    "solid" => Paint::Solid(hexadecimal(&get("color")).unwrap_or([0.0; 3])),
+                    _ => Paint::Unknown,
+                });
             }
             "highlight" => {
-                let value = element.get("val").unwrap_or_default();
-                self.has_ground = Some(!matches!(value.as_str(), "none" | "white"));
-                self.marker = MARKERS.iter().find(|(name, _)| *name == value).map(|(_, ink)| *ink);
+                self.highlight = Some(named(&get("val")).map_or(Paint::Automatic, Paint::Solid))
             }
-            "sz" => {
-                let size = element.get("val").and_then(|value| value.parse::<u32>().ok());
-                self.is_tiny = size.map(|size| size < TINY_HALF_POINTS);
+            "sz" => self.half_points = number("val"),
+            "spacing" => {
+                (self.before, self.after) =
+                    (number("before").or(self.before), number("after").or(self.after));
+                let leading = number("line").map(|line| match get("lineRule").as_str() {
+                    "exact" => Leading::Exactly(line / 20.0),
+                    "atLeast" => Leading::AtLeast(line / 20.0),
+                    _ => Leading::Times(line / 240.0),
+                });
+                self.leading = leading.or(self.leading);
             }
-            "outlineLvl" => self.outline = element.get("val").and_then(|value| value.parse().ok()),
+            "ind" => {
+                self.left = number("left").or_else(|| number("start"));
+                self.first_line = number("hanging").map(|it| -it).or_else(|| number("firstLine"));
+            }
+            "numPr" => self.left = self.left.or(Some(LIST_INDENT)),
+            "jc" => {
+                self.align = Some(match get("val").as_str() {
+                    "center" => 0.5,
+                    "right" | "end" => 1.0,
+                    _ => 0.0,
+                });
+            }
+            "outlineLvl" => self.outline = get("val").parse().ok(),
             _ => {}
         }
     }
 
-    /// Whether letters have the colour of what is behind them. On a shading, letters without a colour
-    /// get one that can be read; under a marker they stay black.
-    pub(crate) fn is_blotted(&self) -> bool {
-        match (self.marker, self.shade) {
-            (Some(marker), _) => self.ink.unwrap_or(BLACK) == marker,
-            (None, Some(shade)) => self.ink == Some(shade),
-            (None, None) => false,
-        }
+    pub(super) fn is_tiny(&self) -> bool {
+        self.half_points.is_some_and(|size| size < TINY_HALF_POINTS)
     }
 
     /// The same where somebody says so, else as `base` says.
-    pub(crate) const fn or(self, base: Self) -> Self {
-        const fn first(own: Option<bool>, base: Option<bool>) -> Option<bool> {
-            if own.is_some() { own } else { base }
-        }
-        const fn colour(own: Option<u32>, base: Option<u32>) -> Option<u32> {
-            if own.is_some() { own } else { base }
-        }
+    pub(crate) fn or(self, base: Self) -> Self {
         Self {
-            ink: colour(self.ink, base.ink),
-            shade: colour(self.shade, base.shade),
-            marker: colour(self.marker, base.marker),
-            is_hidden: first(self.is_hidden, base.is_hidden),
-            is_white: first(self.is_white, base.is_white),
-            is_tiny: first(self.is_tiny, base.is_tiny),
-            has_ground: first(self.has_ground, base.has_ground),
-            outline: if self.outline.is_some() { self.outline } else { base.outline },
+            is_hidden: self.is_hidden.or(base.is_hidden),
+            half_points: self.half_points.or(base.half_points),
+            is_bold: self.is_bold.or(base.is_bold),
+            is_monospaced: self.is_monospaced.or(base.is_monospaced),
+            ink: self.ink.or(base.ink),
+            shading: self.shading.or(base.shading),
+            highlight: self.highlight.or(base.highlight),
+            before: self.before.or(base.before),
+            after: self.after.or(base.after),
+            left: self.left.or(base.left),
+            first_line: self.first_line.or(base.first_line),
+            leading: self.leading.or(base.leading),
+            align: self.align.or(base.align),
+            is_compact: self.is_compact.or(base.is_compact),
+            outline: self.outline.or(base.outline),
         }
     }
 }
 
-/// A colour in six digits.
-fn digits(colour: &str) -> Option<u32> {
-    let is_plain = colour.len() == 6 && colour.bytes().all(|b| b.is_ascii_hexdigit());
-    u32::from_str_radix(colour, 16).ok().filter(|_| is_plain)
-}
-
-/// Whether a colour in six digits is white or nearly so.
-pub(crate) fn is_white(colour: &str) -> bool {
-    let digits = colour.trim_start_matches('#');
-    let is_near = |pair: &str| u8::from_str_radix(pair, 16).is_ok_and(|value| value >= 0xfa);
-    digits.len() == 6
-        && digits.is_ascii()
-        && [0, 2, 4].iter().all(|at| digits.get(*at..at + 2).is_some_and(is_near))
+/// A colour by the attributes for its value, its name in the theme, and the changes to that.
+fn paint(element: &Element<'_>, [value, theme, shade, tint]: [&str; 4]) -> Paint {
+    if let Some(colour) = element.get(value).and_then(|digits| hexadecimal(&digits)) {
+        return Paint::Solid(colour);
+    }
+    match element.get(theme).as_deref() {
+        None => Paint::Automatic,
+        Some(_) if element.get(shade).or_else(|| element.get(tint)).is_some() => Paint::Unknown,
+        Some("background1" | "light1") => Paint::Solid([1.0; 3]),
+        Some("text1" | "dark1") => Paint::Solid([0.0; 3]),
+        Some(_) => Paint::Unknown,
+    }
 }
 
 /// All styles of a document, each with what it inherits.
@@ -163,7 +186,7 @@ impl Styles {
                         style.base = element.get("val").unwrap_or_default();
                     }
                 }
-                "rPrDefault" => in_defaults = true,
+                "docDefaults" => in_defaults = true,
                 "tblStylePr" => in_condition += 1,
                 "rPr" | "pPr" => in_properties = true,
                 _ if in_properties && in_condition == 0 => match &mut current {
@@ -174,7 +197,7 @@ impl Styles {
                 _ => {}
             },
             Node::Close("style") => styles.extend(current.take()),
-            Node::Close("rPrDefault") => in_defaults = false,
+            Node::Close("docDefaults") => in_defaults = false,
             Node::Close("tblStylePr") => in_condition = in_condition.saturating_sub(1),
             Node::Close("rPr" | "pPr") => in_properties = false,
             _ => {}
@@ -183,7 +206,9 @@ impl Styles {
     }
 
     fn inherit(styles: &[Style], defaults: Look) -> Self {
-        let by_id: BTreeMap<&str, &Style> = styles.iter().map(|s| (s.id.as_str(), s)).collect();
+        // Nothing can refer to a style without an id.
+        let usable = styles.iter().filter(|style| !style.id.is_empty());
+        let by_id: BTreeMap<&str, &Style> = usable.map(|s| (s.id.as_str(), s)).collect();
         let mut all = Self { defaults, ..Self::default() };
         // Table styles colour rows and columns by conditions; their text is not judged.
         for style in styles.iter().filter(|style| style.kind != "table") {
@@ -238,17 +263,11 @@ mod tests {
         let plain = Look::default();
         assert_eq!(styles.look(plain, Some("H2"), None).is_hidden, Some(true));
         assert_eq!(styles.look(plain, Some("T"), None).is_hidden, None);
-        assert_eq!(styles.look(plain, None, Some("W")).is_white, Some(true));
-        assert_eq!(styles.look(plain, None, Some("W")).is_tiny, Some(true));
-        assert_eq!(styles.look(plain, None, None).is_tiny, Some(false));
+        assert_eq!(styles.look(plain, None, Some("W")).ink, Some(Paint::Solid([1.0; 3])));
+        assert!(styles.look(plain, None, Some("W")).is_tiny());
+        assert!(!styles.look(plain, None, None).is_tiny());
         assert_eq!(["N", "H2", "W", "?"].map(|style| styles.level(style)), [0, 0, 3, 0]);
         let shown = Look { is_hidden: Some(false), ..plain };
         assert_eq!(styles.look(shown, Some("H"), None).is_hidden, Some(false));
-    }
-
-    #[test]
-    fn near_white_is_white() {
-        assert!(is_white("FFFFFF") && is_white("fefefe"));
-        assert!(!is_white("F0F0F0") && !is_white("auto") && !is_white("ÿÿÿ"));
     }
 }

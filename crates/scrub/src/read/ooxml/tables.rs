@@ -4,7 +4,7 @@ use crate::block::Shape;
 
 /// How far the tables of a story are read.
 #[derive(Default)]
-pub(super) struct Tables {
+pub(crate) struct Tables {
     /// Tables that are open inside each other.
     depth: u32,
     count: u16,
@@ -13,7 +13,7 @@ pub(super) struct Tables {
 }
 
 impl Tables {
-    pub(super) fn open(&mut self, name: &str) {
+    pub(crate) fn open(&mut self, name: &str) {
         match name {
             "tbl" => {
                 self.depth += 1;
@@ -31,14 +31,14 @@ impl Tables {
         }
     }
 
-    pub(super) fn close(&mut self, name: &str) {
+    pub(crate) fn close(&mut self, name: &str) {
         if name == "tbl" {
             self.depth = self.depth.saturating_sub(1);
         }
     }
 
     /// What a paragraph is that has this level as a heading, 0 for none.
-    pub(super) const fn shape(&self, level: u8) -> Shape {
+    pub(crate) const fn shape(&self, level: u8) -> Shape {
         match (self.depth, level) {
             (0, 0) => Shape::Plain,
             (0, level) => Shape::Heading(level),

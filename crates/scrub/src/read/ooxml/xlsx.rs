@@ -5,13 +5,18 @@ use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 
-use super::cell_styles::CellStyles;
-use super::cells::{self, Common, column_of};
+use super::cells::{self, Common};
 use super::package::{Package, resolve};
-use super::parts::finish;
+use super::parts::{finish, generic};
+use super::sheet::Resources;
+use super::sheet::cursor::each_cell;
+use super::sheet::pivots::Values;
+use super::sheet::surface::Surface;
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::picture::raster::{Raster, region};
+use crate::read::office::address::cell_of;
 use crate::read::rest::Rest;
 use crate::read::xml::{Node, walk};
 use crate::report::Reason;
@@ -28,24 +33,36 @@ pub(super) struct Sheet {
 }
 
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, package: &mut Package) {
+    let part = |name: &str| package.peek(name).unwrap_or_default();
+    let themes = package.names("xl/theme/theme", ".xml");
+    let theme = part(themes.first().map_or("", String::as_str));
+    let mut resources = Resources::new(part(WORKBOOK), theme, part("xl/styles.xml"));
     let sheets = workbook(scan, site, package);
     let mut rest = Rest::default();
-    let (strings, is_whole) = package
-        .take("xl/sharedStrings.xml")
-        .map_or_else(|| (Vec::new(), true), |text| shared(&text, &mut rest));
-    if !is_whole {
+    let strings = package.take("xl/sharedStrings.xml").unwrap_or_default();
+    if !resources.read_strings(&strings, |node| _ = rest.node(node)) {
         scan.refuse(site, Some("xl/sharedStrings.xml"), Kind::Xml, Reason::Broken);
     }
-    let styles = package.get("xl/styles.xml").map_or_else(CellStyles::default, CellStyles::of);
+    drop(strings);
+    let strings = &resources.strings;
     let used: Vec<AtomicBool> = strings.iter().map(|_| AtomicBool::new(false)).collect();
-    let common = Common { styles: &styles, strings: &strings, used: &used };
-    let texts = sheets.iter().filter_map(|sheet| Some((sheet, package.take(&sheet.part)?)));
-    let texts: Vec<(&Sheet, String)> = texts.collect();
-    let read = |scan: &mut Scan<'_>, (sheet, text): &(&Sheet, String)| {
+    let mut texts: Vec<(&Sheet, String, Surface)> = Vec::new();
+    for sheet in &sheets {
+        let Some(text) = package.take(&sheet.part) else { continue };
+        let surface = surface(package, &sheet.part, &text, &resources);
+        covered_images(scan, site, package, sheet, &surface);
+        texts.push((sheet, text, surface));
+    }
+    let read = |scan: &mut Scan<'_>, (sheet, text, surface): &(&Sheet, String, Surface)| {
+        let common = Common { resources: &resources, surface, used: &used };
         cells::read(scan, site, sheet, text, common);
     };
     scan.side_by_side(&texts, read, |_| {});
+    caches(scan, site, package, &resources, texts.iter().map(|(_, text, _)| text.as_str()));
     drop(texts);
+    for (name, text) in package.take_all("xl/drawings/drawing") {
+        drawing(scan, site, &name, &text);
+    }
     // Strings that no cell shows are left over from earlier states.
     let mut left = Block::new("xl/sharedStrings.xml");
     for text in
@@ -65,6 +82,71 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, package: &mut Package) {
             }
         }
     }
+}
+
+fn surface(package: &Package, part: &str, text: &str, resources: &Resources) -> Surface {
+    let relations = package.relations(part);
+    let targets: Vec<String> = relations.iter().map(|it| resolve(part, &it.target)).collect();
+    let related: Vec<(&str, &str, &str)> = (relations.iter().zip(&targets))
+        .filter_map(|(it, name)| Some((it.kind.as_str(), name.as_str(), package.peek(name)?)))
+        .collect();
+    Surface::new(text, &related, resources)
+}
+
+/// Reports images that still show something under a dark shape.
+fn covered_images(
+    scan: &mut Scan<'_>,
+    site: &Site,
+    package: &Package,
+    sheet: &Sheet,
+    surface: &Surface,
+) {
+    for ((drawing, id), regions) in &surface.regions {
+        let relation = package.relations(drawing).into_iter().find(|it| it.id == *id);
+        let Some(name) = relation.map(|it| resolve(drawing, &it.target)) else { continue };
+        let raster = package.picture(&name).and_then(Raster::open);
+        if raster.is_none_or(|raster| regions.iter().any(|at| raster.has_detail(&region(*at)))) {
+            let block = Block::new(drawing).with_sheet(&sheet.name);
+            scan.notice_in(site, &block, Place::default(), Notice::CoveredText, &name);
+        }
+    }
+}
+
+/// Reads the caches that hold nothing but what the cells do. The others stay in the package, and are reported.
+fn caches<'t>(
+    scan: &mut Scan<'_>,
+    site: &Site,
+    package: &mut Package,
+    resources: &Resources,
+    sheets: impl Iterator<Item = &'t str>,
+) {
+    let mut names = package.names("xl/pivotCache/", ".xml");
+    let mut values = Values::default();
+    for sheet in sheets.filter(|_| !names.is_empty()) {
+        each_cell(sheet, &resources.colours, |cell| values.add(resources, cell));
+    }
+    names.retain(|name| package.peek(name).is_some_and(|text| !values.is_stale(text)));
+    let is_empty = |name: &String| package.peek(name).is_some_and(|text| !text.contains("v>"));
+    names.extend(package.names("xl/externalLinks/", ".xml").into_iter().filter(is_empty));
+    for name in names {
+        generic(scan, site, &name, &package.take(&name).unwrap_or_default(), Channel::Cache);
+    }
+}
+
+/// The text of shapes, paragraph by paragraph.
+fn drawing(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str) {
+    let (mut block, mut rest) = (Block::new(part), Rest::default());
+    let (mut paragraph, mut is_text) = (String::new(), false);
+    let is_whole = walk(text, |node| match node {
+        Node::Text(text) if is_text => paragraph.push_str(&text),
+        Node::Close("p" | "br") => {
+            block.push(Place::of(Channel::Visible), &std::mem::take(&mut paragraph));
+        }
+        node => is_text = rest.node(node).is_some_and(|element| element.name() == "t"),
+    });
+    block.push(Place::of(Channel::Visible), &paragraph);
+    rest.hand_on(&mut block, Channel::OtherPart);
+    finish(scan, site, &block, part, is_whole);
 }
 
 /// Sheets and defined names.
@@ -126,26 +208,6 @@ fn workbook(scan: &mut Scan<'_>, site: &Site, package: &mut Package) -> Vec<Shee
     sheets
 }
 
-/// The strings that cells share, with their reading aids (`rPh`), and whether all of them could be
-/// read.
-fn shared(text: &str, rest: &mut Rest) -> (Vec<String>, bool) {
-    let (mut strings, mut current, mut in_text) = (Vec::new(), String::new(), false);
-    let is_whole = walk(text, |node| match node {
-        Node::Open(element) => {
-            in_text = element.name() == "t";
-            rest.element(&element);
-        }
-        Node::Close("t") => in_text = false,
-        Node::Close("si") => strings.push(std::mem::take(&mut current)),
-        Node::Text(text) if in_text => current.push_str(&text),
-        Node::Close(_) => {}
-        node => {
-            rest.node(node);
-        }
-    });
-    (strings, is_whole)
-}
-
 /// Comments with their authors, old and threaded, and the persons of threaded ones.
 fn comments(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str) {
     let mut block = Block::new(part);
@@ -157,10 +219,7 @@ fn comments(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str) {
             element = open.name().to_owned();
             rest.element(&open);
             if matches!(open.name(), "comment" | "threadedComment") {
-                let name = open.get("ref").unwrap_or_default();
-                let row =
-                    name.trim_start_matches(|c: char| c.is_ascii_alphabetic()).parse().unwrap_or(0);
-                place.cell = (row, column_of(&name).unwrap_or(0));
+                place.cell = open.get("ref").as_deref().and_then(cell_of).unwrap_or_default();
             }
             if open.name() == "person" {
                 authors.extend(open.get("displayName"));
@@ -189,17 +248,4 @@ fn comments(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str) {
         scan.notice_part(site, part, Notice::Author, author, 1);
     }
     finish(scan, site, &block, part, is_whole);
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn shared_strings_join_their_runs() {
-        let text = "<sst><si><t>a</t></si><si><r><t>b</t></r><r><t>c&amp;</t></r></si></sst>";
-        let (strings, is_whole) = shared(text, &mut Rest::default());
-        assert_eq!((strings, is_whole), (vec!["a".to_owned(), "bc&".to_owned()], true));
-        assert!(!shared("<sst><si><t>a</t></si><si><t>b</x", &mut Rest::default()).1);
-    }
 }

@@ -7,7 +7,7 @@ use lopdf::{Dictionary, Document, Object, ObjectId, Stream};
 
 use super::canvas::{Brush, Canvas, Cover};
 use super::content::{BAND_MIN, Runner, Shared};
-use super::document::{dict_of, floats, get, name_of, number_of, numbers};
+use super::document::{dict_of, floats, get, name_of, number_of, numbers, text_of};
 use super::geometry::{Area, Point, Rect};
 use super::page::is_unseen;
 use super::path::bands;
@@ -47,7 +47,7 @@ impl<'d> Runner<'d> {
         for annotation in annotations {
             let first = self.canvas.covers.len();
             let subtype = name_of(&self.shared.pdf.doc, annotation, b"Subtype").unwrap_or_default();
-            let is_kept = matches!(subtype, b"Widget" | b"Link");
+            let is_kept = matches!(subtype, b"Widget" | b"Link") || is_typed(annotation);
             self.brush = if is_kept { Brush::Field } else { Brush::Annotation };
             self.appear(annotation, subtype);
             self.scribbles();
@@ -97,6 +97,7 @@ impl<'d> Runner<'d> {
             self.canvas.cover(Cover {
                 area: Area::Box(Rect::of(&area)),
                 clip: Rect::EVERYTHING,
+                clip_path: None,
                 order,
                 brush: Brush::Redaction,
                 colour: None,
@@ -110,10 +111,12 @@ impl<'d> Runner<'d> {
         if self.hides(&paint) {
             self.cover(area, order, paint.colour);
         } else if brush == Brush::Annotation && paint.colour.is_some() {
-            let cover = Cover { area, clip, order, brush, colour: paint.colour };
+            let cover = Cover { area, clip, clip_path: None, order, brush, colour: paint.colour };
             if self.canvas.has_room_for(&cover, self.tints.len()) {
                 self.tints.push(Tint { cover, mix });
             }
+        } else if paint.alpha > 0.0 {
+            self.canvas.backdrop(area.bounds().meet(&clip), order);
         }
     }
 
@@ -176,6 +179,18 @@ impl<'d> Runner<'d> {
             self.cover(Area::of(vec![corners.to_vec()], false), order, None);
         }
     }
+}
+
+/// Whether an annotation is text typed onto the page, which is content rather than a comment.
+pub(crate) fn is_typed(annotation: &Dictionary) -> bool {
+    let subtype = annotation.get(b"Subtype").and_then(Object::as_name);
+    if !subtype.is_ok_and(|subtype| subtype == b"FreeText") {
+        return false;
+    }
+    let flags = annotation.get(b"F").and_then(Object::as_i64).unwrap_or(0);
+    let is_blank = |text: &Object| text.as_str().is_ok_and(|it| text_of(it).trim().is_empty());
+    let has_text = annotation.get(b"Contents").is_ok_and(|text| !is_blank(text));
+    flags & (2 | 32) == 0 && !annotation.has(b"OC") && (has_text || annotation.has(b"AP"))
 }
 
 /// Where an annotation is.

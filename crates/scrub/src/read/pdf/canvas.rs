@@ -1,13 +1,13 @@
 //! What the content of a page paints, in the order of painting.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use lopdf::{ObjectId, Stream};
+use lopdf::{Dictionary, ObjectId, Stream};
 
 use super::font::Font;
-use super::geometry::{Area, Point, Rect};
+use super::geometry::{Area, Matrix, Point, Rect};
 use super::state::Colour;
 use crate::report::Reason;
 
@@ -74,6 +74,11 @@ pub(crate) struct Show {
     pub(crate) size: f64,
     pub(crate) char_space: f64,
     pub(crate) word_space: f64,
+    /// Horizontal scaling, 1 as usual.
+    pub(crate) stretch: f64,
+    pub(crate) rise: f64,
+    /// Points of the page in one horizontal unit of text space.
+    pub(crate) scale: f64,
     pub(crate) mode: u8,
     pub(crate) colour: Option<Colour>,
     /// Opacity too small to be seen.
@@ -88,7 +93,7 @@ pub(crate) enum Brush {
     Image,
     /// The appearance of an annotation that a fixed copy does not have.
     Annotation,
-    /// That of a form field or a link, which stay.
+    /// That of a form field, a link or typed text, which stay.
     Field,
     /// The place of an annotation that asks for redaction.
     Redaction,
@@ -106,6 +111,7 @@ impl Brush {
 pub(crate) struct Cover {
     pub(crate) area: Area,
     pub(crate) clip: Rect,
+    pub(crate) clip_path: Option<Arc<Area>>,
     pub(crate) order: u32,
     pub(crate) brush: Brush,
     pub(crate) colour: Option<Colour>,
@@ -117,7 +123,14 @@ impl Cover {
     }
 
     pub(crate) fn holds(&self, point: Point) -> bool {
-        self.clip.holds(point) && self.area.holds(point)
+        self.clip.holds(point)
+            && self.area.holds(point)
+            && self.clip_path.as_ref().is_none_or(|path| path.holds(point))
+    }
+
+    /// Work of one question, in points looked at.
+    pub(crate) fn weight(&self) -> usize {
+        self.area.weight() + self.clip_path.as_ref().map_or(0, |path| path.weight())
     }
 }
 
@@ -136,15 +149,27 @@ pub(crate) struct Picture {
     pub(crate) range: Range<usize>,
 }
 
+impl Picture {
+    /// From the page to fractions of the image's width and height, with y downwards.
+    pub(crate) fn page_to_image(&self) -> Option<Matrix> {
+        let [(x, y), (rx, ry), (ux, uy)] = self.corners;
+        Matrix([rx - x, ry - y, x - ux, y - uy, ux, uy]).inverse()
+    }
+}
+
 /// What a page paints.
 #[derive(Debug, Default)]
 pub(crate) struct Canvas {
     /// Contents: the page's own first, then its forms.
     pub(crate) sources: Vec<Option<ObjectId>>,
+    /// The resources that forms without their own were run with.
+    pub(crate) inherited: BTreeMap<ObjectId, Dictionary>,
     pub(crate) text: String,
     pub(crate) glyphs: Vec<Glyph>,
     pub(crate) shows: Vec<Show>,
     pub(crate) covers: Vec<Cover>,
+    /// Bounds and order of paint that hides nothing but may be a background: patterns, translucent fills.
+    pub(crate) backdrops: Vec<(Rect, u32)>,
     pub(crate) pictures: Vec<Picture>,
     /// Annotations that cover a part of one of the page's pictures.
     pub(crate) covered_pictures: u64,
@@ -182,6 +207,12 @@ impl Canvas {
             self.troubles.insert(Reason::TooLarge);
         }
         !is_full
+    }
+
+    pub(crate) fn backdrop(&mut self, bounds: Rect, order: u32) {
+        if self.backdrops.len() < COVERS_MAX {
+            self.backdrops.push((bounds, order));
+        }
     }
 
     pub(crate) fn text_of(&self, glyph: &Glyph) -> &str {

@@ -160,8 +160,11 @@ impl CMap {
             *last = last.wrapping_add((offset & 0xffff) as u16);
         }
         let text = String::from_utf16_lossy(&units);
-        let is_told = !text.is_empty() && !text.contains(['\u{0}', '\u{fffd}']);
-        is_told.then_some(text)
+        // One glyph of a cluster has the text of all, and the others have none.
+        if text.is_empty() {
+            return Some('\u{200c}'.to_string());
+        }
+        (!text.contains(['\u{0}', '\u{fffd}'])).then_some(text)
     }
 
     /// Glyph of a code.

@@ -39,8 +39,8 @@ pub(crate) struct Fonts(Mutex<HashMap<ObjectId, Arc<Font>>>);
 impl Fonts {
     fn get(&self, pdf: &Pdf, object: &Object) -> Option<Arc<Font>> {
         let read = |object: &Object| {
-            let (_, object) = pdf.doc.dereference(object).ok()?;
-            Some(Arc::new(Font::read(&pdf.doc, dictionary(object)?)))
+            let dict = dictionary(pdf.doc.dereference(object).ok()?.1)?;
+            Some(Arc::new(Font::read(&pdf.doc, dict, object.clone())))
         };
         let Object::Reference(id) = object else { return read(object) };
         let known = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(id).cloned();
@@ -69,7 +69,8 @@ pub(crate) struct Runner<'d> {
     /// States that belong to the content around this one.
     floor: usize,
     path: Path,
-    pending_clip: bool,
+    /// Set after a clipping operator: whether it uses the even-odd rule.
+    pending_clip: Option<bool>,
     pub(super) text_matrix: Matrix,
     pub(super) line_matrix: Matrix,
     /// Marked content that is open, and whether it belongs to a layer that is off.
@@ -89,6 +90,7 @@ pub(crate) struct Runner<'d> {
     /// Pictures without holes.
     pub(super) solid: BTreeMap<ObjectId, bool>,
     seen_forms: BTreeMap<ObjectId, u32>,
+    pub(super) unknown_in_a_row: usize,
 }
 
 impl<'d> Runner<'d> {
@@ -100,7 +102,7 @@ impl<'d> Runner<'d> {
             saved: Vec::new(),
             floor: 0,
             path: Path::default(),
-            pending_clip: false,
+            pending_clip: None,
             text_matrix: Matrix::ONE,
             line_matrix: Matrix::ONE,
             marked: Vec::new(),
@@ -115,6 +117,7 @@ impl<'d> Runner<'d> {
             source: 0,
             solid: BTreeMap::new(),
             seen_forms: BTreeMap::new(),
+            unknown_in_a_row: 0,
         }
     }
 
@@ -194,6 +197,8 @@ impl<'d> Runner<'d> {
                 let shading = Paint { colour: None, ..self.state.fill };
                 if self.hides(&shading) && clip != Rect::EVERYTHING && !self.is_off {
                     self.cover(Area::Box(clip), order, None);
+                } else if !self.is_off {
+                    self.canvas.backdrop(clip, order);
                 }
             }
             b"BDC" => self.open_marked(operands, resources),
@@ -206,7 +211,7 @@ impl<'d> Runner<'d> {
             b"f" | b"F" | b"f*" | b"B" | b"B*" | b"b" | b"b*" | b"S" | b"s" | b"n" => {
                 self.paint(word);
             }
-            b"W" | b"W*" => self.pending_clip = true,
+            b"W" | b"W*" => self.pending_clip = Some(word == b"W*"),
             b"g" | b"rg" | b"k" | b"G" | b"RG" | b"K" | b"cs" | b"CS" | b"sc" | b"scn" | b"SC"
             | b"SCN" => self.colour(word, operands, resources),
             _ => self.text_operator(word, operands, range, resources),
@@ -360,10 +365,7 @@ impl<'d> Runner<'d> {
             self.path.close();
         }
         let outlines = self.path.take();
-        let clips = std::mem::take(&mut self.pending_clip);
-        let clip = self.state.clip;
-        let bounds = || Rect::of(&outlines.iter().flatten().copied().collect::<Vec<Point>>());
-        let next_clip = clips.then(|| clip.meet(&bounds()));
+        let next_clip = self.pending_clip.take().map(|rule| Area::of(outlines.clone(), rule));
         let fills = matches!(word, b"f" | b"F" | b"f*" | b"B" | b"B*" | b"b" | b"b*");
         let width = self.state.line_width * self.state.ctm.scale();
         let is_shown = !self.is_off && !outlines.is_empty();
@@ -374,7 +376,10 @@ impl<'d> Runner<'d> {
             self.paint_over(Area::of(outlines, word.ends_with(b"*")), order, self.state.fill);
         }
         if let Some(clip) = next_clip {
-            self.state.clip = clip;
+            self.state.clip = self.state.clip.meet(clip.bounds());
+            if matches!(clip, Area::Outline { .. }) {
+                self.state.clip_path = Some(Arc::new(clip));
+            }
         }
     }
 
@@ -399,7 +404,9 @@ impl<'d> Runner<'d> {
 
     pub(super) fn cover(&mut self, area: Area, order: u32, colour: Option<super::state::Colour>) {
         let (clip, brush) = (self.state.clip, self.brush);
-        self.canvas.cover(Cover { area, clip, order, brush, colour });
+        // A copy paints the covers of annotations without their clipping paths.
+        let clip_path = self.state.clip_path.clone().filter(|_| !brush.is_markup());
+        self.canvas.cover(Cover { area, clip, clip_path, order, brush, colour });
     }
 
     /// Notes that a picture hides what is beneath it.
@@ -442,7 +449,7 @@ impl<'d> Runner<'d> {
         (self.is_off, self.is_form_off) = (was_off, was_form_off);
     }
 
-    fn form(
+    pub(super) fn form(
         &mut self,
         id: Option<ObjectId>,
         stream: &'d lopdf::Stream,
@@ -481,6 +488,9 @@ impl<'d> Runner<'d> {
         self.source = self.source_of(id);
         self.forms.push(id.unwrap_or_default());
         let own = dict_of(&pdf.doc, &stream.dict, b"Resources");
+        if let (None, Some(outer), Some(id)) = (own, outer, id) {
+            self.canvas.inherited.entry(id).or_insert_with(|| outer.clone());
+        }
         self.run(&unpacked.content, own.or(outer));
         self.forms.pop();
         (self.source, self.path, self.state) = (source, path, before);
@@ -523,7 +533,8 @@ impl<'d> Runner<'d> {
             place.bottom - turned.bottom * upright,
         ]);
         self.state = State::new(fit, Rect::EVERYTHING);
-        self.form(id, stream, None);
+        let fields = doc.catalog().ok().and_then(|catalog| dict_of(doc, catalog, b"AcroForm"));
+        self.form(id, stream, fields.and_then(|fields| dict_of(doc, fields, b"DR")));
     }
 }
 

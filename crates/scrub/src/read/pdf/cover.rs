@@ -2,10 +2,11 @@
 //! most of them decide.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use super::canvas::{Brush, Canvas, Cover, Glyph};
 use super::geometry::{Point, Rect};
-use super::state::distance;
+use super::state::{Colour, distance};
 
 /// Cells of the grid in each direction.
 const CELLS: usize = 64;
@@ -46,7 +47,7 @@ pub(crate) enum Standing {
     Seen,
     LayerOff,
     Invisible,
-    /// Invisible, or beneath the picture, on a page that is a scan.
+    /// The text layer of an image: invisible on it, or beneath a scan.
     Ocr,
     /// Under an annotation that asks for redaction.
     Redaction,
@@ -189,14 +190,20 @@ impl Question<'_> {
         if show.is_layer_off {
             return Standing::LayerOff;
         }
-        let is_invisible = matches!(show.mode, 3 | 7) || show.is_transparent;
-        if is_invisible {
-            return if self.has_scan { Standing::Ocr } else { Standing::Invisible };
+        let middle = glyph.point(0.5, 0.3);
+        if matches!(show.mode, 3 | 7) || show.is_transparent {
+            if !self.has_scan && !self.is_on_picture(middle, 0..u32::MAX) {
+                return Standing::Invisible;
+            }
+            return match self.cover(glyph, show.order).map(|at| self.canvas.covers[at].brush) {
+                None | Some(Brush::Image) => Standing::Ocr,
+                Some(Brush::Redaction) => Standing::Redaction,
+                Some(_) => Standing::Covered,
+            };
         }
         if self.canvas.text_of(glyph).trim().is_empty() {
             return Standing::Seen;
         }
-        let middle = glyph.point(0.5, 0.3);
         if glyph.is_clipped || !self.shown.holds(middle) {
             return Standing::OffPage;
         }
@@ -217,9 +224,32 @@ impl Question<'_> {
         let Some(colour) = show.colour.filter(|_| matches!(show.mode, 0 | 4)) else {
             return Standing::Seen;
         };
-        let beneath = self.beneath(middle, show.order);
+        let (from, beneath) = self.beneath(middle, show.order);
         let is_near = beneath.is_some_and(|beneath| distance(colour, beneath) < NEAR);
-        if is_near { Standing::White } else { Standing::Seen }
+        // Something that is not opaque may lie between the two.
+        let between = from..show.order;
+        if is_near
+            && !self.is_on_picture(middle, between.clone())
+            && !self.is_on_backdrop(middle, between)
+        {
+            Standing::White
+        } else {
+            Standing::Seen
+        }
+    }
+
+    fn is_on_picture(&mut self, point: Point, orders: Range<u32>) -> bool {
+        *self.work += self.canvas.pictures.len();
+        let mut pictures = self.canvas.pictures.iter();
+        *self.work > WORK_MAX
+            || pictures.any(|it| orders.contains(&it.order) && it.bounds.holds(point))
+    }
+
+    fn is_on_backdrop(&mut self, point: Point, orders: Range<u32>) -> bool {
+        *self.work += self.canvas.backdrops.len();
+        let mut backdrops = self.canvas.backdrops.iter();
+        *self.work > WORK_MAX
+            || backdrops.any(|(bounds, order)| orders.contains(order) && bounds.holds(point))
     }
 
     /// The cover that hides most of a glyph.
@@ -255,24 +285,19 @@ impl Question<'_> {
         None
     }
 
-    /// Colour of what lies beneath a point; `None` if it is not told.
-    fn beneath(&mut self, point: Point, order: u32) -> Option<super::state::Colour> {
+    /// Order and colour of the opaque paint beneath a point; no colour if it is unknown.
+    fn beneath(&mut self, point: Point, order: u32) -> (u32, Option<Colour>) {
         for at in self.grid.at(point).iter().rev() {
-            let cover = self.canvas.covers.get(*at as usize)?;
+            let cover = &self.canvas.covers[*at as usize];
             if cover.order < order && self.asks(cover, point) {
-                return cover.colour;
+                return (cover.order, cover.colour);
             }
         }
-        // A picture with holes may lie there.
-        let is_pictured =
-            |picture: &super::canvas::Picture| picture.order < order && picture.bounds.holds(point);
-        *self.work += self.canvas.pictures.len();
-        let is_open = *self.work > WORK_MAX || self.canvas.pictures.iter().any(is_pictured);
-        (!is_open).then_some([1.0; 3])
+        (0, Some([1.0; 3]))
     }
 
     fn asks(&mut self, cover: &Cover, point: Point) -> bool {
-        *self.work += cover.area.weight();
+        *self.work += cover.weight();
         *self.work <= WORK_MAX && cover.holds(point)
     }
 }
@@ -419,11 +444,20 @@ fn lies_under(
         if is_over && canvas.text_of(over) == text {
             return Some(Over::Same);
         }
-        if is_over {
+        // Accents and mathematical signs are composed by overprinting.
+        if is_over
+            && text.contains(char::is_alphanumeric)
+            && !canvas.text_of(over).contains(is_accent)
+        {
             found = Some(Over::Other);
         }
     }
     found
+}
+
+fn is_accent(letter: char) -> bool {
+    "`^~_¨¯´¸\u{fffd}".contains(letter)
+        || matches!(letter, '\u{2c6}'..='\u{36f}' | '\u{20d0}'..='\u{20ff}')
 }
 
 /// Whether a point lies in the inner part of a glyph.

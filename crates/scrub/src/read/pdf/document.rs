@@ -76,6 +76,11 @@ impl Pdf {
         unpacked
     }
 
+    /// Whether it was saved for fast web view, also if it was updated since.
+    pub(crate) fn is_linearized(&self) -> bool {
+        self.doc.objects.values().filter_map(dictionary).any(|dict| dict.has(b"Linearized"))
+    }
+
     /// The pages in their order; each object once.
     pub(crate) fn pages(&self) -> Vec<ObjectId> {
         let mut seen = BTreeSet::new();
@@ -229,6 +234,11 @@ fn inherited<'d>(doc: &'d Document, page: &'d Dictionary, key: &[u8]) -> Option<
         node = dict_of(doc, node, b"Parent")?;
     }
     None
+}
+
+/// Whether a decoded string is data rather than text.
+pub(crate) fn is_binary(text: &str) -> bool {
+    text.chars().filter(|c| c.is_control() && !c.is_whitespace()).count() * 10 >= text.len()
 }
 
 /// A string of a document as text (ISO 32000-2 §7.9.2.2).

@@ -6,17 +6,18 @@ use std::sync::OnceLock;
 use lopdf::{Dictionary, Document, Encoding, Object};
 
 use super::cmap::CMap;
-use super::document::{dictionary, get, name_of, number_of, unpacked};
+use super::document::{dict_of, dictionary, get, name_of, number_of, unpacked};
 use super::metrics;
+use super::program::{built_in_encoding, cid_to_glyph, embedded};
 
 /// Text of a glyph whose font does not say what it is.
 pub(crate) const UNKNOWN: &str = "\u{fffd}";
 
 /// Bytes of a CMap or font program that are read.
-const PROGRAM_BYTES_MAX: u64 = 16 << 20;
+pub(super) const PROGRAM_BYTES_MAX: u64 = 16 << 20;
 
 /// Most entries of a table of widths.
-const WIDTHS_MAX: usize = 70_000;
+pub(super) const WIDTHS_MAX: usize = 70_000;
 
 /// Codes whose first byte is the same: text and width, told when they are first asked for.
 type Row = [OnceLock<(Box<str>, f64)>; 256];
@@ -40,6 +41,12 @@ enum Codes {
 #[derive(Debug)]
 pub(crate) struct Font {
     pub(crate) name: String,
+    /// How resources refer to it.
+    pub(crate) object: Object,
+    /// The standard font that is most like it.
+    pub(crate) substitute: &'static str,
+    /// Height of its letters at size 1; other than 1 only for Type 3 fonts.
+    pub(crate) em: f64,
     codes: Codes,
     texts: HashMap<u32, String>,
     to_unicode: Option<CMap>,
@@ -64,15 +71,21 @@ pub(crate) struct Code<'f> {
 
 impl Font {
     /// Reads a font; what it does not say is unknown.
-    pub(crate) fn read(doc: &Document, dict: &Dictionary) -> Self {
+    pub(crate) fn read(doc: &Document, dict: &Dictionary, object: Object) -> Self {
         let subtype = name_of(doc, dict, b"Subtype");
         let name = name_of(doc, dict, b"BaseFont").or_else(|| name_of(doc, dict, b"Name"));
         let to_unicode = get(doc, dict, b"ToUnicode")
             .and_then(|object| object.as_stream().ok())
             .and_then(|stream| unpacked(stream, PROGRAM_BYTES_MAX).ok())
             .map(|content| CMap::read(&content));
+        let name = String::from_utf8_lossy(name.unwrap_or(b"?")).into_owned();
+        let descriptor = dict_of(doc, descendant(doc, dict).unwrap_or(dict), b"FontDescriptor");
+        let flags = descriptor.and_then(|it| number_of(doc, it, b"Flags")).map_or(0, super::whole);
         let mut font = Self {
-            name: String::from_utf8_lossy(name.unwrap_or(b"?")).into_owned(),
+            substitute: metrics::substitute(&name, flags),
+            name,
+            object,
+            em: 1.0,
             codes: Codes::One,
             texts: HashMap::new(),
             to_unicode,
@@ -89,6 +102,14 @@ impl Font {
             font.read_simple(doc, dict, subtype == Some(b"Type3"));
         }
         font
+    }
+
+    /// Whether it is a well-known font of mathematical signs or icons.
+    pub(crate) fn has_only_symbols(&self) -> bool {
+        let name = self.name.rsplit('+').next().unwrap_or_default().to_ascii_lowercase();
+        let starts = ["cmex", "cmsy", "msam", "msbm", "xy", "line10", "linew10", "lcircle", "wasy"];
+        let parts = ["symbol", "dings", "dingbats", "mathextension", "awesome", "emoji"];
+        starts.iter().any(|it| name.starts_with(it)) || parts.iter().any(|it| name.contains(it))
     }
 
     /// The codes of a shown string, one after the other.
@@ -172,6 +193,12 @@ impl Font {
         self.usual_width = missing.unwrap_or(0.0);
         match widths {
             Some(widths) => {
+                // Type 3 glyphs have a scale of their own. Letters are about half as wide as high.
+                let used = widths.iter().filter(|width| **width > 0.0).count().max(1);
+                let em = 2.0 * self.unit * widths.iter().sum::<f64>() / used as f64;
+                if is_drawn && em.is_normal() && !(0.3..3.0).contains(&em) {
+                    self.em = em.abs();
+                }
                 let codes = super::whole(first)..256;
                 self.widths = codes.zip(widths).collect();
             }
@@ -202,14 +229,7 @@ impl Font {
             }
             _ => self.codes = Codes::Two,
         }
-        let descendants = get(doc, dict, b"DescendantFonts");
-        let first = descendants.and_then(|object| object.as_array().ok()).and_then(|a| a.first());
-        let Some(inner) = first
-            .and_then(|object| doc.dereference(object).ok())
-            .and_then(|(_, object)| dictionary(object))
-        else {
-            return;
-        };
+        let Some(inner) = descendant(doc, dict) else { return };
         self.usual_width = number_of(doc, inner, b"DW").unwrap_or(1000.0);
         if let Some(Object::Array(widths)) = get(doc, inner, b"W") {
             self.glyph_widths(doc, widths);
@@ -260,6 +280,12 @@ impl Font {
     }
 }
 
+/// The font that holds the glyphs of a composite one.
+fn descendant<'d>(doc: &'d Document, dict: &'d Dictionary) -> Option<&'d Dictionary> {
+    let first = get(doc, dict, b"DescendantFonts")?.as_array().ok()?.first()?;
+    dictionary(doc.dereference(first).ok()?.1)
+}
+
 /// How the CMaps that every reader has cut strings into codes (ISO 32000-2 §9.7.5.2).
 fn predefined(name: &[u8]) -> Codes {
     let starts = |begin: &[u8]| name.starts_with(begin);
@@ -275,38 +301,6 @@ fn predefined(name: &[u8]) -> Codes {
         _ if starts(b"KSC") => Codes::Legacy(encoding_rs::EUC_KR),
         _ => Codes::Two,
     }
-}
-
-/// The glyphs of an embedded font and their text, told by its own tables.
-fn embedded(doc: &Document, font: &Dictionary) -> Option<HashMap<u32, String>> {
-    let descriptor = get(doc, font, b"FontDescriptor").and_then(dictionary)?;
-    let program = [b"FontFile2".as_slice(), b"FontFile3"]
-        .into_iter()
-        .find_map(|key| get(doc, descriptor, key)?.as_stream().ok())?;
-    let bytes = unpacked(program, PROGRAM_BYTES_MAX).ok()?;
-    let face = ttf_parser::Face::parse(&bytes, 0).ok()?;
-    let mut texts = HashMap::new();
-    for table in face.tables().cmap.iter().flat_map(|cmap| cmap.subtables) {
-        if !table.is_unicode() {
-            continue;
-        }
-        table.codepoints(|code| {
-            let glyph = table.glyph_index(code).filter(|glyph| glyph.0 != 0);
-            if let (Some(glyph), Some(letter)) = (glyph, char::from_u32(code))
-                && texts.len() < WIDTHS_MAX
-            {
-                texts.entry(u32::from(glyph.0)).or_insert_with(|| letter.to_string());
-            }
-        });
-    }
-    Some(texts)
-}
-
-/// Glyphs by character id, where the font has a table of them.
-fn cid_to_glyph(doc: &Document, font: &Dictionary) -> Option<Vec<u32>> {
-    let stream = get(doc, font, b"CIDToGIDMap")?.as_stream().ok()?;
-    let bytes = unpacked(stream, 1 << 18).ok()?;
-    Some(bytes.chunks_exact(2).map(|p| u32::from(u16::from_be_bytes([p[0], p[1]]))).collect())
 }
 
 /// Texts of the codes of a font with one byte a code (ISO 32000-2 §9.6.5).
@@ -327,6 +321,10 @@ fn simple_texts(doc: &Document, dict: &Dictionary, name: &str) -> HashMap<u32, S
         }
         base => of_base(base.unwrap_or(b"StandardEncoding")),
     };
+    if base.is_none() {
+        let names = built_in_encoding(doc, dict).unwrap_or_default();
+        texts.extend(names.into_iter().filter_map(|(code, name)| Some((code, glyph_text(&name)?))));
+    }
     let Some(Object::Dictionary(encoding)) = encoding else { return texts };
     let Some(Object::Array(differences)) = get(doc, encoding, b"Differences") else {
         return texts;

@@ -28,6 +28,19 @@ impl Matrix {
         (a * x + c * y + e, b * x + d * y + f)
     }
 
+    /// The transformation that undoes this one, if there is one.
+    pub(crate) fn inverse(&self) -> Option<Self> {
+        let [a, b, c, d, e, f] = self.0;
+        let determinant = a * d - b * c;
+        let undone = [d, -b, -c, a, c * f - d * e, b * e - a * f];
+        determinant.is_normal().then(|| Self(undone.map(|it| it / determinant)))
+    }
+
+    /// The bounds of a rectangle after the transformation.
+    pub(crate) fn bounds(&self, rect: &Rect) -> Rect {
+        Rect::of(&rect.corners().map(|corner| self.apply(corner)))
+    }
+
     /// The same for a direction.
     pub(crate) fn turn(&self, (x, y): Point) -> Point {
         let [a, b, c, d, ..] = self.0;
@@ -52,6 +65,7 @@ pub(crate) struct Rect {
 
 impl Rect {
     pub(crate) const EVERYTHING: Self = Self { left: -1e9, bottom: -1e9, right: 1e9, top: 1e9 };
+    pub(crate) const UNIT: Self = Self { left: 0.0, bottom: 0.0, right: 1.0, top: 1.0 };
     pub(crate) const NOTHING: Self = Self { left: 0.0, bottom: 0.0, right: -1.0, top: -1.0 };
 
     pub(crate) fn of(points: &[Point]) -> Self {
@@ -103,6 +117,11 @@ impl Rect {
         }
     }
 
+    /// The length of its shorter side.
+    pub(crate) fn thickness(&self) -> f64 {
+        (self.right - self.left).min(self.top - self.bottom)
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         !(self.left <= self.right && self.bottom <= self.top)
     }
@@ -138,6 +157,18 @@ impl Area {
     pub(crate) const fn bounds(&self) -> &Rect {
         match self {
             Self::Box(bounds) | Self::Outline { bounds, .. } => bounds,
+        }
+    }
+
+    /// The area after a transformation.
+    pub(crate) fn transformed(&self, matrix: &Matrix) -> Self {
+        let moved =
+            |points: &[Point]| points.iter().map(|it| matrix.apply(*it)).collect::<Vec<_>>();
+        match self {
+            Self::Box(rect) => Self::of(vec![moved(&rect.corners())], false),
+            Self::Outline { outlines, is_even_odd, .. } => {
+                Self::of(outlines.iter().map(|it| moved(it)).collect(), *is_even_odd)
+            }
         }
     }
 
@@ -207,6 +238,8 @@ mod tests {
         let both =
             Matrix([2.0, 0.0, 0.0, 2.0, 0.0, 0.0]).then(&Matrix([1.0, 0.0, 0.0, 1.0, 5.0, 6.0]));
         assert_eq!(both.apply((1.0, 1.0)), (7.0, 8.0));
+        assert_eq!(both.inverse().map(|it| it.apply((7.0, 8.0))), Some((1.0, 1.0)));
+        assert_eq!(Matrix([0.0; 6]).inverse(), None);
     }
 
     #[test]

@@ -42,9 +42,14 @@ const COURIER: f64 = 600.0;
 
 /// Width of a character in a font of that name.
 pub(crate) fn width(font: &str, character: char) -> f64 {
+    text_width(font, character.encode_utf8(&mut [0; 4]))
+}
+
+/// Width of a text in a font of that name.
+pub(crate) fn text_width(font: &str, text: &str) -> f64 {
     let lower = font.to_ascii_lowercase();
     if lower.contains("courier") || lower.contains("mono") {
-        return COURIER;
+        return COURIER * text.chars().count() as f64;
     }
     let is_bold = lower.contains("bold");
     let table = match (lower.contains("times") || lower.contains("serif"), is_bold) {
@@ -53,8 +58,34 @@ pub(crate) fn width(font: &str, character: char) -> f64 {
         (false, true) => &HELVETICA_BOLD,
         (false, false) => &HELVETICA,
     };
-    let at = u32::from(character).checked_sub(32).and_then(|at| usize::try_from(at).ok());
-    at.and_then(|at| table.get(at)).map_or(OTHER, |width| f64::from(*width))
+    let entry = |character: char| table.get((character as usize).checked_sub(32)?);
+    text.chars().map(|character| entry(character).map_or(OTHER, |width| f64::from(*width))).sum()
+}
+
+/// The standard font that is most like one of this name and these descriptor flags (§9.8.2).
+pub(crate) fn substitute(font: &str, flags: u32) -> &'static str {
+    const COURIERS: [&str; 4] =
+        ["Courier", "Courier-Bold", "Courier-Oblique", "Courier-BoldOblique"];
+    const SERIFS: [&str; 4] = ["Times-Roman", "Times-Bold", "Times-Italic", "Times-BoldItalic"];
+    const SANS: [&str; 4] =
+        ["Helvetica", "Helvetica-Bold", "Helvetica-Oblique", "Helvetica-BoldOblique"];
+    // The name of a subset starts with a random tag.
+    let name = font.rsplit('+').next().unwrap_or(font).to_ascii_lowercase();
+    let has = |parts: &str| parts.split(' ').any(|part| name.contains(part));
+    let family = if flags & 1 != 0 || has("courier mono consol cmtt") {
+        COURIERS
+    } else if has("sans arial helvetica calibri carlito cmss") {
+        SANS
+    } else if flags & 2 != 0
+        || has("times serif roman georgia garamond cambria palatino cmr cmbx cmti sfrm sfbx")
+    {
+        SERIFS
+    } else {
+        SANS
+    };
+    let is_bold = flags & (1 << 18) != 0 || has("bold black heavy cmbx sfbx");
+    let is_italic = flags & (1 << 6) != 0 || has("italic oblique cmti");
+    family[usize::from(is_bold) + 2 * usize::from(is_italic)]
 }
 
 #[cfg(test)]
@@ -67,5 +98,12 @@ mod tests {
         assert_eq!(width("Times-Roman", '~'), 541.0);
         assert_eq!(width("Courier-Bold", 'i'), 600.0);
         assert_eq!(width("Helvetica-Bold", 'é'), OTHER);
+    }
+
+    #[test]
+    fn substitutes_keep_family_weight_and_slant() {
+        assert_eq!(substitute("BOLDAA+LiberationSerif", 4), "Times-Roman");
+        assert_eq!(substitute("DejaVuSans-BoldOblique", 0), "Helvetica-BoldOblique");
+        assert_eq!(substitute("F1", 1 | 64), "Courier-Oblique");
     }
 }

@@ -21,6 +21,8 @@ mod info;
 mod objects;
 pub(crate) mod pages;
 pub(crate) mod pictures;
+pub(crate) mod placements;
+mod program;
 mod reach;
 mod revisions;
 

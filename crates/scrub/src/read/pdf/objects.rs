@@ -6,9 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use lopdf::{Dictionary, Document, Object, ObjectId, Stream};
 
 use super::Reading;
-use super::content::Runner;
-use super::document::{dict_of, dictionary, get, name_of, text_of};
-use super::geometry::Rect;
+use super::annotation::is_typed;
+use super::document::{dict_of, dictionary, get, is_binary, name_of, text_of};
+use super::page::view_alone;
 use super::pages::Shown;
 use super::reach::{Reached, Role};
 use super::{info, pictures};
@@ -60,6 +60,7 @@ pub(super) struct Sweep<'r, 's, 'x> {
     shown: Shown,
     block: Block,
     base: Channel,
+    is_linearized: bool,
     /// Text of the present object, where its being there is worth a notice.
     sample: String,
 }
@@ -76,6 +77,7 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>, shown: Shown) {
         shown,
         block: Block::whole(),
         base: Channel::OtherPart,
+        is_linearized: reading.shared.pdf.is_linearized(),
         sample: String::new(),
     };
     sweep.objects(&living);
@@ -165,8 +167,7 @@ impl<'r> Sweep<'r, '_, '_> {
         match object {
             Object::String(bytes, _) if !MACHINE.contains(&key) => {
                 let text = text_of(bytes);
-                let odd = text.chars().filter(|c| c.is_control() && !c.is_whitespace()).count();
-                if text.chars().count() > 2 && odd * 10 < text.len() {
+                if text.chars().count() > 2 && !is_binary(&text) {
                     self.text(key, &text, context);
                 }
             }
@@ -244,13 +245,15 @@ impl<'r> Sweep<'r, '_, '_> {
             return Channel::Form;
         }
         if is_annotation && !matches!(subtype, Some(b"Link" | b"Popup")) {
-            if let Some(text) = string(b"Contents").filter(|text| !text.trim().is_empty()) {
+            let is_comment = !is_typed(dict);
+            if let Some(text) = string(b"Contents").filter(|it| is_comment && !it.trim().is_empty())
+            {
                 self.note(Notice::Comment, context.page, None, &text);
             }
             if let Some(author) = string(b"T").filter(|author| !author.trim().is_empty()) {
                 self.note(Notice::Author, context.page, None, &author);
             }
-            return Channel::Comment;
+            return if is_comment { Channel::Comment } else { Channel::Visible };
         }
         context.channel
     }
@@ -294,6 +297,7 @@ impl<'r> Sweep<'r, '_, '_> {
                 .iter()
                 .any(|key| dict.has(key.as_bytes()))
             || (role == Role::Content && !is_orphan)
+            || (is_orphan && self.is_linearized && is_hint_table(dict))
             || self.shown.streams.contains(&id)
         {
             return;
@@ -306,27 +310,17 @@ impl<'r> Sweep<'r, '_, '_> {
         }
         let is_content = subtype == Some(b"Form") || dict.has(b"PatternType");
         if is_content || role == Role::Content {
-            let is_pattern = dict.has(b"PatternType");
-            self.content(id, stream, is_pattern);
+            self.content(id, stream, dict.has(b"PatternType") || role == Role::Appearance);
             return;
         }
         self.unknown(id, stream, role, page);
     }
 
-    /// Content that no page runs.
-    fn content(&mut self, id: ObjectId, stream: &'r Stream, is_pattern: bool) {
-        let pdf = self.reading.shared.pdf;
-        let unpacked = pdf.unpack(stream);
-        let mut runner = Runner::new(self.reading.shared);
-        let first =
-            pdf.pages().first().and_then(|id| pdf.page(*id)).and_then(|page| page.resources);
-        let own = dict_of(&pdf.doc, &stream.dict, b"Resources");
-        runner.run(&unpacked.content, own.or(first));
-        let canvas = runner.finish();
-        let standings = vec![super::cover::Standing::Seen; canvas.glyphs.len()];
-        let looked = super::page::Looked::of(canvas, standings, Rect::EVERYTHING);
+    /// Content that no page runs. Patterns, masks and other states of annotations are in use all the same.
+    fn content(&mut self, id: ObjectId, stream: &'r Stream, is_used: bool) {
+        let looked = view_alone(self.reading.shared, id, stream);
         let text: Vec<String> = looked.runs().into_iter().map(|run| run.text).collect();
-        let channel = match (is_pattern, self.base) {
+        let channel = match (is_used, self.base) {
             (true, Channel::OtherPart) => Channel::Visible,
             _ => Channel::Orphan,
         };
@@ -335,12 +329,12 @@ impl<'r> Sweep<'r, '_, '_> {
         }
         let is_told =
             text.iter().any(|line| line.chars().filter(|c| c.is_alphabetic()).count() > 2);
-        if is_told && !is_pattern && self.base != Channel::Orphan {
+        if is_told && !is_used && self.base != Channel::Orphan {
             let part = format!("object {}", id.0);
             self.note(Notice::Orphan, 0, Some(&part), text.join(" ").trim());
         }
-        if let Some(reason) = unpacked.trouble {
-            self.refuse(id, reason);
+        if let Some(reason) = looked.canvas.troubles.first() {
+            self.refuse(id, *reason);
         }
     }
 
@@ -385,6 +379,11 @@ impl<'r> Sweep<'r, '_, '_> {
             }
         }
     }
+}
+
+/// Whether a stream holds the page offsets of a linearized file (ISO 32000-2 §F.3.6).
+fn is_hint_table(dict: &Dictionary) -> bool {
+    dict.get(b"S").and_then(Object::as_i64).is_ok() && !dict.has(b"Type") && !dict.has(b"Subtype")
 }
 
 /// Whether two objects say the same.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lopdf::{Dictionary, Object};
+use lopdf::{Dictionary, Object, ObjectId, Stream};
 
 use super::canvas::{Canvas, Glyph};
 use super::content::{Runner, Shared};
@@ -45,6 +45,17 @@ pub(crate) fn view(shared: &Shared<'_>, page: &PageDict<'_>) -> Looked {
     Looked { canvas, sight, shown: page.shown }
 }
 
+/// Runs a form or pattern that no page shows. All of its text counts as seen.
+pub(crate) fn view_alone<'d>(shared: &'d Shared<'d>, id: ObjectId, stream: &'d Stream) -> Looked {
+    let first = shared.pdf.doc.page_iter().next().and_then(|page| shared.pdf.page(page));
+    let mut runner = Runner::new(shared);
+    runner.form(Some(id), stream, first.and_then(|page| page.resources));
+    let canvas = runner.finish();
+    let standings = vec![Standing::Seen; canvas.glyphs.len()];
+    let sight = Sight { standings, hiding: BTreeMap::new(), is_cut: false };
+    Looked { canvas, sight, shown: Rect::EVERYTHING }
+}
+
 /// The annotations of a page in their order.
 pub(crate) fn annotations<'d>(shared: &Shared<'d>, page: &PageDict<'d>) -> Vec<&'d Dictionary> {
     let doc = &shared.pdf.doc;
@@ -60,12 +71,6 @@ pub(crate) fn is_unseen(shared: &Shared<'_>, annotation: &Dictionary) -> bool {
 }
 
 impl Looked {
-    /// A canvas whose glyphs are known to stand as given.
-    pub(crate) const fn of(canvas: Canvas, standings: Vec<Standing>, shown: Rect) -> Self {
-        let sight = Sight { standings, hiding: BTreeMap::new(), is_cut: false };
-        Self { canvas, sight, shown }
-    }
-
     /// The text in runs, in the order of the content.
     pub(crate) fn runs(&self) -> Vec<Run> {
         let mut runs: Vec<Run> = Vec::new();
@@ -97,14 +102,14 @@ impl Looked {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Gap {
+pub(crate) enum Gap {
     None,
     Space,
     Line,
 }
 
 /// What lies between two glyphs.
-fn gap(last: &Glyph, next: &Glyph) -> Gap {
+pub(crate) fn gap(last: &Glyph, next: &Glyph) -> Gap {
     let size = last.height().max(1e-6);
     let end = last.point(1.0, 0.0);
     let start = next.point(0.0, 0.0);

@@ -10,9 +10,11 @@ use super::canvas::Canvas;
 use super::cover::Standing;
 use super::page::{Looked, view};
 use super::pictures;
+use super::placements::Placements;
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::picture::raster::bounded;
 use crate::report::Reason;
 use crate::rules::Notice;
 use crate::scan::Scan;
@@ -43,6 +45,7 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>) -> Shown {
         scan.refuse(reading.site, Some("pages"), Kind::Pdf, Reason::Broken);
     }
     let scanner = scan.scanner();
+    let mut placements = Placements::default();
     for (chunk, first) in ids.chunks(AT_ONCE).zip((0..).step_by(AT_ONCE)) {
         let numbered: Vec<(u32, ObjectId)> = (first + 1..).zip(chunk.iter().copied()).collect();
         let told: Vec<Option<Told>> = numbered
@@ -60,6 +63,9 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>) -> Shown {
             match told {
                 Some(told) => {
                     tell(scan, reading, number, &told);
+                    if let Err(reason) = placements.note(number, &told.looked) {
+                        refuse(scan, reading, number, ", images", reason);
+                    }
                     show_pictures(scan, reading, number, &told.looked.canvas, &mut shown);
                     shown.streams.extend(told.looked.canvas.sources.iter().copied().flatten());
                 }
@@ -67,7 +73,35 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>) -> Shown {
             }
         }
     }
+    hidden_pixels(scan, reading, &placements);
     shown
+}
+
+/// Reports images that show something under a black box, or in a margin that is cropped away.
+fn hidden_pixels(scan: &mut Scan<'_>, reading: &Reading<'_>, placements: &Placements) {
+    let pdf = reading.shared.pdf;
+    for (id, placed) in &placements.images {
+        let margins = placed.cropped();
+        if margins.is_empty() && placed.bars.is_empty() {
+            continue;
+        }
+        let Ok(Object::Stream(stream)) = pdf.doc.get_object(*id) else { continue };
+        // An image that cannot be decoded is reported as not read.
+        let Some(raster) = pictures::raster_of(&pdf.doc, stream, pdf.limits.entry_bytes_max) else {
+            continue;
+        };
+        let is_covered = bounded(placed.bars.clone()).iter().any(|(bar, _)| raster.has_detail(bar));
+        let is_cropped = margins.iter().any(|margin| raster.has_detail(margin));
+        for (notice, applies) in
+            [(Notice::CoveredText, is_covered), (Notice::CroppedPicture, is_cropped)]
+        {
+            if applies {
+                let place = Place { page: placed.page, ..Place::of(notice.channel()) };
+                let block = Block::new(&format!("image of object {}", id.0));
+                scan.notice_in(reading.site, &block, place, notice, "");
+            }
+        }
+    }
 }
 
 /// Hands on the pictures of a page, each object once.
@@ -96,7 +130,7 @@ pub(super) fn lines_of(looked: &Looked) -> Vec<String> {
 }
 
 /// Objects of all pictures.
-pub(super) fn picture_ids(doc: &Document) -> Vec<ObjectId> {
+pub(crate) fn picture_ids(doc: &Document) -> Vec<ObjectId> {
     let is_picture = |object: &Object| {
         object.as_stream().is_ok_and(|stream| {
             stream.dict.get(b"Subtype").and_then(Object::as_name).is_ok_and(|s| s == b"Image")
@@ -147,7 +181,10 @@ fn tell(scan: &mut Scan<'_>, reading: &Reading<'_>, page: u32, told: &Told) {
     for (line, run) in (1..).zip(&told.runs) {
         let (channel, notice) = standing_of(run.standing);
         let place = Place { page, paragraph: line, ..Place::of(channel) };
-        if let Some(notice) = notice {
+        // Rules, dot leaders and bars say nothing.
+        if let Some(notice) =
+            notice.filter(|_| run.text.contains(|c: char| c.is_alphanumeric() || c == '\u{fffd}'))
+        {
             scan.notice_in(site, block, place, notice, run.text.trim());
         }
         if run.standing == Standing::Ocr {

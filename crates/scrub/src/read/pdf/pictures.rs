@@ -1,11 +1,12 @@
 //! Pictures: handed on as files that a reader of pictures knows (ISO 32000-2 §8.9).
 
-use lopdf::{Document, Object, Stream};
+use lopdf::{Dictionary, Document, Object, Stream};
 
 use super::Reading;
 use super::document::{dict_of, get, number_of, unpack};
 use super::state::Space;
 use crate::kind::Kind;
+use crate::picture::raster::Raster;
 use crate::report::Reason;
 use crate::scan::Scan;
 
@@ -17,6 +18,8 @@ pub(crate) struct Samples {
     /// Grey or red, green and blue.
     pub(crate) parts: usize,
     pub(crate) bytes: Vec<u8>,
+    /// Bits of one pixel in the stream.
+    pub(crate) stored_bits: usize,
 }
 
 /// Hands a picture on under a name.
@@ -30,6 +33,19 @@ pub(super) fn hand_on(scan: &mut Scan<'_>, reading: &Reading<'_>, name: &str, st
         Ok(bytes) => scan.file(&inner, &bytes),
         Err(reason) => scan.refuse(&inner, None, Kind::Unknown, reason),
     }
+}
+
+/// The decoded pixels of a picture, as OCR sees them.
+pub(crate) fn raster_of(doc: &Document, stream: &Stream, most: u64) -> Option<Raster> {
+    Raster::open(&file_of(doc, stream, most).ok()?)
+}
+
+/// Whether high samples of a picture are dark.
+pub(crate) fn is_inverse(doc: &Document, dict: &Dictionary) -> bool {
+    let decode = get(doc, dict, b"Decode").and_then(|d| d.as_array().ok()).and_then(|d| d.first());
+    let space = get(doc, dict, b"ColorSpace").map(|space| Space::of(doc, space, 0));
+    (decode.and_then(|first| first.as_float().ok()) == Some(1.0))
+        != (space == Some(Space::BlackInk))
 }
 
 /// A picture as the bytes of a file.
@@ -58,7 +74,7 @@ fn before(stream: &Stream, filters: &[Vec<u8>], most: u64) -> Result<Vec<u8>, Re
     if filters.is_empty() {
         return Ok(stream.content.clone());
     }
-    let mut outer = Stream::new(lopdf::Dictionary::new(), stream.content.clone());
+    let mut outer = Stream::new(Dictionary::new(), stream.content.clone());
     outer.dict.set("Filter", filters.iter().cloned().map(Object::Name).collect::<Vec<_>>());
     let unpacked = unpack(&outer, most);
     unpacked.trouble.map_or(Ok(unpacked.content), Err)
@@ -95,9 +111,7 @@ pub(crate) fn samples(doc: &Document, stream: &Stream, most: u64) -> Result<Samp
         _ => (unpacked.content.len() * 8 / (count * bits)).clamp(1, 32),
     };
     let row = (width * parts * bits).div_ceil(8);
-    let decode = get(doc, dict, b"Decode").and_then(|d| d.as_array().ok()).and_then(|d| d.first());
-    let is_inverse =
-        decode.and_then(|first| first.as_float().ok()) == Some(1.0) || kind == Space::BlackInk;
+    let is_inverse = is_inverse(doc, dict);
     let mut out = Vec::with_capacity(count * 3);
     let blank = vec![0; row];
     for line in 0..height {
@@ -107,8 +121,7 @@ pub(crate) fn samples(doc: &Document, stream: &Stream, most: u64) -> Result<Samp
             pixel(sample, parts, bits, palette.as_deref(), is_inverse, &mut out);
         }
     }
-    let parts = out.len() / count;
-    Ok(Samples { width, height, parts, bytes: out })
+    Ok(Samples { width, height, parts: out.len() / count, bytes: out, stored_bits: parts * bits })
 }
 
 /// Bits of a row as a number.
@@ -235,7 +248,7 @@ mod tests {
 
     #[test]
     fn samples_of_few_bits_are_widened() {
-        let mut dict = lopdf::Dictionary::new();
+        let mut dict = Dictionary::new();
         for (key, value) in [("Width", 2), ("Height", 2), ("BitsPerComponent", 4)] {
             dict.set(key, value);
         }

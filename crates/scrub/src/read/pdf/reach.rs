@@ -17,6 +17,8 @@ pub(super) enum Role {
     Content,
     /// For programs only: font programs, colour profiles, functions.
     Machine,
+    /// An appearance of an annotation, or a soft mask.
+    Appearance,
     /// XMP.
     Metadata,
     /// A second copy of a form's data.
@@ -86,8 +88,9 @@ impl Reached {
                 }
             }
             Object::Array(items) => {
-                let is_profile = items.first().and_then(|o| o.as_name().ok()) == Some(b"ICCBased");
-                let role = if is_profile { Role::Machine } else { role };
+                let family = items.first().and_then(|o| o.as_name().ok());
+                let is_colour_space = matches!(family, Some(b"ICCBased" | b"Indexed"));
+                let role = if is_colour_space { Role::Machine } else { role };
                 items.iter().for_each(|item| self.visit(item, role, open, depth + 1));
             }
             Object::Dictionary(dict) => self.entries(dict, role, open, depth),
@@ -110,16 +113,16 @@ fn role_of(key: &[u8], outer: Role) -> Role {
     match key {
         b"Contents" => Role::Content,
         b"FontFile" | b"FontFile2" | b"FontFile3" | b"ToUnicode" | b"CIDToGIDMap" | b"CIDSet"
-        | b"Encoding" | b"CharProcs" | b"DestOutputProfile" | b"Function" | b"UseCMap" => {
-            Role::Machine
-        }
+        | b"Encoding" | b"CharProcs" | b"DestOutputProfile" | b"Function" | b"UseCMap"
+        | b"JBIG2Globals" => Role::Machine,
+        b"AP" | b"MK" | b"SMask" => Role::Appearance,
         b"Metadata" => Role::Metadata,
         b"XFA" => Role::Xfa,
         b"JS" => Role::Script,
         b"Thumb" => Role::Thumbnail,
         b"PieceInfo" => Role::Private,
         _ => match outer {
-            Role::Machine | Role::Private => outer,
+            Role::Machine | Role::Private | Role::Appearance => outer,
             _ => Role::Other,
         },
     }

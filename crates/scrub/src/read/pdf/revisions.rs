@@ -51,7 +51,7 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>, bytes: &[u8]) {
     outside(scan, reading, bytes, &ends);
     comments(scan, reading, bytes);
     let pdf = reading.shared.pdf;
-    let first = usize::from(pdf.doc.linearization.is_some());
+    let first = usize::from(pdf.is_linearized() && ends.len() > 1);
     let earlier = ends.len().saturating_sub(1);
     let earlier = ends.get(first.min(earlier)..earlier).unwrap_or_default();
     if earlier.is_empty() {

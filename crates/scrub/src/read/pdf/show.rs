@@ -1,20 +1,24 @@
 //! Operators that show text and pictures (ISO 32000-2 §9.4, §8.9).
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use lopdf::{Dictionary, Object, ObjectId, Stream};
 
 use super::canvas::{Brush, COVERS_MAX, GLYPHS_MAX, Glyph, Picture, Show};
 use super::content::{Runner, matrix};
 use super::document::{get, unpack};
-use super::font::UNKNOWN;
-use super::geometry::{Matrix, Point, Rect};
+use super::font::{Font, UNKNOWN};
+use super::geometry::{Area, Matrix, Point, Rect};
 use super::lex::{Lexer, Token, is_space};
 use super::state::Paint;
 use crate::report::Reason;
 
 /// Opacity below which text is not seen.
 const UNSEEN: f64 = 0.05;
+
+/// Unknown glyphs in a row from which they may be a word.
+const UNKNOWN_WORD_MIN: usize = 3;
 
 /// Bytes of a mask that are looked at.
 const MASK_BYTES_MAX: u64 = 64 << 20;
@@ -91,6 +95,7 @@ impl<'d> Runner<'d> {
         }
         let state = &self.state;
         let paint = if state.mode == 1 { &state.stroke } else { &state.fill };
+        let (across, up) = self.text_matrix.then(&state.ctm).turn((1.0, 0.0));
         self.canvas.shows.push(Show {
             source: self.source,
             range,
@@ -100,11 +105,18 @@ impl<'d> Runner<'d> {
             size: state.size,
             char_space: state.char_space,
             word_space: state.word_space,
+            stretch: state.stretch,
+            rise: state.rise,
+            scale: across.hypot(up),
             mode: state.mode,
             colour: paint.colour,
             is_transparent: paint.alpha < UNSEEN,
             is_layer_off: self.is_off,
         });
+        // Paint that is clipped to these letters fills them and hides nothing.
+        if self.state.mode >= 4 {
+            self.state.clip_path = Some(Arc::new(Area::Box(Rect::NOTHING)));
+        }
     }
 
     fn glyphs(&mut self, mut bytes: &[u8]) {
@@ -127,14 +139,12 @@ impl<'d> Runner<'d> {
             let from = if is_vertical { (-size / 2.0, -size) } else { (0.0, self.state.rise) };
             let along = if is_vertical { (size, 0.0) } else { (width * self.state.stretch, 0.0) };
             let start = u32::try_from(self.canvas.text.len()).unwrap_or(u32::MAX);
-            if code.text == UNKNOWN && code.width > 0.0 {
-                self.canvas.unknown_fonts.insert(font.name.clone());
-            }
+            self.note_unknown(&font, code.text == UNKNOWN, code.width);
             self.canvas.text.push_str(&code.text);
             let mut glyph = Glyph {
                 origin: narrow(both.apply(from)),
                 along: narrow(both.turn(along)),
-                up: narrow(both.turn((0.0, size))),
+                up: narrow(both.turn((0.0, size * font.em))),
                 start,
                 end: u32::try_from(self.canvas.text.len()).unwrap_or(u32::MAX),
                 show,
@@ -147,6 +157,18 @@ impl<'d> Runner<'d> {
             let by = if is_vertical { spacing - size } else { width + spacing };
             self.advance(by, is_vertical);
         }
+    }
+
+    /// Notes a font once it shows enough unknown glyphs in a row to be a word. Single ones are symbols.
+    fn note_unknown(&mut self, font: &Font, is_unknown: bool, width: f64) {
+        if width <= 0.0 {
+            return;
+        }
+        self.unknown_in_a_row = if is_unknown { self.unknown_in_a_row + 1 } else { 0 };
+        if self.unknown_in_a_row == UNKNOWN_WORD_MIN && !font.has_only_symbols() {
+            self.canvas.unknown_fonts.insert(font.name.clone());
+        }
+        self.unknown_in_a_row = self.unknown_in_a_row.min(UNKNOWN_WORD_MIN - 1);
     }
 
     // --- pictures -------------------------------------------------------------------------------

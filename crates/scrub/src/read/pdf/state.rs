@@ -6,7 +6,7 @@ use lopdf::{Dictionary, Document, Object};
 
 use super::document::{dictionary, get, name_of, number_of};
 use super::font::Font;
-use super::geometry::{Matrix, Rect};
+use super::geometry::{Area, Matrix, Rect};
 
 /// From this opacity on nothing shows through to the eye.
 const OPAQUE: f64 = 0.97;
@@ -149,6 +149,8 @@ impl Mix {
 pub(crate) struct State {
     pub(crate) ctm: Matrix,
     pub(crate) clip: Rect,
+    /// The last clipping path that was no upright rectangle.
+    pub(crate) clip_path: Option<Arc<Area>>,
     pub(crate) fill: Paint,
     pub(crate) stroke: Paint,
     pub(crate) line_width: f64,
@@ -174,6 +176,7 @@ impl State {
         Self {
             ctm,
             clip,
+            clip_path: None,
             fill: Paint::BLACK,
             stroke: Paint::BLACK,
             line_width: 1.0,
@@ -240,6 +243,11 @@ impl State {
 pub(crate) fn distance(one: Colour, other: Colour) -> f32 {
     let weights = [0.299, 0.587, 0.114];
     (0..3).map(|at| weights[at] * (one[at] - other[at]).powi(2)).sum::<f32>().sqrt()
+}
+
+/// Whether a colour is black or nearly so.
+pub(crate) fn is_dark(colour: Colour) -> bool {
+    distance(colour, [0.0; 3]) < 0.2
 }
 
 /// Whether optional content is on as the document is first shown (ISO 32000-2 §8.11).

@@ -6,9 +6,8 @@ use image::{DynamicImage, GrayImage};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
-use crate::ocr::Gray;
 use crate::picture::pixels::{self, NoPixels};
-use crate::picture::{gif, png, riff, tiff};
+use crate::picture::tiff;
 use crate::report::Reason;
 use crate::rules::Notice;
 use crate::scan::{Scan, Site};
@@ -51,16 +50,10 @@ pub(super) fn picture(
 
 /// Frames and pages after the first.
 fn further(scan: &mut Scan<'_>, site: &Site, kind: Kind, bytes: &[u8]) {
-    let count = match kind {
-        Kind::Gif => {
-            let pieces = gif::parse(bytes).pieces;
-            pieces.iter().filter(|piece| piece.block == gif::Block::Image).count()
-        }
-        Kind::Webp => riff::parse(bytes).chunks.iter().filter(|c| c.name == *b"ANMF").count(),
-        Kind::Png => png::parse(bytes).chunks.iter().filter(|c| c.name == *b"fcTL").count(),
-        Kind::Tiff => return pages(scan, site, bytes),
-        _ => return,
-    };
+    if kind == Kind::Tiff {
+        return pages(scan, site, bytes);
+    }
+    let count = pixels::frame_count(kind, bytes);
     if count < 2 {
         return;
     }
@@ -114,11 +107,7 @@ pub(in crate::read) fn read(
     if pixels::is_blank(picture) {
         return;
     }
-    let read = scan.ocr().map(|ocr| {
-        let ready = pixels::for_reading(picture);
-        let (width, height) = ready.dimensions();
-        ocr.lines(&Gray { width, height, pixels: ready.into_raw() })
-    });
+    let read = scan.ocr().map(|ocr| ocr.lines(&pixels::for_reading(picture)));
     let Some(Ok(lines)) = read else {
         scan.refuse(site, Some(part), kind, Reason::NoOcr);
         return;

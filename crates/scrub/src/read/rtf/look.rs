@@ -5,10 +5,10 @@ use crate::rules::Notice;
 /// Text smaller than this, in half points, cannot be read.
 const TINY_HALF_POINTS: i32 = 8;
 
-/// Colours of the document; whether each is white.
+/// Colours of the document; `None` for the automatic one.
 #[derive(Default)]
 pub(super) struct Colours {
-    known: Vec<bool>,
+    known: Vec<Option<[i32; 3]>>,
     next: [i32; 3],
     is_given: bool,
 }
@@ -28,13 +28,16 @@ impl Colours {
 
     /// A semicolon ends a colour.
     pub(super) fn end(&mut self) {
-        self.known.push(self.is_given && self.next == [255; 3]);
+        self.known.push(self.is_given.then_some(self.next));
         (self.next, self.is_given) = ([0; 3], false);
     }
 
+    fn get(&self, number: Option<i32>) -> Option<[i32; 3]> {
+        *self.known.get(usize::try_from(number?).ok()?)?
+    }
+
     fn is_white(&self, number: Option<i32>) -> bool {
-        let at = number.and_then(|number| usize::try_from(number).ok());
-        at.and_then(|at| self.known.get(at)).copied().unwrap_or(false)
+        self.get(number) == Some([255; 3])
     }
 
     /// Whether a colour can be a ground that white text shows on.
@@ -54,6 +57,9 @@ pub(super) struct Look {
     /// Behind the characters, and behind the paragraph.
     has_ground: bool,
     has_paragraph_ground: bool,
+    ink: Option<[i32; 3]>,
+    highlight: Option<[i32; 3]>,
+    shading: Option<[i32; 3]>,
 }
 
 impl Look {
@@ -64,9 +70,13 @@ impl Look {
             "v" | "webhidden" => self.is_hidden = is_on,
             "deleted" => self.is_deleted = is_on,
             "revised" => self.is_inserted = is_on,
-            "cf" => self.is_white = colours.is_white(number),
+            "cf" => (self.is_white, self.ink) = (colours.is_white(number), colours.get(number)),
             "fs" => self.is_tiny = number.is_some_and(|size| size < TINY_HALF_POINTS),
-            "cb" | "chcbpat" | "highlight" => self.has_ground = colours.is_ground(number),
+            "cb" | "chcbpat" | "highlight" => {
+                self.has_ground = colours.is_ground(number);
+                let own = if word == "highlight" { &mut self.highlight } else { &mut self.shading };
+                *own = colours.get(number).filter(|_| is_on);
+            }
             "cbpat" => self.has_paragraph_ground = colours.is_ground(number),
             "pard" => self.has_paragraph_ground = false,
             "plain" => {
@@ -86,10 +96,16 @@ impl Look {
     /// What is to be said about text that looks so.
     pub(super) fn notice(self, has_cell_ground: bool) -> Option<Notice> {
         let is_on_ground = self.has_ground || self.has_paragraph_ground || has_cell_ground;
+        // Automatic text turns white on dark shading, but stays black under a highlight.
+        let is_blotted = match self.highlight {
+            Some(highlight) => self.ink.unwrap_or([0; 3]) == highlight,
+            None => self.ink.is_some() && self.ink == self.shading,
+        };
         match self {
             Self { is_deleted: true, .. } => Some(Notice::TrackedDeletion),
             Self { is_hidden: true, .. } => Some(Notice::HiddenText),
             Self { is_white: true, .. } if !is_on_ground => Some(Notice::WhiteText),
+            _ if is_blotted => Some(Notice::WhiteText),
             Self { is_tiny: true, .. } => Some(Notice::TinyText),
             Self { is_inserted: true, .. } => Some(Notice::TrackedInsertion),
             _ => None,
@@ -120,5 +136,20 @@ mod tests {
         assert!(look.word("plain", None, &colours) && look.word("fs", Some(2), &colours));
         assert_eq!(look.notice(false), Some(Notice::TinyText));
         assert!(!look.word("b", None, &colours));
+    }
+
+    #[test]
+    fn a_black_highlight_hides_automatic_text() {
+        let mut colours = Colours::default();
+        colours.end();
+        colours.word("red", Some(0));
+        colours.end();
+        let mut look = Look::default();
+        assert!(look.word("highlight", Some(1), &colours));
+        assert_eq!(look.notice(false), Some(Notice::WhiteText));
+        assert!(
+            look.word("highlight", Some(0), &colours) && look.word("chcbpat", Some(1), &colours)
+        );
+        assert_eq!(look.notice(false), None);
     }
 }

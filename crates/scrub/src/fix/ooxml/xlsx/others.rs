@@ -2,8 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use super::{Tally, drop_counted};
+use super::{Book, blacked_header, drop_counted};
 use crate::finding::Channel;
+use crate::fix::office::formula::Dialect;
+use crate::fix::office::tally::Tally;
+use crate::fix::office::workbook::Origin;
 use crate::fix::ooxml::chart::IsGone;
 use crate::fix::ooxml::edit::{Edits, Step, steps};
 use crate::read::xml::is_on;
@@ -92,19 +95,34 @@ pub(super) fn drawing(
     })
 }
 
-/// Takes from a table what ties it to a query, and formulas that refer to what is gone.
+/// Takes from a table what ties it to a query, formulas that refer to what is gone, and blacked-out headers.
 pub(super) fn table(
+    book: &Book,
+    sheet: usize,
+    part: &str,
     text: &str,
     edits: &mut Edits,
     tally: &mut Tally,
-    is_gone: IsGone<'_>,
 ) -> Result<(), Reason> {
+    let mut header = book.tables.get(part).copied();
+    let origin = Origin { cell: header, ..Origin::on(Some(sheet)) };
+    let is_gone = |formula: &str| book.model.cause_of(formula, Dialect::Excel, origin).is_some();
     let (mut formula, mut column) = (String::new(), 0);
     steps(text, |step| match step {
         Step::Open(element, at) => {
             formula.clear();
-            if element.name() == "tableColumn" {
-                column = at;
+            match element.name() {
+                "filterColumn" if book.clears_filters(sheet) => edits.drop(at),
+                "tableColumn" => {
+                    column = at;
+                    if let Some(cell) =
+                        header.filter(|cell| book.model.removal(sheet, *cell).is_some())
+                    {
+                        edits.attribute(at, "name", Some(&blacked_header(cell.1)));
+                    }
+                    header = header.map(|(row, column)| (row, column.saturating_add(1)));
+                }
+                _ => {}
             }
             let is_query = element.get("tableType").as_deref() == Some("queryTable");
             tally.add(Channel::Connection, u64::from(is_query));
@@ -119,7 +137,7 @@ pub(super) fn table(
         Step::Text(piece) => formula.push_str(&piece),
         Step::Close("calculatedColumnFormula" | "totalsRowFormula", span) => {
             if is_gone(&formula) {
-                drop_counted(edits, tally, span.at, Channel::OtherPart);
+                edits.drop(span.at);
                 edits.attribute(column, "totalsRowFunction", None);
             }
         }

@@ -1,12 +1,13 @@
-//! One sheet: cells of hidden rows and columns go, formulas that refer to what is gone become values.
+//! One sheet: cells that are hidden or blacked out are emptied, and formulas that lose their source become values.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use super::formula::{cell_of, range_of};
-use super::{Book, Tally, drop_counted};
+use super::values::Located;
+use super::{Book, blacked_header, drop_counted};
 use crate::finding::Channel;
+use crate::fix::Hidden;
+use crate::fix::office::tally::{Loss, Tally};
+use crate::fix::office::workbook::Cause;
 use crate::fix::ooxml::edit::{Edits, Step, steps};
-use crate::read::ooxml::cells::is_unseen;
+use crate::read::ooxml::cells::{NARROW, is_unseen};
 use crate::read::xml::Element;
 use crate::report::Reason;
 
@@ -23,167 +24,17 @@ const DROPPED: [(&str, Channel); 9] = [
     ("revisionPtr", Channel::RevisionId),
 ];
 
-/// Cells of a sheet that go.
-#[derive(Debug, Default)]
-pub(super) struct Hidden {
-    /// Rows and columns that are hidden, as ranges in their order.
-    rows: Vec<(u32, u32)>,
-    columns: Vec<(u32, u32)>,
-    /// First cells of merged ranges that are seen in part.
-    anchors: BTreeSet<(u32, u32)>,
-    /// Rows and columns that lose a cell.
-    lost_rows: Vec<(u32, u32)>,
-    lost_columns: BTreeSet<u32>,
-}
+/// Elements that are of no use without the formula in them. An extension is removed as a whole.
+const HOLDERS: [&str; 4] = ["dataValidation", "cfRule", "sparklineGroup", "ext"];
 
-/// Whether one of some ranges in their order meets another.
-fn any_meets(ranges: &[(u32, u32)], range: (u32, u32)) -> bool {
-    let at = ranges.partition_point(|known| known.1 < range.0);
-    ranges.get(at).is_some_and(|known| known.0 <= range.1)
-}
+/// The default width of a column, in characters.
+const WIDTH: &str = "9.14";
 
-fn extend(ranges: &mut Vec<(u32, u32)>, row: u32) {
-    match ranges.last_mut() {
-        Some(last) if last.1 == row => {}
-        Some(last) if last.1.saturating_add(1) == row => last.1 = row,
-        _ => ranges.push((row, row)),
-    }
-}
-
-impl Hidden {
-    /// Whether nothing goes.
-    pub(super) fn is_empty(&self) -> bool {
-        self.lost_rows.is_empty() && self.lost_columns.is_empty()
-    }
-
-    /// What goes of a range of cells.
-    pub(super) fn meets(&self, rows: (u32, u32), columns: (u32, u32)) -> Option<Channel> {
-        if any_meets(&self.lost_rows, rows) {
-            return Some(Channel::HiddenRow);
-        }
-        let column = self.lost_columns.range(columns.0..=columns.1.max(columns.0)).next();
-        column.map(|_| Channel::HiddenColumn)
-    }
-
-    /// What a cell is hidden by.
-    fn of(&self, (row, column): (u32, u32)) -> Option<Channel> {
-        let channel = if any_meets(&self.rows, (row, row)) {
-            Channel::HiddenRow
-        } else if any_meets(&self.columns, (column, column)) {
-            Channel::HiddenColumn
-        } else {
-            return None;
-        };
-        (!self.anchors.contains(&(row, column))).then_some(channel)
-    }
-
-    fn note(&mut self, element: &Element<'_>, row: u32, merged: &mut Vec<(u32, u32, u32, u32)>) {
-        let number = |name: &str| element.get(name).and_then(|value| value.parse::<u32>().ok());
-        match element.name() {
-            "row" if is_unseen(element) => extend(&mut self.rows, row),
-            "col" if is_unseen(element) => {
-                let min = number("min").unwrap_or(1);
-                self.columns.push((min, number("max").unwrap_or(min).max(min)));
-            }
-            "mergeCell" => {
-                let range = element.get("ref").and_then(|range| range_of(&range));
-                merged.extend(range.map(|(rows, columns)| (rows.0, rows.1, columns.0, columns.1)));
-            }
-            _ => {}
-        }
-    }
-}
-
-/// Follows rows and cells, which may say where they are or follow the last.
-#[derive(Clone, Copy, Default)]
-struct Cursor {
-    row: u32,
-    column: u32,
-}
-
-impl Cursor {
-    fn open(&mut self, element: &Element<'_>) {
-        match element.name() {
-            "row" => {
-                let row = element.get("r").and_then(|row| row.parse().ok());
-                self.row = row.unwrap_or(self.row.saturating_add(1));
-                self.column = 0;
-            }
-            "c" => {
-                let cell = element.get("r").and_then(|name| cell_of(&name));
-                self.column = cell.map_or(self.column.saturating_add(1), |(_, column)| column);
-            }
-            _ => {}
-        }
-    }
-
-    const fn cell(self) -> (u32, u32) {
-        (self.row, self.column)
-    }
-}
-
-/// What is hidden in a sheet and goes, unless it `is_kept`; notes the shared strings that stay in use.
-pub(super) fn hidden(
-    text: &str,
-    is_kept: bool,
-    used: &mut BTreeSet<usize>,
-) -> Result<Hidden, Reason> {
-    let mut hidden = Hidden::default();
-    let (mut merged, mut cursor) = (Vec::new(), Cursor::default());
-    if !is_kept && (text.contains("hidden=") || text.contains("ht=") || text.contains("width=")) {
-        steps(text, |step| {
-            if let Step::Open(element, _) = step {
-                cursor.open(element);
-                hidden.note(element, cursor.row, &mut merged);
-            }
-        })?;
-    }
-    hidden.columns.sort_unstable();
-    hidden.rows.sort_unstable();
-    for (top, bottom, left, right) in merged {
-        let is_row_seen = (top..=bottom).any(|row| !any_meets(&hidden.rows, (row, row)));
-        let is_column_seen = (left..=right).any(|c| !any_meets(&hidden.columns, (c, c)));
-        if is_row_seen && is_column_seen {
-            hidden.anchors.insert((top, left));
-        }
-    }
-    find_lost(text, &mut hidden, used)?;
-    Ok(hidden)
-}
-
-fn find_lost(text: &str, hidden: &mut Hidden, used: &mut BTreeSet<usize>) -> Result<(), Reason> {
-    let (mut cursor, mut is_string, mut in_value) = (Cursor::default(), false, false);
-    let (mut value, mut has_content) = (String::new(), false);
-    steps(text, |step| match step {
-        Step::Open(element, _) => {
-            cursor.open(element);
-            match element.name() {
-                "c" => {
-                    is_string = element.get("t").as_deref() == Some("s");
-                    has_content = false;
-                    value.clear();
-                }
-                "v" => in_value = true,
-                _ => {}
-            }
-        }
-        Step::Text(piece) => {
-            has_content = true;
-            if in_value && is_string {
-                value.push_str(&piece);
-            }
-        }
-        Step::Close("v", _) => in_value = false,
-        Step::Close("c", _) => match hidden.of(cursor.cell()) {
-            Some(Channel::HiddenRow) if has_content => extend(&mut hidden.lost_rows, cursor.row),
-            Some(_) if has_content => drop(hidden.lost_columns.insert(cursor.column)),
-            Some(_) => {}
-            None => used.extend(value.trim().parse::<usize>().ok()),
-        },
-        Step::Close(_, _) => {}
-    })?;
-    hidden.lost_rows.sort_unstable();
-    Ok(())
+#[derive(Default)]
+struct Holder {
+    is_gone: bool,
+    /// Rules inside it.
+    rules: u64,
 }
 
 /// What is known while a sheet is edited.
@@ -192,21 +43,10 @@ struct Editor<'e> {
     own: usize,
     edits: &'e mut Edits,
     tally: &'e mut Tally,
-    cursor: Cursor,
-    cell: usize,
-    is_cell_gone: bool,
-    /// The formula that is open: its number and group.
-    formula: Option<(usize, Option<String>)>,
+    cell: Located,
     text: String,
-    /// Formulas of each group that share one, and the groups that become values.
-    groups: BTreeMap<String, Vec<usize>>,
-    gone_groups: BTreeSet<String>,
-    /// Elements that go if a formula in them refers to what is gone.
-    holders: Vec<(usize, bool)>,
+    holders: Vec<Holder>,
 }
-
-/// Elements that are of no use without the formula in them.
-const HOLDERS: [&str; 4] = ["dataValidation", "cfRule", "ext", "hyperlink"];
 
 pub(super) fn edit(
     book: &Book,
@@ -215,108 +55,111 @@ pub(super) fn edit(
     edits: &mut Edits,
     tally: &mut Tally,
 ) -> Result<(), Reason> {
-    let mut editor = Editor {
-        book,
-        own,
-        edits,
-        tally,
-        cursor: Cursor::default(),
-        cell: 0,
-        is_cell_gone: false,
-        formula: None,
-        text: String::new(),
-        groups: BTreeMap::new(),
-        gone_groups: BTreeSet::new(),
-        holders: Vec::new(),
-    };
-    steps(text, |step| match step {
-        Step::Open(element, at) => editor.open(element, at),
-        Step::Text(piece) => editor.text.push_str(&piece),
-        Step::Close(name, span) => editor.close(name, span.at),
-    })?;
-    for group in &editor.gone_groups {
-        for at in editor.groups.get(group).into_iter().flatten() {
-            editor.edits.drop(*at);
+    let (cell, holders) = (Located::default(), Vec::new());
+    let mut editor = Editor { book, own, edits, tally, cell, text: String::new(), holders };
+    steps(text, |step| {
+        if editor.cell.step(&step, &book.resources) {
+            editor.end_cell();
         }
-    }
-    Ok(())
+        match step {
+            _ if editor.cell.cursor.is_in_cell => {}
+            Step::Open(element, at) => editor.open(element, at),
+            Step::Text(piece) => editor.text.push_str(&piece),
+            Step::Close(name, span) => editor.close(name, span.at),
+        }
+    })
 }
 
 impl Editor<'_> {
     fn open(&mut self, element: &Element<'_>, at: usize) {
-        let name = element.name();
-        self.cursor.open(element);
+        let (name, book, own) = (element.name(), self.book, self.own);
         self.text.clear();
         match name {
-            "c" => {
-                let hidden = self.book.sheets[self.own].hidden.of(self.cursor.cell());
-                self.is_cell_gone = hidden.is_some();
-                self.cell = at;
-                if let Some(channel) = hidden {
-                    drop_counted(self.edits, self.tally, at, channel);
+            "row" | "col" if book.policy == Hidden::Unhide && is_unseen(element) => {
+                self.unhide(element, at);
+            }
+            "filterColumn" if book.clears_filters(own) => self.edits.drop(at),
+            "sheetPr" if book.clears_filters(own) => self.edits.attribute(at, "filterMode", None),
+            // One with a relationship is cut with it.
+            "hyperlink" if element.get("id").is_none() => {
+                let cause = |name: &str| book.cause(&element.get(name)?, Some(own));
+                if cause("ref").is_some()
+                    || cause("location").is_some_and(|it| it != Cause::Redacted)
+                {
+                    self.edits.drop(at);
+                    self.tally.lose(Loss::Links, 1);
                 }
             }
-            "f" => {
-                let is_shared = element.get("t").as_deref() == Some("shared");
-                self.formula = Some((at, element.get("si").filter(|_| is_shared)));
-            }
+            "slicerList" | "timelineRefs" | "slicer" => self.give_up(),
+            _ if HOLDERS.contains(&name) => self.holders.push(Holder::default()),
             _ => {}
-        }
-        if HOLDERS.contains(&name) {
-            let place = element.get("location").unwrap_or_default();
-            let cells = element.get("ref").and_then(|range| range_of(&range));
-            let hidden = &self.book.sheets[self.own].hidden;
-            let is_hidden = cells.is_some_and(|(rows, columns)| {
-                name == "hyperlink" && hidden.meets(rows, columns).is_some()
-            });
-            let is_gone = is_hidden || self.book.is_gone(&place, Some(self.own));
-            self.holders.push((at, is_gone));
-        }
-        if matches!(name, "slicerList" | "timelineRefs" | "slicer") {
-            self.holders.iter_mut().for_each(|holder| holder.1 = true);
         }
         if let Some((_, channel)) = DROPPED.iter().find(|(known, _)| *known == name) {
             drop_counted(self.edits, self.tally, at, *channel);
         }
     }
 
-    fn close(&mut self, name: &str, at: usize) {
-        match name {
-            "f" if self.holders.is_empty() => self.close_formula(),
-            "f" | "formula" | "formula1" | "formula2" | "sqref" => {
-                self.formula = None;
-                let text = std::mem::take(&mut self.text);
-                if name != "sqref" && self.book.is_gone(&text, Some(self.own)) {
-                    self.holders.iter_mut().for_each(|holder| holder.1 = true);
-                }
+    fn unhide(&mut self, element: &Element<'_>, at: usize) {
+        let (sheet, row) = (&self.book.model.sheets[self.own], self.cell.cursor.at.0);
+        let first = element.get("min").and_then(|it| it.parse::<u32>().ok()).unwrap_or(1);
+        let (is_kept, size, default) = match element.name() {
+            "row" => {
+                (sheet.kept_rows.meets((row, row)) || sheet.filtered.meets((row, row)), "ht", None)
             }
-            _ if HOLDERS.contains(&name) && self.holders.pop().is_some_and(|holder| holder.1) => {
-                drop_counted(self.edits, self.tally, at, Channel::OtherPart);
-            }
-            _ => {}
+            _ => (sheet.kept_columns.meets((first, first)), "width", Some(WIDTH)),
+        };
+        if !is_kept {
+            return;
         }
-        self.text.clear();
+        self.edits.attribute(at, "hidden", None);
+        if element.get(size).and_then(|it| it.parse::<f64>().ok()).is_some_and(|it| it < NARROW) {
+            self.edits.attribute(at, size, default);
+            self.edits.attribute(at, "customHeight", None);
+        }
     }
 
-    fn close_formula(&mut self) {
-        let Some((at, group)) = self.formula.take() else { return };
+    fn give_up(&mut self) {
+        self.holders.iter_mut().for_each(|holder| holder.is_gone = true);
+    }
+
+    fn close(&mut self, name: &str, at: usize) {
         let text = std::mem::take(&mut self.text);
-        let is_gone = match &group {
-            None => self.book.is_gone(&text, Some(self.own)),
-            Some(_) if text.trim().is_empty() => false,
-            Some(_) => self.is_cell_gone || self.book.may_be_gone(&text, self.own),
-        };
-        if let Some(group) = group {
-            self.groups.entry(group.clone()).or_default().push(at);
-            if is_gone {
-                self.gone_groups.insert(group);
-            }
-        } else if is_gone {
-            self.edits.drop(at);
+        if matches!(name, "f" | "formula" | "formula1" | "formula2")
+            && self.book.cause(&text, Some(self.own)).is_some_and(|cause| cause != Cause::Redacted)
+        {
+            self.give_up();
         }
-        if is_gone && !self.is_cell_gone {
-            self.edits.attribute(self.cell, "cm", None);
-            self.tally.add(Channel::OtherPart, 1);
+        if !HOLDERS.contains(&name) {
+            return;
+        }
+        let Some(Holder { is_gone, rules }) = self.holders.pop() else { return };
+        let rules = rules + u64::from(name != "ext");
+        match self.holders.last_mut() {
+            Some(outer) => outer.rules += rules,
+            None if is_gone => {
+                self.edits.drop(at);
+                self.tally.lose(Loss::Rules, rules);
+            }
+            None => {}
+        }
+    }
+
+    fn end_cell(&mut self) {
+        let Located { cursor, element, formula, content, .. } = &self.cell;
+        let key = (self.own, cursor.at);
+        if let Some(cause) = self.book.model.removal(self.own, cursor.at) {
+            formula.iter().chain(content).for_each(|at| self.edits.drop(*at));
+            ["t", "cm", "vm"].iter().for_each(|name| self.edits.attribute(*element, name, None));
+            if self.book.headers.contains_key(&key) {
+                self.cell.set_text(self.edits, &blacked_header(cursor.at.1));
+            } else if cause == Cause::Redacted {
+                // Otherwise the text of its neighbour would overflow into it.
+                self.cell.set_text(self.edits, " ");
+            }
+        } else if let Some((cause, formula)) = self.book.frozen.get(&key).zip(*formula) {
+            self.edits.drop(formula);
+            self.edits.attribute(*element, "cm", None);
+            self.tally.lose_formula(*cause, cursor.has_result());
         }
     }
 }

@@ -1,0 +1,194 @@
+//! What to do with each value.
+
+use serde::{Deserialize, Serialize};
+use thiserror::Error;
+
+/// Most rows of a plan.
+pub(super) const ROWS_MAX: usize = 200_000;
+
+/// The values found in a set of files, and what to do with each.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Plan {
+    /// One for each entity.
+    pub rows: Vec<Row>,
+}
+
+/// One entity. Its other forms, such as a surname alone, follow from the value and the stand-in.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Row {
+    /// What it is.
+    pub kind: EntityKind,
+    /// Its fullest form.
+    pub value: String,
+    /// How often it occurs, in any form.
+    pub count: u64,
+    /// What to do with it.
+    pub action: Action,
+    /// What replaces it. [`Scanner::extend_plan`](crate::Scanner::extend_plan) fills in an empty one.
+    pub stand_in: String,
+    /// Why it is kept.
+    pub reason: String,
+    /// Text around one occurrence.
+    pub context: String,
+}
+
+impl Row {
+    /// A value to be replaced.
+    #[must_use]
+    pub fn new(kind: EntityKind, value: impl Into<String>) -> Self {
+        let [stand_in, reason, context] = [const { String::new() }; 3];
+        Self {
+            kind,
+            value: value.into(),
+            count: 0,
+            action: Action::Replace,
+            stand_in,
+            reason,
+            context,
+        }
+    }
+
+    /// Checks what a user may have typed.
+    pub(super) fn check(&self) -> Result<(), &'static str> {
+        let is_markup = |c: char| c.is_control() || "\"<>\\".contains(c);
+        match self.action {
+            _ if self.value.chars().count() < 2 || !self.value.contains(char::is_alphanumeric) => {
+                Err("the value needs at least two characters, with a letter or digit")
+            }
+            Action::Keep if self.reason.trim().is_empty() => Err("give a reason for keeping it"),
+            Action::Replace if self.stand_in.contains(is_markup) => {
+                Err("a stand-in cannot contain a line break or any of \" < > \\")
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// What a value is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum EntityKind {
+    /// A person's name.
+    Person,
+    /// A company, project or other organization.
+    Organization,
+    /// Any other word or phrase, matched like a deny-list term.
+    Term,
+    /// A street address.
+    Address,
+    /// An Internet domain.
+    Domain,
+    /// An e-mail address.
+    Email,
+    /// A phone number.
+    Phone,
+    /// An account, card, tax, device or other number, or a user name.
+    Identifier,
+    /// A date of birth.
+    BirthDate,
+    /// A password, key or token.
+    Secret,
+    /// A town, region or country.
+    Place,
+}
+
+impl EntityKind {
+    pub(super) const ALL: [Self; 11] = [
+        Self::Person,
+        Self::Organization,
+        Self::Term,
+        Self::Address,
+        Self::Domain,
+        Self::Email,
+        Self::Phone,
+        Self::Identifier,
+        Self::BirthDate,
+        Self::Secret,
+        Self::Place,
+    ];
+
+    /// Its name in a plan file.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Person => "person",
+            Self::Organization => "organization",
+            Self::Term => "term",
+            Self::Address => "address",
+            Self::Domain => "domain",
+            Self::Email => "email",
+            Self::Phone => "phone",
+            Self::Identifier => "identifier",
+            Self::BirthDate => "birth-date",
+            Self::Secret => "secret",
+            Self::Place => "place",
+        }
+    }
+
+    pub(super) const fn is_name(self) -> bool {
+        matches!(self, Self::Person | Self::Organization | Self::Place)
+    }
+}
+
+/// What to do with a value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Action {
+    /// Put the stand-in in its place.
+    Replace,
+    /// Put `[REDACTED]`, or a bar, in its place.
+    Redact,
+    /// Leave it, for a reason.
+    Keep,
+}
+
+impl Action {
+    /// Its name in a plan file.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Replace => "replace",
+            Self::Redact => "redact",
+            Self::Keep => "keep",
+        }
+    }
+}
+
+/// A finding whose value the plan keeps.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Kept {
+    /// The id of the finding.
+    pub id: String,
+    /// The name of the outermost file.
+    pub file: String,
+    /// The position of the row in the plan.
+    pub row: usize,
+}
+
+/// Why a plan cannot be used.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+#[non_exhaustive]
+pub enum PlanError {
+    /// The file has no header of a plan.
+    #[error(
+        "this is not a plan: it must be a CSV file whose first row names the columns kind, value \
+         and action"
+    )]
+    Header,
+    /// A row cannot be carried out.
+    #[error("row {row}: {problem}")]
+    Row {
+        /// Its number as a spreadsheet shows it: the header is row 1.
+        row: usize,
+        /// What is wrong, and what to do.
+        problem: String,
+    },
+    /// There are too many rows.
+    #[error("the plan has more than {ROWS_MAX} rows; anonymize fewer files at a time")]
+    TooLarge,
+}

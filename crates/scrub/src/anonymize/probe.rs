@@ -1,0 +1,180 @@
+//! Searches files for a plan's values with the scanner's readers: to count them, and to verify a copy.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use super::guard::Around;
+use super::plan::{Action, EntityKind, Row};
+use super::replacer::{Match, Replacer};
+use crate::finding::{Finding, Location, mask, place};
+use crate::input::{File, units};
+use crate::report::{NotRead, Reason};
+use crate::scan::Scanner;
+use crate::search::{Hit, What};
+
+/// Attributes that hold the name of a font, or a generated id.
+#[rustfmt::skip]
+const TECHNICAL_FIELDS: [&str; 13] = [
+    "ascii", "cs", "eastAsia", "face", "font", "font-family", "font-name", "guid", "hAnsi", "id",
+    "typeface", "uid", "uri",
+];
+
+/// What a scanner searches for in place of its rules.
+#[derive(Debug)]
+pub(crate) struct Probe {
+    replacer: Arc<Replacer>,
+    /// What was seen besides the findings; `None` when a copy is verified.
+    seen: Option<Mutex<Seen>>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Seen {
+    /// The longest line around each row's value.
+    pub(super) contexts: BTreeMap<usize, String>,
+    /// For a row and a word of its name: how often it is an ordinary word, and how often not.
+    pub(super) uses: BTreeMap<(usize, String), (u64, u64)>,
+    /// Capitalized words beside a person who is known by one word.
+    pub(super) neighbours: BTreeSet<Neighbour>,
+}
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Neighbour {
+    pub(super) row: usize,
+    pub(super) word: String,
+    pub(super) is_before: bool,
+    pub(super) starts_sentence: bool,
+}
+
+impl Probe {
+    /// The rule id of a probe's findings, whose value is the row.
+    pub(crate) const RULE: &str = "planned";
+
+    pub(super) fn counting(replacer: Arc<Replacer>) -> Arc<Self> {
+        Arc::new(Self { replacer, seen: Some(Mutex::default()) })
+    }
+
+    pub(crate) fn verifying(replacer: Arc<Replacer>) -> Arc<Self> {
+        Arc::new(Self { replacer, seen: None })
+    }
+
+    pub(crate) fn hits(&self, text: &str) -> Vec<Hit> {
+        let is_kept = |found: &Match| self.replacer.rows[found.row].action == Action::Keep;
+        // Readers join cells and paragraphs by line breaks; words that meet only there are no name.
+        let is_certain =
+            |found: &Match| !found.guard.is_weak() && !text[found.range.clone()].contains('\n');
+        let is_candidate =
+            |found: &Match| self.seen.is_some() || is_kept(found) || is_certain(found);
+        let mut matches = self.replacer.matches_among(text, is_candidate);
+        if let Some(seen) = &self.seen {
+            let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
+            for found in &matches {
+                let (around, matched) =
+                    (Around::of(text, found.range.clone()), &text[found.range.clone()]);
+                let (context, best) =
+                    (around.context(), seen.contexts.entry(found.row).or_default());
+                if (context.len(), &context) > (best.len(), &*best) {
+                    *best = context;
+                }
+                let Row { kind, value, .. } = &self.replacer.rows[found.row];
+                if *kind == EntityKind::Person && matched == value && !value.contains(' ') {
+                    let (words, is_first) = around.neighbours();
+                    for (word, is_before) in words.into_iter().zip([true, false]) {
+                        let (row, starts_sentence) = (found.row, is_before && is_first);
+                        seen.neighbours.extend(word.map(|word| Neighbour {
+                            row,
+                            word: word.to_owned(),
+                            is_before,
+                            starts_sentence,
+                        }));
+                    }
+                }
+                if kind.is_name() && matched.chars().all(char::is_alphabetic) {
+                    let uses = seen.uses.entry((found.row, matched.to_lowercase())).or_default();
+                    *if around.is_ordinary_word() { &mut uses.0 } else { &mut uses.1 } += 1;
+                }
+            }
+        } else {
+            matches.retain(|found| !is_kept(found));
+        }
+        let hit = |it: &Match| Hit {
+            start: it.range.start,
+            end: it.range.end,
+            what: What::Planned(it.row),
+        };
+        matches.iter().map(hit).collect()
+    }
+
+    pub(super) fn take_seen(&self) -> Seen {
+        let take = |seen: &Mutex<Seen>| {
+            std::mem::take(&mut *seen.lock().unwrap_or_else(PoisonError::into_inner))
+        };
+        self.seen.as_ref().map(take).unwrap_or_default()
+    }
+
+    /// Whether a match in a theme, style or setting may be a font, a program or part of an id, such as `Franklin`.
+    pub(crate) fn is_coincidence(&self, row: usize, matched: &str, location: &Location) -> bool {
+        let field = location.field.as_deref().unwrap_or_default();
+        let part = location.part.as_deref().unwrap_or_default();
+        let lists_fonts = ["styles.xml", "fontTable.xml", "sharedStrings.xml"]
+            .iter()
+            .any(|it| part.ends_with(it));
+        // Paragraphs of a master slide are text. Counting must not drop a name that occurs only in a setting either.
+        let is_setting =
+            self.seen.is_none() && (location.field.is_some() || !part.ends_with(".xml"));
+        let is_vendor = matched.to_lowercase().starts_with("microsoft");
+        TECHNICAL_FIELDS.contains(&field)
+            || lists_fonts && matches!(field, "val" | "name")
+            || is_setting
+                && self.replacer.rows[row].kind.is_name()
+                && (is_vendor || !matched.contains(' '))
+    }
+}
+
+/// What verifying a copy found.
+pub(crate) struct Verdict {
+    /// A planned value that remains, and where.
+    pub(crate) remains: Option<String>,
+    /// Why the file as a whole could not be read.
+    pub(crate) unread: Option<Reason>,
+}
+
+impl Scanner {
+    /// The same scanner, searching for a plan's values only.
+    pub(crate) fn probing(&self, probe: Arc<Probe>) -> Self {
+        Self { probe: Some(probe), recognizer: None, deny_list: None, ..self.clone() }
+    }
+
+    /// Reads a copy with a [`Probe::verifying`].
+    pub(crate) fn verify(&self, files: Vec<File<'_>>) -> Verdict {
+        let mut verdict = Verdict { remains: None, unread: None };
+        let Some(probe) = &self.probe else { return verdict };
+        for unit in units(files) {
+            let (partial, values) = self.read_unit(unit);
+            let is_whole = |it: &&NotRead| {
+                let is_all = it.part.as_deref().is_none_or(|part| part == "pixels");
+                it.path.len() == 1 && is_all && it.reason.hides_something()
+            };
+            verdict.unread =
+                verdict.unread.or(partial.not_read.iter().find(is_whole).map(|it| it.reason));
+            let remains = |finding: &Finding| {
+                let row = values.get(&finding.id).filter(|_| finding.rule == Probe::RULE)?;
+                let row = probe.replacer.rows.get(row.parse::<usize>().ok()?)?;
+                let value = if row.kind == EntityKind::Secret {
+                    mask(&row.value)
+                } else {
+                    row.value.clone()
+                };
+                let mut places = finding.location.path[1..].to_vec();
+                places.extend(Some(place(&finding.location)).filter(|it| !it.is_empty()));
+                let at = if places.is_empty() {
+                    String::new()
+                } else {
+                    format!(" ({})", places.join(", "))
+                };
+                Some(format!("“{value}” remains in it{at}"))
+            };
+            verdict.remains = verdict.remains.or_else(|| partial.findings.iter().find_map(remains));
+        }
+        verdict
+    }
+}

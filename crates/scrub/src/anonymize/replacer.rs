@@ -1,0 +1,331 @@
+//! Finds every form of a plan's values in a text, and says what replaces each.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashSet};
+use std::ops::Range;
+
+use aho_corasick::{AhoCorasick, AhoCorasickKind};
+
+use super::edit::Edit;
+use super::forms::{self, Form, Pattern};
+use super::guard::{Around, Guard};
+use super::plan::{Action, Plan, PlanError, ROWS_MAX, Row};
+use super::vocabulary::{Vocabulary, cased};
+use crate::fold::{self, Spelling, folded};
+use crate::scan::Scanner;
+
+/// Most bytes between two words of a name.
+const GAP_BYTES_MAX: usize = 24;
+
+/// A plan, ready to be matched.
+#[derive(Debug)]
+pub(crate) struct Replacer {
+    pub(super) rows: Vec<Row>,
+    /// Each form with its row. Of two that match the same text, the earlier one counts.
+    forms: Vec<(usize, Form)>,
+    folded: AhoCorasick,
+    keys: Vec<Key>,
+    exact: AhoCorasick,
+    /// The form of each exact pattern.
+    exact_forms: Vec<usize>,
+}
+
+/// One spelling of a form.
+#[derive(Debug)]
+struct Key {
+    form: usize,
+    spelling: Spelling,
+    /// Where in the folded text each word but the first starts.
+    breaks: Vec<usize>,
+}
+
+/// A form in a text.
+pub(super) struct Match {
+    pub(super) range: Range<usize>,
+    pub(super) row: usize,
+    pub(super) guard: Guard,
+    form: usize,
+    /// The bytes of each word.
+    words: Vec<Range<usize>>,
+}
+
+impl Replacer {
+    /// Checks a plan, so that carrying it out leaves none of its values.
+    pub(crate) fn checked(plan: &Plan, scanner: &Scanner) -> Result<Self, PlanError> {
+        let refuse =
+            |at: usize, problem: &str| PlanError::Row { row: at + 2, problem: problem.into() };
+        let mut actions = BTreeMap::new();
+        for (at, row) in plan.rows.iter().enumerate() {
+            row.check().map_err(|problem| refuse(at, problem))?;
+            if row.action == Action::Replace && row.stand_in.trim().is_empty() {
+                return Err(refuse(at, "the stand-in is empty"));
+            }
+            let (first, action) = *actions.entry(&row.value).or_insert((at, row.action));
+            if action != row.action {
+                let problem = format!("row {} has the same value with another action", first + 2);
+                return Err(refuse(at, &problem));
+            }
+        }
+        let replacer = Self::new(plan.rows.clone(), scanner)?;
+        for (at, row) in
+            plan.rows.iter().enumerate().filter(|(_, row)| row.action == Action::Replace)
+        {
+            if let Some(other) = replacer.first_in(&row.stand_in) {
+                let problem =
+                    format!("the stand-in contains the value of row {}; choose another", other + 2);
+                return Err(refuse(at, &problem));
+            }
+        }
+        Ok(replacer)
+    }
+
+    pub(super) fn new(rows: Vec<Row>, scanner: &Scanner) -> Result<Self, PlanError> {
+        if rows.len() > ROWS_MAX {
+            return Err(PlanError::TooLarge);
+        }
+        let vocabulary = Vocabulary(scanner.rules.detector.lexicon());
+        let mut forms: Vec<(usize, Form)> = Vec::new();
+        for (at, row) in rows.iter().enumerate() {
+            let is_listed = scanner.deny_list.as_ref().is_some_and(|it| it.contains(&row.value));
+            let is_listed = is_listed && row.action != Action::Keep;
+            forms.extend(forms::of(row, is_listed, vocabulary).into_iter().map(|form| (at, form)));
+        }
+        forms.sort_by_key(|(_, form)| (!form.is_whole, form.guard.is_weak()));
+        let (mut texts, mut keys) = (Vec::new(), Vec::new());
+        let (mut exact, mut exact_forms) = (Vec::new(), Vec::new());
+        // A given name that many people share is searched for once.
+        let mut known = HashSet::new();
+        for (at, (_, form)) in forms.iter().enumerate() {
+            if let Pattern::Exact(text, _) = &form.pattern {
+                exact.push(text.as_str());
+                exact_forms.push(at);
+                continue;
+            }
+            let mut spelled: Vec<String> = Vec::new();
+            for spelling in Spelling::ALL {
+                let (text, breaks) = form.pattern.key(spelling);
+                if text.is_empty() || spelled.contains(&text) {
+                    continue;
+                }
+                spelled.push(text.clone());
+                if known.insert((text.clone(), breaks.clone(), form.guard, spelling)) {
+                    texts.push(text);
+                    keys.push(Key { form: at, spelling, breaks });
+                }
+            }
+        }
+        let folded =
+            fold::automaton(texts.iter().map(String::as_str)).ok_or(PlanError::TooLarge)?;
+        let builder = &mut AhoCorasick::builder();
+        builder.ascii_case_insensitive(true).kind(Some(AhoCorasickKind::ContiguousNFA));
+        let exact = builder.build(exact).map_err(|_| PlanError::TooLarge)?;
+        Ok(Self { rows, forms, folded, keys, exact, exact_forms })
+    }
+
+    /// The row of the first value in a text that must not stay.
+    pub(super) fn first_in(&self, text: &str) -> Option<usize> {
+        let must_go = |it: &Match| self.rows[it.row].action != Action::Keep && !it.guard.is_weak();
+        self.matches(text).into_iter().find(must_go).map(|found| found.row)
+    }
+
+    /// The matches in a text, kept values among them, in order. Of overlapping ones the longest counts.
+    pub(super) fn matches(&self, text: &str) -> Vec<Match> {
+        self.matches_among(text, |_| true)
+    }
+
+    /// As [`Self::matches`]. A match that is no candidate does not hide the shorter ones inside it.
+    pub(super) fn matches_among(
+        &self,
+        text: &str,
+        is_candidate: impl Fn(&Match) -> bool,
+    ) -> Vec<Match> {
+        let mut all = Vec::new();
+        let mut add = |form: usize, range: Range<usize>, words| {
+            let (row, Form { guard, .. }) = &self.forms[form];
+            if guard.allows(text, range.clone()) {
+                all.push(Match { range, row: *row, guard: *guard, form, words });
+            }
+        };
+        for hit in self.exact.find_overlapping_iter(text) {
+            add(self.exact_forms[hit.pattern().as_usize()], hit.range(), Vec::new());
+        }
+        fold::search(&self.folded, text, |key, range| {
+            let key = &self.keys[key];
+            if key.spelling.allows(&text[range.clone()])
+                && let Some(words) = words_in(text, range.clone(), key, &self.forms[key.form].1)
+            {
+                add(key.form, range, words);
+            }
+        });
+        all.retain(is_candidate);
+        let is_spelled_otherwise = |it: &Match| match &self.forms[it.form].1.pattern {
+            Pattern::Exact(value, _) => *value != text[it.range.clone()],
+            _ => true,
+        };
+        all.sort_by_key(|it| (Reverse(it.range.len()), is_spelled_otherwise(it), it.form));
+        let mut chosen: BTreeMap<usize, Match> = BTreeMap::new();
+        for found in all {
+            let before = chosen.range(..found.range.end).next_back();
+            if before.is_none_or(|(_, other)| other.range.end <= found.range.start) {
+                chosen.insert(found.range.start, found);
+            }
+        }
+        chosen.into_values().collect()
+    }
+
+    /// The edits for a text, in order and disjoint.
+    pub(crate) fn find(&self, text: &str) -> Vec<Edit> {
+        let mut edits: Vec<Edit> = Vec::new();
+        for found in self.matches(text) {
+            let Row { action, value, .. } = &self.rows[found.row];
+            if *action == Action::Keep {
+                continue;
+            }
+            let first = edits.len();
+            for (range, with) in self.replacements(text, &found) {
+                let mut with = Some(with);
+                for piece in pieces(text, range, value) {
+                    let with = with.take().unwrap_or_default();
+                    let is_continuation = edits.len() > first;
+                    match edits[first..].last_mut() {
+                        Some(last) if matches!(&text[last.range.end..piece.start], "" | " ") => {
+                            last.with.push_str(&text[last.range.end..piece.start]);
+                            last.with.push_str(&with);
+                            last.range.end = piece.end;
+                        }
+                        _ => {
+                            let (row, is_redaction) = (found.row, *action == Action::Redact);
+                            edits.push(Edit {
+                                range: piece,
+                                with,
+                                is_redaction,
+                                is_continuation,
+                                row,
+                            });
+                        }
+                    }
+                }
+            }
+        }
+        edits
+    }
+
+    fn replacements(&self, text: &str, found: &Match) -> Vec<(Range<usize>, String)> {
+        let source = &text[found.range.clone()];
+        let is_redaction = self.rows[found.row].action == Action::Redact;
+        let is_in_identifier = Around::of(text, found.range.clone()).is_in_identifier();
+        let with = match &self.forms[found.form].1.pattern {
+            Pattern::Words(pairs) => {
+                let replace = |(word, (value, with)): (&Range<usize>, &(String, String))| {
+                    let source = &text[word.clone()];
+                    let with =
+                        if value == with { source.to_owned() } else { cased(source, value, with) };
+                    (word.clone(), with)
+                };
+                return found.words.iter().zip(pairs).map(replace).collect();
+            }
+            Pattern::Phrase(_, with) if is_redaction && is_in_identifier => {
+                with.replace(['[', ']'], "")
+            }
+            Pattern::Phrase(words, with) if !is_redaction => {
+                let is_joined =
+                    is_in_identifier || words.len() > 1 && !source.contains(char::is_whitespace);
+                let with = cased(source, &words.join(" "), with);
+                if is_joined { with.replace(|c: char| !c.is_alphanumeric(), "") } else { with }
+            }
+            Pattern::Number(value, with)
+                if !is_redaction && folded(value).len() == folded(with).len() =>
+            {
+                let mut digits = with.chars().filter(|c| c.is_alphanumeric());
+                let lines = pieces(text, found.range.clone(), value).into_iter();
+                let mut next =
+                    |c: char| if c.is_alphanumeric() { digits.next().unwrap_or(c) } else { c };
+                return lines
+                    .map(|line| (line.clone(), text[line].chars().map(&mut next).collect()))
+                    .collect();
+            }
+            Pattern::Phrase(_, with) | Pattern::Number(_, with) | Pattern::Exact(_, with) => {
+                with.clone()
+            }
+        };
+        vec![(found.range.clone(), with)]
+    }
+}
+
+impl Pattern {
+    /// The folded text, and where in it each word but the first starts.
+    pub(super) fn key(&self, spelling: Spelling) -> (String, Vec<usize>) {
+        let words: Vec<&String> = match self {
+            Self::Words(pairs) => pairs.iter().map(|(word, _)| word).collect(),
+            Self::Phrase(words, _) => words.iter().collect(),
+            Self::Number(text, _) | Self::Exact(text, _) => vec![text],
+        };
+        let (mut key, mut breaks) = (String::new(), Vec::new());
+        for word in words {
+            if !key.is_empty() {
+                breaks.push(key.len());
+            }
+            key.push_str(&spelling.fold(word));
+        }
+        (key, breaks)
+    }
+
+    /// Whether this may stand between two letters of one word.
+    fn allows_inside(&self, gap: &str) -> bool {
+        let has_apostrophe = |word: &String| word.contains(['\'', '’']);
+        match self {
+            Self::Number(value, _) | Self::Exact(value, _) => {
+                let is_separator = |c: char| " \u{a0}-()\r\n".contains(c) || value.contains(c);
+                gap.chars().count() <= 2 && gap.chars().all(is_separator)
+            }
+            _ if matches!(gap, "-\n" | "-\r\n") => true,
+            _ if !matches!(gap, "'" | "’") => false,
+            Self::Words(pairs) => pairs.iter().any(|(word, _)| has_apostrophe(word)),
+            Self::Phrase(words, _) => words.iter().any(has_apostrophe),
+        }
+    }
+}
+
+/// The bytes of each word of a match; `None` if its letters are separated otherwise than a name's.
+fn words_in(text: &str, range: Range<usize>, key: &Key, form: &Form) -> Option<Vec<Range<usize>>> {
+    let mut breaks = key.breaks.iter().peekable();
+    let (mut words, mut word, mut offset) = (Vec::new(), range.start..range.start, 0);
+    for (at, c) in text[range.clone()].char_indices() {
+        let (at, width) = (range.start + at, fold::fold(c).map(char::len_utf8).sum::<usize>());
+        if width == 0 {
+            if word.end == at && fold::is_inside_word(c) {
+                word.end += c.len_utf8();
+            }
+            continue;
+        }
+        let gap = &text[word.end..at];
+        let is_allowed = if breaks.next_if(|next| **next <= offset).is_some() {
+            words.push(std::mem::replace(&mut word, at..at));
+            gap.len() <= GAP_BYTES_MAX && gap.chars().filter(|c| !c.is_whitespace()).count() <= 3
+        } else {
+            gap.is_empty() || form.pattern.allows_inside(gap)
+        };
+        if !is_allowed && form.guard != Guard::Term {
+            return None;
+        }
+        (offset, word.end) = (offset + width, at + c.len_utf8());
+    }
+    words.push(word);
+    Some(words)
+}
+
+/// A range without the line breaks, tabs and delimiters in it, which structure the file and have to stay.
+fn pieces(text: &str, range: Range<usize>, value: &str) -> Vec<Range<usize>> {
+    let is_structure =
+        |c: char| c.is_control() || "\"<>|;,:=[]{}".contains(c) && !value.contains(c);
+    let mut pieces = Vec::new();
+    let mut start = range.start;
+    for (at, separator) in text[range.clone()].match_indices(is_structure) {
+        pieces.push(start..range.start + at);
+        start = range.start + at + separator.len();
+    }
+    pieces.push(start..range.end);
+    let is_split = pieces.len() > 1;
+    pieces.retain(|piece| !is_split || text[piece.clone()].contains(char::is_alphanumeric));
+    pieces
+}

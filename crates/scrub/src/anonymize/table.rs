@@ -1,0 +1,130 @@
+//! A plan as a CSV file, which people edit in a spreadsheet.
+
+use csv::{ReaderBuilder, StringRecord, Writer};
+
+use super::plan::{Action, EntityKind, Plan, PlanError, ROWS_MAX, Row};
+use crate::fold::folded;
+
+const COLUMNS: [&str; 7] = ["kind", "value", "count", "action", "stand-in", "reason", "context"];
+
+/// Bytes at the start of a file that tell a plan.
+const HEAD_BYTES: usize = 1024;
+
+impl Plan {
+    /// The plan as CSV in UTF-8, with the byte order mark that Excel needs.
+    #[must_use]
+    pub fn to_csv(&self) -> Vec<u8> {
+        let mut writer = Writer::from_writer("\u{feff}".as_bytes().to_vec());
+        // Writing to memory does not fail.
+        let _ = writer.write_record(COLUMNS);
+        for row in &self.rows {
+            let _ = writer.write_record([
+                row.kind.as_str().to_owned(),
+                as_text(&row.value),
+                row.count.to_string(),
+                row.action.as_str().to_owned(),
+                as_text(&row.stand_in),
+                as_text(&row.reason),
+                as_text(&row.context),
+            ]);
+        }
+        writer.into_inner().unwrap_or_default()
+    }
+
+    /// Reads a plan as an editor or spreadsheet saved it: in any encoding, with commas, semicolons or tabs, and with
+    /// its columns in any order.
+    ///
+    /// # Errors
+    /// See [`PlanError`].
+    pub fn parse(bytes: &[u8]) -> Result<Self, PlanError> {
+        let (text, _) = crate::text::decode(bytes);
+        let (table, delimiter, columns) = header(&text).ok_or(PlanError::Header)?;
+        let mut builder = ReaderBuilder::new();
+        let mut reader = builder.delimiter(delimiter).flexible(true).from_reader(table.as_bytes());
+        let mut rows = Vec::new();
+        for (at, record) in reader.records().enumerate() {
+            let refuse = |problem| PlanError::Row { row: at + 2, problem };
+            let record = record.map_err(|error| refuse(error.to_string()))?;
+            if record.iter().all(|cell| cell.trim().is_empty()) {
+                continue;
+            }
+            if rows.len() == ROWS_MAX {
+                return Err(PlanError::TooLarge);
+            }
+            rows.push(row(&record, &columns).map_err(refuse)?);
+        }
+        Ok(Self { rows })
+    }
+
+    /// Whether a file that starts with these bytes is a plan.
+    #[must_use]
+    pub fn is_plan(head: &[u8]) -> bool {
+        let (text, _) = crate::text::decode(&head[..head.len().min(HEAD_BYTES)]);
+        header(&text).is_some_and(|(_, _, columns)| columns.iter().any(|name| name == "standin"))
+    }
+}
+
+/// An apostrophe keeps a spreadsheet from taking text for a formula, a number or a date.
+fn as_text(text: &str) -> String {
+    let is_plain = text.is_empty()
+        || text.starts_with(char::is_alphabetic) && !text.ends_with(char::is_numeric);
+    if is_plain { text.to_owned() } else { format!("'{text}") }
+}
+
+/// The text from its header on, the delimiter, and the folded names of the columns.
+fn header(text: &str) -> Option<(&str, u8, Vec<String>)> {
+    let mut table = text.trim_start_matches('\u{feff}').trim_start();
+    if table.trim_start_matches('"').starts_with("sep=") {
+        table = table[table.find(['\n', '\r'])?..].trim_start();
+    }
+    let line = table.split(['\n', '\r']).next()?;
+    [b',', b';', b'\t'].into_iter().find_map(|delimiter| {
+        let columns: Vec<String> = line.split(char::from(delimiter)).map(folded).collect();
+        let has = |name: &&str| columns.iter().any(|column| column == name);
+        ["kind", "value", "action"].iter().all(has).then(|| (table, delimiter, columns.clone()))
+    })
+}
+
+fn row(record: &StringRecord, columns: &[String]) -> Result<Row, String> {
+    let cell = |name: &str| {
+        let at = columns.iter().position(|column| column == name);
+        let text = at.and_then(|at| record.get(at)).unwrap_or_default().trim();
+        text.strip_prefix('\'').unwrap_or(text)
+    };
+    if record.iter().skip(columns.len()).any(|cell| !cell.trim().is_empty()) {
+        return Err(
+            "it has more cells than the header; put text with a comma in quotation marks".into()
+        );
+    }
+    let kind = match folded(cell("kind")).as_str() {
+        "" => Some(EntityKind::Term),
+        "organisation" | "company" => Some(EntityKind::Organization),
+        name => EntityKind::ALL.into_iter().find(|kind| folded(kind.as_str()) == name),
+    };
+    let kinds = || EntityKind::ALL.map(EntityKind::as_str).join(", ");
+    let kind = kind.ok_or_else(|| format!("the kind must be one of: {}", kinds()))?;
+    let action = match folded(cell("action")).as_str() {
+        "" | "replace" => Action::Replace,
+        "redact" => Action::Redact,
+        "keep" => Action::Keep,
+        _ => return Err("the action must be replace, redact or keep".into()),
+    };
+    if [cell("value"), cell("standin")].into_iter().any(is_rounded) {
+        return Err("a spreadsheet rounded this number; type it again after an apostrophe".into());
+    }
+    let row = Row {
+        count: cell("count").parse().unwrap_or(0),
+        action,
+        stand_in: cell("standin").to_owned(),
+        reason: cell("reason").to_owned(),
+        context: cell("context").to_owned(),
+        ..Row::new(kind, cell("value"))
+    };
+    row.check()?;
+    Ok(row)
+}
+
+/// Whether a cell holds a number such as `4.11111E+15`.
+fn is_rounded(cell: &str) -> bool {
+    cell.contains("E+") && cell.replace(',', ".").parse::<f64>().is_ok()
+}

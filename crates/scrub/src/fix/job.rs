@@ -1,0 +1,187 @@
+//! The state of one copy: its options, the replacements to make, and the record of what was done.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::{Effect, Hidden, Note, Removed, mail, odf, pdf, picture, tar, text, zip};
+use crate::anonymize::{Edit, Replacer};
+use crate::finding::Channel;
+use crate::kind::Kind;
+use crate::limits::Budget;
+use crate::ocr::Ocr;
+use crate::report::Reason;
+use crate::scan::Scanner;
+
+/// One file that is being copied, with all that is inside it.
+pub(crate) struct Job {
+    pub(crate) budget: Budget,
+    /// What to do with hidden cells that visible ones depend on.
+    pub(crate) hidden: Hidden,
+    pub(crate) ocr: Option<Arc<dyn Ocr>>,
+    /// Set when the copy is anonymized, not only cleaned.
+    pub(crate) replacer: Option<Arc<Replacer>>,
+    /// Reads anonymized copies, to verify that no planned value remains.
+    pub(crate) verifier: Option<Arc<Scanner>>,
+    pub(crate) removed: Vec<Removed>,
+    pub(crate) notes: Vec<Note>,
+    /// Occurrences replaced so far, by row of the plan.
+    pub(crate) replaced: BTreeMap<usize, u64>,
+}
+
+impl Job {
+    pub(crate) fn new(budget: Budget) -> Self {
+        Self {
+            budget,
+            hidden: Hidden::default(),
+            ocr: None,
+            replacer: None,
+            verifier: None,
+            removed: Vec::new(),
+            notes: Vec::new(),
+            replaced: BTreeMap::new(),
+        }
+    }
+
+    /// Copies one file of any kind. Borrowed where nothing had to change.
+    pub(crate) fn file<'b>(
+        &mut self,
+        path: &[String],
+        bytes: &'b [u8],
+    ) -> Result<Cow<'b, [u8]>, Reason> {
+        let depth = u32::try_from(path.len()).unwrap_or(u32::MAX);
+        if depth > self.budget.limits().depth_max {
+            return Err(Reason::TooDeep);
+        }
+        match Kind::of(bytes) {
+            Kind::Pdf => pdf::fix(self, path, bytes).map(Cow::Owned),
+            Kind::Zip => zip::fix(self, path, bytes).map(Cow::Owned),
+            Kind::OpenDocument => odf::fix_flat(self, path, bytes).map(Cow::Owned),
+            Kind::Tar => tar::fix(self, path, bytes).map(Cow::Owned),
+            Kind::Gzip => tar::fix_gzip(self, path, bytes).map(Cow::Owned),
+            kind @ (Kind::Png
+            | Kind::Jpeg
+            | Kind::Gif
+            | Kind::Tiff
+            | Kind::Webp
+            | Kind::Heic
+            | Kind::Bmp
+            | Kind::Metafile
+            | Kind::Svg) => picture::fix(self, path, kind, bytes),
+            _ if !self.is_anonymizing() => Ok(Cow::Borrowed(bytes)),
+            Kind::Eml => mail::anonymize(self, path, bytes).map(Cow::Owned),
+            kind @ (Kind::Text | Kind::Json | Kind::Xml | Kind::Html | Kind::Notebook) => {
+                Ok(text::anonymize(self, path, kind, bytes))
+            }
+            _ => Ok(Cow::Borrowed(bytes)),
+        }
+    }
+
+    /// What was removed, for callers that cannot be told of a refusal otherwise than by an error.
+    pub(super) fn into_removed(self) -> Result<Vec<Removed>, Reason> {
+        let is_refused = self.notes.iter().any(|note| note.effect == Effect::Refused);
+        if is_refused { Err(Reason::NoReader) } else { Ok(self.removed) }
+    }
+
+    /// Records what was removed; nothing if `count` is 0.
+    pub(crate) fn removed(
+        &mut self,
+        path: &[String],
+        part: Option<&str>,
+        channel: Channel,
+        count: u64,
+    ) {
+        if count > 0 {
+            let part = part.map(str::to_owned);
+            self.removed.push(Removed { path: path.to_vec(), part, channel, count });
+        }
+    }
+
+    /// Tells the user, in a plain sentence, of a loss or of something kept on purpose.
+    pub(crate) fn note(
+        &mut self,
+        path: &[String],
+        effect: Effect,
+        code: &'static str,
+        message: impl Into<String>,
+    ) {
+        let note = Note { path: path.to_vec(), effect, code, message: message.into() };
+        // The notes of one file are close together, and an archive may have very many files.
+        if !self.notes.iter().rev().take(1000).any(|known| *known == note) {
+            self.notes.push(note);
+        }
+    }
+
+    pub(crate) const fn is_anonymizing(&self) -> bool {
+        self.replacer.is_some()
+    }
+
+    /// The replacements for a text, in order and disjoint. They are not counted; see [`Self::count`].
+    pub(crate) fn find(&self, text: &str) -> Vec<Edit> {
+        self.replacer.as_ref().map(|replacer| replacer.find(text)).unwrap_or_default()
+    }
+
+    /// Counts replacements that were made.
+    pub(crate) fn count(&mut self, edits: &[Edit]) {
+        for edit in edits.iter().filter(|edit| !edit.is_continuation) {
+            *self.replaced.entry(edit.row).or_default() += 1;
+        }
+    }
+
+    /// A decoded text with its replacements made and counted.
+    pub(crate) fn replace<'t>(&mut self, text: &'t str) -> Cow<'t, str> {
+        let edits = self.find(text);
+        self.count(&edits);
+        Edit::apply(text, &edits)
+    }
+
+    /// Like [`Self::replace`], for the name of a file, sheet or range: a replacement has only letters, digits and
+    /// `-_.@ `, and a space only where the original had one.
+    pub(crate) fn replace_name<'t>(&mut self, name: &'t str) -> Cow<'t, str> {
+        let mut edits = self.find(name);
+        edits.iter_mut().for_each(|edit| edit.fit_name(name));
+        self.count(&edits);
+        Edit::apply(name, &edits)
+    }
+
+    /// A path with each of its names replaced. A known file extension stays.
+    pub(crate) fn replace_path(&mut self, path: &str) -> String {
+        let replace = |name: &str| {
+            let known = Kind::promised_by(name).and_then(|_| name.rfind('.'));
+            let (stem, extension) = name.split_at(known.unwrap_or(name.len()));
+            // The underscore makes the name an identifier, in which case means nothing.
+            self.replace_name(&format!("_{stem}"))[1..].to_owned() + extension
+        };
+        path.split('/').map(replace).collect::<Vec<_>>().join("/")
+    }
+
+    /// Replaces in a text that is split into runs. A stand-in goes into the run where its value starts. Returns
+    /// whether any run changed.
+    pub(crate) fn replace_runs(&mut self, runs: &mut [String]) -> bool {
+        let whole = runs.concat();
+        let edits = self.find(&whole);
+        if edits.is_empty() {
+            return false;
+        }
+        self.count(&edits);
+        let (mut start, mut next) = (0, 0);
+        for run in runs {
+            let (mut at, end) = (start, start + run.len());
+            run.clear();
+            while let Some(edit) = edits.get(next).filter(|edit| edit.range.start < end) {
+                if edit.range.start >= start {
+                    run.push_str(&whole[at..edit.range.start]);
+                    run.push_str(&edit.with);
+                }
+                at = edit.range.end.min(end);
+                if edit.range.end > end {
+                    break;
+                }
+                next += 1;
+            }
+            run.push_str(&whole[at..end]);
+            start = end;
+        }
+        true
+    }
+}

@@ -1,0 +1,94 @@
+//! E-mails and archives, and files that cannot be anonymized.
+
+use std::io::{Cursor, Read as _};
+
+use attestry_scrub::{DenyList, Effect};
+use base64::Engine as _;
+use mail_parser::{MessageParser, MimeHeaders as _};
+
+use super::{anonymize, stand_in, text};
+use crate::support::{anonymized, scanner, zipped};
+
+#[test]
+fn an_e_mail_is_anonymized_in_headers_bodies_and_attachments() {
+    let attachment =
+        base64::engine::general_purpose::STANDARD.encode(zipped(&[("a.txt", b"For Mueller.")]));
+    let message = format!(
+        "Received: from host.nordwind.de\r\nFrom: =?utf-8?Q?J=C3=BCrgen_M=C3=BCller?= <juergen.mueller@nordwind.de>\r\n\
+         To: Fink, Eva <eva.fink@gmail.com>\r\nBcc: boss@nordwind.de\r\nSubject: =?utf-8?Q?M=C3=BCller:_eine_Frage?=\r\n\
+         Date: Tue, 5 May 2026 10:00:00 +0200\r\nMIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n\
+         --b\r\nContent-Type: text/plain; charset=iso-8859-1\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n\
+         Dear Eva Fink, this is from Mr J=FCrgen M=FCl=\r\nler.\r\n\
+         --b\r\nContent-Type: application/zip\r\nContent-Disposition: attachment; filename=\"Mueller.zip\"\r\n\
+         Content-Transfer-Encoding: base64\r\n\r\n{attachment}\r\n--b--\r\n"
+    );
+    let (plan, copied) = anonymize(&scanner(), "a.eml", message.as_bytes());
+    let name = stand_in(&plan, "Jürgen Müller");
+    let surname = name.rsplit(' ').next().expect("a surname");
+    let copy = MessageParser::default().parse(text(&copied)).expect("a message");
+    assert_eq!(copy.from().and_then(|it| it.first()?.name()), Some(name));
+    assert_eq!(copy.subject(), Some(format!("{surname}: eine Frage").as_str()));
+    let body = format!("Dear {}, this is from Mr {name}.", stand_in(&plan, "Eva Fink"));
+    assert_eq!(copy.body_text(0).as_deref(), Some(body.as_str()));
+    assert_eq!(copy.to().map(|it| it.iter().count()), Some(1));
+    let attached = copy.attachment(0).expect("an attachment");
+    assert_eq!(attached.attachment_name(), Some(format!("{surname}.zip").as_str()));
+    assert_eq!(entries(attached.contents()), [("a.txt".to_owned(), format!("For {surname}."))]);
+    assert!(!text(&copied).contains("nordwind") && !text(&copied).contains("Bcc"));
+}
+
+fn entries(archive: &[u8]) -> Vec<(String, String)> {
+    let mut archive = zip::ZipArchive::new(Cursor::new(archive)).expect("an archive");
+    let count = archive.len();
+    let entry = |at| {
+        let (mut entry, mut content) = (archive.by_index(at).expect("an entry"), String::new());
+        entry.read_to_string(&mut content).expect("text");
+        (entry.name().expect("a name").into_owned(), content)
+    };
+    (0..count).map(entry).collect()
+}
+
+#[test]
+fn names_that_become_equal_are_numbered() {
+    let archive = zipped(&[("Quillmere.txt", b"one"), ("Zentrava.txt", b"two")]);
+    let copied = anonymized("a.zip", &archive, &["Quillmere=", "Zentrava="]);
+    let entries = entries(&copied.bytes.expect("a copy"));
+    let entries: Vec<_> =
+        entries.iter().map(|(name, content)| (name.as_str(), content.as_str())).collect();
+    assert_eq!(entries, [("REDACTED.txt", "one"), ("REDACTED-2.txt", "two")]);
+}
+
+#[test]
+fn a_file_that_cannot_be_anonymized_is_refused_with_the_reason() {
+    let rtf = br"{\rtf1 For Quillmere.}".as_slice();
+    for (name, bytes, reason) in [
+        ("a.rtf", rtf, "Save it as .docx"),
+        ("a.doc", include_bytes!("../files/legacy/plain.doc"), "Save it as .docx, .xlsx or .pptx"),
+        ("a.pdf", include_bytes!("../files/pdf/password.pdf"), "password-protected"),
+        ("a.pdf", b"%PDF-1.7\nnothing more", "damaged"),
+        ("a.png", include_bytes!("../files/picture/screen-100.png"), "tesseract"),
+    ] {
+        let copied = anonymized(name, bytes, &["Quillmere=Larkfield"]);
+        assert_eq!(
+            (copied.bytes.is_none(), copied.notes[0].effect),
+            (true, Effect::Refused),
+            "{name}"
+        );
+        assert!(copied.notes[0].message.contains(reason), "{:?}", copied.notes);
+    }
+    let archive = zipped(&[("a.rtf", rtf), ("b.txt", b"Quillmere")]);
+    let copied = anonymized("a.zip", &archive, &["Quillmere=Larkfield"]);
+    assert!(copied.notes[0].is_missing_file() && copied.notes[0].path == ["a.zip", "a.rtf"]);
+    assert_eq!(
+        entries(&copied.bytes.expect("a copy")),
+        [("b.txt".to_owned(), "Larkfield".to_owned())]
+    );
+}
+
+#[test]
+fn a_term_that_occurs_only_in_a_master_slide_is_replaced() {
+    let scanner = scanner().with_deny_list(DenyList::new(["Second"]).expect("a list"));
+    let (plan, copied) = anonymize(&scanner, "a.pptx", include_bytes!("../files/ooxml/plain.pptx"));
+    let row = plan.rows.iter().position(|row| row.value == "Second").expect("a row");
+    assert!(copied.replaced[&row] > 0);
+}
