@@ -1,8 +1,9 @@
-//! Clients for outside systems: mail server, webhooks, timestamp authority, witnesses, OCR and page rendering.
+//! Clients for outside systems: mail server, webhooks, timestamp authority, witnesses, OCR, the name model and page rendering.
 
 #![forbid(unsafe_code)]
 
 pub mod mail;
+pub mod names;
 pub mod ocr;
 pub mod raster;
 pub mod timestamp;

@@ -52,7 +52,7 @@ use std::sync::{
 use attestry_connectors::raster::{OfficeProgram, PageDrawer};
 use attestry_log::Log;
 use attestry_platform::{clock::Clock, disk::Disk, entropy::Entropy};
-use attestry_scrub::ocr::Ocr;
+use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
 use attestry_store::ledger::Ledger;
 use attestry_vault::Vault;
 
@@ -148,6 +148,17 @@ impl Service {
     pub fn with_picture_reader(self, reader: Option<Arc<dyn Ocr>>) -> Self {
         self.intake.pictures.set(reader);
         self
+    }
+
+    /// Sets the model that finds names for contractors and reviewers. Logged scans do not use it.
+    pub fn set_name_model(&self, model: Option<Arc<dyn Recognizer>>) {
+        self.intake.name_model.set(model);
+    }
+
+    /// Whether there is a model that finds names.
+    #[must_use]
+    pub fn has_name_model(&self) -> bool {
+        self.intake.name_model.get().is_some()
     }
 
     /// Sets what renders pages of PDF files.

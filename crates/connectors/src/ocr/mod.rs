@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use attestry_scrub::ocr::{Gray, Line, Ocr, OcrError};
+use attestry_scrub::ocr::{Gray, Line, LineWithWords, Ocr, OcrError};
 
 /// How long one picture may take.
 const TIME_MAX: Duration = Duration::from_secs(60);
@@ -136,6 +136,10 @@ impl Ocr for Tesseract {
     }
 
     fn lines(&self, picture: &Gray) -> Result<Vec<Line>, OcrError> {
+        Ok(self.lines_with_words(picture)?.into_iter().map(|it| it.line).collect())
+    }
+
+    fn lines_with_words(&self, picture: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
         // Portable graymap: the head in text, then the pixels.
         let head = format!("P5 {} {} 255\n", picture.width, picture.height);
         let table = self.run([head.as_bytes(), &picture.pixels].concat())?;
@@ -156,8 +160,8 @@ fn languages(listed: &str) -> String {
 }
 
 /// Lines of the engine's table of words.
-fn lines(table: &str) -> Vec<Line> {
-    let mut found: Vec<(Vec<&str>, Line)> = Vec::new();
+fn lines(table: &str) -> Vec<LineWithWords> {
+    let mut found: Vec<(Vec<&str>, LineWithWords)> = Vec::new();
     for row in table.lines().skip(1) {
         let cells: Vec<&str> = row.split('\t').collect();
         let [kind, _, block, paragraph, line, _, left, top, width, height, confidence, word] =
@@ -175,13 +179,17 @@ fn lines(table: &str) -> Vec<Line> {
         let confidence = confidence.unwrap_or(0_u8).min(100);
         let key = vec![block, paragraph, line];
         match found.last_mut().filter(|(last, _)| *last == key) {
-            Some((_, line)) => {
+            Some((_, LineWithWords { line, words })) => {
+                words.push(place);
                 line.text.push(' ');
                 line.text.push_str(word);
                 line.place = around(line.place, place);
                 line.confidence = line.confidence.min(confidence);
             }
-            None => found.push((key, Line { text: word.to_owned(), place, confidence })),
+            None => {
+                let line = Line { text: word.to_owned(), place, confidence };
+                found.push((key, LineWithWords { line, words: vec![place] }));
+            }
         }
     }
     found.into_iter().map(|(_, line)| line).collect()
@@ -212,7 +220,7 @@ mod tests {
         let found = lines(&format!("{head}\n{}\n", rows.join("\n")));
         assert_eq!(found.len(), 2);
         let line = Line { text: "anna berg".into(), place: [10, 4, 50, 9], confidence: 80 };
-        assert_eq!(found[0], line);
+        assert_eq!(found[0], LineWithWords { line, words: vec![[10, 5, 20, 8], [40, 4, 20, 8]] });
     }
 
     #[test]

@@ -99,6 +99,16 @@ impl OfficeProgram {
         Ok(Self { program, time_max: TIME_MAX, folder: folder_of(data)? })
     }
 
+    /// LibreOffice on the user's own machine, if it is installed. Its files go to the temporary folder.
+    #[must_use]
+    pub fn local() -> Option<Self> {
+        let path = std::env::var_os("PATH").unwrap_or_default();
+        let bundle = PathBuf::from("/Applications/LibreOffice.app/Contents/MacOS");
+        let folders = std::env::split_paths(&path).filter(|it| it.is_absolute()).chain([bundle]);
+        let program = folders.map(|folder| folder.join("soffice")).find(|it| it.is_file())?;
+        Some(Self { program, time_max: 4 * TIME_MAX, folder: tempfile::tempdir().ok()? })
+    }
+
     /// The same with another bound on the time of one document.
     #[must_use]
     pub const fn with_time_max(mut self, time_max: Duration) -> Self {
@@ -111,12 +121,20 @@ impl OfficeProgram {
     /// # Errors
     /// See [`DrawError`].
     pub fn pdf(&self, document: &[u8], ending: &str) -> Result<Vec<u8>, DrawError> {
+        self.convert(document, ending, "pdf")
+    }
+
+    /// A document in the format that has the extension `to`. The thread waits.
+    ///
+    /// # Errors
+    /// See [`DrawError`].
+    pub fn convert(&self, document: &[u8], ending: &str, to: &str) -> Result<Vec<u8>, DrawError> {
         let (folder, source) =
             self.laid_out(document, ending).map_err(|_| DrawError::Unavailable)?;
-        let process = self.command(folder.path(), &source).spawn();
+        let process = self.command(folder.path(), &source, to).spawn();
         let status = end(process.map_err(|_| DrawError::Unavailable)?, self.time_max)?;
-        let pdf = if status.success() { read(&source.with_extension("pdf")) } else { None };
-        pdf.ok_or(DrawError::Failed)
+        let made = if status.success() { read(&source.with_extension(to)) } else { None };
+        made.ok_or(DrawError::Failed)
     }
 
     /// A folder with nothing but the document and the settings, and where the document is.
@@ -133,11 +151,11 @@ impl OfficeProgram {
     }
 
     /// The folder is all that the program is told of, and it leads a group of its own.
-    fn command(&self, folder: &Path, source: &Path) -> Command {
+    fn command(&self, folder: &Path, source: &Path, to: &str) -> Command {
         let profile = format!("-env:UserInstallation=file://{}/profile", folder.display());
         let mut command = Command::new("/bin/sh");
         command.args(["-c", BOUNDED, "sh"]).arg(&self.program).arg(profile);
-        command.args(["--headless", "--convert-to", "pdf", "--outdir"]).arg(folder).arg(source);
+        command.args(["--headless", "--convert-to", to, "--outdir"]).arg(folder).arg(source);
         command.env_clear().env("PATH", "/usr/local/bin:/usr/bin:/bin").env("LANG", "C.UTF-8");
         command.env("HOME", folder).env("TMPDIR", folder).current_dir(folder);
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0);

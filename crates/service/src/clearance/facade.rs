@@ -14,7 +14,7 @@ use super::{
     review::{ForReview, Sides},
     show::FileShown,
 };
-use crate::{Service, ServiceError, kernel::access::Stated};
+use crate::{Service, ServiceError, intake::names::Names, kernel::access::Stated};
 
 delegate! {
     to clearance;
@@ -63,6 +63,12 @@ delegate! {
         submission: Uuid,
         stated: &'a Stated,
     ) -> Result<ForReview, ServiceError>;
+    async fn names_for_review(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        stated: &'a Stated,
+    ) -> Result<Names, ServiceError>;
     async fn listed_files(
         &'a self,
         caller: &'a KeyRecord,

@@ -22,7 +22,7 @@ use uuid::Uuid;
 use super::ClearanceService;
 use crate::{
     ServiceError,
-    intake::manifests::ListsTurn,
+    intake::{manifests::ListsTurn, names::Names},
     kernel::{access::Stated, authorize::Action, statements::StatementsAbout},
 };
 
@@ -164,6 +164,29 @@ impl ClearanceService {
         // As above.
         self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
         Ok(sides)
+    }
+
+    /// The names that the model finds in the current files. The access is logged first.
+    ///
+    /// # Errors
+    /// Those of [`Self::listed_files`].
+    pub(super) async fn names_for_review(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        stated: &Stated,
+    ) -> Result<Names, ServiceError> {
+        let sides = self.listed_files(caller, submission, stated).await?;
+        let mut files = std::collections::BTreeSet::new();
+        for side in sides.iter() {
+            files.extend(side.files().iter().map(|it| (it.size, it.path.clone(), it.sha256)));
+        }
+        // Others may wait for the lists.
+        drop(sides);
+        let names = self.intake.names_in_files(caller.key.thumbprint(), submission, files).await?;
+        // It may have been quarantined meanwhile.
+        self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
+        Ok(names)
     }
 
     /// The lists of files that count now.

@@ -9,12 +9,13 @@ use std::{
 };
 
 use attestry_proof::key::Thumbprint;
-use attestry_scrub::{File, Scanner};
+use attestry_scrub::{File, Scanner, recognize::Recognizer};
 use bytes::Bytes;
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::{
     IntakeService,
+    names::{CONTRACTOR_TIME, Names, TimeLimited},
     scan::{StopOnDrop, Watch, malformed, search},
 };
 use crate::{ServiceError, kernel::limiter::Limiter};
@@ -62,7 +63,7 @@ impl ScanQueue {
         Self { places: Limiter::new(2), keys: Arc::default() }
     }
 
-    async fn turn(&self, key: Thumbprint) -> Result<Turn, Busy> {
+    pub(super) async fn turn(&self, key: Thumbprint) -> Result<Turn, Busy> {
         if !self.keys.lock().unwrap_or_else(PoisonError::into_inner).insert(key) {
             return Err(Busy::Yours);
         }
@@ -103,20 +104,41 @@ impl IntakeService {
         turn: Turn,
         files: Vec<(String, Bytes)>,
     ) -> Result<Vec<u8>, ServiceError> {
+        Ok(self.scan_in_memory(turn, files, None).await?.0)
+    }
+
+    /// As [`Self::search_beforehand`], and also returns the names that the model finds. The report is the same.
+    ///
+    /// # Errors
+    /// Rules that cannot be used.
+    pub(super) async fn scan_with_names(
+        &self,
+        turn: Turn,
+        files: Vec<(String, Bytes)>,
+    ) -> Result<(Vec<u8>, Names), ServiceError> {
+        self.scan_in_memory(turn, files, self.name_model.get()).await
+    }
+
+    async fn scan_in_memory(
+        &self,
+        turn: Turn,
+        files: Vec<(String, Bytes)>,
+        model: Option<Arc<dyn Recognizer>>,
+    ) -> Result<(Vec<u8>, Names), ServiceError> {
         let watch = Watch::default();
         let stop = StopOnDrop(watch.clone());
         let (policies, pictures) = (self.kernel.policies(), self.pictures.get());
         let searched = tokio::task::spawn_blocking(move || {
-            // Held until the search is over, also where nobody waits for it any more.
-            let _turn = turn;
+            // The turn is held until the search is over, also where nobody waits for it any more.
+            let model = TimeLimited::new(model, CONTRACTOR_TIME, turn);
             let rules = policies.scan_rules().map_err(|error| malformed(&error))?;
             let file = |(name, bytes)| {
                 let watched = Watched { bytes: Cursor::new(bytes), watch: watch.clone() };
                 File::opened_by(name, move || Ok(watched))
             };
             let files = files.into_iter().map(file).collect();
-            let report = search(Scanner::new(rules.clone()), pictures, files);
-            Ok::<_, ServiceError>(report.to_canonical_json())
+            let report = search(model.attach(Scanner::new(rules.clone())), pictures, files);
+            Ok::<_, ServiceError>((report.to_canonical_json(), model.names_in(&report)))
         });
         let searched = searched.await;
         drop(stop);

@@ -10,6 +10,7 @@ use uuid::Uuid;
 use super::{
     beforehand::{Busy, Turn},
     drafts::Swept,
+    names::Names,
 };
 use crate::{Service, ServiceError, kernel::authorize::Action};
 
@@ -30,6 +31,11 @@ delegate! {
         turn: Turn,
         files: Vec<(String, Bytes)>,
     ) -> Result<Vec<u8>, ServiceError>;
+    async fn scan_with_names(
+        &'a self,
+        turn: Turn,
+        files: Vec<(String, Bytes)>,
+    ) -> Result<(Vec<u8>, Names), ServiceError>;
     async fn writable_submission(
         &'a self,
         caller: &'a KeyRecord,

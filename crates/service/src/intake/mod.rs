@@ -6,14 +6,16 @@ pub mod common;
 mod copies;
 pub mod drafts;
 mod facade;
+mod grouped;
 mod index;
 pub mod manifests;
+pub mod names;
 pub mod scan;
 mod words;
 
 use std::sync::{Arc, atomic::AtomicBool};
 
-use attestry_scrub::ocr::Ocr;
+use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
 
 use crate::kernel::{Kernel, sync::Slot};
 
@@ -22,6 +24,8 @@ pub(crate) struct IntakeService {
     pub(crate) kernel: Arc<Kernel>,
     /// Reads the text in images.
     pub(crate) pictures: Slot<Arc<dyn Ocr>>,
+    /// Finds names that the rules miss.
+    pub(crate) name_model: Slot<Arc<dyn Recognizer>>,
     /// Whether the scan job runs.
     pub(crate) is_scanning: AtomicBool,
     pub(crate) lists: manifests::ListBudget,
@@ -34,6 +38,7 @@ impl IntakeService {
         Arc::new(Self {
             kernel: Arc::clone(kernel),
             pictures: Slot::new(),
+            name_model: Slot::new(),
             is_scanning: AtomicBool::new(false),
             lists: manifests::ListBudget::new(),
             scan_queue: beforehand::ScanQueue::new(),

@@ -60,6 +60,8 @@ struct Matter {
     redaction: RedactionCheck,
     /// Leaf hash of that statement.
     leaf: Hash,
+    /// Findings that it accepts by rule.
+    grouped: BTreeSet<String>,
 }
 
 impl IntakeService {
@@ -116,6 +118,8 @@ impl IntakeService {
         // Without these there is nothing to search or to compare with; an erased one was said once.
         let matter =
             matter(&about).ok_or_else(|| malformed(&"the content to scan no longer exists"))?;
+        let grouped = self.accepted_by_rule(submission, &matter.redaction).await?;
+        let matter = Matter { grouped, ..matter };
         let report = self.search(submission, &matter.sides).await?;
         let bytes = report.to_canonical_json();
         let digest = Hash::of(&bytes);
@@ -165,6 +169,17 @@ impl IntakeService {
         files: BTreeSet<(String, Hash)>,
         scanner: impl FnOnce(&Policies) -> Result<Scanner, PoliciesError> + Send + 'static,
     ) -> Result<Report, ServiceError> {
+        self.search_files_with(submission, files, self.pictures.get(), scanner).await
+    }
+
+    /// As [`Self::search_files`], with this OCR engine.
+    pub(super) async fn search_files_with(
+        &self,
+        submission: Uuid,
+        files: BTreeSet<(String, Hash)>,
+        pictures: Option<Arc<dyn Ocr>>,
+        scanner: impl FnOnce(&Policies) -> Result<Scanner, PoliciesError> + Send + 'static,
+    ) -> Result<Report, ServiceError> {
         let watch = Watch::default();
         let sealed = Sealed {
             vault: self.kernel.vault.clone(),
@@ -174,7 +189,7 @@ impl IntakeService {
         };
         // Whoever gives up this search ends it: the next piece of a file is not read any more.
         let stop = StopOnDrop(watch.clone());
-        let (policies, pictures) = (self.kernel.policies(), self.pictures.get());
+        let policies = self.kernel.policies();
         let searched = tokio::task::spawn_blocking(move || {
             let scanner = scanner(&policies).map_err(|error| malformed(&error))?;
             let sealed = &sealed;
@@ -296,7 +311,7 @@ impl Means {
 fn matter(about: &StatementsAbout) -> Option<Matter> {
     let (redaction, leaf) = about.redaction_check()?;
     let sides = about.sides()?;
-    Some(Matter { sides, redaction: redaction.clone(), leaf })
+    Some(Matter { sides, redaction: redaction.clone(), leaf, grouped: BTreeSet::new() })
 }
 
 /// Searches files on this thread, which may block.
@@ -337,7 +352,10 @@ fn statement(
     let accepted: BTreeSet<&str> =
         matter.redaction.accepted_findings.iter().map(|said| said.finding.as_str()).collect();
     let blocking = report.blocking(THRESHOLD);
-    let unaccepted: BTreeSet<&str> = blocking.ids().filter(|id| !accepted.contains(id)).collect();
+    let unaccepted: BTreeSet<&str> = blocking
+        .ids()
+        .filter(|id| !accepted.contains(id) && !matter.grouped.contains(*id))
+        .collect();
     let counts =
         |severity| report.findings.iter().filter(|f| f.severity == severity).count() as u64;
     Ok(Scan {

@@ -186,13 +186,7 @@ pub fn gaps(engine: &PolicyEngine, clauses: &ClauseCatalogue) -> Vec<String> {
 /// # Errors
 /// [`RuleError`], with the file and rule of the first fault.
 pub fn load_scan_rules(files: &[PolicyFileBytes]) -> Result<RuleSet, RuleError> {
-    let inside = |(path, bytes): &'_ PolicyFileBytes| -> Option<(String, Vec<u8>)> {
-        let name = path.strip_prefix(SCAN_FOLDER).filter(|name| name.ends_with(".toml"))?;
-        Some((name.to_owned(), bytes.clone()))
-    };
-    let files: Vec<(String, Vec<u8>)> = files.iter().filter_map(inside).collect();
-    let named: Vec<(&str, &[u8])> =
-        files.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice())).collect();
+    let named = scan_files(files);
     // Most bundles differ in other files, and trying every example takes a while.
     static LAST: Mutex<Option<(Hash, RuleSet)>> = Mutex::new(None);
     let parts = named.iter().flat_map(|(name, bytes)| [name.as_bytes(), bytes]);
@@ -205,6 +199,33 @@ pub fn load_scan_rules(files: &[PolicyFileBytes]) -> Result<RuleSet, RuleError> 
     let rules = RuleSet::load(&named)?;
     *last = Some((digest, rules.clone()));
     Ok(rules)
+}
+
+/// As [`load_scan_rules`], but skips the slow checks if the rules are those of `built_in`, which the tests check.
+///
+/// # Errors
+/// [`RuleError`], with the file and rule of the first fault.
+pub fn load_scan_rules_trusting(
+    files: &[PolicyFileBytes],
+    built_in: &[PolicyFileBytes],
+) -> Result<RuleSet, RuleError> {
+    let named = scan_files(files);
+    if named == scan_files(built_in) {
+        RuleSet::load_trusted(&named)
+    } else {
+        load_scan_rules(files)
+    }
+}
+
+/// The scanner's files of a bundle, sorted by their names within their folder.
+fn scan_files(files: &[PolicyFileBytes]) -> Vec<(&str, &[u8])> {
+    let inside = files.iter().filter_map(|(path, bytes)| {
+        let name = path.strip_prefix(SCAN_FOLDER).filter(|name| name.ends_with(".toml"))?;
+        Some((name, bytes.as_slice()))
+    });
+    let mut named: Vec<_> = inside.collect();
+    named.sort_unstable_by_key(|(name, _)| *name);
+    named
 }
 
 impl Kernel {

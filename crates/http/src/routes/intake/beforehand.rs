@@ -8,7 +8,7 @@ use attestry_service::{intake::beforehand::Busy, kernel::authorize::Action};
 use axum::{
     Router,
     body::{Body, Bytes},
-    extract::{Path, State},
+    extract::{Path, RawQuery, State},
     http::{HeaderMap, HeaderValue, StatusCode, header},
     response::{IntoResponse as _, Response},
     routing,
@@ -34,9 +34,11 @@ pub(crate) fn routes() -> Router<AppState> {
 }
 
 /// The report of a search, as canonical JSON. Names and contents come in turn, as a CBOR sequence.
+/// With `?names=true`, a second line has the names that the model found.
 async fn search(
     State(app): App,
     Path(id): Path<String>,
+    RawQuery(query): RawQuery,
     headers: HeaderMap,
     caller: Caller,
     body: Body,
@@ -46,18 +48,25 @@ async fn search(
     app.service.writable_submission(&caller.key, Action::Upload, id).await?;
     // Before anything is read: files that wait for a turn would take the room of other requests.
     let turn = app.service.scan_turn(caller.key.key.thumbprint()).await.map_err(busy)?;
+    let wants_names = query.is_some_and(|query| query.split('&').any(|pair| pair == "names=true"));
     let searched = async {
         let bytes = read_body(body, SEARCHED_BYTES_MAX).await?;
         require_digest(caller.body, &bytes)?;
         let files = named_files(bytes)?;
-        Ok::<_, Problem>(app.service.search_beforehand(turn, files).await?)
+        if !wants_names {
+            return Ok(app.service.search_beforehand(turn, files).await?);
+        }
+        let (report, names) = app.service.scan_with_names(turn, files).await?;
+        let names = serde_json::json!(names);
+        Ok::<_, Problem>([report, format!("\n{names}\n").into_bytes()].concat())
     };
     let report =
         tokio::time::timeout(SEARCH_TIME_MAX, searched).await.map_err(|_| too_long())??;
     let mut response = report.into_response();
     let mut set =
         |name, value| response.headers_mut().insert(name, HeaderValue::from_static(value));
-    set(header::CONTENT_TYPE, "application/json");
+    let kind = if wants_names { "application/x-ndjson" } else { "application/json" };
+    set(header::CONTENT_TYPE, kind);
     set(header::CACHE_CONTROL, "private, no-store");
     Ok(response)
 }

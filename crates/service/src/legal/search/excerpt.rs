@@ -38,7 +38,7 @@ impl Excerpt {
             return Err(malformed(format!("{} (it has {letters})", causes::EXCERPT_SHORT)));
         }
         let text = &text[..end.map_or(text.len(), |(at, _)| at)];
-        DenyList::new([text]).map(Self).map_err(|error| malformed(error.to_string()))
+        DenyList::of_phrases([text]).map(Self).map_err(|error| malformed(error.to_string()))
     }
 }
 

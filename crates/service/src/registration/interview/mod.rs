@@ -6,6 +6,7 @@
 //!
 //! Not here: showing, signing and sending.
 
+pub mod accepted;
 pub mod earlier;
 pub mod report;
 
@@ -95,6 +96,7 @@ struct NdaAnswers {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RedactionAnswers {
+    #[serde(default)]
     removed: Vec<Removal>,
     hidden_channels: BTreeMap<HiddenChannel, ChannelResult>,
     #[serde(default)]
@@ -186,6 +188,15 @@ impl Answers {
     #[must_use]
     pub fn accepted_findings(&self) -> &[AcceptedFinding] {
         &self.redaction_check.accepted_findings
+    }
+
+    /// The same with the removals that a tool counted. They take the place of typed ones of the same category.
+    #[must_use]
+    pub fn with_removals(mut self, counted: &[Removal]) -> Self {
+        let removed = &mut self.redaction_check.removed;
+        removed.retain(|typed| counted.iter().all(|it| it.category != typed.category));
+        removed.extend_from_slice(counted);
+        self
     }
 
     /// Everything that is signed about a submission, in order: a `manifest` for each side, then the

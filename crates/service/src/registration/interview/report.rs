@@ -19,6 +19,7 @@ use attestry_proof::{
 use attestry_scrub::{Category, Channel, Severity, report::Reason};
 use serde::Deserialize;
 
+use super::accepted;
 use crate::intake::scan::THRESHOLD;
 
 /// Where in files each hidden place is that a `redaction-check` speaks of.
@@ -80,10 +81,10 @@ pub enum ReportError {
         /// How many.
         found: usize,
     },
-    /// More are left in place than a statement holds.
+    /// The reasons for what is left in place do not fit into a statement.
     #[error(
-        "{found} findings are kept, but an attestation can list at most {limit}; redact more of \
-         them"
+        "the reasons for keeping {found} findings do not fit into the {limit} entries of an attestation; \
+         give findings of the same kind the same, shorter reason"
     )]
     TooMany {
         /// How many.
@@ -194,25 +195,37 @@ impl SearchReport {
         &self,
         reasons: &BTreeMap<String, Passage>,
     ) -> Result<Vec<AcceptedFinding>, ReportError> {
-        let Says { findings, not_read, .. } = &self.says;
-        let findings = findings.iter().filter(|found| found.severity >= THRESHOLD);
-        let findings = findings.map(|it| (&it.id, category_of(it.category, &it.rule)));
-        let unread = not_read.iter().filter(|entry| entry.reason.hides_something());
-        let unread = unread.map(|entry| (&entry.id, RedactionCategory::Metadata));
         let (mut accepted, mut open) = (Vec::new(), 0);
-        for (id, category) in findings.chain(unread) {
+        for (id, rule, category) in self.blocking() {
             match reasons.get(id.as_str()).cloned() {
                 Some(reason) => {
-                    accepted.push(AcceptedFinding { finding: id.clone(), category, reason });
+                    accepted.push((
+                        Some(rule),
+                        AcceptedFinding { finding: id.clone(), category, reason },
+                    ));
                 }
                 None => open += 1,
             }
         }
-        match (open, accepted.len()) {
-            (0, 0..=MAX_ACCEPTED_FINDINGS) => Ok(accepted),
-            (0, found) => Err(ReportError::TooMany { found, limit: MAX_ACCEPTED_FINDINGS }),
-            (found, _) => Err(ReportError::Open { found }),
+        if open > 0 {
+            return Err(ReportError::Open { found: open });
         }
+        let limit = MAX_ACCEPTED_FINDINGS;
+        accepted::listed(accepted)
+            .map_err(|error| ReportError::TooMany { found: error.found, limit })
+    }
+
+    /// Each id that needs a decision, with its rule and category.
+    pub(crate) fn blocking(&self) -> impl Iterator<Item = (&Line, &str, RedactionCategory)> {
+        let Says { findings, not_read, .. } = &self.says;
+        let findings = findings.iter().filter(|found| found.severity >= THRESHOLD);
+        let findings =
+            findings.map(|it| (&it.id, it.rule.as_str(), category_of(it.category, &it.rule)));
+        let unread = not_read.iter().filter(|entry| entry.reason.hides_something());
+        let unread =
+            unread.map(|entry| (&entry.id, accepted::NOT_READ, RedactionCategory::Metadata));
+        let mut seen = std::collections::BTreeSet::new();
+        findings.chain(unread).filter(move |&(id, ..)| seen.insert(id.as_str()))
     }
 
     /// Requires that nobody says of a hidden place that nothing is in it where something was found,

@@ -3,6 +3,7 @@
 
 pub(crate) mod changes;
 pub(crate) mod file;
+mod names;
 mod verdict;
 
 use std::collections::HashMap;
@@ -41,6 +42,7 @@ use axum::{
 };
 use serde::Deserialize;
 
+use self::names::{NameList, NamesQuery};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
@@ -153,6 +155,9 @@ struct ReviewPage<'a> {
     is_listed_anew: bool,
     statements: Vec<Said>,
     scan: Option<Scanned<'a>>,
+    has_model: bool,
+    /// What the model found, if the reviewer asked.
+    names: Option<NameList>,
     /// Leaf hashes of what the review rests on.
     read: Vec<String>,
     may_accept: bool,
@@ -236,11 +241,20 @@ pub(crate) async fn show(
     f: Frame,
     Path(id): Path<String>,
     Query(Part { from }): Query<Part>,
+    Query(query): Query<NamesQuery>,
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let (told, obstacles) = open(&app, &member.caller, id).await?;
-    Ok(f.show(&page(&app, &f, &member.caller, (&told, obstacles, from), &Typed::default()).await))
+    let (caller, typed) = (&member.caller, Typed::default());
+    let names = if query.names && app.service.has_name_model() {
+        Some(app.service.names_for_review(&caller.key, id, &stated(caller)).await?)
+    } else {
+        None
+    };
+    let (told, obstacles) = open(&app, caller, id).await?;
+    let mut page = page(&app, &f, caller, (&told, obstacles, from), &typed).await;
+    page.names = names.map(NameList::from);
+    Ok(f.show(&page))
 }
 
 /// The flags come first: finding them reads lists of files, for which the rest would hold the only turn.
@@ -305,6 +319,8 @@ async fn page<'a>(
         is_listed_anew: told.is_listed_anew,
         statements: told.attested.iter().map(said).collect(),
         scan: told.scan.as_ref().map(|scan| scanned(scan, &told.attested, from)),
+        has_model: service.has_name_model(),
+        names: None,
         read: told.attested.iter().map(|it| it.leaf.to_hex()).collect(),
         may_accept,
         may_send_back,

@@ -21,9 +21,7 @@ use attestry_http::{
 };
 use attestry_platform::entropy::{OsEntropy, random_uuid};
 use attestry_proof::payload::{
-    StatementKind,
-    redaction_check::{ChannelResult, MAX_ACCEPTED_FINDINGS},
-    review::SendBackReason,
+    StatementKind, redaction_check::ChannelResult, review::SendBackReason,
 };
 use attestry_scrub::{Severity, report::Reason};
 use attestry_service::{
@@ -112,11 +110,10 @@ pub(crate) fn may_submit(app: &AppState, key: &KeyRecord) -> Result<(), ServiceE
     app.service.authorize(Some(key), Action::Upload, new)
 }
 
-/// What fits into one request, and what into a statement.
+/// What fits into one request.
 struct Limits {
     search: usize,
     searched_files: usize,
-    accepted: usize,
     pack: usize,
     packed_file: usize,
     packed_files: usize,
@@ -130,7 +127,6 @@ impl Limits {
     const KNOWN: Self = Self {
         search: SEARCHED_BYTES_MAX,
         searched_files: SEARCHED_FILES_MAX,
-        accepted: MAX_ACCEPTED_FINDINGS,
         pack: PACK_BYTES_MAX,
         packed_file: PACKED_FILE_BYTES_MAX,
         packed_files: PACKED_FILES_MAX,

@@ -52,6 +52,7 @@ function forgetSearch() {
   at("found").hidden = true;
   at("found").querySelector("ul").replaceChildren();
   showMinor([]);
+  showCoverage();
   searchStatus.textContent = "";
   compareChannels();
 }
@@ -126,7 +127,13 @@ function showMinor(findings) {
   at("minor").hidden = findings.length === 0;
 }
 
-async function takeReport(bytes) {
+function showCoverage(coverage) {
+  const note = at("names-note");
+  note.textContent = note.getAttribute(`data-${coverage}`);
+  note.hidden = !note.textContent;
+}
+
+async function takeReport(bytes, names = { findings: [] }) {
   const digest = hex(await sha256(bytes));
   let says, groups, channels;
   try {
@@ -142,12 +149,12 @@ async function takeReport(bytes) {
   report = { bytes, sha256: digest, groups, channels };
   at("found").querySelector("ul").replaceChildren(...groups.map(showGroup));
   at("found").hidden = groups.length === 0;
-  const lesser = says.findings.filter(({ severity }) => !severe.includes(severity));
+  const lesser = [...says.findings.filter(({ severity }) => !severe.includes(severity)), ...names.findings];
   showMinor(lesser);
-  const { clean, minor, found, much } = searchStatus.dataset;
-  const isTooMuch = groups.flatMap(({ items }) => items).length > Number(form.dataset.accepted);
-  object(consent, isTooMuch ? much : "");
-  searchStatus.textContent = isTooMuch ? much : groups.length > 0 ? found : lesser.length > 0 ? minor : clean;
+  showCoverage(names.coverage);
+  const { clean, minor, found } = searchStatus.dataset;
+  object(consent, "");
+  searchStatus.textContent = groups.length > 0 ? found : lesser.length > 0 ? minor : clean;
   compareChannels();
   keepFiles();
 }
@@ -168,12 +175,17 @@ async function searchHere() {
   }
   const parts = files.flatMap(({ path, file }) => [cborText(path), cborHead(2, file.size), file]);
   const headers = { "content-type": "application/cbor-seq" };
-  const answer = await ask(place("findings"), { headers, body: new Blob(parts), attempts: 1, outcomes: [TOO_LARGE] });
+  const request = { headers, body: new Blob(parts), attempts: 1, outcomes: [TOO_LARGE] };
+  const answer = await ask(place("findings?names=true"), request);
   if (answer.status === TOO_LARGE) {
     at("by-tool").open = true;
     fail(searchStatus.dataset.large);
   }
-  await takeReport(new Uint8Array(await answer.arrayBuffer()));
+  const bytes = new Uint8Array(await answer.arrayBuffer());
+  // The names follow the report's line.
+  const end = bytes.indexOf(10);
+  if (end < 0) await takeReport(bytes);
+  else await takeReport(bytes.slice(0, end), JSON.parse(textOf(bytes.slice(end), "")));
 }
 
 // Does something about the search, and says what became of it.

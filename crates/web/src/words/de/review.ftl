@@ -117,3 +117,6 @@ change-changed = Geändert
 change-moved = Umbenannt
 change-added = Neu
 change-removed = Entfernt
+review-names = Weitere Namen, die das Namensmodell gefunden hat
+review-names-find = Weitere Namen mit dem Namensmodell suchen (dauert bis zu 20 Sekunden)
+review-names-none = Das Namensmodell hat keine weiteren Namen gefunden.

@@ -117,3 +117,6 @@ change-changed = Changed
 change-moved = Renamed
 change-added = Added
 change-removed = Removed
+review-names = More names, found by the name model
+review-names-find = Find more names with the name model (takes up to 20 seconds)
+review-names-none = The name model found no more names.

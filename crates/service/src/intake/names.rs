@@ -1,0 +1,159 @@
+//! Names that the model finds, for the contractor before signing and for the reviewer on request.
+//!
+//! The model's answers may differ between processors, and it reads only a few pages a second. So it takes no part in
+//! the logged scan, its findings are not stored, and each use has a time limit.
+
+use std::{
+    collections::BTreeSet,
+    fmt,
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::{Duration, Instant},
+};
+
+use attestry_proof::{hash::Hash, key::Thumbprint};
+use attestry_scrub::{
+    Finding, Report, Scanner,
+    recognize::{Name, Recognizer, RecognizerError},
+};
+use serde::Serialize;
+use uuid::Uuid;
+
+use super::{IntakeService, beforehand::Turn};
+use crate::{ServiceError, kernel::policies::Policies};
+
+/// The model's time in a pre-submission scan.
+pub(super) const CONTRACTOR_TIME: Duration = Duration::from_secs(45);
+/// The model's time for a reviewer, whose page has to arrive within the request timeout.
+const REVIEWER_TIME: Duration = Duration::from_secs(15);
+/// Most bytes of the files that are read for a reviewer, smallest first.
+const REVIEWER_BYTES: u64 = 32 << 20;
+
+/// How much of the text the model read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Coverage {
+    /// All of it.
+    Complete,
+    /// Not all: time ran out, or the model was busy or failed.
+    Partial,
+    /// None, because no model is installed.
+    NoModel,
+}
+
+/// The names that the model found in addition to the rules.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Names {
+    /// How much it read.
+    pub coverage: Coverage,
+    /// What it found, masked like any finding.
+    pub findings: Vec<Finding>,
+}
+
+/// The model for one scan. Its time starts with the first text. It holds the scan's turn until the scanner is dropped.
+pub(super) struct TimeLimited {
+    model: Option<Arc<dyn Recognizer>>,
+    time: Duration,
+    started: OnceLock<Instant>,
+    is_partial: AtomicBool,
+    _turn: Turn,
+}
+
+impl TimeLimited {
+    pub(super) fn new(model: Option<Arc<dyn Recognizer>>, time: Duration, turn: Turn) -> Arc<Self> {
+        let (started, is_partial) = (OnceLock::new(), AtomicBool::new(false));
+        Arc::new(Self { model, time, started, is_partial, _turn: turn })
+    }
+
+    pub(super) fn attach(self: &Arc<Self>, scanner: Scanner) -> Scanner {
+        if self.model.is_some() { scanner.with_recognizer(self.clone()) } else { scanner }
+    }
+
+    /// The model's part of a finished scan.
+    pub(super) fn names_in(&self, report: &Report) -> Names {
+        let coverage = match &self.model {
+            None => Coverage::NoModel,
+            Some(_) if self.is_partial.load(Ordering::Relaxed) => Coverage::Partial,
+            Some(_) => Coverage::Complete,
+        };
+        Names { coverage, findings: report.model_findings().cloned().collect() }
+    }
+}
+
+impl Recognizer for TimeLimited {
+    fn names(&self, text: &str) -> Result<Vec<Name>, RecognizerError> {
+        let has_time = self.started.get_or_init(Instant::now).elapsed() < self.time;
+        let names = match &self.model {
+            Some(model) if has_time => {
+                model.names(text).inspect_err(|error| tracing::warn!(%error, "names may be missed"))
+            }
+            _ => Err(RecognizerError("its time ran out".to_owned())),
+        };
+        self.is_partial.fetch_or(names.is_err(), Ordering::Relaxed);
+        names
+    }
+}
+
+impl fmt::Debug for TimeLimited {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("TimeLimited").field("model", &self.model).finish_non_exhaustive()
+    }
+}
+
+impl IntakeService {
+    /// Runs the model on stored files, each given as size, name and hash. Images are not read.
+    pub(crate) async fn names_in_files(
+        &self,
+        reader: Thumbprint,
+        submission: Uuid,
+        files: BTreeSet<(u64, String, Hash)>,
+    ) -> Result<Names, ServiceError> {
+        let none = |coverage| Ok(Names { coverage, findings: Vec::new() });
+        let Some(model) = self.name_model.get() else { return none(Coverage::NoModel) };
+        let Ok(turn) = self.scan_turn(reader).await else { return none(Coverage::Partial) };
+        let limited = TimeLimited::new(Some(model), REVIEWER_TIME, turn);
+        let (mut chosen, mut bytes) = (BTreeSet::new(), 0_u64);
+        for (size, name, sha256) in files {
+            bytes = bytes.saturating_add(size);
+            if bytes > REVIEWER_BYTES {
+                limited.is_partial.store(true, Ordering::Relaxed);
+                break;
+            }
+            chosen.insert((name, sha256));
+        }
+        let attached = Arc::clone(&limited);
+        let scanner = move |policies: &Policies| {
+            Ok(attached.attach(Scanner::new(policies.scan_rules()?.clone())))
+        };
+        let report = self.search_files_with(submission, chosen, None, scanner).await?;
+        Ok(limited.names_in(&report))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[derive(Debug)]
+    struct Silent;
+
+    impl Recognizer for Silent {
+        fn names(&self, _: &str) -> Result<Vec<Name>, RecognizerError> {
+            Ok(Vec::new())
+        }
+    }
+
+    #[tokio::test]
+    async fn the_model_is_not_asked_once_its_time_is_over() {
+        for (time, is_over) in [(Duration::from_secs(3600), false), (Duration::ZERO, true)] {
+            let queue = super::super::beforehand::ScanQueue::new();
+            let turn = queue.turn(Thumbprint(Hash::of(b"a key"))).await.unwrap();
+            let limited = TimeLimited::new(Some(Arc::new(Silent)), time, turn);
+            assert_eq!(limited.names("Zyx").is_err(), is_over);
+            assert_eq!(limited.is_partial.load(Ordering::Relaxed), is_over);
+        }
+    }
+}
