@@ -7,7 +7,10 @@ use attestry::{
     ocr::Tesseract,
     raster::{DrawError, OfficeError, OfficeProgram, PageDrawer, Pages, Size},
 };
-use attestry_scrub::ocr::{Gray, Ocr as _, OcrError};
+use attestry_scrub::{
+    ocr::{Gray, Ocr as _, OcrError},
+    recognize::Recognizer as _,
+};
 
 /// A picture of the scanner's tests: grey pixels of a screenshot, kept as a graymap.
 fn screenshot(name: &str) -> Gray {
@@ -176,4 +179,50 @@ fn a_program_that_is_not_there_is_told_at_the_start() {
     let data = tempfile::tempdir().unwrap();
     let refused = OfficeProgram::open(Path::new("/nowhere/soffice"), data.path());
     assert!(matches!(refused, Err(OfficeError::NoProgram { .. })), "{refused:?}");
+}
+
+/// A model whose program is a script. The script can write to its folder, `$2`.
+fn scripted_model(root: &Path, script: &str) -> attestry_connectors::names::Model {
+    use std::os::unix::fs::PermissionsExt as _;
+    let (folder, source) = (root.join("names"), root.join("script"));
+    fs::create_dir(&folder).expect("a folder");
+    fs::write(folder.join("model.txt"), "test/model").expect("a marker");
+    fs::write(&source, format!("#!/bin/sh\necho 'attestry-names 1'\n{script}\n"))
+        .expect("a script");
+    fs::set_permissions(&source, fs::Permissions::from_mode(0o755)).expect("a mode");
+    // A child copies it: another thread's fork could inherit our open file, and Linux would not run it.
+    let mut copy = std::process::Command::new("cp");
+    assert!(copy.arg(source).arg(folder.join("attestry-names")).status().expect("cp").success());
+    attestry_connectors::names::Model::under(root).expect("a model")
+}
+
+#[test]
+fn the_name_model_reads_a_repeated_line_once() {
+    let root = tempfile::tempdir().unwrap();
+    let script =
+        r#"while read -r l; do [ -z "$l" ] || { echo "$l" >>"$2/read"; echo 0,3,PER; }; done"#;
+    let model = scripted_model(root.path(), script);
+    let ranges = |text: &str| -> Vec<_> {
+        model.names(text).unwrap().into_iter().map(|name| name.range).collect()
+    };
+    assert_eq!(ranges("Zyx a\n\nZyx a\nQorp"), [0..3, 7..10, 13..16]);
+    assert_eq!(ranges("Qorp\nZyx a"), [0..3, 5..8]);
+    assert_eq!(fs::read_to_string(model.folder().join("read")).unwrap(), "Qorp\nZyx a\n");
+    assert_eq!(model.failure(), None);
+}
+
+#[test]
+fn a_name_model_that_hangs_stops_or_answers_nonsense_fails() {
+    for (script, expected) in [
+        ("while read -r l; do :; done", "did not answer in time"),
+        ("exit 0", "stopped unexpectedly"),
+        ("read -r l; echo 0,99,PER; read -r l", "0,99,PER"),
+    ] {
+        let root = tempfile::tempdir().unwrap();
+        let seconds = if expected.ends_with("time") { 1 } else { 60 };
+        let model = scripted_model(root.path(), script).with_timeout(Duration::from_secs(seconds));
+        let error = model.names("Zyx").unwrap_err().0;
+        assert!(error.contains(expected), "{script}: {error}");
+        assert_eq!(model.failure(), Some(error));
+    }
 }

@@ -13,6 +13,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_connectors::names;
 use attestry_platform::settings;
 use clap::{
     Arg, Args as _, Command, Parser,
@@ -134,7 +135,9 @@ fn warn_of_unknown_variables() {
     let known = variables();
     for (name, _) in env::vars_os() {
         let name = name.to_string_lossy().into_owned();
-        let is_known = known.contains(&name) || SECRET_VARIABLES.contains(&name.as_str());
+        let is_known = known.contains(&name)
+            || SECRET_VARIABLES.contains(&name.as_str())
+            || name == names::layout::FOLDER_VARIABLE;
         if name.starts_with(PREFIX) && !is_known {
             Output::new(false).caution(format_args!(
                 "{name} is ignored: it matches no option in `attestry serve --help`"

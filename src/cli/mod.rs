@@ -22,6 +22,7 @@ mod key;
 mod key_changes;
 mod lineage;
 mod migrate;
+mod model;
 mod newest;
 mod office;
 pub mod output;
@@ -86,6 +87,9 @@ enum Command {
     Invite(enroll::InviteArguments),
     /// Scan files offline for sensitive information, visible or hidden, and redact it.
     Scrub(scrub::Arguments),
+    /// Install, check or remove the model that finds names in scanned text.
+    #[command(subcommand)]
+    Model(model::Command),
     /// Attest to a piece of work and submit it.
     Submit(submit::Arguments),
     /// Accept a submission, or send it back with reasons (reviewers).
@@ -172,6 +176,7 @@ pub fn run() -> ExitCode {
         Command::Enroll(arguments) => enroll::run(arguments, &output),
         Command::Invite(arguments) => enroll::invite(arguments, &output),
         Command::Scrub(arguments) => scrub::run(arguments, &output),
+        Command::Model(command) => model::run(&command, &output),
         Command::Submit(arguments) => submit::run(arguments, &output),
         Command::Review(arguments) => review::run(arguments, &output),
         Command::Clear(arguments) => review::clear(&arguments, &output),

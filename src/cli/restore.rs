@@ -85,7 +85,7 @@ fn show(applied: &Recovered, output: &Output) {
     }
     if applied.suspended > 0 {
         output.line(format_args!(
-            "{} submissions are suspended until a legal officer releases them. See:",
+            "Submissions suspended until a legal officer releases them: {}. See:",
             applied.suspended
         ));
         applied

@@ -175,6 +175,10 @@ async fn open(
     };
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
     let listening = app::start_on(storage, backends, identity, &listen, tick).await?;
+    if let Some(model) = attestry_connectors::names::Model::find() {
+        tracing::info!(model = model.name(), "using the name model");
+        listening.service().set_name_model(Some(std::sync::Arc::new(model.without_cache())));
+    }
     let listening = listening.trusting_provider_audiences(arguments.oidc_audiences);
     Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }
@@ -188,6 +192,9 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     output.line(format_args!("  log key      {}", log.verifier_key()));
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
+    if !listening.service().has_name_model() {
+        output.line("  name model   none, so scans may miss names; run: attestry model install");
+    }
     if listening.service().is_node() {
         output.line("  mode         node; other nodes may serve the same log");
     }

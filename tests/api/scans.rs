@@ -14,10 +14,13 @@ use attestry_proof::{
         scan::{ReportComparison, Scan},
     },
 };
-use attestry_scrub::{File, Report, Scanner};
+use attestry_scrub::{
+    File, Report, Scanner,
+    recognize::{Label, Name, Recognizer, RecognizerError},
+};
 use serde_json::Value;
 
-use crate::support::{Member, Server, Work, by_reading, fsck, review};
+use crate::support::{Member, Server, Work, by_reading, cbor, fsck, review};
 
 /// A key of the right form, which opens nothing.
 const KEY: &str = "AWS_ACCESS_KEY_ID=AKIAQ3EGRLMZ7TPDW2XN\n";
@@ -200,4 +203,57 @@ async fn other_means_are_no_contradiction_and_new_statements_are_searched_again(
     let Payload::Scan(last) = scans.last().unwrap() else { panic!("a scan") };
     assert_eq!(last.body().comparison, ReportComparison::None);
     fsck(scene.server).await;
+}
+
+/// A model that knows one company.
+#[derive(Debug)]
+struct OneName;
+
+impl Recognizer for OneName {
+    fn names(&self, text: &str) -> Result<Vec<Name>, RecognizerError> {
+        let name = |(at, name): (usize, &str)| Name {
+            range: at..at + name.len(),
+            label: Label::Organization,
+        };
+        Ok(text.match_indices("Vexlund").map(name).collect())
+    }
+}
+
+#[tokio::test]
+async fn the_name_model_informs_contractor_and_reviewer_but_changes_no_report() {
+    const TEXT: &str = "Vexlund, as usual, has the lowest price.\n";
+    let scene = Scene::new().await;
+    let Scene { server, owner, reviewer } = &scene;
+    let work = Work::stored_with(server, owner, TEXT).await;
+    let cookie = crate::sessions::sign_in(server, reviewer).await.cookie();
+    let scan = async |query: &str| {
+        let body = [cbor(&"a.txt".into()), cbor(&TEXT.as_bytes().to_vec().into())].concat();
+        let call = server.post(format!("/api/v1/submissions/{}/findings{query}", work.id));
+        let call = call.header("content-type", "application/cbor-seq").body(body).by(owner);
+        String::from_utf8(call.send().await.status(200).body).unwrap()
+    };
+    let page = async |query: &str| {
+        let call = server.get(format!("/review/{}{query}", work.id)).header("cookie", &cookie);
+        String::from_utf8(call.send().await.status(200).body).unwrap()
+    };
+    let report = scan("").await;
+    let names = |answer: String| -> Value {
+        serde_json::from_str(answer.strip_prefix(&report).expect("the same report")).unwrap()
+    };
+    assert_eq!(names(scan("?names=true").await)["coverage"], "no-model");
+
+    server.service.set_name_model(Some(std::sync::Arc::new(OneName)));
+    let found = names(scan("?names=true").await);
+    assert_eq!(found["coverage"], "complete");
+    assert_eq!(found["findings"][0]["rule"], "model.organization");
+    scene.attest(&work).await;
+    let logged = scene.scanned(&work).await.report_sha256.0;
+    assert_eq!(logged, Hash(scene.report(&work, TEXT).digest()));
+    let excerpt = found["findings"][0]["excerpt"].as_str().unwrap();
+    let plain = page("").await;
+    assert!(plain.contains("?names=true") && !plain.contains(excerpt));
+    assert!(page("?names=true").await.contains(excerpt));
+
+    server.service.set_name_model(None);
+    assert!(page("?names=true").await.contains("no name model installed"));
 }

@@ -2,15 +2,16 @@
 
 use crate::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 34] = [
+const COMMANDS: [&str; 35] = [
     "serve", "key", "trust", "enroll", "invite", "scrub", "submit", "review", "clear", "withdraw",
     "custody", "verify", "fsck", "bench", "demo", "program", "policy", "notice", "case", "hold",
     "export", "search", "sync", "release", "use", "lineage", "purge", "removals", "webhook",
-    "waive", "ban", "migrate", "backup", "restore",
+    "waive", "ban", "migrate", "backup", "restore", "model",
 ];
 
 /// Commands that have commands of their own.
-const GROUPS: [(&str, &[&str]); 11] = [
+const GROUPS: [(&str, &[&str]); 12] = [
+    ("model", &["install", "status", "remove"]),
     ("ban", &["lift"]),
     ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
     ("program", &["open", "list", "members", "forget", "retention", "agreement", "work"]),

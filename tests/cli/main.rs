@@ -31,6 +31,7 @@ mod transit;
 mod witness;
 
 mod agreements;
+mod anonymize;
 mod configuration;
 mod demo;
 mod deploy;
@@ -45,6 +46,7 @@ mod links;
 mod mail;
 mod members;
 mod membership;
+mod model;
 mod nginx;
 mod nodes;
 mod outages;

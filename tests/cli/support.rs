@@ -16,6 +16,9 @@ use serde_json::Value;
 const PATIENCE: Duration = Duration::from_secs(180);
 const STEP: Duration = Duration::from_millis(2);
 
+/// A folder without a model, so that tests do not use the one installed on the machine.
+pub const NO_MODEL: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/no-model");
+
 /// Exit codes, as the program documents them.
 pub const DONE: i32 = 0;
 pub const REFUSED: i32 = 1;
@@ -60,11 +63,16 @@ pub fn program(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_attestry"));
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command.env_remove("RUST_LOG").env("NO_COLOR", "1");
+    // Each test has its own records of copies, apart from the user's.
+    let test = std::thread::current().name().unwrap_or_default().replace(':', "-");
+    let state = format!("{}/state/{}/{test}", env!("CARGO_TARGET_TMPDIR"), std::process::id());
+    command.env("XDG_STATE_HOME", state);
     for (name, _) in std::env::vars_os() {
         if ["ATTESTRY_", "AWS_"].iter().any(|start| name.to_string_lossy().starts_with(*start)) {
             command.env_remove(name);
         }
     }
+    command.env("ATTESTRY_MODEL_DIR", NO_MODEL);
     command
 }
 

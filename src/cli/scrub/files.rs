@@ -72,12 +72,6 @@ impl Found {
             }),
         }
     }
-
-    /// Where its copy is below another folder.
-    #[must_use]
-    pub fn copied_to(&self, out: &Path) -> PathBuf {
-        self.name.split('/').fold(out.to_path_buf(), |path, name| path.join(name))
-    }
 }
 
 /// Tells how much was read.

@@ -1,10 +1,14 @@
-//! `attestry scrub`: search files for what must not leave, before anyone signs; with `--fix`, make
-//! copies without what can be removed.
+//! `attestry scrub`: scan files for confidential content before anyone signs, and make cleaned or anonymized copies.
 
+mod copies;
+mod copy;
 pub mod files;
-mod fixed;
+mod originals;
+mod plan;
+pub(crate) mod record;
 pub mod search;
 pub mod show;
+mod summary;
 
 use std::{
     path::{Path, PathBuf},
@@ -12,11 +16,12 @@ use std::{
 };
 
 use attestry_client::write;
-use attestry_scrub::{Report, Scanner, Severity};
+use attestry_scrub::{Hidden, Report, Scanner, Severity};
 
+pub(crate) use self::originals::is_plan;
 use self::{
     files::Found,
-    search::{Progress, deny_list, rules},
+    search::{Naming, Progress, rules},
 };
 use super::{
     output::{Failure, Output, REFUSED, USAGE},
@@ -24,11 +29,13 @@ use super::{
 };
 
 const EXIT_CODES: &str = "Exit codes: 0 no findings at or above the threshold, 1 findings at or above the threshold, \
-     2 unreadable content (with or without findings) or invalid usage";
+     2 unreadable content or a file that could not be copied (with or without findings), or invalid usage";
 
 /// What to search.
 #[derive(clap::Args)]
 #[command(after_help = EXIT_CODES)]
+#[command(group = clap::ArgGroup::new("copying").args(["fix", "anonymize"]).multiple(true))]
+#[command(group = clap::ArgGroup::new("destination").args(["out", "plan"]).multiple(true))]
 pub struct Arguments {
     /// Files and folders to scan, including hidden files and git history. As in submit, desktop
     /// metadata and git-ignored files are skipped.
@@ -36,7 +43,8 @@ pub struct Arguments {
     paths: Vec<PathBuf>,
     #[command(flatten)]
     selection: Selection,
-    /// File of terms that must not appear in any spelling: one per line, `#` for comments.
+    /// File of terms that must not appear in any spelling, separated by line breaks or commas; `#`
+    /// starts a comment line.
     #[arg(long, value_name = "FILE")]
     deny_list: Option<PathBuf>,
     /// A folder of rules like policies/scrub. Default: the built-in rules.
@@ -51,12 +59,36 @@ pub struct Arguments {
     /// Write an interactive HTML report to this file. It works offline in any browser.
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
-    /// Write redacted copies to --out, removing what can be removed safely, and scan the copies.
+    /// Write copies without hidden content and metadata to --out, and scan the copies.
     #[arg(long, requires = "out")]
     fix: bool,
-    /// Folder for the copies; it must not contain files with the same names.
-    #[arg(long, value_name = "DIR", requires = "fix")]
+    /// Like --fix, and also replace people, organizations, addresses, contact details, identifiers,
+    /// secrets and deny-list terms with consistent stand-ins.
+    #[arg(long, requires = "destination")]
+    anonymize: bool,
+    /// CSV file with one row for each value, to edit: replace, redact or keep. It is created if
+    /// missing, and extended otherwise. Without --out, only the plan is written. Never submit it.
+    #[arg(long, value_name = "FILE", requires = "anonymize")]
+    plan: Option<PathBuf>,
+    /// Folder for the copies; it must be new or empty.
+    #[arg(long, value_name = "DIR", requires = "copying")]
     out: Option<PathBuf>,
+    /// What to do with hidden sheets, rows and columns that visible cells depend on, and with
+    /// filtered rows: keep, unhide or remove.
+    #[arg(long, value_name = "CHOICE", default_value = "keep", value_parser = hidden, requires = "copying")]
+    hidden: Hidden,
+    /// Find names by rules alone, even if the name model is installed.
+    #[arg(long)]
+    no_model: bool,
+}
+
+fn hidden(word: &str) -> Result<Hidden, String> {
+    match word {
+        "keep" => Ok(Hidden::Keep),
+        "unhide" => Ok(Hidden::Unhide),
+        "remove" => Ok(Hidden::Remove),
+        _ => Err("one of: keep, unhide, remove".to_owned()),
+    }
 }
 
 /// A severity by its word.
@@ -79,40 +111,55 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     }
     let mut scanner = Scanner::new(rules(arguments.rules.as_deref())?);
     if let Some(path) = &arguments.deny_list {
-        scanner = scanner.with_deny_list(deny_list(path)?);
+        scanner = scanner.with_deny_list(search::announced_deny_list(path, output)?);
     }
     let scanner = search::with_pictures(scanner);
-    let report = searched(&scanner, &found, output);
-    let (report, fixed) = match &arguments.out {
-        Some(out) => {
-            let fixed = fixed::write_copies(&found, out)?;
-            // What remains is what counts: the copies are searched as if they had been given.
-            let copies = files::below(out)?;
-            (searched(&scanner, &copies, output), Some((fixed, report)))
-        }
-        None => (report, None),
+    let naming = Naming::new(&scanner, arguments.no_model, output);
+    let (report, remaining, copies) = if arguments.fix || arguments.anonymize {
+        let Some(done) = copy::run(&arguments, &found, (&scanner, &naming.scanner), output)? else {
+            naming.finish(true, output);
+            output.line("\nEdit the plan, then run the same command with --out DIR.");
+            return Ok(ExitCode::SUCCESS);
+        };
+        (done.report, Some(done.remaining), Some(done.copies))
+    } else {
+        (searched(&naming.scanner, &found, output), None, None)
     };
     keep(&report, &arguments)?;
-    if let Some((fixed, before)) = &fixed {
-        fixed::show(fixed, before, output);
+    let remaining = remaining.as_ref().unwrap_or(&report);
+    let missing = copies.as_ref().map_or(0, copies::Copies::missing);
+    if missing > 0 {
+        show::page(&remaining.blocking(arguments.threshold), output);
+        output.line("");
+        let files =
+            if missing == 1 { "1 file has".to_owned() } else { format!("{missing} files have") };
+        output.caution(format_args!("{files} no copy, since none could be made safely"));
+    } else {
+        show::report(remaining, arguments.threshold, output);
     }
-    show::report(&report, arguments.threshold, output);
-    for (what, path) in [("report", &arguments.report), ("page", &arguments.html)] {
+    let written = [
+        ("copies", &arguments.out),
+        ("plan", &arguments.plan),
+        ("report", &arguments.report),
+        ("page", &arguments.html),
+    ];
+    for (what, path) in written {
         if let Some(path) = path {
             output.line(format_args!("  {what}: {}", path.display()));
         }
     }
+    naming.finish(arguments.anonymize, output);
     if output.is_json() {
-        let report = serde_json::to_value(&report).map_err(Failure::usage)?;
-        let removed = fixed.as_ref().map(|(fixed, _)| fixed);
-        output
-            .json(&serde_json::json!({ "report": report, "fixed": removed, "left_out": left_out }));
+        let names: Vec<_> = report.model_findings().collect();
+        output.json(&serde_json::json!({
+            "report": report.without_model(), "model_findings": names, "fixed": copies, "left_out": left_out,
+        }));
     }
-    Ok(outcome(&report, arguments.threshold))
+    Ok(if missing > 0 { ExitCode::from(USAGE) } else { outcome(remaining, arguments.threshold) })
 }
 
 fn searched(scanner: &Scanner, found: &[Found], output: &Output) -> Report {
-    let progress = Progress::new(output, "searching", found.iter().map(|one| one.size).sum());
+    let progress = Progress::new(output, "scanning", found.iter().map(|one| one.size).sum());
     let report = scanner.scan_files(found.iter().map(|one| one.open(&progress)).collect());
     progress.finish();
     report

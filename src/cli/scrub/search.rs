@@ -1,10 +1,20 @@
 //! What a search needs besides files: rules, words, and somebody who reads pictures.
 
-use std::{io::IsTerminal as _, path::Path};
+use std::{
+    io::{IsTerminal as _, Read as _},
+    path::Path,
+    sync::{
+        Arc, Mutex, PoisonError,
+        atomic::{AtomicU64, Ordering},
+    },
+};
 
-use attestry_connectors::ocr;
-use attestry_scrub::{DenyList, RuleSet, Scanner};
-use attestry_service::kernel::policies::load_scan_rules;
+use attestry_connectors::{
+    names::{self, Model},
+    ocr,
+};
+use attestry_scrub::{DenyList, Kind, RuleSet, Scanner};
+use attestry_service::kernel::policies::load_scan_rules_trusting;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::{
@@ -18,7 +28,8 @@ const DENY_LIST_BYTES_MAX: u64 = 1 << 20;
 /// The rules of a folder, or those built in.
 pub fn rules(folder: Option<&Path>) -> Result<RuleSet, Failure> {
     let Some(folder) = folder else {
-        return load_scan_rules(&assets::policies()).map_err(Failure::usage);
+        let built_in = assets::policies();
+        return load_scan_rules_trusting(&built_in, &built_in).map_err(Failure::usage);
     };
     let unusable =
         |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", folder.display()));
@@ -29,26 +40,92 @@ pub fn rules(folder: Option<&Path>) -> Result<RuleSet, Failure> {
     RuleSet::load(&named).map_err(|error| unusable(&error))
 }
 
-/// The words of a file: one a line, without remarks and empty lines.
+/// The terms of a file, however it was saved.
 pub fn deny_list(path: &Path) -> Result<DenyList, Failure> {
     let unusable =
         |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
-    let size = path.metadata().map_err(|error| unusable(&error))?.len();
-    if size > DENY_LIST_BYTES_MAX {
-        let limit = DENY_LIST_BYTES_MAX;
-        return Err(unusable(&format!("{size} bytes; the limit is {limit}")));
+    let mut bytes = Vec::new();
+    std::fs::File::open(path)
+        .and_then(|file| file.take(DENY_LIST_BYTES_MAX + 1).read_to_end(&mut bytes))
+        .map_err(|error| unusable(&error))?;
+    if bytes.len() as u64 > DENY_LIST_BYTES_MAX {
+        return Err(unusable(&format!(
+            "it is too large; the limit is {DENY_LIST_BYTES_MAX} bytes"
+        )));
     }
-    let text = std::fs::read_to_string(path).map_err(|error| unusable(&error))?;
-    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-    let words = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
-    DenyList::new(words).map_err(|error| unusable(&error))
+    if matches!(Kind::of(&bytes), Kind::Zip | Kind::Ole | Kind::Rtf | Kind::Pdf | Kind::Unknown) {
+        return Err(unusable(&"it is not plain text; save the deny list as .txt or .csv"));
+    }
+    DenyList::parse(&bytes).map_err(|error| unusable(&error))
 }
+
+/// The same, and says how many terms were read.
+pub(crate) fn announced_deny_list(path: &Path, output: &Output) -> Result<DenyList, Failure> {
+    let list = deny_list(path)?;
+    let count = list.terms().len();
+    match count {
+        0 => output.caution(format_args!(
+            "the deny list {} has 0 terms, so it finds nothing",
+            path.display()
+        )),
+        1 => output.line("deny list: 1 term"),
+        _ => output.line(format_args!("deny list: {count} terms")),
+    }
+    Ok(list)
+}
+
+/// A scanner that also finds names with the model, if that is installed and wanted.
+pub(super) struct Naming {
+    pub(super) scanner: Scanner,
+    model: Option<Arc<Model>>,
+    is_declined: bool,
+}
+
+impl Naming {
+    pub(super) fn new(scanner: &Scanner, is_declined: bool, output: &Output) -> Self {
+        let model = if is_declined { None } else { names::installed() };
+        let mut scanner = scanner.clone();
+        if let Some(model) = &model {
+            scanner = scanner.with_recognizer(model.clone());
+            if is_watched(output) {
+                let read = AtomicU64::new(0);
+                model.on_progress(Box::new(move |bytes| {
+                    let total = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
+                    if let Some(bar) = &*SHOWN.lock().unwrap_or_else(PoisonError::into_inner) {
+                        bar.set_prefix(format!("names: {} KB of text", total / 1000));
+                    }
+                }));
+            }
+        }
+        Self { scanner, model, is_declined }
+    }
+
+    /// Says if names were looked for by rules alone: as a warning when copies depend on it.
+    pub(super) fn finish(&self, is_anonymizing: bool, output: &Output) {
+        let advice =
+            if self.is_declined { "" } else { "; install it with: attestry model install" };
+        let absent = format!("names may be missed without the name model{advice}");
+        match self.model.as_ref().map(|model| model.failure()) {
+            Some(None) => {}
+            Some(Some(failure)) => output.caution(format_args!("names may be missed: {failure}")),
+            None if is_anonymizing => output.caution(absent),
+            None => output.line(format_args!("  {absent}")),
+        }
+    }
+}
+
+fn is_watched(output: &Output) -> bool {
+    !output.is_json() && std::io::stderr().is_terminal()
+}
+
+/// The progress bar on the terminal, which the model reports to.
+static SHOWN: Mutex<Option<ProgressBar>> = Mutex::new(None);
 
 /// The scanner with whatever reads text in pictures on this machine.
 #[must_use]
 pub fn with_pictures(scanner: Scanner) -> Scanner {
     match ocr::engine() {
-        Some(engine) => scanner.with_ocr(engine),
+        Some(engine) => scanner.with_ocr(attestry_scrub::ocr::cached(engine)),
         None => scanner,
     }
 }
@@ -60,13 +137,14 @@ impl Progress {
     /// Over so many bytes.
     #[must_use]
     pub fn new(output: &Output, what: &'static str, bytes: u64) -> Self {
-        if output.is_json() || !std::io::stderr().is_terminal() {
+        if !is_watched(output) {
             return Self(ProgressBar::hidden());
         }
         let style = ProgressStyle::with_template(
-            "{msg:>9} [{bar:32}] {bytes}/{total_bytes}  {bytes_per_sec}  {eta}",
+            "{msg:>9} [{bar:32}] {bytes}/{total_bytes}  {bytes_per_sec}  {eta}  {prefix}",
         );
         let bar = ProgressBar::new(bytes).with_message(what);
+        *SHOWN.lock().unwrap_or_else(PoisonError::into_inner) = Some(bar.clone());
         Self(match style {
             Ok(style) => bar.with_style(style.progress_chars("=> ")),
             Err(_) => bar,

@@ -24,26 +24,31 @@ pub fn report(report: &Report, threshold: Severity, output: &Output) {
     output.line("");
     let counts = &report.counts;
     let below = counts.findings - blocking.findings.len() as u64;
-    let (files, read) = (report.inputs.len(), counts.read);
+    let (files, level) = (counted(report.inputs.len() as u64, "file"), word(threshold));
     if blocking.is_empty() && below == 0 {
-        output.good(format_args!("nothing at or above {} in {files} files", word(threshold)));
+        output.good(format_args!("nothing at or above {level} in {files}"));
     } else if blocking.is_empty() {
         output.line(format_args!(
-            "nothing at or above {} in {files} files, but check the findings listed above",
-            word(threshold)
+            "nothing at or above {level} in {files}, but check the findings listed above"
         ));
     } else {
         output.line(format_args!(
-            "{} findings at or above {}, {} not read, in {files} files",
-            blocking.findings.len(),
-            word(threshold),
-            blocking.not_read_count()
+            "{} at or above {level}, {} not read, in {files}; {} to make",
+            counted(blocking.findings.len() as u64, "finding"),
+            blocking.not_read_count(),
+            counted(blocking.ids().count() as u64, "decision")
         ));
     }
+    let below = counted(below, "finding");
     output.line(format_args!(
-        "  {below} findings below the threshold; {read} files and parts scanned"
+        "  {below} below the threshold; {} files and parts scanned",
+        counts.read
     ));
     output.line(format_args!("  rules {}", &report.rules_digest));
+}
+
+fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Prints the findings below the threshold, by rule. They block nothing, and may still be what must not be shared.

@@ -36,6 +36,7 @@ use super::{
     newest::newest_about,
     output::{Failure, Output},
     pin::Caller,
+    scrub::{is_plan, record::Record},
     selection::{LeftOut, Selection},
 };
 
@@ -72,8 +73,8 @@ pub struct Arguments {
     /// resume after an interruption; use a new directory if files or answers changed.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// File of terms that must not appear in any file, in any spelling: one per line, `#` for
-    /// comments. It is not uploaded.
+    /// File of terms that must not appear in any file, in any spelling, separated by line breaks or
+    /// commas; `#` starts a comment line. It is not uploaded.
     #[arg(long, value_name = "FILE")]
     deny_list: Option<PathBuf>,
     /// File of findings to keep, each with a reason, as saved from the HTML scan report.
@@ -197,6 +198,17 @@ async fn prepare_selected(
     let rules = crate::cli::submit::search::scan_rules(client).await?;
     let found = prepare::find(submission, selection, left_out)?;
     selection.show(left_out, output);
+    if let Some(plan) = found.iter().flatten().find(|file| is_plan(&file.path)) {
+        return Err(Failure::usage(format!(
+            "{} is an anonymization plan, which holds the original values; move it out of the submission",
+            plan.path.display()
+        )));
+    }
+    let record =
+        Record::of_files(found.iter().flatten().map(|file| (file.path.as_path(), file.size)));
+    let answers = submission.answers.clone().with_removals(&record.removed);
+    let (submission, rules) =
+        (&Submission { answers: &answers, ..*submission }, (rules, &record.kept));
     if let Some((mut signed, manifests)) = earlier {
         let progress = progress(output, "hashing");
         let sides = prepare::hash(&found, &OsEntropy, &progress)?;

@@ -13,18 +13,18 @@ use attestry_proof::{
     payload::{
         envelope::Tool,
         fields::Digest,
-        redaction_check::{
-            AcceptedFinding, ChannelResult, HiddenChannel, MAX_ACCEPTED_FINDINGS,
-            RedactionCategory, Scan,
-        },
+        redaction_check::{AcceptedFinding, ChannelResult, HiddenChannel, RedactionCategory, Scan},
         text::{Line, Passage},
     },
 };
-use attestry_scrub::{Finding, Report, RuleSet, Scanner};
+use attestry_scrub::{Plan, Report, RuleSet, Scanner, anonymize::Kept};
 use attestry_service::{
     intake::scan::THRESHOLD,
-    kernel::policies::load_scan_rules,
-    registration::interview::report::{category_of, denied},
+    kernel::policies::load_scan_rules_trusting,
+    registration::interview::{
+        accepted::{NOT_READ, listed, rule_of},
+        report::{category_of, denied},
+    },
 };
 use serde::Deserialize;
 
@@ -37,7 +37,7 @@ use crate::{
         scrub::{
             self,
             files::Found,
-            search::{Progress, deny_list, with_pictures},
+            search::{Progress, announced_deny_list, with_pictures},
             show,
         },
     },
@@ -121,22 +121,23 @@ pub fn report_path(out: &Path) -> PathBuf {
     out.join(REPORT)
 }
 
-/// Searches the files of both sides, and requires that everything in the way is accepted.
+/// Scans the files of both sides, and requires that every blocking finding is accepted, or kept by `plan`.
 pub fn search(
     submission: &Submission<'_>,
     found: &[Vec<LocalFile>; 2],
-    rules: RuleSet,
+    (rules, plan): (RuleSet, &Plan),
     output: &Output,
 ) -> Result<Searched, Failure> {
     let mut scanner = with_pictures(Scanner::new(rules));
     if let Some(path) = submission.search.deny_list {
-        scanner = scanner.with_deny_list(deny_list(path)?);
+        scanner = scanner.with_deny_list(announced_deny_list(path, output)?);
     }
-    let whole = searched(&scanner, found, output);
+    let (whole, kept) = searched(&scanner, found, plan, output);
+    let kept = kept.iter().map(|kept| (kept.id.as_str(), plan.rows[kept.row].reason.as_str()));
     // The words of the deny-list are nobody's business, so the service could not find them again.
     let report = whole.without_deny_list();
     let json = report.to_canonical_json();
-    let accepted = accepted(submission, &whole)?;
+    let accepted = accepted(submission, &whole, kept.collect())?;
     let check = submission.answers.hidden_channels();
     contradictions(&whole, check)?;
     show::minor(&whole, THRESHOLD, output);
@@ -156,7 +157,12 @@ pub fn search(
     Ok(Searched { report: json, ..Searched::new(scan, accepted, files) })
 }
 
-fn searched(scanner: &Scanner, found: &[Vec<LocalFile>; 2], output: &Output) -> Report {
+fn searched(
+    scanner: &Scanner,
+    found: &[Vec<LocalFile>; 2],
+    plan: &Plan,
+    output: &Output,
+) -> (Report, Vec<Kept>) {
     let mut files: Vec<Found> = Vec::new();
     for LocalFile { path, name, size } in found.iter().flatten() {
         // The same file on both sides is searched once.
@@ -165,13 +171,18 @@ fn searched(scanner: &Scanner, found: &[Vec<LocalFile>; 2], output: &Output) -> 
         }
     }
     let progress = Progress::new(output, "searching", files.iter().map(|file| file.size).sum());
-    let report = scanner.scan_files(files.iter().map(|file| file.open(&progress)).collect());
+    let report =
+        scanner.scan_with_plan(files.iter().map(|file| file.open(&progress)).collect(), plan);
     progress.finish();
     report
 }
 
 /// What is left in place, each with its reason; an error shows what has none.
-fn accepted(submission: &Submission<'_>, report: &Report) -> Result<Vec<AcceptedFinding>, Failure> {
+fn accepted(
+    submission: &Submission<'_>,
+    report: &Report,
+    kept: BTreeMap<&str, &str>,
+) -> Result<Vec<AcceptedFinding>, Failure> {
     let mut reasons: BTreeMap<String, (Option<RedactionCategory>, Passage)> = BTreeMap::new();
     for said in submission.answers.accepted_findings() {
         reasons.insert(said.finding.to_string(), (Some(said.category), said.reason.clone()));
@@ -186,19 +197,31 @@ fn accepted(submission: &Submission<'_>, report: &Report) -> Result<Vec<Accepted
         );
     }
     let mut blocking = report.blocking(THRESHOLD);
+    let findings = report
+        .findings
+        .iter()
+        .map(|it| (it.id.as_str(), (it.rule.as_str(), category_of(it.category, &it.rule))));
+    let unread =
+        report.not_read.iter().map(|it| (it.id.as_str(), (NOT_READ, RedactionCategory::Metadata)));
+    let known: BTreeMap<&str, (&str, RedactionCategory)> = findings.chain(unread).collect();
+    let by_rule = reasons.extract_if(.., |id, _| rule_of(id).is_some());
+    let mut by_rule: BTreeMap<String, Passage> =
+        by_rule.filter_map(|(id, (_, reason))| Some((rule_of(&id)?.to_owned(), reason))).collect();
     if let Some(reason) = submission.search.unread {
-        let reason = Passage::new(reason).map_err(Failure::usage)?;
-        for entry in &blocking.not_read {
-            reasons.entry(entry.id.clone()).or_insert_with(|| (None, reason.clone()));
+        by_rule.insert(NOT_READ.to_owned(), Passage::new(reason).map_err(Failure::usage)?);
+    }
+    for id in blocking.ids() {
+        let planned =
+            kept.get(id).map(|reason| Passage::new(reason)).transpose().map_err(Failure::usage)?;
+        if let Some(reason) = planned.or_else(|| by_rule.get(known.get(id)?.0).cloned()) {
+            reasons.entry(id.to_owned()).or_insert((None, reason));
         }
     }
+    blocking.findings.retain(|finding| !reasons.contains_key(&finding.id));
+    blocking.not_read.retain(|entry| !reasons.contains_key(&entry.id));
     let mut accepted = Vec::new();
-    let category = |finding: &Finding| category_of(finding.category, &finding.rule);
-    let known = report.findings.iter().map(|f| (f.id.as_str(), category(f)));
-    let unread = report.not_read.iter().map(|e| (e.id.as_str(), RedactionCategory::Metadata));
-    let known: BTreeMap<&str, RedactionCategory> = known.chain(unread).collect();
     for (id, (category, reason)) in reasons {
-        let derived = known.get(id.as_str()).copied();
+        let (rule, derived) = known.get(id.as_str()).copied().unzip();
         // What has no id of a report is somebody's own word for what they left in place.
         let Some(category) = category.filter(|_| derived.is_some() || !is_id(&id)).or(derived)
         else {
@@ -208,22 +231,12 @@ fn accepted(submission: &Submission<'_>, report: &Report) -> Result<Vec<Accepted
             )));
         };
         let finding = Line::new(&id).map_err(Failure::usage)?;
-        accepted.push(AcceptedFinding { finding, category, reason });
+        accepted.push((rule, AcceptedFinding { finding, category, reason }));
     }
-    let is_open = |id: &str| !accepted.iter().any(|said| said.finding.as_str() == id);
-    blocking.findings.retain(|finding| is_open(&finding.id));
-    blocking.not_read.retain(|entry| is_open(&entry.id));
     if !blocking.is_empty() {
         return Err(in_the_way(submission, report, &blocking));
     }
-    if accepted.len() > MAX_ACCEPTED_FINDINGS {
-        return Err(Failure::usage(format!(
-            "{} findings are accepted, but an attestation can list at most \
-             {MAX_ACCEPTED_FINDINGS}; redact more of them first: attestry scrub --fix",
-            accepted.len()
-        )));
-    }
-    Ok(accepted)
+    listed(accepted).map_err(Failure::usage)
 }
 
 /// Whether a text has the form of an id.
@@ -243,14 +256,15 @@ fn in_the_way(
         show::minor(report, THRESHOLD, &shown);
     }
     let written = scrub::write_page(report, &page);
-    let open = blocking.findings.len() as u64 + blocking.not_read_count();
+    let open =
+        (blocking.ids().count() - blocking.not_read.len()) as u64 + blocking.not_read_count();
     let page = match written {
         Ok(()) => format!("; review them in {}", page.display()),
         Err(_) => String::new(),
     };
     Failure::refused(format!(
         "{open} findings must be redacted or accepted with a reason before you sign{page}. To \
-         redact: attestry scrub --fix --out DIR. To accept: --accept FILE, or accepted_findings \
+         redact: attestry scrub PATH --anonymize --out DIR. To accept: --accept FILE, or accepted_findings \
          in the answers. Nothing was signed or sent"
     ))
 }
@@ -306,8 +320,8 @@ pub(super) async fn scan_rules(client: &Client) -> Result<RuleSet, Failure> {
         }
         rules.push((file.path, bytes));
     }
-    let rules = if rules.is_empty() { built_in } else { rules };
-    load_scan_rules(&rules).map_err(|error| {
+    let rules = if rules.is_empty() { &built_in } else { &rules };
+    load_scan_rules_trusting(rules, &built_in).map_err(|error| {
         Failure::service(format!("the service's scanner rules cannot be used: {error}"))
     })
 }

@@ -1,0 +1,113 @@
+//! `--fix` and `--anonymize`: plan, copy, and scan the copies.
+
+use std::{collections::BTreeSet, path::Path};
+
+use attestry_scrub::{
+    Copier, Plan, Report, Scanner, Severity,
+    anonymize::{Action, Row},
+};
+use attestry_service::intake::scan::THRESHOLD;
+
+use super::{
+    Arguments,
+    copies::{self, Copies},
+    files::{self, Found},
+    originals::Originals,
+    plan,
+    search::Progress,
+    summary,
+};
+use crate::cli::output::{Failure, Output};
+
+/// Rules whose findings are stand-ins by their form.
+const STAND_IN_RULES: [&str; 2] = ["personal.stand-in", "personal.email-reserved"];
+
+/// The copies, and what a scan says of them.
+pub(super) struct Outcome {
+    pub(super) copies: Copies,
+    pub(super) report: Report,
+    /// The report without stand-ins and without what the plan keeps.
+    pub(super) remaining: Report,
+}
+
+/// Makes the plan with `naming`, which may have the model, and the copies with `scanner`. Without `--out` it stops
+/// after the plan.
+pub(super) fn run(
+    arguments: &Arguments,
+    found: &[Found],
+    (scanner, naming): (&Scanner, &Scanner),
+    output: &Output,
+) -> Result<Option<Outcome>, Failure> {
+    let (out, plan_file) = (arguments.out.as_deref(), arguments.plan.as_deref());
+    let mut plan = plan::read(plan_file, out)?;
+    out.map_or(Ok(()), copies::require_empty)?;
+    let private: Vec<&Path> = plan_file.into_iter().chain(arguments.deny_list.as_deref()).collect();
+    let originals = Originals::new(found, &private, arguments.anonymize)?;
+    let mut copier = Copier::new(scanner).with_hidden(arguments.hidden);
+    if arguments.anonymize {
+        plan = plan::extend(plan, naming, &originals, output)?;
+        let checked = copier.with_plan(&plan);
+        plan_file.map_or(Ok(()), |path| plan::save(&plan, path))?;
+        let name = plan_file.map_or_else(
+            || "the plan (save it with --plan FILE)".to_owned(),
+            |it| it.display().to_string(),
+        );
+        copier = checked.map_err(|error| Failure::usage(format!("{name}: {error}")))?;
+    }
+    let Some(out) = out else {
+        summary::plan(&plan, None, output);
+        output.json(&serde_json::json!({ "plan": plan_file, "rows": plan.rows.len() }));
+        return Ok(None);
+    };
+    let mut copies = Copies::write(&copier, &plan, &originals, out, output)?;
+    summary::plan(&plan, Some(&copies.by_row), output);
+    summary::copies(&copies, output);
+
+    // What remains is what counts: the copies are scanned as if they had been given.
+    let written = if copies.records.is_empty() { Vec::new() } else { files::below(out)? };
+    let progress = Progress::new(output, "scanning", written.iter().map(|one| one.size).sum());
+    let (known, scanner) =
+        (with_stand_ins(&plan), if arguments.anonymize { scanner } else { naming });
+    let (report, kept) =
+        scanner.scan_with_plan(written.iter().map(|one| one.open(&progress)).collect(), &known);
+    progress.finish();
+    let blocking: BTreeSet<&str> = report.blocking(THRESHOLD).ids().collect();
+    let mut settled = BTreeSet::new();
+    for kept in &kept {
+        let is_blocking = blocking.contains(kept.id.as_str());
+        match (plan.rows.get(kept.row), copies.records.get_mut(&kept.file)) {
+            (Some(row), Some((.., record))) if is_blocking => record.keep(row),
+            // `submit` would stop at it, so it is shown.
+            _ if is_blocking => continue,
+            _ => {}
+        }
+        settled.insert(kept.id.as_str());
+    }
+    if let Err(error) =
+        copies.records.values().try_for_each(|(size, digest, record)| record.save(*size, *digest))
+    {
+        output.caution(format_args!(
+            "submit will not know what was removed from these copies: {error}"
+        ));
+    }
+    let mut remaining = report.clone();
+    remaining.findings.retain(|it| {
+        !settled.contains(it.id.as_str())
+            && (it.severity > Severity::Low || !STAND_IN_RULES.contains(&it.rule.as_str()))
+    });
+    remaining.counts.findings = remaining.findings.len() as u64;
+    Ok(Some(Outcome { copies, report, remaining }))
+}
+
+/// The plan, followed by rows that keep each stand-in and each of its words.
+fn with_stand_ins(plan: &Plan) -> Plan {
+    let mut known = plan.clone();
+    for row in plan.rows.iter().filter(|row| row.action == Action::Replace) {
+        for value in row.stand_in.split(' ').chain([row.stand_in.as_str()]) {
+            let mut kept = Row::new(row.kind, value);
+            kept.action = Action::Keep;
+            known.rows.push(kept);
+        }
+    }
+    known
+}

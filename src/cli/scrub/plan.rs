@@ -1,0 +1,64 @@
+//! The plan of `--anonymize`: read from `--plan` if that exists, extended by a scan, and saved there.
+
+use std::path::Path;
+
+use attestry_client::write;
+use attestry_scrub::{Plan, Scanner};
+
+use super::{originals::Originals, search::Progress};
+use crate::cli::output::{Failure, Output};
+
+/// Most bytes of a plan file.
+const BYTES_MAX: u64 = 64 << 20;
+
+/// The plan in a file; an empty one if there is no such file yet.
+pub(super) fn read(path: Option<&Path>, out: Option<&Path>) -> Result<Plan, Failure> {
+    let Some(path) = path else { return Ok(Plan::default()) };
+    let unusable =
+        |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
+    if out.is_some_and(|out| is_inside(path, out)) {
+        return Err(unusable(&"the plan holds the original values; keep it outside --out"));
+    }
+    match path.metadata() {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Plan::default()),
+        Err(error) => Err(unusable(&error)),
+        Ok(found) if !found.is_file() => Err(unusable(&"it is not a file")),
+        Ok(found) if found.len() == 0 => Ok(Plan::default()),
+        Ok(found) if found.len() > BYTES_MAX => {
+            Err(unusable(&format!("it has more than {BYTES_MAX} bytes")))
+        }
+        Ok(_) => Plan::parse(&std::fs::read(path).map_err(|error| unusable(&error))?)
+            .map_err(|error| unusable(&error)),
+    }
+}
+
+/// Whether a path lies in a folder, though neither may exist yet.
+fn is_inside(path: &Path, folder: &Path) -> bool {
+    let resolved = |path: &Path| {
+        let path = std::path::absolute(path).ok()?;
+        path.ancestors()
+            .find_map(|known| Some(known.canonicalize().ok()?.join(path.strip_prefix(known).ok()?)))
+    };
+    resolved(path).zip(resolved(folder)).is_some_and(|(path, folder)| path.starts_with(folder))
+}
+
+pub(super) fn extend(
+    plan: Plan,
+    scanner: &Scanner,
+    originals: &Originals,
+    output: &Output,
+) -> Result<Plan, Failure> {
+    // The files are read twice: to find the values, and to count their forms.
+    let progress = Progress::new(output, "planning", 2 * originals.bytes());
+    let plan = scanner.extend_plan(plan, || originals.open(&progress));
+    progress.finish();
+    plan.map_err(Failure::usage)
+}
+
+/// Replaces the file in one step, so that a full disk cannot lose the user's decisions.
+pub(super) fn save(plan: &Plan, path: &Path) -> Result<(), Failure> {
+    let partial = path.with_added_extension("partial");
+    write(&partial, &plan.to_csv())?;
+    std::fs::rename(&partial, path)
+        .map_err(|error| Failure::usage(format!("{}: {error}", path.display())))
+}

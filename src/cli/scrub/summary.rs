@@ -1,0 +1,117 @@
+//! What was done to the copies, as text for a terminal.
+
+use std::collections::BTreeMap;
+
+use attestry_scrub::{
+    Effect, Plan,
+    anonymize::{Action, EntityKind, Row},
+    meaning,
+};
+
+use super::copies::Copies;
+use crate::cli::{output::Output, selection::printable};
+
+/// Rows of a plan that are shown for each action.
+const ROWS_SHOWN: usize = 25;
+
+/// The word that a value has in JSON.
+fn word(value: &impl serde::Serialize) -> String {
+    serde_json::to_value(value).unwrap_or_default().as_str().unwrap_or_default().to_owned()
+}
+
+/// Shows the most frequent rows of a plan. `done` has the occurrences that were replaced, once there are copies.
+pub(super) fn plan(plan: &Plan, done: Option<&BTreeMap<usize, u64>>, output: &Output) {
+    let headings = match done {
+        Some(_) => ["replaced", "redacted", "kept"],
+        None => ["to replace", "to redact", "to keep"],
+    };
+    for (action, heading) in
+        [Action::Replace, Action::Redact, Action::Keep].into_iter().zip(headings)
+    {
+        let count = |at: usize, row: &Row| match done {
+            Some(done) if action != Action::Keep => done.get(&at).copied().unwrap_or(0),
+            _ => row.count,
+        };
+        let rows = plan.rows.iter().enumerate().filter(|(_, row)| row.action == action);
+        let mut rows: Vec<(u64, &Row)> =
+            rows.map(|(at, row)| (count(at, row), row)).filter(|(count, _)| *count > 0).collect();
+        rows.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
+        if !rows.is_empty() {
+            output.heading(heading);
+        }
+        for (count, row) in rows.iter().take(ROWS_SHOWN) {
+            let value = match row.kind {
+                EntityKind::Secret | EntityKind::Identifier | EntityKind::BirthDate => {
+                    format!(
+                        "{}…",
+                        row.value.chars().take(row.value.len().min(8) / 4).collect::<String>()
+                    )
+                }
+                _ => printable(&row.value),
+            };
+            let outcome = match action {
+                Action::Replace => format!(" → {}", printable(&row.stand_in)),
+                Action::Keep => format!(" ({})", printable(&row.reason)),
+                _ => String::new(),
+            };
+            output.line(format_args!("  {:<13}{value}{outcome}  ×{count}", row.kind.as_str()));
+        }
+        if rows.len() > ROWS_SHOWN {
+            output.line(format_args!(
+                "  and {} more; --plan FILE lists all",
+                rows.len() - ROWS_SHOWN
+            ));
+        }
+    }
+}
+
+pub(super) fn copies(copies: &Copies, output: &Output) {
+    let renamed: Vec<_> = copies.files.iter().filter(|file| file.from != file.to).collect();
+    if !renamed.is_empty() {
+        output.heading("renamed");
+    }
+    for file in renamed.iter().take(ROWS_SHOWN) {
+        output.line(format_args!("  {} → {}", printable(&file.from), printable(&file.to)));
+    }
+    if renamed.len() > ROWS_SHOWN {
+        output.line(format_args!("  and {} more", renamed.len() - ROWS_SHOWN));
+    }
+    let mut counts: BTreeMap<(&str, String), u64> = BTreeMap::new();
+    for removed in &copies.removed {
+        let file = removed.path.first().map_or("", String::as_str);
+        *counts.entry((file, word(&removed.channel).replace('-', " "))).or_default() +=
+            removed.count;
+    }
+    output.heading("removed");
+    for ((file, channel), count) in &counts {
+        output.line(format_args!("  {}: {channel} ×{count}", printable(file)));
+    }
+    if counts.is_empty() {
+        output.line("  no hidden content or metadata");
+    }
+    for one in copies.unchanged.iter().filter(|one| one.reason.hides_something()) {
+        output.line(format_args!(
+            "  {} was copied as it is: {}",
+            printable(&one.path),
+            meaning(&word(&one.reason))
+        ));
+    }
+    let headings = [
+        (Effect::Kept, "left as it was"),
+        (Effect::Changed, "changed"),
+        (Effect::Lost, "lost"),
+        (Effect::Refused, "not copied"),
+    ];
+    for (effect, heading) in headings {
+        for (at, told) in copies.notes.iter().filter(|told| told.effect == effect).enumerate() {
+            if at == 0 {
+                output.heading(heading);
+            }
+            output.line(format_args!(
+                "  {}: {}",
+                printable(&told.path.join(" › ")),
+                printable(&told.message)
+            ));
+        }
+    }
+}
