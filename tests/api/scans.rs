@@ -255,5 +255,5 @@ async fn the_name_model_informs_contractor_and_reviewer_but_changes_no_report() 
     assert!(page("?names=true").await.contains(excerpt));
 
     server.service.set_name_model(None);
-    assert!(page("?names=true").await.contains("no name model installed"));
+    assert!(page("?names=true").await.contains("No name model is installed"));
 }
