@@ -138,7 +138,9 @@ impl<'l> Entities<'l> {
         let is_titled = words.len() > 1 && fold::is_title(&value[words[0].clone()]);
         while words.len() > 1 && {
             let first = &value[words[0].clone()];
-            kind == EntityKind::Person && fold::is_title(first) || first.eq_ignore_ascii_case("the")
+            let is_greeting = ["Hi", "Hello", "Hey", "Hallo", "Thanks"].contains(&first);
+            kind == EntityKind::Person && (fold::is_title(first) || is_greeting)
+                || first.eq_ignore_ascii_case("the")
         } {
             words.remove(0);
         }

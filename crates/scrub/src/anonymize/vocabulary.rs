@@ -30,6 +30,12 @@ const PUBLIC: [&str; 62] = [
     "sec", "securitiesandexchangecommission", "sql", "un", "usd", "vat", "windows", "xml",
 ];
 
+#[rustfmt::skip]
+const CURRENCIES: [&str; 24] = [
+    "AED", "AUD", "BRL", "CAD", "CHF", "CNY", "CZK", "DKK", "EUR", "GBP", "HKD", "HUF", "ILS", "INR",
+    "JPY", "KRW", "MXN", "NOK", "NZD", "PLN", "SEK", "SGD", "USD", "ZAR",
+];
+
 /// Mailbox and account names that belong to nobody in particular.
 #[rustfmt::skip]
 const ROLES: [&str; 30] = [
@@ -129,7 +135,9 @@ pub(super) fn month(number: u32) -> &'static str {
 }
 
 pub(super) fn is_public(name: &str) -> bool {
-    PUBLIC.contains(&folded(name).as_str())
+    // An amount's unit may have a prefix, as in `MNOK` and `kEUR`.
+    let unit = name.strip_prefix(['k', 'K', 'M', 'T', 'B']).filter(|unit| unit.len() == 3);
+    CURRENCIES.contains(&unit.unwrap_or(name)) || PUBLIC.contains(&folded(name).as_str())
 }
 
 pub(super) fn is_role(word: &str) -> bool {

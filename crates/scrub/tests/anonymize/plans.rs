@@ -1,6 +1,7 @@
 //! Plans as people edit and save them.
 
 use attestry_scrub::anonymize::{Action, EntityKind, PlanError};
+use attestry_scrub::recognize::{Label, Name, Recognizer, RecognizerError};
 use attestry_scrub::{Copier, File, Plan, Severity};
 
 use super::{stand_in, text};
@@ -112,4 +113,39 @@ fn different_values_get_different_stand_ins() {
         text(&copied).lines().skip(1).flat_map(|line| line.split(',')).collect();
     assert_eq!(cells.len(), 1_200);
     assert!(cells.iter().all(|cell| !rows.contains(cell)));
+}
+
+/// A model that is as wrong as real ones are.
+#[derive(Debug)]
+struct Hasty;
+
+impl Recognizer for Hasty {
+    fn names(&self, text: &str) -> Result<Vec<Name>, RecognizerError> {
+        let known = [("Hi Zorvan", Label::Person), ("MNOK", Label::Organization)];
+        let name = |(name, label): (&str, Label)| {
+            text.find(name).map(|at| Name { range: at..at + name.len(), label })
+        };
+        Ok(known.into_iter().filter_map(name).collect())
+    }
+}
+
+#[test]
+fn greetings_and_currencies_are_no_names() {
+    let scanner = scanner().with_recognizer(std::sync::Arc::new(Hasty));
+    let memo = b"Hi Zorvan, the new store will cost us about 14 MNOK in the first year.\n";
+    let (plan, copied) = super::anonymize(&scanner, "a.txt", memo);
+    let name = stand_in(&plan, "Zorvan");
+    let expected =
+        format!("Hi {name}, the new store will cost us about 14 MNOK in the first year.\n");
+    assert_eq!(text(&copied), expected);
+}
+
+#[test]
+fn a_company_does_not_keep_the_name_of_a_planned_person() {
+    let csv =
+        "kind,value,action\nperson,Brook,replace\norganization,Halden & Brook Foods SA,replace\n";
+    let plan = Plan::parse(csv.as_bytes()).expect("a plan");
+    let plan = scanner().extend_plan(plan, Vec::new).expect("a plan");
+    let (person, company) = (stand_in(&plan, "Brook"), stand_in(&plan, "Halden & Brook Foods SA"));
+    assert!(company.contains(&format!("& {person} ")), "{company}");
 }

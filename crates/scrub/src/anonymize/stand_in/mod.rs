@@ -218,6 +218,8 @@ impl<'l> StandIns<'l> {
         };
         rewrite(value, |at, word| match word {
             _ if !word.contains(char::is_alphabetic) => self.digits(word),
+            // A word that names somebody in another row goes here too.
+            _ if self.words.contains_key(&folded(word)) => self.word(word, Pool::Invented),
             _ if self.is_distinct(word) || words.len() == 1 => self.word(word, Pool::Invented),
             _ if ordinary == Some(at) => cased(word, "", &self.next_word(Pool::Invented)),
             _ => word.to_owned(),
