@@ -58,7 +58,8 @@ impl Originals {
                 one.path.canonicalize().is_ok_and(|it| private.contains(&it)) || is_plan(&one.path)
             };
             let (effect, code, message) = if one.link.is_some() {
-                (Effect::Lost, "link", "It is a link, and was not copied.".to_owned())
+                let message = "It is a symbolic link. Put the file itself there, or skip the link with --exclude.";
+                (Effect::Refused, "link", message.to_owned())
             } else if !one.path.is_file() {
                 (Effect::Refused, "refused", "It is not a regular file.".to_owned())
             } else if is_private() {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use attestry_scrub::{
-    Effect, Plan,
+    Channel, Effect, Plan,
     anonymize::{Action, EntityKind, Row},
     meaning,
 };
@@ -17,6 +17,47 @@ const ROWS_SHOWN: usize = 25;
 /// The word that a value has in JSON.
 fn word(value: &impl serde::Serialize) -> String {
     serde_json::to_value(value).unwrap_or_default().as_str().unwrap_or_default().to_owned()
+}
+
+/// What was removed from a channel, in the singular and the plural.
+#[rustfmt::skip]
+const fn noun(channel: Channel) -> (&'static str, &'static str) {
+    match channel {
+        Channel::TrackedDeletion | Channel::TrackedInsertion | Channel::TrackedChange => ("tracked change", "tracked changes"),
+        Channel::Comment => ("comment", "comments"),
+        Channel::Author => ("author name", "author names"),
+        Channel::HiddenText | Channel::WhiteText | Channel::TinyText | Channel::InvisibleText => ("piece of hidden text", "pieces of hidden text"),
+        Channel::HiddenSheet | Channel::VeryHiddenSheet => ("hidden sheet", "hidden sheets"),
+        Channel::HiddenRow => ("hidden row", "hidden rows"),
+        Channel::HiddenColumn => ("hidden column", "hidden columns"),
+        Channel::DefinedName => ("named range", "named ranges"),
+        Channel::HiddenSlide => ("hidden slide", "hidden slides"),
+        Channel::Notes => ("set of speaker notes", "sets of speaker notes"),
+        Channel::OffSlide | Channel::OffPage => ("hidden or off-page item", "hidden or off-page items"),
+        Channel::HeaderFooter => ("header or footer", "headers or footers"),
+        Channel::CustomXml => ("block of add-in or template data", "blocks of add-in or template data"),
+        Channel::Property | Channel::Metadata => ("file detail (such as author, title or dates)", "file details (such as author, title or dates)"),
+        Channel::Template => ("link to a template", "links to a template"),
+        Channel::RevisionId => ("marker of past editing sessions", "markers of past editing sessions"),
+        Channel::ExternalLink => ("link to an outside file or site", "links to an outside file or site"),
+        Channel::Connection => ("data connection", "data connections"),
+        Channel::Cache => ("stored set of source data", "stored sets of source data"),
+        Channel::Embedded => ("embedded file", "embedded files"),
+        Channel::Macro => ("section for macros or scripts", "sections for macros or scripts"),
+        Channel::Thumbnail => ("preview image", "preview images"),
+        Channel::Output => ("notebook output", "notebook outputs"),
+        Channel::FileName => ("file name", "file names"),
+        Channel::History | Channel::CommitMessage => ("item of git history", "items of git history"),
+        Channel::CoveredText => ("piece of covered content", "pieces of covered content"),
+        Channel::Layer => ("hidden layer", "hidden layers"),
+        Channel::EarlierRevision | Channel::Version => ("earlier version", "earlier versions"),
+        Channel::Form => ("form value", "form values"),
+        Channel::Position => ("photo location", "photo locations"),
+        Channel::PictureText => ("piece of text in an image", "pieces of text in an image"),
+        Channel::HiddenPixels => ("hidden image area", "hidden image areas"),
+        Channel::Visible => ("piece of visible content", "pieces of visible content"),
+        Channel::OtherPart | Channel::Orphan | Channel::Remnant => ("piece of leftover data that is never displayed", "pieces of leftover data that is never displayed"),
+    }
 }
 
 /// Shows the most frequent rows of a plan. `done` has the occurrences that were replaced, once there are copies.
@@ -76,15 +117,17 @@ pub(super) fn copies(copies: &Copies, output: &Output) {
     if renamed.len() > ROWS_SHOWN {
         output.line(format_args!("  and {} more", renamed.len() - ROWS_SHOWN));
     }
-    let mut counts: BTreeMap<(&str, String), u64> = BTreeMap::new();
+    let mut counts: BTreeMap<&str, BTreeMap<(&str, &str), u64>> = BTreeMap::new();
     for removed in &copies.removed {
         let file = removed.path.first().map_or("", String::as_str);
-        *counts.entry((file, word(&removed.channel).replace('-', " "))).or_default() +=
-            removed.count;
+        *counts.entry(file).or_default().entry(noun(removed.channel)).or_default() += removed.count;
     }
     output.heading("removed");
-    for ((file, channel), count) in &counts {
-        output.line(format_args!("  {}: {channel} ×{count}", printable(file)));
+    for (file, nouns) in &counts {
+        for ((one, many), count) in nouns {
+            let noun = if *count == 1 { one } else { many };
+            output.line(format_args!("  {}: {count} {noun}", printable(file)));
+        }
     }
     if counts.is_empty() {
         output.line("  no hidden content or metadata");

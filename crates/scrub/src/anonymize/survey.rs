@@ -14,8 +14,8 @@ use super::probe::{Neighbour, Probe};
 use super::replacer::Replacer;
 use super::stand_in::StandIns;
 use super::vocabulary::{Vocabulary, Word, capitalized};
-use crate::finding::{Category, Finding};
-use crate::fold::folded;
+use crate::finding::{Category, Finding, Severity};
+use crate::fold::{self, folded};
 use crate::input::{Content, File, units};
 use crate::limits::Limits;
 use crate::repeats::share_ids;
@@ -190,7 +190,10 @@ impl Scanner {
                     finding.category,
                     Category::PersonalData | Category::Secret | Category::DenyList
                 );
-                let row = *rows.get(&folded(values.get(&finding.id).filter(|_| is_entity)?))?;
+                let value = values.get(&finding.id).filter(|_| is_entity)?;
+                let by_words =
+                    || row_of_name(value, &rows).filter(|_| finding.severity < Severity::High);
+                let row = rows.get(&folded(value)).copied().or_else(by_words)?;
                 Some(Kept {
                     id: finding.id.clone(),
                     file: finding.location.path.first()?.clone(),
@@ -203,4 +206,13 @@ impl Scanner {
         let (parts, kept): (Vec<_>, Vec<_>) = units(files).into_par_iter().map(scan).unzip();
         (Report::of(self, parts), kept.into_iter().flatten().collect())
     }
+}
+
+/// The row of a name's last word, if each of its words has a row, titles and initials aside.
+fn row_of_name(name: &str, rows: &HashMap<String, usize>) -> Option<usize> {
+    let words = fold::words(name).into_iter().map(|range| &name[range]);
+    let words = words.filter(|word| word.chars().count() > 1 && !fold::is_title(word));
+    let row =
+        |word: &str| rows.get(&folded(word.trim_end_matches("'s").trim_end_matches("’s"))).copied();
+    words.map(row).collect::<Option<Vec<_>>>()?.pop()
 }
