@@ -65,6 +65,13 @@ fn words_that_the_text_also_writes_in_lower_case_are_a_term_unless_unlisted() {
 }
 
 #[test]
+fn functions_and_keywords_are_no_names() {
+    let text =
+        "We use MMULT here, as in MMULT(A1:B2,C1:D2), with lessThanOrEqual for eVexa and ZYXA(UK).";
+    assert_eq!(scan(text, &["MMULT", "lessThanOrEqual", "eVexa", "ZYXA"]).0, ["eVexa", "ZYXA"]);
+}
+
+#[test]
 fn a_repeated_line_is_read_once_and_reported_everywhere() {
     let text = "Vexlund won again.\n".repeat(3);
     let (names, read) = scan(&text, &["Vexlund"]);

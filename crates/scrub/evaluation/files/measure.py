@@ -1,6 +1,6 @@
-"""Anonymizes public Office and PDF files by the rules alone, and checks the copies without the scanner's readers.
+"""Anonymizes public Office and PDF files, and checks the copies without the scanner's readers.
 
-Usage: measure.py PROGRAM WORK_DIR FOLDER... [--term]
+Usage: measure.py PROGRAM WORK_DIR FOLDER... [--term] [--model] [--every N]
 
 The folders hold the `test-data` of apache/poi and py-pdf/sample-files. Needs LibreOffice, qpdf and Poppler. Prints
 each problem and a summary, and writes the blocking findings of originals and copies to WORK_DIR/blocking.csv.
@@ -136,7 +136,7 @@ def blocking(report: Any) -> list[Any]:
     return [finding for finding in report["findings"] if finding["severity"] in ("high", "critical")]
 
 
-def anonymize(program: Path, original: Path, folder: Path, with_term: bool) -> Case:
+def anonymize(program: Path, original: Path, folder: Path, with_term: bool, with_model: bool) -> Case:
     folder.mkdir(parents=True)
     scrub: list[str | Path] = [program, "scrub", original, "--no-model", "--json"]
     case = Case(original, before=blocking(json.loads(run(*scrub).stdout)["report"]))
@@ -145,6 +145,8 @@ def anonymize(program: Path, original: Path, folder: Path, with_term: bool) -> C
         case.planned.append(word)
         (folder / "deny.txt").write_text(word)
         options += ["--deny-list", folder / "deny.txt"]
+    if with_model:
+        scrub.remove("--no-model")
     result = json.loads(run(*scrub, *options).stdout)
     if "error" in result:
         case.notes = [{"code": "error", "message": result["error"]}]
@@ -313,14 +315,16 @@ def main() -> int:
     parser.add_argument("work", type=Path, help="a folder that does not exist yet")
     parser.add_argument("folders", type=Path, nargs="+")
     parser.add_argument("--term", action="store_true", help="also put each file's commonest word on a deny-list")
+    parser.add_argument("--model", action="store_true", help="use the installed name model, not the rules alone")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="take only every Nth file of the sample")
     arguments = parser.parse_args()
     work: Path = arguments.work
     work.mkdir(parents=True)
     os.environ["XDG_STATE_HOME"] = str(work.resolve() / "state")
-    files = sample(arguments.folders)
+    files = sample(arguments.folders)[:: arguments.every]
 
     def one(at: int) -> Case:
-        return anonymize(arguments.program, files[at], work / "files" / str(at), arguments.term)
+        return anonymize(arguments.program, files[at], work / "files" / str(at), arguments.term, arguments.model)
 
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         cases = list(pool.map(one, range(len(files))))

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 pub(crate) use self::passages::is_prose;
 use self::passages::{passages, prepared};
-use self::terms::LowerCase;
+use self::terms::{LowerCase, functions};
 use super::generic::is_generic;
 use super::people::class::{COMMON, GIVEN, LEGAL, NATION, PLACE, SURNAME, TITLE};
 use super::people::{Entity, Lexicon};
@@ -74,7 +74,11 @@ pub(crate) fn names(scanner: &Scanner, text: &str, known: &[Hit]) -> Vec<Hit> {
     hits.retain(|hit| !is_covered(scanner, known, hit));
     if !hits.is_empty() {
         let lower_case = LowerCase::of(text);
-        hits.retain(|hit| !lower_case.is_term(lexicon, &text[hit.start..hit.end]));
+        let functions = functions(text);
+        hits.retain(|hit| {
+            let name = &text[hit.start..hit.end];
+            !lower_case.is_term(lexicon, name) && !functions.contains(name)
+        });
     }
     hits.sort_unstable();
     hits
@@ -145,7 +149,10 @@ fn trimmed(passage: &str, range: Range<usize>) -> Range<usize> {
 fn is_plausible(lexicon: &Lexicon, passage: &str, range: &Range<usize>) -> bool {
     let (before, name) = (&passage[..range.start], &passage[range.clone()]);
     let after = &passage[range.end..];
-    let is_in_identifier = before.ends_with(['_', '@', '\\']) || after.starts_with(['_', '@']);
+    // `lessThan` is code, and `eBay` a name.
+    let is_camel_case = !name.contains([' ', '-']) && name.chars().take(4).all(char::is_lowercase);
+    let is_in_identifier =
+        before.ends_with(['_', '@', '\\']) || after.starts_with(['_', '@']) || is_camel_case;
     if !(2..=NAME_BYTES_MAX).contains(&name.len())
         || !name.contains(char::is_uppercase)
         || is_in_identifier

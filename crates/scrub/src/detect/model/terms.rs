@@ -34,3 +34,14 @@ impl<'t> LowerCase<'t> {
         !words.is_empty() && lexicon.of(phrase) & PLACE == 0 && words.iter().all(is_ordinary)
     }
 }
+
+/// The words in capitals that a text calls as spreadsheet functions, as in `MMULT(A1:B2`.
+pub(super) fn functions(text: &str) -> HashSet<&str> {
+    let called = |(at, _): (usize, &str)| {
+        let start = text[..at].trim_end_matches(|c: char| c.is_ascii_uppercase()).len();
+        let argument = text[at + 1..].trim_start_matches(|c: char| c.is_ascii_uppercase());
+        let is_call = argument.starts_with(|c: char| c.is_ascii_digit() || "${\"".contains(c));
+        is_call.then_some(start..at)
+    };
+    text.match_indices('(').filter_map(called).map(|range| &text[range]).collect()
+}
