@@ -55,6 +55,55 @@ fn repository(parent: &Path) -> PathBuf {
 }
 
 #[test]
+fn the_summary_has_plain_words_and_lists_no_stand_ins() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = |name: &str| text(&folder.path().join(name)).to_owned();
+    fs::write(at("note.txt"), "Dear Ms Odalys Brennecke,\nO. Brennecke and Ms Brennecke signed.\n")
+        .unwrap();
+    let memo = format!("{FILES}/cases/client/Quillmere-memo.docx");
+    let done = attestry(&["scrub", &at("note.txt"), &memo, "--anonymize", "--out", &at("out")])
+        .exits(DONE);
+    assert!(done.stdout.contains("332 markers of past editing sessions"), "{done:?}");
+    assert!(!done.stdout.contains("other part") && !done.stdout.contains("also found"), "{done:?}");
+}
+
+#[test]
+fn a_link_that_is_left_out_fails_the_command_until_it_is_excluded() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = |name: &str| text(&folder.path().join(name)).to_owned();
+    fs::create_dir(at("work")).unwrap();
+    fs::write(at("work/note.txt"), "The bridge was inspected.\n").unwrap();
+    std::os::unix::fs::symlink("note.txt", at("work/latest")).unwrap();
+    let failed = attestry(&["scrub", &at("work"), "--anonymize", "--out", &at("one")]).exits(USAGE);
+    assert!(failed.stdout.contains("work/latest: It is a symbolic link"), "{failed:?}");
+    assert_eq!(names(&folder.path().join("one")), ["work/note.txt"]);
+    attestry(&["scrub", &at("work"), "--anonymize", "--out", &at("two"), "--exclude", "latest"])
+        .exits(DONE);
+}
+
+#[test]
+fn terms_that_the_formats_use_themselves_block_no_copy() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = |name: &str| text(&folder.path().join(name)).to_owned();
+    let terms = "Footer,Sheet,Document,Theme,Content,Slide,Styles,Normal,Office,Word,Workbook,Media,Table,Text";
+    fs::write(at("deny.txt"), terms).unwrap();
+    fs::write(at("note.txt"), "We met Footer in May.\n").unwrap();
+    let files = [
+        "cases/client",
+        "cases/table-head.xlsx",
+        "cases/black-box.pptx",
+        "legacy/plain.odt",
+        "legacy/plain.ods",
+    ]
+    .map(|name| format!("{FILES}/{name}"));
+    let (note, deny, out) = (at("note.txt"), at("deny.txt"), at("out"));
+    let mut command = vec!["scrub", &note, "--anonymize", "--deny-list", &deny, "--out", &out];
+    command.extend(files.iter().map(String::as_str));
+    attestry(&command).exits(DONE);
+    assert!(!fs::read_to_string(at("out/note.txt")).unwrap().contains("Footer"));
+}
+
+#[test]
 fn request_deliverable_and_file_names_get_the_same_stand_ins() {
     let folder = tempfile::tempdir().unwrap();
     let at = |name: &str| text(&folder.path().join(name)).to_owned();

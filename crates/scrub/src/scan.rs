@@ -18,6 +18,7 @@ use crate::limits::{Budget, Limits};
 use crate::ocr::Ocr;
 use crate::read;
 use crate::read::git::{self, WorkTree};
+use crate::read::office::words::{PART_NAME, is_part_name, is_vocabulary};
 use crate::recognize::{RULE_PREFIX, Recognizer};
 use crate::repeats::{self, Values};
 use crate::report::{Encoding, Input, NotRead, Partial, Read, Reason, Report};
@@ -357,7 +358,8 @@ impl<'s> Scan<'s> {
     /// The names of files tell things too.
     pub(crate) fn file_name(&mut self, site: &Site) {
         let mut block = Block::whole();
-        block.field(Place::of(Channel::FileName), "name", site.name());
+        let field = if site.depth > 1 && is_part_name(site.name()) { PART_NAME } else { "name" };
+        block.field(Place::of(Channel::FileName), field, site.name());
         self.block(site, &block);
     }
 
@@ -586,6 +588,7 @@ impl<'s> Scan<'s> {
                 };
                 self.found(&rule.id, said, location, value, 1);
             }
+            What::DenyList | What::Planned(_) if is_vocabulary(value, &location) => {}
             What::DenyList => {
                 let said = rules.wording(Notice::DenyList).into();
                 self.found(Notice::DenyList.id(), said, location, value, 1);

@@ -186,3 +186,27 @@ fn plain_opendocument_files_have_no_high_findings() {
         assert_eq!(other, None, "{name}");
     }
 }
+
+#[test]
+fn home_made_redactions_are_found_in_older_formats() {
+    for (name, rule) in [
+        ("black-box.doc", "hidden.covered-text"),
+        ("cropped.doc", "hidden.cropped-picture"),
+        ("black-box.ppt.gz", "hidden.covered-text"),
+        ("box-on-screenshot.ppt.gz", "hidden.covered-text"),
+        ("cropped.ppt.gz", "hidden.cropped-picture"),
+        ("black-fill.ppt.gz", "hidden.white-text"),
+        ("black-box.xls", "hidden.covered-text"),
+        ("black-fill.xls", "hidden.white-text"),
+    ] {
+        assert_eq!(crate::redactions::blocking(name, &file(name)), [rule], "{name}");
+    }
+}
+
+#[test]
+fn dark_banners_in_older_formats_hide_nothing() {
+    assert!(of(&scan("banner-title.doc"), "hidden.covered-text").is_empty());
+    for name in ["banner.ppt.gz", "banner.xls"] {
+        assert_eq!(crate::redactions::blocking(name, &file(name)), [""; 0], "{name}");
+    }
+}

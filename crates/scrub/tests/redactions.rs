@@ -176,6 +176,58 @@ fn a_bar_takes_only_the_line_under_it() {
     );
 }
 
+/// A black bar with bounds in points, whose height counts from the page or from its paragraph.
+fn word_bar(from: &str, [x, y, width, height]: [u32; 4]) -> String {
+    format!(
+        "<w:r><w:pict><v:rect style=\"position:absolute;margin-left:{x}pt;margin-top:{y}pt;width:{width}pt;\
+         height:{height}pt;z-index:1;mso-position-vertical-relative:{from}\" fillcolor=\"black\"/></w:pict></w:r>"
+    )
+}
+
+#[test]
+fn a_bar_with_no_known_place_among_the_words_refuses_the_copy() {
+    let text = format!("<w:r><w:t>{SECRET}</w:t></w:r></w:p>");
+    let columns = "<w:p><w:pPr><w:sectPr><w:cols w:num=\"2\"/></w:sectPr></w:pPr></w:p>";
+    for (from, bounds, rest) in [
+        ("page", [0, 72, 90, 14], ""),
+        ("page", [0, 400, 90, 14], ""),
+        ("margin", [0, 300, 400, 120], ""),
+        ("text", [0, 300, 90, 14], ""),
+        ("text", [0, 0, 90, 14], columns),
+    ] {
+        let file = document(&format!("<w:p>{}{text}{rest}", word_bar(from, bounds)));
+        assert_eq!(blocking("a.docx", &file), ["hidden.covered-text"], "{from} {bounds:?}");
+        let copied = cleaned("a.docx", &file, Hidden::Keep);
+        assert!(copied.bytes.is_none(), "{from} {bounds:?}");
+        assert!(copied.notes[0].message.contains("fixed to the page"), "{:?}", copied.notes);
+    }
+    // A rule, and a band in the margin.
+    for bounds in [[0, 400, 400, 2], [0, 10, 400, 30]] {
+        let file = document(&format!("<w:p>{}{text}", word_bar("page", bounds)));
+        assert_eq!(blocking("a.docx", &file), [""; 0], "{bounds:?}");
+    }
+}
+
+#[test]
+fn a_bar_takes_the_words_that_a_tab_stop_may_put_under_it() {
+    let body = format!(
+        "<w:p>{}<w:r><w:t>Price</w:t><w:tab/><w:t>{SECRET}</w:t></w:r></w:p><w:p><w:r><w:t>Regards</w:t></w:r></w:p>",
+        word_bar("text", [300, 0, 120, 14])
+    );
+    let copy = redacted("a.docx", &document(&body), "hidden.covered-text");
+    assert!(holds(&copy, "Regards") && !holds(&copy, "nine") && !holds(&copy, "orchard"));
+}
+
+#[test]
+fn a_bar_outside_its_own_paragraph_takes_the_whole_of_the_other() {
+    let body = format!(
+        "<w:p>{}<w:r><w:t>Buyer</w:t></w:r></w:p><w:p><w:r><w:t>{SECRET}</w:t></w:r></w:p>",
+        word_bar("text", [300, 24, 90, 14])
+    );
+    let copy = redacted("a.docx", &document(&body), "hidden.covered-text");
+    assert!(holds(&copy, "Buyer") && !holds(&copy, "nine") && !holds(&copy, "orchard"));
+}
+
 #[test]
 fn a_redacted_link_loses_its_target() {
     let field = |kind: &str| format!("<w:r><w:fldChar w:fldCharType=\"{kind}\"/></w:r>");

@@ -247,3 +247,12 @@ fn formulas_give_the_same_results_in_both_formats() {
         assert!(results.starts_with("40,42,80,2,1,Dear Maren Holloway"), "{results}");
     }
 }
+
+#[test]
+fn a_value_that_is_also_a_keyword_of_a_rule_leaves_the_rule_alone() {
+    let sheet = cells(&["Expression|1"])
+        + r#"<conditionalFormatting sqref="B1"><cfRule type="expression" dxfId="1"><formula>B1=1</formula></cfRule></conditionalFormatting>"#;
+    let copied =
+        anonymized("a.xlsx", &workbook(&[("Plan", &sheet)], "").bytes(), &["Expression=Larkfield"]);
+    assert_holds(&copied, &["Larkfield", r#"type="expression""#], &[">Expression<"]);
+}

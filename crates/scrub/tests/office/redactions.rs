@@ -138,6 +138,24 @@ fn black_highlights_and_bars_in_a_text_lose_their_words() {
 }
 
 #[test]
+fn a_bar_in_a_text_takes_its_paragraph_or_refuses_the_copy() {
+    let text = |anchor: &str, x: u32, y: u32| {
+        let body = format!(
+            r#"<text:p><draw:rect text:anchor-type="{anchor}" draw:style-name="Bar" svg:x="{x}pt" svg:y="{y}pt"
+            svg:width="90pt" svg:height="13pt"/>Buyer<text:tab/>Secret</text:p><text:p>Regards</text:p>"#
+        );
+        flat("text", STYLES, &body)
+    };
+    assert_holds(&redacted("a.fodt", &text("paragraph", 300, 0)), &["Regards"], &["Secret"]);
+    for file in [text("page", 100, 57), text("page", 100, 400), text("paragraph", 100, 400)] {
+        assert!(blocks("a.fodt", &file));
+        let copied = cleaned("a.fodt", &file, Hidden::Keep);
+        assert!(copied.bytes.is_none());
+        assert_told(&copied, Effect::Refused, "fixed to the page");
+    }
+}
+
+#[test]
 fn a_bar_on_a_slide_takes_the_line_under_it() {
     let frame = r#"<draw:frame svg:x="1cm" svg:y="1cm" svg:width="9cm" svg:height="5cm"><draw:text-box>
         <text:p>Buyer</text:p><text:p>Secret</text:p><text:p>Price</text:p></draw:text-box></draw:frame>"#;

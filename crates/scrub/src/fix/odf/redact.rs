@@ -47,6 +47,7 @@ pub(super) fn redact(
             None => {}
         },
     })?;
+    tally.lose(Loss::LooseShapes, concealed.loose_shapes);
     tally.lose(Loss::Paragraphs, concealed.paragraphs);
     Ok(spliced(text, splices))
 }

@@ -14,6 +14,7 @@ const NAMES_MAX: usize = 8;
 pub(crate) enum Loss {
     Uncached,
     Blackouts,
+    LooseShapes,
     Formulas(Cause),
     Sheets,
     Rows,
@@ -59,6 +60,7 @@ impl Loss {
         match self {
             Self::Uncached => (Refused, "formulas-without-results", "Removing hidden or blacked-out cells would leave {formula} without a result, because none is stored. Open and save the workbook in a spreadsheet program first."),
             Self::Blackouts => (Refused, "blackout-would-fail", "The copy would show cells that are blacked out by {conditional format}, whose source cannot stay. Delete the contents of those cells first."),
+            Self::LooseShapes => (Refused, "covered-text-unknown", "The words under {shape} cannot be identified, because the shape is fixed to the page, far from its paragraph or among columns. Delete the shape and the words under it, or export the document as a PDF and use that."),
             Self::Formulas(Cause::Hidden) => (Lost, "formulas-lost", "Replaced {formula} that read removed hidden cells with stored results. Use --hidden keep to keep formulas."),
             Self::Formulas(Cause::Redacted) => (Lost, "formulas-lost", "Replaced {formula} that read blacked-out cells with stored results, which may reveal those cells."),
             Self::Formulas(Cause::External) => (Lost, "formulas-lost", "Replaced {formula} that read other workbooks with stored results."),

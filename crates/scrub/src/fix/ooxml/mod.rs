@@ -75,8 +75,8 @@ pub(super) fn fix(
 ) -> Result<Vec<u8>, Reason> {
     let comments = u64::from(!archive.comment().is_empty());
     let mut package = Package::load(job, archive)?;
-    redact::redact(job, path, kind, &mut package)?;
     let mut tally = Tally::default();
+    redact::redact(job, path, kind, &mut package, &mut tally)?;
     let editor = Editor::new(job, kind, &mut package, &mut tally)?;
     tally.add(Channel::Comment, comments);
     tally.end_part(job, path, None);

@@ -28,6 +28,8 @@ pub(crate) struct Concealed {
     pub(crate) cells: BTreeSet<usize>,
     /// Paragraphs under shapes, outside such cells.
     pub(crate) paragraphs: u64,
+    /// Shapes over words that only a word processor's layout could identify.
+    pub(crate) loose_shapes: u64,
     pub(crate) images: Vec<Image>,
 }
 
@@ -36,6 +38,9 @@ pub(super) type Run = (usize, Option<usize>);
 
 /// The z-index of a shape, then its number.
 pub(super) type Depth = (i64, usize);
+
+/// The depth of text and cells.
+pub(super) const BODY: Depth = (-1, 0);
 
 /// A paragraph with its place.
 pub(super) struct Placed {
@@ -49,11 +54,25 @@ pub(super) struct Placed {
 pub(super) struct Canvas {
     pub(super) texts: Vec<Placed>,
     pub(super) covers: Vec<(Cover, Depth)>,
+    /// Heights between which a bar may cover the paragraphs of a text.
+    pub(super) bands: Vec<(f64, f64)>,
+    /// Covers in a text whose place among its words is not known, and whether each is a plain dark bar.
+    pub(super) loose: Vec<(Cover, Depth, bool)>,
     /// Frames of images, with their index among all.
     pub(super) images: Vec<(Rect, Depth, usize)>,
     /// Elements with text in the colour of the paper, by page. It may be seen on a page that has shapes or images.
     pub(super) pale: Vec<(u32, usize)>,
     pub(super) painted: BTreeSet<u32>,
+}
+
+impl Canvas {
+    /// A bar with text on it is a backdrop. Other shapes count if they seem to cover something.
+    fn may_hide(&self, (cover, depth, is_bar): &(Cover, Depth, bool)) -> bool {
+        let is_on_it = |it: &Placed| it.depth > *depth && it.text.is_under(cover);
+        let has_content = !self.texts.is_empty() || !self.images.is_empty();
+        *is_bar && has_content && !self.texts.iter().any(is_on_it)
+            || self.texts.iter().any(|it| it.depth == BODY && it.text.is_under(cover))
+    }
 }
 
 impl Concealed {
@@ -66,10 +85,19 @@ impl Concealed {
         let pale = canvas.pale.iter().filter(|(page, _)| !canvas.painted.contains(page));
         self.texts.extend(pale.map(|(_, element)| (*element, Veil::Background)));
         canvas.covers.truncate(COVERS_MAX);
+        // Those that are too many to look at are not known to be harmless.
+        let unchecked = canvas.bands.len().max(canvas.loose.len()).saturating_sub(COVERS_MAX);
+        canvas.bands.truncate(COVERS_MAX);
+        let loose = canvas.loose.iter().take(COVERS_MAX).filter(|it| canvas.may_hide(it));
+        self.loose_shapes += (unchecked + loose.count()) as u64;
         let above =
             |below: Depth| canvas.covers.iter().filter(move |it| it.1 > below).map(|it| &it.0);
         for Placed { text, depth, runs, cell } in &canvas.texts {
-            if above(*depth).any(|cover| text.is_under(cover)) {
+            let is_in =
+                |(upper, lower): &(f64, f64)| text.frame.bottom < *lower && text.frame.top > *upper;
+            if above(*depth).any(|cover| text.is_under(cover))
+                || *depth == BODY && canvas.bands.iter().any(is_in)
+            {
                 runs.iter().for_each(|run| self.redact(*run, Veil::Shape));
                 self.cells.extend(*cell);
                 self.paragraphs += u64::from(cell.is_none());

@@ -79,6 +79,9 @@ fn read_content(
     let styles = Styles::new(&[styles, text]);
     let concealed = scene::concealed(text, &styles);
     story::read(scan, site, part, text, &styles, &concealed);
+    if concealed.loose_shapes > 0 {
+        scan.notice_part(site, part, Notice::CoveredText, "", concealed.loose_shapes);
+    }
     for image in &concealed.images {
         if let Some(bytes) = image.bytes() {
             hidden_pixels(scan, site, part, &bytes, &[image]);

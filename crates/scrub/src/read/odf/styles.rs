@@ -44,8 +44,9 @@ pub(crate) struct Look {
     pub(super) spacing: (f64, f64),
     pub(super) line_height: Option<f64>,
     pub(super) breaks_page: bool,
-    /// How a shape in a text is placed: behind it, aligned, and from what its coordinates count.
+    /// How a shape in a text is placed: behind it, with the text around it, aligned, and from what its coordinates count.
     pub(super) is_behind: bool,
+    pub(super) displaces_text: bool,
     pub(super) position: Option<f64>,
     pub(super) relative_to: (String, String),
     /// What is cropped from the left, top, right and bottom of an image.
@@ -108,6 +109,7 @@ impl Look {
             line_height: share("line-height"),
             breaks_page: get("break-before") == Some("page"),
             is_behind: get("run-through") == Some("background"),
+            displaces_text: get("wrap").is_some_and(|it| it != "run-through"),
             position: alignment("horizontal-pos"),
             relative_to: (owned("horizontal-rel"), owned("vertical-rel")),
             clip: [left, top, right, bottom],
@@ -139,6 +141,8 @@ pub(crate) struct Styles {
     pub(super) masters: BTreeMap<String, (String, bool)>,
     /// The left and top margin of a page, and the width between its margins.
     pub(super) page: Option<[f64; 3]>,
+    /// Whether a page or section has several columns.
+    pub(super) has_columns: bool,
 }
 
 impl Styles {
@@ -160,6 +164,10 @@ impl Styles {
                                 Some(((get("name"), get("family")), Properties::from_iter(parent)));
                         }
                         "page-layout-properties" => styles.page = styles.page.or(page(&element)),
+                        "columns" => {
+                            styles.has_columns |=
+                                get("column-count").parse::<u32>().is_ok_and(|it| it > 1);
+                        }
                         "master-page" => {
                             styles.masters.insert(get("name"), (get("style-name"), false));
                             master = element.get("name");

@@ -13,6 +13,12 @@ pub(crate) const COVERS_MAX: usize = 1024;
 /// Opacity from which a fill hides what is under it.
 pub(crate) const OPAQUE: f64 = 0.85;
 
+/// Least height of a shape in a text that is taken for a redaction bar wherever it is.
+pub(crate) const BAR_HEIGHT_MIN: f64 = 8.0;
+
+/// How far a shape in a text may be from its paragraph for the words under it to be estimated.
+pub(crate) const REACH: f64 = 60.0;
+
 /// Mean width of a character and height of a line, as multiples of the font size.
 const CHARACTER_WIDTH: f64 = 0.45;
 const LINE_HEIGHT: f64 = 1.2;

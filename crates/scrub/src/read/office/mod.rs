@@ -3,3 +3,4 @@
 pub(crate) mod address;
 pub(crate) mod cover;
 pub(crate) mod resolution;
+pub(crate) mod words;

@@ -3,7 +3,7 @@
 
 use super::doc_looks::{Look, Looks};
 use super::le::{part as range, size_at, u16_at, u32_at, utf16};
-use super::{Ole, pictures, properties, remnants, search};
+use super::{Ole, doc_shapes, pictures, properties, remnants, search};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
@@ -23,6 +23,8 @@ const PARAGRAPH_PAGES: usize = 13;
 const ASSOCIATED: usize = 32;
 const PIECES: usize = 33;
 const COMMENTERS: usize = 36;
+const SHAPE_ANCHORS: usize = 40;
+const DRAWINGS: usize = 50;
 const EDITORS: usize = 51;
 const SAVED_BY: usize = 71;
 
@@ -64,11 +66,15 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, ole: &mut Ole<'_>, storage:
     let mut story = Story::new(&part, &word);
     pieces.iter().for_each(|piece| story.piece(&word, piece, &looks));
     story.end(scan, site, &authors);
+    let drawings = file.pair_bytes(DRAWINGS);
+    doc_shapes::bars(scan, site, &part, drawings, file.pair_bytes(SHAPE_ANCHORS));
+    doc_shapes::crops(scan, site, &part, drawings);
     people(scan, site, &table_part, &file, &authors);
     search(scan, site, &table_part, &table, Channel::OtherPart);
     left_over(scan, site, &part, &file, &pieces, &looks);
     pictures::read(scan, site, &part, &word);
     if let Some((part, data)) = ole.named(scan, site, storage, "Data") {
+        doc_shapes::crops(scan, site, &part, &data);
         pictures::read(scan, site, &part, &data);
         search(scan, site, &part, &data, Channel::OtherPart);
     }

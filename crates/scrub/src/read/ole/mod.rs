@@ -1,10 +1,12 @@
 //! Older Office documents, messages of Outlook, and whatever else comes as a compound file. Streams
 //! that a reader knows are read by it; the others are searched for runs of characters.
 
+mod art;
 mod biff;
 pub(super) mod compound;
 mod doc;
 mod doc_looks;
+mod doc_shapes;
 pub(super) mod embedded;
 pub(super) mod le;
 mod msg;
@@ -12,10 +14,12 @@ mod msg_properties;
 mod msg_rtf;
 mod pictures;
 mod ppt;
+mod ppt_shapes;
 mod properties;
 mod remnants;
 mod vba;
 mod xls;
+mod xls_surface;
 
 use std::collections::BTreeSet;
 

@@ -6,11 +6,13 @@ use std::io::Read as _;
 
 use flate2::read::ZlibDecoder;
 
+use super::art::{Record, SHAPE, records};
 use super::le::{part as range, size_at, u8_at, u16_at, u32_at, utf16};
-use super::{Ole, pictures};
+use super::{Ole, pictures, ppt_shapes};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::read::pdf::geometry::Rect;
 use crate::report::Reason;
 use crate::rules::Notice;
 use crate::scan::{Scan, Site};
@@ -25,7 +27,6 @@ const MASTER: u16 = 0x03f8;
 const SLIDE_LIST: u16 = 0x0ff0;
 const SLIDE_ENTRY: u16 = 0x03f3;
 const SLIDE_INFO: u16 = 0x03f9;
-const SHAPE: u16 = 0xf004;
 const COMMENT: u16 = 0x2ee0;
 
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, ole: &mut Ole<'_>, storage: usize) {
@@ -56,29 +57,6 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, ole: &mut Ole<'_>, storage:
     if let Some((part, stream)) = ole.named(scan, site, storage, "Pictures") {
         pictures::read(scan, site, &part, &stream);
     }
-}
-
-/// A record ([MS-PPT] §2.3.1).
-#[derive(Clone, Copy)]
-struct Record<'b> {
-    at: usize,
-    is_container: bool,
-    instance: u16,
-    kind: u16,
-    content: &'b [u8],
-}
-
-fn records(stream: &[u8]) -> impl Iterator<Item = Record<'_>> {
-    let mut at = 0;
-    std::iter::from_fn(move || {
-        let (first, kind) = u16_at(stream, at).zip(u16_at(stream, at + 2))?;
-        let length = size_at(stream, at + 4)?;
-        let content = range(stream, at + 8, length);
-        let (is_container, instance) = (first & 0xf == 0xf, first >> 4);
-        let record = Record { at, is_container, instance, kind, content };
-        at = at.saturating_add(8).saturating_add(length);
-        Some(record)
-    })
 }
 
 /// What the last save refers to ([MS-PPT] §2.1.2).
@@ -186,6 +164,11 @@ impl<'f> Show<'f> {
             self.hidden.insert(self.slide);
             self.found.push((Notice::HiddenSlide, self.place(self.base), String::new()));
         }
+        if matches!(self.base, Channel::Visible | Channel::HiddenSlide) {
+            for notice in ppt_shapes::redactions(record, self.saved.size) {
+                self.found.push((notice, self.place(notice.channel()), String::new()));
+            }
+        }
         self.walk(scan, site, record, 0);
         let added = self.block.text().get(before..).unwrap_or_default().trim().to_owned();
         // Empty placeholders hold a star each.
@@ -277,19 +260,11 @@ impl<'f> Show<'f> {
     /// Whether the anchor of a shape lies wholly outside the slide ([MS-PPT] §2.7.1).
     fn is_outside(&self, shape: &Record<'_>) -> bool {
         let (width, height) = self.saved.size;
-        let Some(anchor) = records(shape.content).find(|record| record.kind == 0xf010) else {
+        let Some(Rect { left, bottom: top, right, top: bottom }) = ppt_shapes::anchor(shape) else {
             return false;
         };
-        let is_short = anchor.content.len() == 8;
-        let number = |at: usize| {
-            if is_short {
-                u16_at(anchor.content, at * 2).map_or(0, |n| i32::from(n.cast_signed()))
-            } else {
-                u32_at(anchor.content, at * 4).map_or(0, u32::cast_signed)
-            }
-        };
-        let (top, left, right, bottom) = (number(0), number(1), number(2), number(3));
-        width > 0 && (left >= width || top >= height || right <= 0 || bottom <= 0)
+        let (width, height) = (f64::from(width), f64::from(height));
+        width > 0.0 && (left >= width || top >= height || right <= 0.0 || bottom <= 0.0)
     }
 
     /// An embedded object, a compound file of its own; packed where the instance says so.

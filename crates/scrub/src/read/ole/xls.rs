@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::biff::{CONTINUE, Pieces, Record, characters, records, string};
 use super::le::{part as range, size_at, u8_at, u16_at, u32_at};
+use super::xls_surface::Surface;
 use super::{Ole, pictures};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::read::ooxml::unseen::has_words;
 use crate::report::Reason;
 use crate::rules::Notice;
 use crate::scan::{Scan, Site};
@@ -104,6 +106,11 @@ struct Book {
     shared: Vec<String>,
     block: Block,
     base: Channel,
+    surface: Surface,
+    /// The format of the cell that is being read.
+    format: u16,
+    /// The first blacked-out cell of the sheet with its text, and how many there are.
+    blacked_out: Option<(Place, String, u64)>,
     hidden_rows: BTreeSet<u32>,
     hidden_columns: Vec<(u32, u32)>,
     /// The cell of a formula whose text comes in the next record.
@@ -123,6 +130,9 @@ impl Book {
             shared,
             block: Block::new(part),
             base: Channel::OtherPart,
+            surface: Surface::default(),
+            format: 0,
+            blacked_out: None,
             hidden_rows: BTreeSet::new(),
             hidden_columns: Vec::new(),
             formula: (0, 0),
@@ -149,6 +159,12 @@ impl Book {
     fn end(&mut self, scan: &mut Scan<'_>, site: &Site) {
         for text in std::mem::take(&mut self.comments).into_values() {
             self.comment(Place::of(Channel::Comment), text);
+        }
+        for (notice, cell) in self.surface.end_sheet() {
+            self.found.push((notice, Place { cell, ..Place::default() }, String::new(), 1));
+        }
+        if let Some((place, text, count)) = self.blacked_out.take() {
+            self.found.push((Notice::WhiteText, place, text, count));
         }
         let rows = std::mem::take(&mut self.hidden_rows).len() as u64;
         let columns = std::mem::take(&mut self.hidden_columns);
@@ -182,14 +198,30 @@ impl Book {
         let channel = match self.base {
             Channel::Visible if self.hidden_rows.contains(&row) => Channel::HiddenRow,
             Channel::Visible if self.hidden_columns.iter().any(is_hidden) => Channel::HiddenColumn,
+            Channel::Visible if self.surface.is_blacked_out(self.format) => Channel::WhiteText,
             base => base,
         };
-        self.block.push(Place { cell: (row, column), ..Place::of(channel) }, text);
+        let place = Place { cell: (row, column), ..Place::of(channel) };
+        match channel {
+            _ if !has_words(text) => {}
+            Channel::Visible => self.surface.cell(place.cell, text),
+            Channel::WhiteText => {
+                self.blacked_out.get_or_insert_with(|| (place, text.to_owned(), 0)).2 += 1
+            }
+            _ => {}
+        }
+        self.block.push(place, text);
     }
 
     fn record(&mut self, record: Record<'_>, next: Option<&[u8]>) {
         let content = record.content;
         let place = cell_at(content, 0);
+        if self.is_wide {
+            self.surface.record(record);
+        }
+        if matches!(record.kind, 0xfd | 0x204 | 0xd6 | 0x06 | 0x203 | 0x27e) {
+            self.format = u16_at(content, 4).unwrap_or(0);
+        }
         match record.kind {
             0xfd => {
                 let text = size_at(content, 6).and_then(|at| self.shared.get(at)).cloned();
@@ -213,6 +245,7 @@ impl Book {
             0x27e => self.packed(place, u32_at(content, 6)),
             0xbd => {
                 for (at, column) in (4..content.len().saturating_sub(2)).step_by(6).zip(0..) {
+                    self.format = u16_at(content, at).unwrap_or(0);
                     self.packed((place.0, place.1 + column), u32_at(content, at + 2));
                 }
             }

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::read::office::words::PART_NAME;
 use crate::read::xml::{Node, walk};
 use crate::rules::Notice;
 use crate::scan::{Scan, Site};
@@ -145,7 +146,7 @@ impl Package {
     pub(super) fn search_names(&self, scan: &mut Scan<'_>, site: &Site) {
         let mut block = Block::whole();
         for name in self.parts.keys() {
-            block.field(Place::of(Channel::FileName), "name", name);
+            block.field(Place::of(Channel::FileName), PART_NAME, name);
         }
         scan.block(site, &block);
     }

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Makes the files of this folder with LibreOffice from documents written here. Run it in this folder."""
 
+import base64
 import gzip
 import pathlib
 import subprocess
 import tempfile
+import zipfile
 
 NAMES = " ".join(
     f'xmlns:{prefix}="urn:oasis:names:tc:opendocument:xmlns:{name}:1.0"'
@@ -127,6 +129,81 @@ SOURCES = [
     ("plain", flat("presentation", SLIDE_STYLES, PLAIN_SLIDE, ""), "fodp", ["odp", "ppt"]),
 ]
 
+DARK = """<office:automatic-styles>
+<style:style style:name="bar" style:family="graphic">
+<style:graphic-properties draw:fill="solid" draw:fill-color="#000000"/></style:style>
+<style:style style:name="crop" style:family="graphic">
+<style:graphic-properties fo:clip="rect(0cm, 0cm, 1cm, 0cm)"/></style:style>
+""" + "".join(
+    f"""<style:style style:name="{name}" style:family="text"><style:text-properties fo:color="{ink}"/></style:style>
+<style:style style:name="{name}-cell" style:family="table-cell">
+<style:table-cell-properties fo:background-color="#000000"/><style:text-properties fo:color="{ink}"/></style:style>"""
+    for name, ink in [("black", "#000000"), ("white", "#ffffff")]
+) + "</office:automatic-styles>"
+
+
+def bar(y, inner=""):
+    return (f'<draw:rect draw:style-name="bar" svg:x="0cm" svg:y="{y}cm" svg:width="6cm" svg:height="1cm">'
+            f'{inner}</draw:rect>')
+
+
+def dark_slide(ink):
+    text = f'<text:p><text:span text:style-name="{ink}">nine million</text:span></text:p>'
+    body = f"<office:presentation><draw:page>{bar(2, text)}{bar(8)}</draw:page></office:presentation>"
+    return flat("presentation", DARK, body, "")
+
+
+def dark_sheet(style, shape):
+    body = f"""<office:spreadsheet><table:table table:name="Plan"><table:shapes>{shape}</table:shapes><table:table-row>
+<table:table-cell table:style-name="{style}" office:value-type="string"><text:p>nine million</text:p></table:table-cell>
+</table:table-row></table:table></office:spreadsheet>"""
+    return flat("spreadsheet", DARK, body, "")
+
+
+def cropped_text():
+    with zipfile.ZipFile(CASES / "cropped.pptx") as deck:
+        image = base64.b64encode(deck.read("ppt/media/image1.png")).decode()
+    body = f"""<office:text><text:p><draw:frame draw:style-name="crop" text:anchor-type="as-char" svg:width="8cm"
+svg:height="2cm"><draw:image><office:binary-data>{image}</office:binary-data></draw:image></draw:frame></text:p>
+</office:text>"""
+    return flat("text", DARK, body, "")
+
+
+CASES = pathlib.Path(__file__).parent.parent / "cases"
+
+# Home-made redactions, and dark shapes that are none.
+REDACTIONS = [
+    ("black-fill.fodp", dark_slide("black"), "ppt"),
+    ("banner.fodp", dark_slide("white"), "ppt"),
+    ("black-box.fods", dark_sheet("Default", bar(0)), "xls"),
+    ("black-fill.fods", dark_sheet("black-cell", ""), "xls"),
+    ("banner.fods", dark_sheet("white-cell", bar(3)), "xls"),
+    ("cropped.fodt", cropped_text(), "doc"),
+]
+CONVERTED = [("black-box.docx", "doc"), ("banner-title.docx", "doc"), ("black-box.pptx", "ppt"),
+             ("box-on-screenshot.pptx", "ppt"), ("cropped.pptx", "ppt")]
+
+
+def convert(source, target, here, scratch):
+    subprocess.run(
+        ["soffice", f"-env:UserInstallation=file://{scratch}/profile", "--headless",
+         "--convert-to", target, "--outdir", str(here), str(source)],
+        check=True, timeout=120, stdout=subprocess.DEVNULL)
+    made = here / f"{source.stem}.{target}"
+    if target == "ppt":
+        # Its preview picture is large and compresses well.
+        (here / f"{made.name}.gz").write_bytes(gzip.compress(made.read_bytes(), 9, mtime=0))
+        made.unlink()
+
+
+def redactions(here, scratch):
+    for name, content, target in REDACTIONS:
+        source = pathlib.Path(scratch) / name
+        source.write_text(content)
+        convert(source, target, here, scratch)
+    for name, target in CONVERTED:
+        convert(CASES / name, target, here, scratch)
+
 
 def main():
     here = pathlib.Path(__file__).parent
@@ -137,16 +214,8 @@ def main():
             if name != "plain":
                 (here / source.name).write_text(content)
             for target in targets:
-                subprocess.run(
-                    ["soffice", f"-env:UserInstallation=file://{scratch}/profile", "--headless",
-                     "--convert-to", target, "--outdir", str(here), str(source)],
-                    check=True, timeout=120, stdout=subprocess.DEVNULL)
-                made = here / f"{name}.{target}"
-                if target == "ppt":
-                    # Its preview picture is large and compresses well.
-                    packed = gzip.compress(made.read_bytes(), 9, mtime=0)
-                    (here / f"{name}.ppt.gz").write_bytes(packed)
-                    made.unlink()
+                convert(source, target, here, scratch)
+        redactions(here, scratch)
 
     pack(here)
 

@@ -10,6 +10,7 @@ use std::borrow::Cow;
 use super::edit::{Edits, apply};
 use super::package::Package;
 use crate::fix::Job;
+use crate::fix::office::tally::{Loss, Tally};
 use crate::kind::Kind;
 use crate::read::ooxml::cropped::may_crop;
 use crate::read::ooxml::package::{Parts, without_conditions};
@@ -64,6 +65,7 @@ pub(super) fn redact(
     path: &[String],
     kind: Kind,
     package: &mut Package,
+    tally: &mut Tally,
 ) -> Result<(), Reason> {
     let main = package.main().ok_or(Reason::Broken)?;
     let deck = (kind == Kind::Pptx).then(|| Deck::of(&*package, &main));
@@ -95,6 +97,7 @@ pub(super) fn redact(
             (_, Some(stories)) if is_shown => stories.unseen(&*package, &name, &text),
             _ => Unseen::default(),
         };
+        tally.lose(Loss::LooseShapes, unseen.loose_shapes);
         let tree = Tree::parse(&text).filter(|_| !unseen.is_cut).ok_or(Reason::TooLarge)?;
         let Some(root) = tree.root() else { continue };
         let mut part = Part { path, name: &name, root, unseen: &unseen, edits: Edits::default() };

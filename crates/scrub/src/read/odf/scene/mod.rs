@@ -1,16 +1,18 @@
 //! Lays out an OpenDocument roughly, to find text and pixels that colours or shapes conceal.
 
+mod bars;
 mod shapes;
 
 use std::collections::BTreeMap;
 
-use super::canvas::{Canvas, Concealed, Depth, Placed, Run, Veil};
+use self::bars::Anchor;
+use super::canvas::{BODY, Canvas, Concealed, Depth, Placed, Run, Veil};
 use super::grid::{Grid, Part};
 use super::images::Image;
 use super::story::repeats;
 use super::styles::{Fill, Look, Styles};
 use crate::read::office::cover::{Axis, BLACK, Cover, Text, WHITE, is_dark, is_invisible};
-use crate::read::ooxml::unseen::has_words;
+use crate::read::ooxml::unseen::{MARK, has_words};
 use crate::read::pdf::geometry::Rect;
 use crate::read::pdf::state::Colour;
 use crate::read::xml::{Element, Node, walk};
@@ -23,9 +25,6 @@ const PAGE: [f64; 3] = [57.0, 57.0, 480.0];
 
 /// The pages of a text lie this far apart, so that nothing reaches from one to the next.
 const PAGE_STRIDE: f64 = 1e7;
-
-/// The depth of text and cells.
-const BODY: Depth = (-1, 0);
 
 const SHAPES: [&str; 8] =
     ["frame", "rect", "custom-shape", "ellipse", "circle", "polygon", "path", "caption"];
@@ -50,6 +49,8 @@ struct Context {
     link: Option<usize>,
     /// Notes and comments are not on the page.
     is_placed: bool,
+    /// Set in a shape that floats in front of a text.
+    anchor: Option<Anchor>,
     /// The nearest shape, and what it crops from its image.
     frame: Option<(Rect, [f64; 4])>,
 }
@@ -96,6 +97,8 @@ struct Paragraph<'s> {
     characters: usize,
     points: f64,
     runs: Vec<Run>,
+    /// The dark bars that move with it.
+    bars: Vec<(Cover, Depth)>,
 }
 
 /// What closing an element ends.
@@ -173,6 +176,7 @@ impl<'s> Scene<'s> {
             depth: BODY,
             link: None,
             is_placed: true,
+            anchor: None,
             frame: None,
         }
     }
@@ -210,6 +214,7 @@ impl<'s> Scene<'s> {
                     characters,
                     points: 0.0,
                     runs,
+                    bars: Vec::new(),
                 });
                 Ends::Paragraph
             }
@@ -338,7 +343,10 @@ impl<'s> Scene<'s> {
         let paragraph =
             self.paragraphs.last_mut().filter(|_| matches!(ends, Ends::Paragraph | Ends::Inline));
         let Some(paragraph) = paragraph else { return };
-        let words = text.split_whitespace().map(|word| word.chars().count() + 1);
+        // A redaction mark is as wide as two characters.
+        let words = text
+            .split_whitespace()
+            .map(|word| word.chars().count() + word.matches(MARK).count() + 1);
         paragraph.characters += words.sum::<usize>();
         if !has_words(text) {
             return;
@@ -377,7 +385,8 @@ impl<'s> Scene<'s> {
     }
 
     fn end_paragraph(&mut self, context: &Context) {
-        let Some(Paragraph { look, top, inline, characters, points, runs }) = self.paragraphs.pop()
+        let Some(Paragraph { look, top, inline, characters, points, runs, bars }) =
+            self.paragraphs.pop()
         else {
             return;
         };
@@ -394,8 +403,12 @@ impl<'s> Scene<'s> {
         text.frame.top = text.frame.bottom + text.height() * look.line_height.unwrap_or(1.0);
         let end = if runs.is_empty() && inline > 0.0 { top + inline } else { text.frame.top };
         flow.y = flow.y.max(end + look.spacing.1);
+        let is_redacted = runs.is_empty() && characters > 0;
         if context.is_placed && !runs.is_empty() {
             flow.texts.push(Placed { text, depth: context.depth, runs, cell: flow.cell });
+        }
+        for bar in bars.into_iter().filter(|_| !is_redacted) {
+            self.place_bar(bar, [top, top + inline, end]);
         }
     }
 
@@ -417,6 +430,9 @@ impl<'s> Scene<'s> {
         self.found.cells.extend(flow.cell.filter(|_| flow.has_black && !flow.has_other));
         // A light box with text is a note or a button.
         let cover = flow.cover.filter(|it| flow.is_rectangle && (it.is_dark || !flow.has_other));
+        if let Some((cover, anchor)) = cover.zip(context.anchor) {
+            self.float((cover, context.depth), anchor, flow.has_other);
+        }
         self.canvas.covers.extend(cover.map(|cover| (cover, context.depth)));
         self.canvas.texts.append(&mut flow.texts);
     }

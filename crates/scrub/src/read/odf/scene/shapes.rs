@@ -1,6 +1,6 @@
 //! Where the shapes and images of an OpenDocument are.
 
-use super::{BODY, Background, Context, Ends, Flow, PAGE, PAGE_STRIDE, Scene};
+use super::{Anchor, BODY, Background, Context, Ends, Flow, PAGE, PAGE_STRIDE, Scene};
 use crate::read::odf::images::Image;
 use crate::read::odf::styles::{Fill, Look, points};
 use crate::read::office::cover::{Cover, is_dark};
@@ -67,7 +67,16 @@ impl Scene<'_> {
             z.unwrap_or(if is_outermost { 0 } else { context.depth.0 })
         };
         let is_placed = context.is_placed && element.get("transform").is_none();
-        *context = Context { origin, depth: (z, at), is_placed, ..self.on_paper() };
+        let anchor = match element.get("anchor-type").as_deref() {
+            _ if !is_outermost => context.anchor,
+            _ if look.is_behind || look.displaces_text || self.grid.sheet.is_some() => None,
+            None | Some("as-char") => None,
+            Some(kind) if kind == "page" || look.relative_to.1.starts_with("page") => {
+                Some(Anchor::Page)
+            }
+            Some(_) => Some(Anchor::Paragraph),
+        };
+        *context = Context { origin, depth: (z, at), is_placed, anchor, ..self.on_paper() };
         if element.name() == "g" {
             return Ends::Nothing;
         }

@@ -1,11 +1,12 @@
 //! Which words and pixels the shapes of a slide or story cover.
 //!
 //! A dark bar of about the height of a line covers a word if any estimate of the layout says so; another shape only if
-//! all estimates agree. Either then covers every word that some estimate puts under it.
+//! all estimates agree. Either then covers every word that some estimate puts under it, and in a story their
+//! neighbours. A bar whose place in a story cannot be estimated is counted as loose, whatever it seems to cover.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::drawing::{Body, Form, Shape, shift, size_of};
+use super::drawing::{Body, Form, Position, Shape, shift, size_of};
 use super::flow::{ESTIMATES, Layout, Word};
 use super::{Cause, Unseen, is_unreadable};
 use crate::picture::raster::{Raster, bounded};
@@ -74,6 +75,8 @@ struct Search<'s, 't> {
     pixels: BTreeMap<usize, Vec<(Area, Colour)>>,
     /// Covers that lie over text or a picture.
     used: BTreeSet<usize>,
+    /// Covers that may lie over any words of the story.
+    loose: BTreeSet<usize>,
     work: usize,
     images: usize,
 }
@@ -105,6 +108,7 @@ pub(super) fn find(
         whole: BTreeSet::new(),
         pixels: BTreeMap::new(),
         used: BTreeSet::new(),
+        loose: BTreeSet::new(),
         work: 0,
         images: 0,
     };
@@ -118,6 +122,9 @@ pub(super) fn find(
             scene.shapes.iter().zip(offsets(estimate)).map(place).collect();
         for at in 0..placed.len() {
             search.look_at(at, &placed, estimate);
+            if search.is_loose_bar(at, &placed) {
+                search.loose.insert(at);
+            }
         }
     }
     search.finish(unseen);
@@ -193,6 +200,29 @@ impl Search<'_, '_> {
                 self.words_under((at, cover), body, (&*layout, &*to_page), over);
             }
         }
+    }
+
+    /// Whether a plain bar has no known place among the words, and is neither a backdrop nor on a drawing that moves
+    /// with it.
+    fn is_loose_bar(&mut self, at: usize, placed: &[Option<Placed>]) -> bool {
+        let (shapes, shape) = (self.scene.shapes, &self.scene.shapes[at]);
+        let is_candidate =
+            shape.is_bar && shape.position.is_loose() && can_cover(shape) && !self.has_words[at];
+        let Some(bar) = placed[at].as_ref().filter(|_| is_candidate) else { return false };
+        self.work += 100 * placed.len();
+        let explains = |(index, other): (usize, &Shape<'_>)| match &placed[index] {
+            Some(it) if index > at => {
+                (self.has_words[index] || other.picture.is_some())
+                    && share_within(&it.frame, &bar.outline) >= 0.5
+            }
+            Some(it) if index < at && can_cover(other) => {
+                other.paragraph == shape.paragraph
+                    && (other.position == Position::Fixed) == (shape.position == Position::Fixed)
+                    && share_within(&bar.frame, &it.outline) >= COVERED_SHARE
+            }
+            _ => false,
+        };
+        self.work <= WORK_MAX && !shapes.iter().enumerate().any(explains)
     }
 
     /// Whether a dark shape is directly behind another's text.
@@ -324,9 +354,11 @@ impl Search<'_, '_> {
         let mut add = |words: Vec<&Word>, cause: Cause| {
             // A cover with a mark beneath it has been applied, and what the estimates add is in view.
             let is_applied = cause == Cause::Estimate && words.iter().any(|word| word.is_mark);
-            if !is_applied && words.iter().any(|word| word.has_letters) {
+            let hides = !is_applied && words.iter().any(|word| word.has_letters);
+            if hides {
                 words.iter().for_each(|word| unseen.add(word.text, word.range.clone(), cause));
             }
+            hides
         };
         let (mut done, mut opaque) = (BTreeSet::new(), BTreeMap::new());
         for (at, cover) in std::mem::take(&mut self.whole) {
@@ -347,7 +379,10 @@ impl Search<'_, '_> {
                 );
             }
         }
-        for ((at, _), hits) in &self.hits {
+        let story = shapes
+            .iter()
+            .position(|it| it.body.as_ref().is_some_and(|body| body.page_height.is_some()));
+        for ((at, cover), hits) in &self.hits {
             let is_certain = |(piece, votes): (&usize, &usize)| {
                 *votes == ESTIMATES.len() && word(*at, *piece).is_some_and(|word| word.has_letters)
             };
@@ -362,22 +397,29 @@ impl Search<'_, '_> {
                 }
                 _ => continue,
             };
-            add(pieces.into_iter().filter_map(|piece| word(*at, piece)).collect(), Cause::Estimate);
-        }
-        let story = shapes
-            .iter()
-            .position(|it| it.body.as_ref().is_some_and(|body| body.page_height.is_some()));
-        let mut fallbacks = BTreeSet::new();
-        for cover in self
-            .covers
-            .iter()
-            .filter(|cover| !self.used.contains(*cover) && !self.has_words[**cover])
-        {
-            if let Some((story, pieces)) = story.zip(shapes[*cover].paragraph.clone())
-                && shapes[*cover].is_uncertain_bar
-                && fallbacks.insert(pieces.start)
+            let body = shapes[*at].body.as_ref().filter(|_| story == Some(*at));
+            self.work += body.map_or(0, |body| body.flow.steps.len());
+            let widened =
+                body.filter(|_| self.work <= WORK_MAX).map(|body| body.flow.widened(&pieces));
+            let words = widened.unwrap_or(pieces).into_iter().filter_map(|piece| word(*at, piece));
+            if add(words.collect(), Cause::Estimate)
+                && body.is_some()
+                && shapes[*cover].position.is_loose()
             {
-                add(pieces.filter_map(|piece| word(story, piece)).collect(), Cause::Estimate);
+                self.loose.insert(*cover);
+            }
+        }
+        // A bar takes whole paragraphs if it seems to cover nothing, or lies outside its own, where errors add up.
+        let mut fallbacks = BTreeSet::new();
+        for cover in self.covers.iter().filter(|it| shapes[**it].is_bar && !self.has_words[**it]) {
+            let (shape, Some(story)) = (&shapes[*cover], story) else { break };
+            let is_doubtful = !self.used.contains(cover)
+                || shape.position == Position::Near && self.hits.contains_key(&(story, *cover));
+            if is_doubtful && fallbacks.insert((shape.level.start, shape.level.end)) {
+                add(
+                    shape.level.clone().filter_map(|piece| word(story, piece)).collect(),
+                    Cause::Estimate,
+                );
             }
         }
         for (at, areas) in std::mem::take(&mut self.pixels) {
@@ -406,6 +448,9 @@ impl Search<'_, '_> {
             if areas.iter().any(hides) {
                 unseen.pixels.insert(picture.at, areas);
             }
+        }
+        if self.has_words.contains(&true) || shapes.iter().any(|it| it.picture.is_some()) {
+            unseen.loose_shapes = self.loose.len() as u64;
         }
         unseen.is_cut |= self.work > WORK_MAX || self.images > IMAGES_MAX;
     }

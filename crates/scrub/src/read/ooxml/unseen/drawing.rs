@@ -29,6 +29,24 @@ pub(super) enum Form {
     Other,
 }
 
+/// Where a drawing of a Word story is, seen from the paragraph that it is anchored in.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Position {
+    Within,
+    Near,
+    /// Far away, or among columns whose width the layout does not know.
+    Far,
+    /// Fixed to the page, wherever the paragraph is.
+    Fixed,
+}
+
+impl Position {
+    /// Whether only a word processor's layout can tell which words are there.
+    pub(super) const fn is_loose(self) -> bool {
+        matches!(self, Self::Far | Self::Fixed)
+    }
+}
+
 /// The text of a shape.
 pub(super) struct Body {
     pub(super) flow: Flow,
@@ -85,8 +103,11 @@ pub(super) struct Shape<'t> {
     pub(super) displaces_text: bool,
     /// The pieces of the paragraph that it is anchored in. The distance between shapes of one paragraph is certain.
     pub(super) paragraph: Option<std::ops::Range<usize>>,
-    /// Whether it is a bar that is taken to cover that paragraph if it seems to cover nothing.
-    pub(super) is_uncertain_bar: bool,
+    pub(super) position: Position,
+    /// The pieces of the paragraphs at its height, if its position is not loose.
+    pub(super) level: std::ops::Range<usize>,
+    /// Whether it is dark and lies in front of a story's text area.
+    pub(super) is_bar: bool,
 }
 
 impl<'t> Shape<'t> {
@@ -100,7 +121,9 @@ impl<'t> Shape<'t> {
             is_animated: false,
             displaces_text: false,
             paragraph: None,
-            is_uncertain_bar: false,
+            position: Position::Near,
+            level: 0..0,
+            is_bar: false,
         }
     }
 

@@ -122,6 +122,8 @@ pub(super) struct Block {
     pub(super) pieces: Range<usize>,
     /// The left edge of its column, and its top.
     pub(super) origin: Point,
+    /// Where its last line ends.
+    pub(super) end: f64,
     pub(super) page_top: f64,
     pub(super) bounds: Rect,
 }
@@ -135,6 +137,19 @@ pub(super) struct Layout {
 }
 
 impl Layout {
+    /// The pieces of the paragraphs around a piece whose words are at the height of an area.
+    pub(super) fn level_with(&self, piece: usize, area: &Rect) -> Range<usize> {
+        const NEIGHBOURS: usize = 16;
+        let own = self.blocks.partition_point(|block| block.pieces.end <= piece);
+        let around = self.blocks.iter().skip(own.saturating_sub(NEIGHBOURS)).take(2 * NEIGHBOURS);
+        let level = around
+            .filter(|it| it.bounds.top.min(area.top) - it.bounds.bottom.max(area.bottom) > 2.0);
+        level
+            .map(|it| it.pieces.clone())
+            .reduce(|all, next| all.start..next.end)
+            .unwrap_or_default()
+    }
+
     pub(super) fn block_of(&self, piece: usize) -> Option<&Block> {
         self.blocks.get(self.blocks.partition_point(|block| block.pieces.end <= piece))
     }
@@ -197,6 +212,25 @@ impl Flow {
             let content = Content::Word(Word { text: at, range, font, is_mark, has_letters });
             self.push(content, measure(name, word) * font.size, font.size);
         }
+    }
+
+    /// Pieces in order, with those of the same paragraph that could be in their place with other fonts and indents. The
+    /// error grows along a paragraph, and tab stops can be anywhere.
+    pub(super) fn widened(&self, pieces: &[usize]) -> Vec<usize> {
+        let mut all: Vec<usize> = Vec::new();
+        for step in &self.steps {
+            let Step::Paragraph(_, paragraph) = step else { continue };
+            let from = |at: usize| pieces.partition_point(|piece| *piece < at);
+            let own = &pieces[from(paragraph.start)..from(paragraph.end)];
+            let Some((first, last)) = own.first().zip(own.last()) else { continue };
+            let has_tabs =
+                self.pieces[paragraph.clone()].iter().any(|it| matches!(it.content, Content::Tab));
+            let margin =
+                |at: usize| if has_tabs { paragraph.len() } else { 2 + (at - paragraph.start) / 5 };
+            let start = first.saturating_sub(margin(*first)).max(paragraph.start);
+            all.extend(start..(last + 1 + margin(*last)).min(paragraph.end));
+        }
+        all
     }
 
     pub(super) fn layout(&self, column: Column, estimate: (f64, f64)) -> Layout {
@@ -285,6 +319,7 @@ impl Flow {
             }
             cursor.y += if is_break { 0.0 } else { height };
         }
+        let end = cursor.y;
         cursor.y += paragraph.after;
         let (top, page_top) = start.unwrap_or_default();
         let words = pieces.clone().filter(|at| self.pieces[*at].word().is_some());
@@ -292,7 +327,7 @@ impl Flow {
             .map(|at| layout.places[at])
             .reduce(|all, it| all.join(&it))
             .unwrap_or(Rect::NOTHING);
-        layout.blocks.push(Block { pieces, origin: (cursor.left, top), page_top, bounds });
+        layout.blocks.push(Block { pieces, origin: (cursor.left, top), end, page_top, bounds });
     }
 
     /// Takes pieces until a line is full, and notes where each starts and ends in it. Gives them and their width.

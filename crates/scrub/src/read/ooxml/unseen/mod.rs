@@ -70,6 +70,8 @@ pub(crate) struct Unseen {
     pub(crate) pixels: BTreeMap<usize, Vec<(Area, Colour)>>,
     /// Shapes that are outside the slide or marked as hidden.
     pub(crate) off_slide: BTreeSet<usize>,
+    /// Shapes over words that only a word processor's layout could identify.
+    pub(crate) loose_shapes: u64,
     /// Whether there was too much to look at.
     pub(crate) is_cut: bool,
 }
@@ -106,7 +108,7 @@ impl Unseen {
         causes.chunk_by(|one, other| one == other).map(stretch).collect()
     }
 
-    /// Reports the covered pictures of a part, and whether it was too much to look at.
+    /// Reports the covered pictures and the loose shapes of a part, and whether it was too much to look at.
     pub(super) fn report(
         &self,
         scan: &mut Scan<'_>,
@@ -115,10 +117,11 @@ impl Unseen {
         slide: u32,
         is_whole: bool,
     ) {
-        if !self.pixels.is_empty() {
+        let count = self.pixels.len() as u64 + self.loose_shapes;
+        if count > 0 {
             let place = Place { slide, ..Place::of(Notice::CoveredText.channel()) };
             let location = Block::new(part).locate(&site.path, place);
-            scan.notice(Notice::CoveredText, location, "", self.pixels.len() as u64);
+            scan.notice(Notice::CoveredText, location, "", count);
         }
         // A broken part is reported as such.
         if self.is_cut && is_whole {

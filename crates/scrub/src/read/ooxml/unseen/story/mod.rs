@@ -4,9 +4,10 @@ mod drawings;
 
 use super::anchor::{Anchor, Page};
 use super::cover::{self, Scene};
-use super::drawing::{Body, DEPTH_MAX, Form, Shape, shift, size_of};
+use super::drawing::{Body, DEPTH_MAX, Form, Position, Shape, shift, size_of};
 use super::flow::{Content, ESTIMATES, Flow, Font, Layout, Leading, Paragraph, Step};
 use super::{Cause, Unseen, has_words, is_unreadable};
+use crate::read::office::cover::{BAR_HEIGHT_MIN, REACH};
 use crate::read::ooxml::package::Parts;
 use crate::read::ooxml::palette::{Fill, Palette, hexadecimal};
 use crate::read::ooxml::styles::{Look, Paint, Styles};
@@ -92,9 +93,22 @@ impl Stories {
         let layout = body.flow.layout(body.column(page.text.0), ESTIMATES[0]);
         story.white_text(&layout);
         let Story { mut drawings, mut unseen, .. } = story;
+        let has_other_columns = !drawings.is_empty() && has_other_columns(root, &page);
         for (shape, anchor) in &mut drawings {
             shape.paragraph = layout.block_of(anchor.piece).map(|block| block.pieces.clone());
-            shape.is_uncertain_bar = is_uncertain_bar(shape, anchor, &page);
+            shape.is_bar = is_bar(shape, anchor, &page);
+            shape.position = match position(shape, anchor, &layout) {
+                Position::Within | Position::Near if has_other_columns => Position::Far,
+                position => position,
+            };
+            shape.level = match (shape.position, shape.frame) {
+                (Position::Within, _) => shape.paragraph.clone().unwrap_or_default(),
+                (Position::Near, Some(frame)) => layout.level_with(
+                    anchor.piece,
+                    &frame.then(&shift(anchor.origin(&layout))).bounds(&Rect::UNIT),
+                ),
+                _ => 0..0,
+            };
         }
         drawings.sort_by(|one, other| one.1.layer.total_cmp(&other.1.layer));
         let behind = drawings.partition_point(|(_, anchor)| anchor.layer < 0.0);
@@ -130,18 +144,44 @@ fn is_coloured(shape: &Shape<'_>) -> bool {
         && shape.fill.colour().is_none_or(|colour| !is_unreadable(WHITE, colour))
 }
 
-/// Whether a shape is a black bar in front of the text area that is fixed to the page and not to the text.
-fn is_uncertain_bar(shape: &Shape<'_>, anchor: &Anchor, page: &Page) -> bool {
-    let is_bar = |frame: Matrix| {
+/// Whether a shape is dark, and lies in front of the text area.
+fn is_bar(shape: &Shape<'_>, anchor: &Anchor, page: &Page) -> bool {
+    let is_on_text = |frame: Matrix| {
         let bounds = frame.then(&shift(anchor.offset())).bounds(&Rect::UNIT);
-        let within = bounds.meet(&Rect::between([0.0, 0.0, page.text.0, page.text.1]));
-        (8.0..=40.0).contains(&(bounds.top - bounds.bottom)) && within.area() > 0.7 * bounds.area()
+        let (top, bottom) =
+            if anchor.is_fixed() { (0.0, page.text.1) } else { (bounds.bottom, bounds.top) };
+        let within = bounds.meet(&Rect::between([0.0, top, page.text.0, bottom]));
+        within.thickness() >= BAR_HEIGHT_MIN && within.area() > 0.5 * bounds.area()
     };
-    anchor.is_fixed()
-        && anchor.layer > 0.0
+    anchor.layer > 0.0
         && !anchor.displaces_text
         && shape.fill.colour().is_some_and(is_dark)
-        && shape.frame.is_some_and(is_bar)
+        && shape.frame.is_some_and(is_on_text)
+}
+
+fn position(shape: &Shape<'_>, anchor: &Anchor, layout: &Layout) -> Position {
+    let Some((frame, block)) = shape.frame.zip(layout.block_of(anchor.piece)) else {
+        return Position::Near;
+    };
+    let Rect { bottom: upper, top: lower, .. } =
+        frame.then(&shift(anchor.origin(layout))).bounds(&Rect::UNIT);
+    if anchor.is_fixed() {
+        Position::Fixed
+    } else if (block.origin.1..block.end).contains(&upper.midpoint(lower)) {
+        Position::Within
+    } else if lower < block.origin.1 - REACH || upper > block.end + REACH {
+        Position::Far
+    } else {
+        Position::Near
+    }
+}
+
+/// Whether a section has several columns, or lines of another length than the layout assumes.
+fn has_other_columns(root: Node<'_>, page: &Page) -> bool {
+    root.descendants().filter(|it| it.name() == "sectPr").any(|section| {
+        section.child("cols").and_then(|it| it.number("num")).is_some_and(|count| count > 1.0)
+            || (Page::of(Some(section)).text.0 / page.text.0 - 1.0).abs() > 0.1
+    })
 }
 
 /// What is around some text.
