@@ -77,6 +77,7 @@ fn a_link_that_is_left_out_fails_the_command_until_it_is_excluded() {
     let failed = attestry(&["scrub", &at("work"), "--anonymize", "--out", &at("one")]).exits(USAGE);
     assert!(failed.stdout.contains("work/latest: It is a symbolic link"), "{failed:?}");
     assert_eq!(names(&folder.path().join("one")), ["work/note.txt"]);
+    attestry(&["scrub", &at("work"), "--fix", "--out", &at("fixed")]).exits(DONE);
     attestry(&["scrub", &at("work"), "--anonymize", "--out", &at("two"), "--exclude", "latest"])
         .exits(DONE);
 }

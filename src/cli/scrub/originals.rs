@@ -57,7 +57,9 @@ impl Originals {
             let is_private = || {
                 one.path.canonicalize().is_ok_and(|it| private.contains(&it)) || is_plan(&one.path)
             };
-            let (effect, code, message) = if one.link.is_some() {
+            let (effect, code, message) = if one.link.is_some() && !is_anonymizing {
+                (Effect::Lost, "link", "It is a link, and was not copied.".to_owned())
+            } else if one.link.is_some() {
                 let message = "It is a symbolic link. Put the file itself there, or skip the link with --exclude.";
                 (Effect::Refused, "link", message.to_owned())
             } else if !one.path.is_file() {
