@@ -48,7 +48,7 @@ async fn payloads_that_do_not_fit_their_schema_are_refused() {
         (draft().edit(r#""minutes":390"#, r#""minutes":390,"minutes":390"#), "minutes"),
         (draft().edit(r#""minutes":390,"#, ""), "minutes"),
         (draft().edit(r#""minutes":390"#, r#""minutes":0"#), "minutes"),
-        (draft().edit(r#""schema":1"#, r#""schema":2"#), "schema"),
+        (draft().edit(r#""schema":1"#, r#""schema":3"#), "schema"),
         (draft().edit(r#""type":"effort""#, r#""type":"opinion""#), "kind"),
         (draft().edit(r#""type":"effort""#, r#""type":"status""#), "status"),
         (draft().edit("13-2051.00", "Analyst"), "line 1"),

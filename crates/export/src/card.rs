@@ -59,12 +59,14 @@ impl Card {
         let payload = attachments.payload.as_deref();
         let payload = payload.map(|bytes| Payload::parse(bytes, header.content_type.is_sealed()));
         match (payload, header.subject) {
-            (Some(Ok(Payload::Effort(said))), Subject::Submission(id)) => {
+            (Some(Ok(ref payload @ Payload::Effort(ref said))), Subject::Submission(id)) => {
                 let Effort { occupation, minutes, .. } = said.body();
                 let occupation = format!("{} {}", occupation.code, occupation.title);
                 self.efforts.insert(id, (occupation, u64::from(*minutes)));
                 self.origins.places.insert(said.envelope().signer.jurisdiction.to_string());
-                self.origins.add_period(said.body().period);
+                if payload.is_answered("body.period") {
+                    self.origins.add_period(said.body().period);
+                }
             }
             (Some(Ok(Payload::Release(said))), _) => {
                 self.release = Some(said.body().clone());

@@ -15,7 +15,7 @@ const CUSTODY_COLUMNS = [
 // Role of the signer as the payload states it.
 function statedRole({ speaker, envelope }) {
   if (speaker === "service") return "service";
-  return envelope.signer?.capacity ?? envelope.capacity;
+  return envelope.signer?.capacity ?? envelope.capacity ?? "contractor";
 }
 
 function checkEvent(event, statement) {

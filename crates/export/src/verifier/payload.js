@@ -26,7 +26,9 @@ function parsePayload(bytes, statement) {
   if (kind === "clearance" && "flags" in payload) members.push("flags");
   if (kind === "status" && Array.isArray(payload.recall)) members.push("recall");
   if (kind === "genesis" && "succeeds" in payload) members.push("succeeds");
-  const isForm = hasMembers(payload, members) && payload.schema === 1 &&
+  const hasOptionalMembers = payload.schema === 2 && STATEMENT_TYPES[kind].id === "envelope.subject";
+  if (hasOptionalMembers && kind === "task-authority" && "title" in payload) members.push("title");
+  const isForm = hasMembers(payload, members) && (payload.schema === 1 || hasOptionalMembers) &&
     typeof payload.body === "object" && payload.body !== null &&
     (isPublic || hashOfBase64url(payload.salt) !== null) &&
     (speaker === "service" || (typeof payload.envelope === "object" && payload.envelope !== null));

@@ -18,11 +18,11 @@ class KeyHistory {
       const body = payload?.body;
       if (type === "key-revoked" || type === "key-rotated") history.add(concerned, { index, ended: true });
       if (type === "key-enrolled") {
-        const before = body?.replaces ? { key: body.replaces, lost: true } : null;
+        const before = body?.replaces ? { key: body.replaces } : null;
         history.add(concerned, { index, ended: false, roles: body?.roles ?? null, before });
       }
       if (type === "key-rotated" && body) {
-        const before = { key: body.previous, lost: false };
+        const before = { key: body.previous };
         history.add(body.key.thumbprint, { index, ended: false, roles: body.roles, before });
       }
     }
@@ -38,16 +38,14 @@ class KeyHistory {
     return changes.findLast((change) => change.index < index && !change.ended) ?? null;
   }
 
-  // Earlier keys of whoever signs with a key at an entry; each says whether it, or a later one, was
-  // lost. Every beginning is before the one that it led to, so this ends.
+  // Earlier keys of whoever signs with a key at an entry.
+  // Every beginning is before the one that it led to, so this ends.
   lineage(thumbprint, index) {
     const earlier = [];
-    let lost = false;
     for (;;) {
       const began = this.beginning(thumbprint, index);
       if (!began?.before) return earlier;
-      lost ||= began.before.lost;
-      earlier.push({ key: began.before.key, lost });
+      earlier.push(began.before);
       [thumbprint, index] = [began.before.key, began.index];
     }
   }
@@ -105,10 +103,6 @@ function checkHolder({ what, kid, index, payload }, spoken, history) {
     const lost = payload.body.lost;
     const isOwn = [lost, payload.body.replacement].includes(kid) || history.firstKey(lost, index) === first;
     require(!isOwn, `${what} approves the officer's own key`);
-  }
-  if (payload.speaker === "contractor" && payload.kind !== "withdrawal") {
-    const again = history.lineage(kid, index).some(({ key, lost }) => lost && spoken.some((said) => said.kid === key));
-    require(!again, `${what} attests with a key that replaced a lost one`);
   }
 }
 

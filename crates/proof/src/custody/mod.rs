@@ -10,7 +10,7 @@ mod table;
 
 use serde::{Deserialize, Serialize};
 
-pub use table::{COLUMNS, to_csv};
+pub use table::{COLUMNS, harmless, to_csv};
 
 use crate::{
     hash::Hash,

@@ -94,7 +94,9 @@ fn contents(contents: &[Content]) -> String {
 }
 
 /// A cell that a spreadsheet takes for text: people's words must not become formulas.
-fn harmless(cell: &str) -> String {
+#[doc(hidden)]
+#[must_use]
+pub fn harmless(cell: &str) -> String {
     match cell.chars().next() {
         Some('=' | '+' | '-' | '@' | '\t' | '\r') => format!("'{cell}"),
         _ => cell.to_owned(),

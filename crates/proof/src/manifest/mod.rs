@@ -49,6 +49,37 @@ impl Role {
     }
 }
 
+/// What a file of the task request is, by the top-level folder that its manifest lists it in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum RequestPart {
+    /// The instruction itself, in `prompt/`.
+    Prompt,
+    /// Material that came with it, in `reference/`.
+    Reference,
+    /// How a result is graded, in `rubric/`.
+    Rubric,
+}
+
+impl RequestPart {
+    /// The folder's name.
+    #[must_use]
+    pub const fn folder(self) -> &'static str {
+        match self {
+            Self::Prompt => "prompt",
+            Self::Reference => "reference",
+            Self::Rubric => "rubric",
+        }
+    }
+
+    /// The part that a path of a request manifest is in; `None` for a file outside these folders.
+    #[must_use]
+    pub fn of(path: &str) -> Option<Self> {
+        let (folder, _) = path.split_once('/')?;
+        [Self::Prompt, Self::Reference, Self::Rubric].into_iter().find(|it| it.folder() == folder)
+    }
+}
+
 /// Why a list of files is not a manifest. Positions are zero-based, in the list as it was given.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManifestError {

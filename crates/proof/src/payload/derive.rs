@@ -88,6 +88,14 @@ macro_rules! statement_types {
                 }
             }
 
+            /// What an attestation of schema 2 omits; `None` for all else.
+            pub(super) fn omitted(&self) -> Option<super::optional::Omitted> {
+                match self {
+                    $( Self::$attested(attestation) => attestation.omitted(), )+
+                    _ => None,
+                }
+            }
+
             /// What everybody says who speaks in an office; `None` for all else.
             #[must_use]
             pub const fn official_envelope(&self) -> Option<&OfficialEnvelope> {
@@ -130,7 +138,9 @@ macro_rules! statement_types {
                     $( Self::$recorded(record) => record.summarize(&mut summary), )+
                     $( Self::$public(announcement) => announcement.summarize(&mut summary), )+
                 }
-                summary.into_lines()
+                let mut lines = summary.into_lines();
+                self.omitted().unwrap_or_default().hide(&mut lines);
+                lines
             }
 
             /// The subject that a body names by itself.

@@ -10,14 +10,14 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Payload,
+    DECLARATION_CLAUSES, Payload,
     envelope::{Answer, DutyToUpdate, Envelope},
     error::{FieldProblem, PayloadError},
     fields::{count, distinct},
     key_event::MemberRole,
     kind::StatementKind,
     nda_check::{AgreementFinding, AgreementKind, NdaCheck, Permission, Presence, Restriction},
-    own_work::{CoAuthorConsent, Hire, OwnWork},
+    own_work::{CoAuthorConsent, Hire, OwnWork, ThirdPartyContent},
     redaction_check::{ChannelResult, HiddenChannel, RedactionCheck, Substance},
     review::{Review, ReviewVerdict},
     shared::Owner,
@@ -33,7 +33,7 @@ pub const WAIVER_CLAUSES: &str = "waiver";
 
 /// Clauses to which an exception describes the work and puts no right in doubt. An exception to any other clause,
 /// one that a program added included, is adverse.
-const DESCRIPTIVE_CLAUSES: [&str; 17] = [
+const DESCRIPTIVE_CLAUSES: [&str; 19] = [
     "files-complete",
     "files-unaltered",
     "logging",
@@ -51,6 +51,8 @@ const DESCRIPTIVE_CLAUSES: [&str; 17] = [
     "on-the-job",
     "occupation-true",
     "records-kept",
+    "work-described",
+    "record-understood",
 ];
 
 /// What people write where they know of no license.
@@ -200,7 +202,9 @@ impl Payload {
     #[must_use]
     pub fn answers_raising(&self, flag: Flag) -> Vec<String> {
         let raised = self.raised().0.into_iter();
-        raised.filter_map(|(found, answer)| (found == flag).then_some(answer)).collect()
+        let omitted = self.omitted().unwrap_or_default();
+        let answers = raised.filter(|(found, _)| *found == flag);
+        answers.map(|(_, answer)| omitted.hide_in_agreement(answer)).collect()
     }
 
     fn raised(&self) -> Raised {
@@ -233,7 +237,23 @@ impl Payload {
     /// The clause set that it has to be signed under.
     #[must_use]
     pub fn clause_set(&self) -> &'static str {
-        if self.waiver().is_some() { WAIVER_CLAUSES } else { self.kind().as_str() }
+        let may_declare = self.omitted().is_some() && self.kind() != StatementKind::Withdrawal;
+        match self.clauses() {
+            _ if self.waiver().is_some() => WAIVER_CLAUSES,
+            Some((named, _)) if may_declare && named.set.as_str() == DECLARATION_CLAUSES => {
+                DECLARATION_CLAUSES
+            }
+            _ => self.kind().as_str(),
+        }
+    }
+}
+
+impl ThirdPartyContent {
+    /// Whether it names a license, and not just that there is none.
+    #[must_use]
+    pub fn has_license(&self) -> bool {
+        let license = self.licence.as_str().trim().trim_end_matches('.');
+        !NO_LICENSE.iter().any(|none| license.eq_ignore_ascii_case(none))
     }
 }
 
@@ -312,11 +332,8 @@ impl Raised {
             let (owner, hire) = (&said.ownership, said.work_for_hire);
             self.add(Flag::NoLicense, format_args!("owner: {owner}; work for hire: {hire}"));
         }
-        for content in &said.third_party_content {
-            let license = content.licence.as_str().trim().trim_end_matches('.');
-            if NO_LICENSE.iter().any(|none| license.eq_ignore_ascii_case(none)) {
-                self.add(Flag::ThirdPartyContent, content);
-            }
+        for content in said.third_party_content.iter().filter(|it| !it.has_license()) {
+            self.add(Flag::ThirdPartyContent, content);
         }
     }
 

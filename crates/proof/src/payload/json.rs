@@ -1,6 +1,11 @@
 //! Strict JSON: bounded, UTF-8, no unknown, repeated or respelled members.
 
-use serde::{Serialize, de::DeserializeOwned};
+use std::{collections::BTreeSet, fmt};
+
+use serde::{
+    Deserialize, Deserializer, Serialize,
+    de::{self, DeserializeOwned},
+};
 use serde_json::{Value, error::Category};
 
 use super::error::{JsonFault, MemberName, PayloadError};
@@ -12,6 +17,61 @@ pub(super) fn decode<T: DeserializeOwned>(text: &str) -> Result<T, PayloadError>
         line: error.line(),
         column: error.column(),
     })
+}
+
+/// Decodes any JSON in which no object repeats a member.
+pub(super) fn decode_value(text: &str) -> Result<Value, PayloadError> {
+    let Unrepeated = decode(text)?;
+    decode(text)
+}
+
+/// JSON that was checked for repeated members; `Value` silently keeps the last one.
+struct Unrepeated;
+
+impl<'de> Deserialize<'de> for Unrepeated {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(Self)
+    }
+}
+
+macro_rules! scalars {
+    ($($visit:ident($($value:ty)?)),+) => { $(
+        fn $visit<E: de::Error>(self $(, _: $value)?) -> Result<Self, E> {
+            Ok(self)
+        }
+    )+ };
+}
+
+impl<'de> de::Visitor<'de> for Unrepeated {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("JSON")
+    }
+
+    scalars!(
+        visit_unit(),
+        visit_bool(bool),
+        visit_i64(i64),
+        visit_u64(u64),
+        visit_f64(f64),
+        visit_str(&str)
+    );
+
+    fn visit_seq<A: de::SeqAccess<'de>>(self, mut elements: A) -> Result<Self, A::Error> {
+        while elements.next_element::<Self>()?.is_some() {}
+        Ok(self)
+    }
+
+    fn visit_map<A: de::MapAccess<'de>>(self, mut members: A) -> Result<Self, A::Error> {
+        let mut names = BTreeSet::new();
+        while let Some((name, Self)) = members.next_entry::<String, Self>()? {
+            if let Some(name) = names.replace(name) {
+                return Err(de::Error::custom(format_args!("duplicate field `{name}`")));
+            }
+        }
+        Ok(self)
+    }
 }
 
 /// Compact JSON with members in the order of the declaration: the same value, the same bytes.

@@ -46,8 +46,8 @@ pub struct KeyEnrolled {
     pub valid_from: Timestamp,
     /// On what ground it was enrolled.
     pub basis: EnrolmentBasis,
-    /// The lost key whose holder this is; present exactly with basis `lost-key`. The new key may
-    /// withdraw what the lost one submitted, and may not attest to it again.
+    /// The lost key whose holder this is; present exactly with basis `lost-key`. The new key
+    /// speaks for what the lost one submitted.
     pub replaces: Option<KeyId>,
 }
 

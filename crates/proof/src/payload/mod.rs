@@ -13,6 +13,7 @@ pub mod agreement;
 pub mod case;
 pub mod clearance;
 pub mod clearance_facts;
+pub mod codes;
 pub mod consumer;
 mod derive;
 pub mod effort;
@@ -31,6 +32,7 @@ pub mod manifest;
 pub mod nda_check;
 mod occupation_groups;
 pub mod office;
+mod optional;
 pub mod own_work;
 pub mod policy_version;
 pub mod recall;
@@ -60,6 +62,7 @@ use serde::Deserialize;
 pub use crate::cose::statement::MAX_PAYLOAD_BYTES;
 pub use error::{FieldProblem, JsonFault, PayloadError};
 pub use kind::{Speaker, StatementKind};
+pub use optional::{DECLARATION_CLAUSES, OPTIONAL_SCHEMA_VERSION};
 pub use statement::{
     Announcement, Attestation, AttestationBody, Official, OfficialBody, PublicBody, Record,
     RecordBody, SCHEMA_VERSION,

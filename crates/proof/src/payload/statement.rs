@@ -1,6 +1,8 @@
 //! The frames around what is said: sealed and salted, by contractors, by officers or by the
 //! service; or public.
 
+use std::borrow::Cow;
+
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::{
@@ -14,14 +16,16 @@ use super::{
     key_event::MemberRole,
     kind::StatementKind,
     office::{OfficialEnvelope, require_capacity},
+    optional::{ANY_TIME, OPTIONAL_SCHEMA_VERSION, Omitted, is_schema_2},
     recall::Recall,
     status::Status,
     succession::Succession,
     summary::Summary,
+    text::Line,
 };
 use crate::cose::Subject;
 
-/// Schema version of every payload written here.
+/// Schema version of every payload, but for attestations with optional members.
 pub const SCHEMA_VERSION: u32 = 1;
 
 /// Most elements of a list in a body, unless a body says otherwise.
@@ -108,9 +112,17 @@ pub trait PublicBody: Serialize + DeserializeOwned {
 }
 
 /// A contractor's attestation; a value of this type has passed every check of its kind.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(transparent)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Attestation<B>(AttestationJson<B>);
+
+impl<B: Serialize> Serialize for Attestation<B> {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if self.0.omitted == Omitted::default() {
+            return self.0.serialize(serializer);
+        }
+        self.0.omitted.strip(&self.0).map_err(serde::ser::Error::custom)?.serialize(serializer)
+    }
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -121,6 +133,11 @@ struct AttestationJson<B> {
     salt: Salt,
     envelope: Envelope,
     body: B,
+    /// Only in a `task-authority` of schema 2.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    title: Option<Line>,
+    #[serde(skip)]
+    omitted: Omitted,
 }
 
 /// What somebody says in an office; a value of this type has passed every check of its kind.
@@ -183,7 +200,7 @@ macro_rules! frame {
         impl<B: $body> $frame<B> {
             /// Reads text that is known to be within the size limit and to name this kind.
             pub(super) fn parse(text: &str) -> Result<Self, PayloadError> {
-                let parsed = Self(json::decode(text)?);
+                let parsed = Self::decode(text)?;
                 json::require_plain(text, &parsed)?;
                 parsed.validate()?;
                 Ok(parsed)
@@ -220,6 +237,19 @@ frame!(Official, OfficialBody, salted);
 frame!(Record, RecordBody, salted);
 frame!(Announcement, PublicBody);
 
+/// Frames that have one schema.
+macro_rules! decoded_as_written {
+    ($($frame:ident: $body:ident),+) => { $(
+        impl<B: $body> $frame<B> {
+            fn decode(text: &str) -> Result<Self, PayloadError> {
+                json::decode(text).map(Self)
+            }
+        }
+    )+ };
+}
+
+decoded_as_written!(Official: OfficialBody, Record: RecordBody, Announcement: PublicBody);
+
 impl<B: AttestationBody> Attestation<B> {
     /// Puts an attestation together. `salt` must be fresh random bytes, used for nothing else.
     ///
@@ -227,7 +257,24 @@ impl<B: AttestationBody> Attestation<B> {
     /// [`PayloadError::Field`] or [`PayloadError::TooLarge`].
     pub fn new(salt: Salt, envelope: Envelope, body: B) -> Result<Self, PayloadError> {
         let kind = B::KIND;
-        Self(AttestationJson { schema: SCHEMA_VERSION, kind, salt, envelope, body }).checked()
+        let (schema, title, omitted) = (SCHEMA_VERSION, None, Omitted::default());
+        Self(AttestationJson { schema, kind, salt, envelope, body, title, omitted }).checked()
+    }
+
+    fn decode(text: &str) -> Result<Self, PayloadError> {
+        if !is_schema_2(text) {
+            return json::decode(text).map(Self);
+        }
+        let (completed, omitted) = Omitted::complete(B::KIND, text)?;
+        Ok(Self(AttestationJson { omitted, ..json::decode(&completed)? }))
+    }
+
+    pub(super) fn omitted(&self) -> Option<Omitted> {
+        (self.0.schema == OPTIONAL_SCHEMA_VERSION).then_some(self.0.omitted)
+    }
+
+    pub(super) fn title(&self) -> Option<&str> {
+        self.0.title.as_ref().map(Line::as_str)
     }
 
     /// What every attestation says.
@@ -238,6 +285,7 @@ impl<B: AttestationBody> Attestation<B> {
 
     pub(super) fn summarize(&self, summary: &mut Summary) {
         summary.add("Statement", self.0.kind);
+        summary.add_some("Title", self.0.title.as_ref());
         self.0.body.summarize(summary);
         self.0.envelope.summarize(summary);
         summary.add("Salt", self.0.salt);
@@ -245,9 +293,19 @@ impl<B: AttestationBody> Attestation<B> {
     }
 
     fn validate(&self) -> Result<(), PayloadError> {
-        check_schema(B::KIND, self.0.schema)?;
-        self.0.envelope.validate(B::KIND)?;
-        self.0.body.validate(&self.0.envelope)
+        let mut envelope = Cow::Borrowed(&self.0.envelope);
+        let has_optional_members = self.omitted().is_some();
+        if has_optional_members {
+            envelope.to_mut().work_period.get_or_insert(ANY_TIME);
+        } else {
+            check_schema(B::KIND, self.0.schema)?;
+        }
+        let may_have_title = has_optional_members && B::KIND == StatementKind::TaskAuthority;
+        if self.0.title.is_some() && !may_have_title {
+            return Err(PayloadError::field("title", FieldProblem::Unexpected));
+        }
+        envelope.validate(B::KIND)?;
+        self.0.body.validate(&envelope)
     }
 }
 

@@ -3,6 +3,7 @@
 mod acts;
 mod consumer;
 mod legal;
+mod optional;
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -148,6 +149,9 @@ fn kinds_and_versions_that_are_not_known_are_refused() {
         assert_eq!(verdict, Err(PayloadError::UnknownKind), "{kind}");
     }
     let kind = StatementKind::Effort;
+    let verdict = changed(kind, &[("/schema", json!(3))]);
+    assert_eq!(verdict, Err(PayloadError::Schema { kind, found: 3, required: 1 }));
+    let kind = StatementKind::Review;
     let verdict = changed(kind, &[("/schema", json!(2))]);
     assert_eq!(verdict, Err(PayloadError::Schema { kind, found: 2, required: 1 }));
 }

@@ -1,0 +1,254 @@
+//! Schema 2 of attestations: schema 1 with optional members, so that a statement records only answers that were given.
+//!
+//! No member that raises a flag is optional. In memory, an omitted member holds a placeholder, which keeps one set of types for
+//! both schemas; placeholders are never written or summarized, and [`Payload::is_answered`] tells them from answers.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+
+use super::{
+    Payload,
+    envelope::Period,
+    error::{FieldProblem, PayloadError},
+    fields::Date,
+    json,
+    kind::StatementKind as Kind,
+    summary::Lines,
+};
+
+/// Schema version of attestations with optional members.
+pub const OPTIONAL_SCHEMA_VERSION: u32 = 2;
+/// The clause set that one signature page can use for every attestation of schema 2.
+pub const DECLARATION_CLAUSES: &str = "declaration";
+
+/// A member that may be omitted.
+struct Optional {
+    /// `None` for a member of every envelope.
+    kind: Option<Kind>,
+    /// Path from the top of the payload. `*` stands for each element of an array: all of them have the member, or none.
+    field: &'static str,
+    placeholder: fn(&Value) -> Value,
+    /// Label of its lines in a summary.
+    label: &'static str,
+    /// What the placeholder adds to such a line; empty if it is the whole line.
+    words: &'static str,
+}
+
+const fn optional(
+    kind: Option<Kind>,
+    field: &'static str,
+    label: &'static str,
+    placeholder: fn(&Value) -> Value,
+) -> Optional {
+    Optional { kind, field, placeholder, label, words: "" }
+}
+
+const OWN_WORK: Option<Kind> = Some(Kind::OwnWork);
+const NDA_CHECK: Option<Kind> = Some(Kind::NdaCheck);
+const TASK: Option<Kind> = Some(Kind::TaskAuthority);
+const EFFORT: Option<Kind> = Some(Kind::Effort);
+const REQUEST_OWNER: &str = "body.ownership";
+const NOT_STATED: &str = "not stated";
+
+static OPTIONAL: [Optional; 19] = [
+    optional(None, "envelope.signer.capacity", "Signer's capacity", |_| json!("contractor")),
+    optional(None, "envelope.signer.governing_law", "Governing law", |payload| {
+        payload["envelope"]["signer"]["jurisdiction"].clone()
+    }),
+    optional(None, "envelope.work_period", "Period of the work", |_| Value::Null),
+    optional(None, "envelope.knowledge", "Knowledge", |_| json!("information-and-belief")),
+    optional(OWN_WORK, "body.authorship_percent", "Authorship", |payload| {
+        json!(if payload["body"]["co_authors"][0].is_null() { 100 } else { 1 })
+    }),
+    optional(OWN_WORK, "body.role", "Role", |_| json!(NOT_STATED)),
+    optional(OWN_WORK, "body.moral_rights", "Moral rights", |_| json!("retained")),
+    Optional {
+        words: ", document not-held",
+        ..optional(OWN_WORK, "body.licence_chain.*.document", "License", |_| json!("not-held"))
+    },
+    Optional {
+        words: ", document not-held",
+        ..optional(NDA_CHECK, "body.agreements.*.finding.reviewed.document", "Agreement", |_| {
+            json!("not-held")
+        })
+    },
+    Optional {
+        words: ", survival not-stated",
+        ..optional(NDA_CHECK, "body.agreements.*.finding.reviewed.survival", "Agreement", |_| {
+            json!("not-stated")
+        })
+    },
+    optional(NDA_CHECK, "body.regulated_sectors", "Regulated sector", |_| json!([])),
+    optional(NDA_CHECK, "body.counsel", "Counsel", |_| json!("not-consulted")),
+    optional(TASK, "body.requester", "Requested by", |_| json!("other")),
+    optional(TASK, "body.requester_role", "Requester's role", |_| json!(NOT_STATED)),
+    optional(TASK, "body.channel", "Channel", |_| json!("other")),
+    optional(TASK, "body.wording", "Wording", |_| json!("paraphrased")),
+    optional(
+        TASK,
+        REQUEST_OWNER,
+        "Owner of the request",
+        |_| json!({ "owner": "other", "name": NOT_STATED }),
+    ),
+    optional(EFFORT, "body.period", "Days of the effort", |payload| {
+        match &payload["envelope"]["work_period"] {
+            Value::Null => json!({ "start": "1970-01-01", "end": "1970-01-01" }),
+            period => period.clone(),
+        }
+    }),
+    optional(EFFORT, "body.evidence", "Evidence", |_| json!([])),
+];
+
+impl Optional {
+    fn of(kind: Kind) -> impl Iterator<Item = (usize, &'static Self)> {
+        OPTIONAL.iter().enumerate().filter(move |(_, it)| it.kind.is_none_or(|own| own == kind))
+    }
+
+    /// Calls `visit` with each object of `payload` that can have the member, and with the member's name.
+    fn visit(&self, payload: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>, &str)) {
+        fn walk(
+            value: &mut Value,
+            path: &str,
+            visit: &mut dyn FnMut(&mut Map<String, Value>, &str),
+        ) {
+            match (path.split_once('.'), value) {
+                (None, Value::Object(members)) => visit(members, path),
+                (Some(("*", rest)), Value::Array(elements)) => {
+                    elements.iter_mut().for_each(|element| walk(element, rest, visit));
+                }
+                (Some((name, rest)), Value::Object(members)) => {
+                    if let Some(inner) = members.get_mut(name) {
+                        walk(inner, rest, visit);
+                    }
+                }
+                _ => {}
+            }
+        }
+        walk(payload, self.field, visit);
+    }
+}
+
+/// The members that an attestation omits: a bit for each of `OPTIONAL`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Omitted(u32);
+
+impl Omitted {
+    /// Reads a payload of schema 2, and returns it with placeholders for what it omits.
+    pub(super) fn complete(kind: Kind, text: &str) -> Result<(String, Self), PayloadError> {
+        let mut payload = json::decode_value(text)?;
+        let mut omitted = Self::default();
+        for (bit, optional) in Optional::of(kind) {
+            let placeholder = (optional.placeholder)(&payload);
+            let (mut absent, mut present) = (false, false);
+            optional.visit(&mut payload, &mut |members, name| {
+                if members.get(name).is_none_or(Value::is_null) {
+                    absent = true;
+                    members.insert(name.to_owned(), placeholder.clone());
+                } else {
+                    present = true;
+                }
+            });
+            // Whether authorship gives a right to share the request depends on who owns it.
+            let is_needed =
+                optional.field == REQUEST_OWNER && payload["body"]["right_to_share"] == "author";
+            if absent && (present || is_needed) {
+                return Err(PayloadError::field(optional.field, FieldProblem::Missing));
+            }
+            omitted.0 |= u32::from(absent) << bit;
+        }
+        Ok((payload.to_string(), omitted))
+    }
+
+    fn members(self) -> impl Iterator<Item = &'static Optional> {
+        let all = OPTIONAL.iter().enumerate();
+        all.filter(move |(bit, _)| (self.0 >> bit) & 1 == 1).map(|(_, optional)| optional)
+    }
+
+    /// The JSON of a payload without its placeholders.
+    pub(super) fn strip(self, payload: &impl Serialize) -> serde_json::Result<Value> {
+        let mut payload = serde_json::to_value(payload)?;
+        for optional in self.members() {
+            optional.visit(&mut payload, &mut |members, name| members.retain(|key, _| key != name));
+        }
+        Ok(payload)
+    }
+
+    /// Removes the placeholders from a summary.
+    pub(super) fn hide(self, lines: &mut Lines) {
+        for optional in self.members() {
+            if optional.words.is_empty() {
+                lines.retain(|(label, _)| *label != optional.label);
+            }
+            for (_, text) in lines.iter_mut().filter(|(label, _)| *label == optional.label) {
+                remove_last(text, optional.words);
+            }
+        }
+    }
+
+    /// Removes the placeholders from the description of one agreement.
+    pub(super) fn hide_in_agreement(self, mut text: String) -> String {
+        for optional in self.members().filter(|it| it.label == "Agreement") {
+            remove_last(&mut text, optional.words);
+        }
+        text
+    }
+}
+
+fn remove_last(text: &mut String, words: &str) {
+    if let Some(start) = text.rfind(words) {
+        text.replace_range(start..start + words.len(), "");
+    }
+}
+
+/// Whether the text of an attestation says that it has schema 2.
+pub(super) fn is_schema_2(text: &str) -> bool {
+    #[derive(Deserialize)]
+    struct Head {
+        schema: u32,
+    }
+    !text.starts_with("{\"schema\":1,")
+        && json::decode(text).is_ok_and(|head: Head| head.schema == OPTIONAL_SCHEMA_VERSION)
+}
+
+/// The period that other dates are checked against when the period of the work is omitted.
+pub(super) const ANY_TIME: Period =
+    Period { start: Date(chrono::NaiveDate::MIN), end: Date(chrono::NaiveDate::MAX) };
+
+impl Payload {
+    /// The optional members that the payload omits, by path, such as `body.role`. Their values in
+    /// [`Attestation::body`](super::Attestation::body) and [`Self::envelope`] are placeholders.
+    pub fn unanswered(&self) -> impl Iterator<Item = &'static str> + use<> {
+        self.omitted().unwrap_or_default().members().map(|optional| optional.field)
+    }
+
+    /// Whether a member holds an answer; see [`Self::unanswered`].
+    #[must_use]
+    pub fn is_answered(&self, field: &str) -> bool {
+        self.unanswered().all(|omitted| omitted != field)
+    }
+
+    /// The same attestation without these optional members, and so in schema 2; unchanged if it has none of them.
+    ///
+    /// # Errors
+    /// [`PayloadError`] if the statement is not valid without them.
+    pub fn without_answers(self, fields: &[&str]) -> Result<Self, PayloadError> {
+        let named = Optional::of(self.kind()).filter(|(_, it)| fields.contains(&it.field));
+        let omitted = Omitted(named.map(|(bit, _)| 1_u32 << bit).sum());
+        if omitted == Omitted::default() || self.envelope().is_none() {
+            return Ok(self);
+        }
+        let whole = json::decode_value(&String::from_utf8_lossy(&self.to_bytes()))?;
+        let mut payload = omitted.strip(&whole).unwrap_or(whole);
+        payload["schema"] = json!(OPTIONAL_SCHEMA_VERSION);
+        Self::parse(payload.to_string().as_bytes(), true)
+    }
+
+    /// The title of the submission, which a `task-authority` of schema 2 may have.
+    #[must_use]
+    pub fn title(&self) -> Option<&str> {
+        match self {
+            Self::TaskAuthority(said) => said.title(),
+            _ => None,
+        }
+    }
+}
