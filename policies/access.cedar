@@ -385,6 +385,24 @@ when
     principal.person != context.secondOfficer.person
 };
 
+// The service asks without a second officer only if the holder proved their e-mail address.
+@id("one-officer-recovers-contractor")
+@says("one administrator or legal officer may replace the lost key of a contractor who proved their e-mail address")
+permit (
+    principal is Attestry::Member,
+    action == Attestry::Action::"replaceKey",
+    resource is Attestry::Member
+)
+when
+{
+    principal.program == resource.program &&
+    principal.roles.containsAny([Attestry::Role::"admin", Attestry::Role::"legal"]) &&
+    resource.roles == [Attestry::Role::"contractor"] &&
+    principal has person &&
+    resource has person
+}
+unless { context has secondOfficer };
+
 @id("admin-key-takes-an-admin")
 @says("replacing an administrator's lost key requires the approval of another administrator")
 forbid (

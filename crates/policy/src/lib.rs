@@ -16,6 +16,7 @@ pub mod engine;
 pub mod explain;
 pub mod letters;
 pub mod load;
+pub mod questions;
 pub mod takedown;
 pub mod words;
 

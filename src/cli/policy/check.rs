@@ -139,6 +139,9 @@ fn examine(bundle: &Bundle, earlier: Option<&ClauseCatalogue>) -> Report {
             faults.extend(broken.as_ref().map(Fault::of_history));
         }
     }
+    if let Err(error) = attestry_policy::questions::Questions::load(&files) {
+        faults.push(Fault::of_rules(&error, &files));
+    }
     faults.extend(takedown_fault(&files));
     faults.extend(letters_fault(&files));
     // A bundle may have none; then nothing is searched, and clearance that asks for a scan is denied.
@@ -221,6 +224,7 @@ fn describe(
             RESIGN_PATH => "decisions",
             takedown::RULES_PATH => "takedown",
             letters::LETTERS_PATH => "letters",
+            attestry_policy::questions::QUESTIONS_PATH => "questions",
             path if path.ends_with(POLICY_SUFFIX) => "rules",
             _ if is_text(&sha256) => "text",
             path if path.starts_with(SCAN_FOLDER) && path.ends_with(".toml") => "scan",
