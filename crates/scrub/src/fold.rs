@@ -59,6 +59,17 @@ pub(crate) fn folded(text: &str) -> String {
     text.chars().flat_map(fold).collect()
 }
 
+/// A text without case, accents, spaces and punctuation: first with `ü` as `u`, then with `ü` as `ue`.
+#[must_use]
+pub fn spellings(text: &str) -> [String; 2] {
+    if text.is_ascii() {
+        let mut plain = text.to_ascii_lowercase();
+        plain.retain(|c| c.is_ascii_alphanumeric());
+        return [plain.clone(), plain];
+    }
+    [Spelling::Plain, Spelling::Expanded].map(|spelling| spelling.fold(text))
+}
+
 /// How a word with an umlaut may be written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Spelling {

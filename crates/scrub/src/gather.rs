@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::block::{Block, Place, Shape, column_name};
 use crate::finding::Channel;
+use crate::sheets::Cells;
 
 /// Most columns of a table.
 const COLUMNS_MAX: usize = 50;
@@ -141,22 +142,48 @@ pub(crate) struct Gathering {
     row: u32,
     grid: Option<Grid>,
     cells: BTreeMap<(u32, u32), String>,
+    /// Set to gather all cells of all sheets, and nothing else.
+    sheets: Option<Cells>,
 }
 
 impl Gathering {
     pub(crate) const fn new(bytes_max: usize) -> Self {
         let shown = Shown { passages: Vec::new(), overlooked: String::new(), is_cut: false };
         let cells = BTreeMap::new();
-        Self { shown, bytes_max, bytes: 0, page: 0, slide: 0, row: 0, grid: None, cells }
+        Self {
+            shown,
+            bytes_max,
+            bytes: 0,
+            page: 0,
+            slide: 0,
+            row: 0,
+            grid: None,
+            cells,
+            sheets: None,
+        }
+    }
+
+    pub(crate) fn of_cells(bytes_max: usize) -> Self {
+        Self { sheets: Some(Cells::new(bytes_max)), ..Self::new(bytes_max) }
+    }
+
+    pub(crate) fn into_cells(self) -> Option<Cells> {
+        self.sheets
     }
 
     /// An empty one for a scan that works beside this one.
-    pub(crate) const fn beside(&self) -> Self {
-        Self::new(self.bytes_max)
+    pub(crate) fn beside(&self) -> Self {
+        match self.sheets {
+            Some(_) => Self::of_cells(self.bytes_max),
+            None => Self::new(self.bytes_max),
+        }
     }
 
     /// Adds the text of a part.
     pub(crate) fn add(&mut self, block: &Block) {
+        if let Some(sheets) = &mut self.sheets {
+            return sheets.add(block);
+        }
         let is_sheet = block.sheet().is_some();
         // What has a name there is a setting, or the name of a sheet, and no cell.
         let has_settings = is_sheet || block.part() == WORKBOOK;
@@ -183,6 +210,9 @@ impl Gathering {
 
     /// Adds what was gathered beside it.
     pub(crate) fn append(&mut self, more: Self) {
+        if let (Some(sheets), Some(more)) = (&mut self.sheets, more.sheets) {
+            return sheets.append(more);
+        }
         let Shown { passages, overlooked, is_cut } = more.shown;
         if self.bytes < self.bytes_max {
             self.shown.passages.extend(passages);

@@ -54,6 +54,7 @@ mod read;
 mod repeats;
 mod scan;
 mod search;
+mod sheets;
 mod show;
 mod skim;
 mod stream;
@@ -64,6 +65,8 @@ pub use anonymize::Plan;
 pub use detect::deny_list::{DenyList, DenyListError};
 pub use finding::{Category, Channel, Finding, Location, Severity};
 pub use fix::{Copied, Copier, Effect, Fixed, FixedFiles, Hidden, Note, Removed, fix, fix_files};
+#[doc(hidden)]
+pub use fold::spellings;
 pub use gather::{Passage, Shown, Table};
 pub use input::{File, Unit, units};
 pub use kind::Kind;
@@ -74,4 +77,6 @@ pub use read::git::tracked;
 pub use report::{Partial, Report};
 pub use rules::{RuleError, RuleSet};
 pub use scan::Scanner;
+#[doc(hidden)]
+pub use sheets::{Sheet, SheetRow, SheetsError};
 pub use show::pixels_of;

@@ -260,6 +260,22 @@ impl<'s> Scan<'s> {
         (Input { name, bytes: bytes.len() as u64, sha256 }, Some(bytes))
     }
 
+    /// Whether the outermost file, or a part of it, is damaged, encrypted or past a limit.
+    pub(crate) fn lacks_content(&self) -> bool {
+        self.missing.iter().filter(|entry| entry.path.len() == 1).any(|entry| {
+            !matches!(
+                entry.reason,
+                Reason::NoReader
+                    | Reason::UnknownKind
+                    | Reason::TooDeep
+                    | Reason::TooManyFindings
+                    | Reason::Empty
+                    | Reason::Link
+                    | Reason::UnknownLetters
+            )
+        })
+    }
+
     fn finish(self, inputs: Vec<Input>) -> (Partial, Values) {
         let Self { read, mut missing, mut findings, named, values, binding, .. } = self;
         findings.extend(named);

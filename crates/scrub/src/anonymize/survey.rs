@@ -14,7 +14,7 @@ use super::probe::{Neighbour, Probe};
 use super::replacer::Replacer;
 use super::stand_in::StandIns;
 use super::vocabulary::{Vocabulary, Word, capitalized};
-use crate::finding::{Category, Finding, Severity};
+use crate::finding::{Category, Finding, Location, Severity};
 use crate::fold::{self, folded};
 use crate::input::{Content, File, units};
 use crate::limits::Limits;
@@ -123,6 +123,37 @@ impl Scanner {
         Ok(Plan { rows })
     }
 
+    /// Where the value of each row occurs: its first place in each file, channel, sheet, slide and page, and at most
+    /// `limit` of those.
+    ///
+    /// # Errors
+    /// [`PlanError::TooLarge`].
+    #[doc(hidden)]
+    pub fn places(
+        &self,
+        plan: &Plan,
+        files: Vec<File<'_>>,
+        limit: usize,
+    ) -> Result<Vec<Vec<Location>>, PlanError> {
+        let probe = Probe::counting(Arc::new(Replacer::new(plan.rows.clone(), self)?));
+        let mut places: Vec<Vec<Location>> = vec![Vec::new(); plan.rows.len()];
+        self.probing(probe).each_value(files, |finding, value| {
+            let row = value.parse::<usize>().ok().filter(|_| finding.rule == Probe::RULE);
+            let new = &finding.location;
+            let is_near = |old: &Location| {
+                (&old.path, old.channel, &old.sheet, old.slide, old.page)
+                    == (&new.path, new.channel, &new.sheet, new.slide, new.page)
+            };
+            if let Some(known) = row.and_then(|row| places.get_mut(row))
+                && known.len() < limit
+                && !known.iter().any(is_near)
+            {
+                known.push(new.clone());
+            }
+        });
+        Ok(places)
+    }
+
     /// Keeps a word of a name that the files mostly use as an ordinary one, such as `payroll`. A person's name with
     /// such a word is kept whole, unless it has a listed name too.
     fn keep_ordinary_words(
@@ -180,6 +211,19 @@ impl Scanner {
     /// Scans files as [`Self::scan_files`] does, and also tells which findings are of values that a plan keeps.
     #[must_use]
     pub fn scan_with_plan(&self, files: Vec<File<'_>>, plan: &Plan) -> (Report, Vec<Kept>) {
+        let (report, kept, _) = self.scan_unmasked(files, plan);
+        (report, kept)
+    }
+
+    /// As [`Self::scan_with_plan`], and also returns the value of each finding that has one, by its ID. The values are for the
+    /// files' owner only.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn scan_unmasked(
+        &self,
+        files: Vec<File<'_>>,
+        plan: &Plan,
+    ) -> (Report, Vec<Kept>, BTreeMap<String, String>) {
         let rows = plan.rows.iter().enumerate().filter(|(_, row)| row.action == Action::Keep);
         let rows: HashMap<String, usize> = rows.map(|(at, row)| (folded(&row.value), at)).collect();
         let scan = |unit| {
@@ -201,10 +245,12 @@ impl Scanner {
                 })
             };
             let kept: Vec<Kept> = partial.findings.iter().filter_map(kept).collect();
-            (partial, kept)
+            (partial, (kept, values))
         };
-        let (parts, kept): (Vec<_>, Vec<_>) = units(files).into_par_iter().map(scan).unzip();
-        (Report::of(self, parts), kept.into_iter().flatten().collect())
+        let (parts, (kept, values)): (Vec<_>, (Vec<_>, Vec<_>)) =
+            units(files).into_par_iter().map(scan).unzip();
+        let (kept, values) = (kept.into_iter().flatten(), values.into_iter().flatten());
+        (Report::of(self, parts), kept.collect(), values.collect())
     }
 }
 

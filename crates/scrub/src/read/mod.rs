@@ -23,7 +23,7 @@ mod rtf;
 pub(crate) mod runs;
 mod sqlite;
 mod strings;
-mod table;
+pub(crate) mod table;
 mod tar;
 mod text;
 pub(crate) mod xml;

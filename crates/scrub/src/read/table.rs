@@ -1,6 +1,7 @@
 //! Delimited text (RFC 4180), with commas, semicolons, tabs or bars between the fields.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::detect::columns::label::{self, meaning, spoken};
@@ -32,10 +33,7 @@ impl Table {
     pub(super) fn of(head: &str) -> Option<Self> {
         let head = with_line_feeds(head);
         let head = head.trim_start_matches('\u{feff}');
-        let declared = match head.lines().next()?.trim_matches('"').as_bytes() {
-            [b's' | b'S', b'e' | b'E', b'p' | b'P', b'=', delimiter] => Some(*delimiter),
-            _ => None,
-        };
+        let declared = declared_delimiter(head);
         let (mut start, mut first) = (0, None);
         for (index, line) in head.split_inclusive('\n').take(TITLE_ROWS_MAX).enumerate() {
             let count = |delimiter: &u8| memchr::memchr_iter(*delimiter, line.as_bytes()).count();
@@ -129,6 +127,50 @@ impl Cells {
         }
         separated
     }
+}
+
+/// The delimiter that Excel's `sep=` line names.
+fn declared_delimiter(text: &str) -> Option<u8> {
+    match text.lines().next()?.trim_matches('"').as_bytes() {
+        [b's' | b'S', b'e' | b'E', b'p' | b'P', b'=', delimiter] => Some(*delimiter),
+        _ => None,
+    }
+}
+
+/// Passes each cell that is not empty to `take`, with its row and column, until `take` returns false.
+pub(crate) fn records(text: &str, mut take: impl FnMut((u32, u32), &str) -> bool) {
+    let text = with_line_feeds(text);
+    let text = text.trim_start_matches('\u{feff}');
+    let declared = declared_delimiter(text);
+    let delimiter = declared.unwrap_or_else(|| likely_delimiter(text));
+    let next = declared.map_or(0, |_| text.find('\n').map_or(text.len(), |end| end + 1));
+    let (mut number, mut end) = (1_u32, 0);
+    for row in (Rows { text, next, end: text.len(), delimiter }) {
+        for Cell { column, range } in row.cells {
+            // A line break within a cell does not start a row.
+            let breaks = memchr::memchr_iter(b'\n', &text.as_bytes()[end..range.start]).count();
+            number = number.saturating_add(u32::try_from(breaks).unwrap_or(u32::MAX));
+            end = range.end;
+            if !take((number, column + 1), &text[range].replace("\"\"", "\"")) {
+                return;
+            }
+        }
+    }
+}
+
+/// The delimiter that splits most of the first records into the same number of fields.
+fn likely_delimiter(text: &str) -> u8 {
+    let text = &text[..text.floor_char_boundary(64 << 10)];
+    let fit = |delimiter: &u8| {
+        let mut widths: BTreeMap<usize, usize> = BTreeMap::new();
+        let rows = Rows { text, next: 0, end: text.len(), delimiter: *delimiter };
+        for row in rows.filter(|row| row.width > 1) {
+            *widths.entry(row.width).or_default() += 1;
+        }
+        // Of equal ones the last counts: names contain commas more often than the others.
+        widths.into_values().max()
+    };
+    DELIMITERS.into_iter().max_by_key(fit).unwrap_or(b',')
 }
 
 /// A text whose lines end in carriage returns, with line feeds in their place. Offsets stay the same.
