@@ -114,12 +114,15 @@ async fn every_kind_of_damage_is_found_and_named() {
     fixture.workshop.require_clean().await;
 }
 
-/// Pending conversions, claims to addresses, flagged files, finished migration steps,
+/// Sign-in methods and recovery requests, pending conversions, claims to addresses and to reviews, flagged files, finished migration steps,
 /// where notices were routed, pending status checks and notices, spent tokens,
 /// fingerprints of erased files and of what notices name, files that no statement names yet, letters on
 /// their way with the links they repeat and whom they are to, where recipients want to be called, the position of the
 /// newest pack, what witnesses contradict, and the schema's own history have nothing to be compared with.
-const BEYOND: [&str; 22] = [
+const BEYOND: [&str; 26] = [
+    "wrapped_keys",
+    "account_links",
+    "recoveries",
     "unconverted",
     "address_claims",
     "notice_routes",
@@ -135,6 +138,7 @@ const BEYOND: [&str; 22] = [
     "case_marks",
     "outbox",
     "failed_mail",
+    "review_claims",
     "custodian_letters",
     "recipient_notices",
     "webhooks",

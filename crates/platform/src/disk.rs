@@ -13,6 +13,9 @@ use serde::{Deserialize, Serialize};
 /// What is noted of the last check, in the data directory.
 const CHECKED: &str = "checked.json";
 
+/// The time of the last backup, in the data directory.
+const BACKED_UP: &str = "backed-up.json";
+
 /// A disk that cannot take this much counts as full.
 const PROBE_BYTES: usize = 256 << 10;
 
@@ -108,6 +111,22 @@ impl Disk {
         let fresh = self.data.join("checked.new");
         fs::write(&fresh, serde_json::to_vec(&check)?)?;
         fs::rename(fresh, self.data.join(CHECKED))
+    }
+
+    /// When the last undamaged backup was taken, Unix seconds; `None` if no readable note says so.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn last_backup(&self) -> Option<i64> {
+        serde_json::from_slice(&fs::read(self.data.join(BACKED_UP)).ok()?).ok()
+    }
+
+    /// Notes that such a backup was taken.
+    ///
+    /// # Errors
+    /// What the system reports.
+    #[doc(hidden)]
+    pub fn note_backup(&self, at: i64) -> io::Result<()> {
+        fs::write(self.data.join(BACKED_UP), at.to_string())
     }
 }
 

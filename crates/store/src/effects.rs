@@ -186,7 +186,7 @@ pub enum Effect {
     },
     /// What the outgoing key owned belongs to the incoming one, which is enrolled by another effect.
     HandOver {
-        /// The outgoing key; it may not sign after this entry.
+        /// The outgoing key. It ends with this entry, unless the incoming key replaces it as lost.
         from: Thumbprint,
         /// The incoming key.
         to: Thumbprint,

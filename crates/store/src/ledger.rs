@@ -391,7 +391,8 @@ pub trait Ledger: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<(Uuid, Hash)>, StoreError>>;
 
-    /// Drops staged payloads that waited too long and invitations that expired unused.
+    /// Drops staged payloads that waited too long and invitations that expired unused, except those that an
+    /// administrator made for a named person and can resend.
     fn drop_expired(&self, at: i64) -> BoxFuture<'_, Result<(), StoreError>>;
 
     /// Remembers a token id until `expires_at`; `false` if it was seen before.
@@ -427,6 +428,24 @@ pub trait Ledger: Send + Sync {
     /// Encryption of single columns, if the ledger offers it.
     #[doc(hidden)]
     fn confidential(&self) -> Option<&dyn crate::confidential::Confidential> {
+        None
+    }
+
+    /// Invitees and members in bulk, if the ledger offers it.
+    #[doc(hidden)]
+    fn directory(&self) -> Option<&dyn crate::identity::directory::Directory> {
+        None
+    }
+
+    /// Reviewers' claims, if the ledger offers them.
+    #[doc(hidden)]
+    fn claims_of_reviewers(&self) -> Option<&dyn crate::clearance::claims::ReviewClaims> {
+        None
+    }
+
+    /// Wrapped signing keys and recovery requests. Without this port, members keep their keys in files.
+    #[doc(hidden)]
+    fn accounts(&self) -> Option<&dyn crate::identity::accounts::Accounts> {
         None
     }
 

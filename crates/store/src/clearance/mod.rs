@@ -1,3 +1,5 @@
 //! Reviews, clearance decisions and published statuses.
 
+#[doc(hidden)]
+pub mod claims;
 pub mod duplicates;

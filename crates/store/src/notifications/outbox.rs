@@ -149,13 +149,18 @@ pub enum Attempt {
 /// What the database must do for messages.
 pub trait Outbox: Send + Sync {
     /// Messages of a channel whose time has come, with what is sealed, the longest waiting first, at most
-    /// `limit`.
+    /// `limit`. Invitations come last, so that thousands of them delay nothing else.
     fn due(
         &self,
         channel: Channel,
         at: i64,
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<SealedMessage>, StoreError>>;
+
+    /// Queues messages that no log entry causes, a few hundred at most. One whose ID was ever queued is skipped.
+    fn queue<'a>(&'a self, _messages: &'a [NewMessage]) -> BoxFuture<'a, Result<(), StoreError>> {
+        Box::pin(async { Ok(()) })
+    }
 
     /// Notes how an attempt ended at `at`. What is sealed goes with a message that is not tried again, but
     /// may be kept for [`Outbox::resend`].

@@ -232,6 +232,12 @@ impl Nodes {
         Ok(admit.execute(&self.readers).await?.rows_affected() == 1)
     }
 
+    /// When any node last took a backup, Unix seconds.
+    pub async fn last_backup(&self) -> Result<Option<i64>, StoreError> {
+        const LAST: &str = "SELECT value FROM cluster_changes WHERE name = 'backup'";
+        Ok(sqlx::query_scalar(LAST).fetch_optional(&self.readers).await?)
+    }
+
     /// Deletes expired values and unused quotas.
     pub async fn drop_expired(&self) -> Result<(), StoreError> {
         const DROP: &str = "WITH rates AS (DELETE FROM cluster_rates WHERE full_at < now())

@@ -16,6 +16,17 @@ use crate::{
 const PAGE: usize = 256;
 
 impl Address {
+    /// Tells every node that a backup was taken at this Unix time.
+    ///
+    /// # Errors
+    /// The database is unreachable, or the user cannot write to it.
+    pub async fn note_backup(&self, at: i64) -> Result<(), PostgresError> {
+        const NOTE: &str = "INSERT INTO cluster_changes VALUES ('backup', $1)
+            ON CONFLICT (name) DO UPDATE SET value = excluded.value";
+        sqlx::query(NOTE).bind(at).execute(&mut self.connect().await?).await?;
+        Ok(())
+    }
+
     /// Copies one snapshot into new files at these paths. It takes no lock, and works on a standby too.
     ///
     /// # Errors

@@ -21,6 +21,9 @@ pub struct NoticeRoute {
     pub is_handled: bool,
 }
 
+/// A case, the key of the staff member who is told about it, and the occasion.
+pub type Alert = (Uuid, Thumbprint, String);
+
 /// What the database must do for public notices.
 pub trait Notices: Send + Sync {
     /// Valid keys of legal officers and administrators, in order of enrolment.
@@ -42,6 +45,16 @@ pub trait Notices: Send + Sync {
         &'a self,
         route: &'a NoticeRoute,
         alerts: &'a [(Thumbprint, NewMessage)],
+    ) -> BoxFuture<'a, Result<(), StoreError>>;
+
+    /// The alerts that were noted for open cases.
+    fn alerts(&self) -> BoxFuture<'_, Result<Vec<Alert>, StoreError>>;
+
+    /// Notes alerts and queues the message that carries them, atomically.
+    fn note_alerts<'a>(
+        &'a self,
+        alerts: &'a [Alert],
+        message: Option<NewMessage>,
     ) -> BoxFuture<'a, Result<(), StoreError>>;
 
     /// Notices routed to a program, newest first, at most `limit` opened before `before`.

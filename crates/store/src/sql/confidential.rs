@@ -219,7 +219,7 @@ impl SqlLedger {
 }
 
 /// Writes are serial, so numbers are committed in order.
-fn insert_claim(claim: &Claim) -> Query {
+pub(super) fn insert_claim(claim: &Claim) -> Query {
     const SQL: &str = "INSERT INTO address_claims (number, person, sealed)
         VALUES ((SELECT coalesce(max(number), 0) + 1 FROM address_claims), ?, ?)";
     db::query(SQL).bind(claim.person.as_bytes().as_slice()).bind(&claim.sealed)

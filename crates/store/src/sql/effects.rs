@@ -35,7 +35,7 @@ const HOLDERS: [&str; 12] = [
     "DELETE FROM webhooks WHERE recipient = ?1 AND recipient <> ?2 AND EXISTS (SELECT 1 FROM webhooks WHERE recipient = ?2)",
     "UPDATE webhooks SET recipient = ?1 WHERE recipient = ?2",
 ];
-/// Where a key owns work. It goes to the next one by rotation; that of a lost key stays.
+/// Where a key owns work, which a hand-over moves to the next key.
 const OWNERS: [&str; 3] = [
     "UPDATE submissions SET owner = ?1 WHERE owner = ?2",
     "UPDATE drafts SET owner = ?1 WHERE owner = ?2",
@@ -304,7 +304,17 @@ async fn hand_over(
     from: Thumbprint,
     to: Thumbprint,
 ) -> Result<(), StoreError> {
-    end_key(index, &from).execute(&mut *connection).await?;
+    // A lost key ends with a revocation of its own, which may already be logged.
+    let is_lost: bool = db::query_scalar(
+        "SELECT EXISTS (SELECT 1 FROM signing_keys WHERE thumbprint = ? AND replaces = ?)",
+    )
+    .bind(hash(&to.0))
+    .bind(hash(&from.0))
+    .fetch_one(&mut *connection)
+    .await?;
+    if !is_lost {
+        end_key(index, &from).execute(&mut *connection).await?;
+    }
     replace_key(connection, &HOLDERS, from, to).await?;
     replace_key(connection, &OWNERS, from, to).await
 }

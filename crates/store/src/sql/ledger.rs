@@ -476,7 +476,19 @@ impl Ledger for SqlLedger {
         self.nodes.as_ref()
     }
 
+    fn accounts(&self) -> Option<&dyn crate::identity::accounts::Accounts> {
+        Some(self)
+    }
+
     fn confidential(&self) -> Option<&dyn Confidential> {
+        Some(self)
+    }
+
+    fn directory(&self) -> Option<&dyn crate::identity::directory::Directory> {
+        Some(self)
+    }
+
+    fn claims_of_reviewers(&self) -> Option<&dyn crate::clearance::claims::ReviewClaims> {
         Some(self)
     }
 

@@ -50,6 +50,8 @@ pub(crate) fn ledger() -> Migrator {
         "0030_recalls",
         "0031_confidential",
         "0032_failed_mail",
+        "0033_accounts",
+        "0034_administration",
     )
 }
 

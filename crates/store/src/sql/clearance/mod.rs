@@ -1,3 +1,4 @@
 //! Reviews, clearance decisions and published statuses.
 
+mod claims;
 pub(super) mod standing;

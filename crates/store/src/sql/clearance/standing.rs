@@ -173,15 +173,15 @@ pub(in crate::sql) async fn submissions_of(
     rows.iter().map(submission_of).collect()
 }
 
+/// The condition of the index `submissions_waiting`.
+pub(super) const WAITING: &str = "attested = 127 AND withdrawn = 0 AND ordered_index IS NULL AND (review_index IS NULL OR review_index < attested_index)";
+
 /// A list of work in a program, opened before a position. Each condition is that of the index, term for term.
 pub(in crate::sql) fn listed(filter: WorkFilter) -> String {
     let columns = submission_columns();
     let (index, which) = match filter {
         WorkFilter::All => ("submissions_by_program", "TRUE"),
-        WorkFilter::Waiting => (
-            "submissions_waiting",
-            "attested = 127 AND withdrawn = 0 AND ordered_index IS NULL AND (review_index IS NULL OR review_index < attested_index)",
-        ),
+        WorkFilter::Waiting => ("submissions_waiting", WAITING),
         WorkFilter::SentBack => (
             "submissions_sent_back",
             "review_accepted = 0 AND withdrawn = 0 AND ordered_index IS NULL AND review_index > attested_index",
@@ -212,7 +212,7 @@ pub(in crate::sql) async fn submissions_in(
 }
 
 /// Where a submission stands, as [`SubmissionRecord::state`] has it and the index `submissions_at`.
-const STATE: &str = "CASE
+pub(in crate::sql) const STATE: &str = "CASE
      WHEN erased_index IS NOT NULL OR ordered_index IS NOT NULL THEN 'erased'
      WHEN quarantined > 0 THEN 'quarantined'
      WHEN withdrawn = 1 THEN 'withdrawn'

@@ -5,13 +5,17 @@ use uuid::Uuid;
 
 use crate::{
     db::{self, Connection, Pool},
+    identity::directory::invitation_message,
     ledger::{Invitation, Roles, StoreError},
     sql::read::corrupt,
 };
 
-type Row = (Vec<u8>, String, String, i64, Option<Vec<u8>>, Option<Vec<u8>>);
+/// Deletes unsent e-mails; a condition on their IDs follows.
+pub(super) const DISCARD_MAIL: &str = "DELETE FROM outbox WHERE state = 'due' AND id";
 
-fn invitation_of(
+pub(super) type Row = (Vec<u8>, String, String, i64, Option<Vec<u8>>, Option<Vec<u8>>);
+
+pub(super) fn invitation_of(
     (code_digest, roles, program, expires_at, inviter, person): Row,
 ) -> Result<Invitation, StoreError> {
     let bad = || corrupt("invitation", 0);
@@ -97,9 +101,15 @@ pub(in crate::sql) async fn list(
 }
 
 pub(in crate::sql) async fn cancel(writer: &Pool, code_digest: Hash) -> Result<bool, StoreError> {
+    let mut transaction = writer.begin().await?;
     let deleted = db::query("DELETE FROM invitations WHERE code_digest = ? AND used_by IS NULL")
         .bind(code_digest.as_bytes().as_slice())
-        .execute(writer)
+        .execute(&mut *transaction)
         .await?;
+    db::query(sqlx::AssertSqlSafe(format!("{DISCARD_MAIL} = ?")))
+        .bind(invitation_message(code_digest).as_bytes().to_vec())
+        .execute(&mut *transaction)
+        .await?;
+    transaction.commit().await?;
     Ok(deleted.rows_affected() == 1)
 }

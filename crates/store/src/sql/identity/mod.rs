@@ -1,5 +1,7 @@
 //! People, keys, programs and sessions.
 
+pub(super) mod accounts;
+mod directory;
 pub(super) mod invitations;
 pub(super) mod people;
 pub(super) mod sessions;

@@ -132,7 +132,7 @@ async fn add_profile(writer: &Pool, id: Uuid, profile: &[u8]) -> Result<(), Stor
 async fn forget_person(writer: &Pool, id: Uuid) -> Result<(), StoreError> {
     let mut transaction = writer.begin().await?;
     for sql in [
-        "UPDATE persons SET address = NULL, profile = NULL WHERE id = ?",
+        "UPDATE persons SET address = NULL, profile = NULL, external_id = NULL WHERE id = ?",
         "UPDATE address_claims SET sealed = NULL WHERE person = ?",
         "UPDATE signing_keys SET person = NULL, version = version + 1 WHERE person = ?",
         "DELETE FROM invitations WHERE person = ?1 AND used_by IS NULL",

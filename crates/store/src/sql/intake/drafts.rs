@@ -190,13 +190,13 @@ pub(in crate::sql) async fn drop_staged(
 pub(in crate::sql) async fn drop_expired(writer: &Pool, at: i64) -> Result<(), StoreError> {
     let mut transaction = writer.begin().await?;
     drop_staged(&mut transaction, at).await?;
+    crate::sql::identity::accounts::drop_expired(&mut transaction, at).await?;
     db::query("DELETE FROM failed_mail WHERE failed_at <= ?")
         .bind(at - crate::notifications::outbox::FAILED_KEPT_S)
         .execute(&mut *transaction)
         .await?;
-    db::query("DELETE FROM invitations WHERE used_by IS NULL AND expires_at <= ?")
-        .bind(at)
-        .execute(&mut *transaction)
-        .await?;
+    const EXPIRED: &str = "DELETE FROM invitations
+        WHERE used_by IS NULL AND expires_at <= ? AND (person IS NULL OR inviter IS NULL)";
+    db::query(EXPIRED).bind(at).execute(&mut *transaction).await?;
     Ok(transaction.commit().await?)
 }

@@ -6,11 +6,14 @@ use uuid::Uuid;
 
 use crate::{
     db::{self, Connection, Row},
+    identity::directory::INVITATION_MAIL,
     ledger::StoreError,
     notifications::outbox::{
-        Attempt, Channel, MessageRecord, MessageState, Outbox, OutboxChange, SealedMessage,
+        Attempt, Channel, MessageRecord, MessageState, NewMessage, Outbox, OutboxChange,
+        SealedMessage,
     },
     sql::{
+        append::placeholders,
         ledger::SqlLedger,
         legal::recipients::effects as recipients,
         read::{corrupt, number},
@@ -28,25 +31,49 @@ pub(in crate::sql) async fn apply(
     change: &OutboxChange,
 ) -> Result<(), StoreError> {
     let query = match change {
-        OutboxChange::Queue(message) => db::query(
-            "INSERT INTO outbox (id, about, step_index, occasion, state, sealed, queued_at, next_try, channel)
-             VALUES (?1, ?2, ?3, ?4, 'due', ?5, ?6, ?6, ?7)",
-        )
-        .bind(message.id.as_bytes().as_slice())
-        .bind(message.about.as_bytes().as_slice())
-        .bind(number(index.0))
-        .bind(message.occasion.as_str())
-        .bind(message.sealed.as_slice())
-        .bind(message.at)
-        .bind(message.channel.as_str()),
+        OutboxChange::Queue(message) => {
+            return insert(connection, index, std::slice::from_ref(&**message)).await;
+        }
         OutboxChange::KeepLink { case, sealed } => {
             db::query("INSERT INTO case_links (case_id, sealed) VALUES (?, ?)")
                 .bind(case.as_bytes().as_slice())
                 .bind(sealed.as_slice())
         }
-        OutboxChange::ForgetLink(case) => db::query("DELETE FROM case_links WHERE case_id = ?")
-            .bind(case.as_bytes().as_slice()),
+        OutboxChange::ForgetLink(case) => {
+            db::query("DELETE FROM case_links WHERE case_id = ?").bind(case.as_bytes().as_slice())
+        }
     };
+    query.execute(connection).await?;
+    Ok(())
+}
+
+/// Queues messages. An ID is queued only once, so a message with a derived ID is idempotent.
+pub(in crate::sql) async fn insert(
+    connection: &mut Connection,
+    index: LeafIndex,
+    messages: &[NewMessage],
+) -> Result<(), StoreError> {
+    if messages.is_empty() {
+        return Ok(());
+    }
+    let sql = format!(
+        "INSERT INTO outbox (id, about, step_index, occasion, state, sealed, queued_at, next_try, channel)
+         VALUES {} ON CONFLICT (id) DO NOTHING",
+        placeholders(9, messages.len())
+    );
+    let mut query = db::query(sqlx::AssertSqlSafe(sql)).persistent(messages.len() == 1);
+    for message in messages {
+        query = query
+            .bind(message.id.as_bytes().as_slice())
+            .bind(message.about.as_bytes().as_slice())
+            .bind(number(index.0))
+            .bind(message.occasion.as_str())
+            .bind(MessageState::Due.as_str())
+            .bind(message.sealed.as_slice())
+            .bind(message.at)
+            .bind(message.at)
+            .bind(message.channel.as_str());
+    }
     query.execute(connection).await?;
     Ok(())
 }
@@ -78,12 +105,21 @@ impl Outbox for SqlLedger {
         async move {
             let sql = format!(
                 "SELECT {COLUMNS}, sealed FROM outbox WHERE state = 'due' AND channel = ? AND next_try <= ?
-                 ORDER BY next_try, step_index, id LIMIT ?"
+                 ORDER BY occasion = '{INVITATION_MAIL}', next_try, step_index, id LIMIT ?"
             );
             let query = db::query(sqlx::AssertSqlSafe(sql)).bind(channel.as_str());
             let query = query.bind(at).bind(limit);
             let rows = query.fetch_all(&self.readers).await?;
             rows.iter().map(|row| Ok((message_of(row)?, row.try_get(10)?))).collect()
+        }
+        .boxed()
+    }
+
+    fn queue<'a>(&'a self, messages: &'a [NewMessage]) -> BoxFuture<'a, Result<(), StoreError>> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            insert(&mut transaction, LeafIndex(0), messages).await?;
+            Ok(transaction.commit().await?)
         }
         .boxed()
     }

@@ -9,7 +9,7 @@ use crate::{
     ledger::StoreError,
     legal::CaseRecord,
     notifications::outbox::{NewMessage, OutboxChange},
-    releases::notices::{NoticeRoute, Notices},
+    releases::notices::{Alert, NoticeRoute, Notices},
     sql::{
         ledger::SqlLedger,
         legal::{CASE_COLUMNS, case_of},
@@ -23,6 +23,8 @@ const STAFF: &str = "SELECT thumbprint FROM signing_keys INDEXED BY signing_keys
     WHERE revoked_index IS NULL AND (instr(roles, 'legal') OR instr(roles, 'admin')) ORDER BY enrolled_index";
 const OPEN_NOTICES: &str =
     "cases INDEXED BY cases_noticed WHERE channel = 'notice' AND state <> 'closed'";
+
+const NOTE_ALERT: &str = "INSERT INTO notice_alerts VALUES (?, ?, ?) ON CONFLICT DO NOTHING";
 
 async fn route(
     writer: &Pool,
@@ -41,7 +43,7 @@ async fn route(
         .execute(&mut *transaction)
         .await?;
     for (key, message) in alerts {
-        let noted = db::query("INSERT INTO notice_alerts VALUES (?, ?, ?) ON CONFLICT DO NOTHING")
+        let noted = db::query(NOTE_ALERT)
             .bind(case)
             .bind(key.0.as_bytes().as_slice())
             .bind(message.occasion.as_str())
@@ -97,6 +99,44 @@ impl Notices for SqlLedger {
         alerts: &'a [(Thumbprint, NewMessage)],
     ) -> BoxFuture<'a, Result<(), StoreError>> {
         route(&self.writer, routed, alerts).boxed()
+    }
+
+    fn alerts(&self) -> BoxFuture<'_, Result<Vec<Alert>, StoreError>> {
+        const SQL: &str = "SELECT case_id, key, occasion FROM cases INDEXED BY cases_by_state
+            CROSS JOIN notice_alerts ON case_id = cases.id WHERE cases.state <> 'closed' AND cases.state > ''";
+        async move {
+            let rows: Vec<(Vec<u8>, Vec<u8>, String)> =
+                db::query_as(SQL).fetch_all(&self.readers).await?;
+            let mut alerts = Vec::with_capacity(rows.len());
+            for (case, key, occasion) in rows {
+                let ids = Uuid::from_slice(&case).ok().zip(Hash::from_slice(&key));
+                let (case, key) = ids.ok_or_else(|| corrupt("alert", 0))?;
+                alerts.push((case, Thumbprint(key), occasion));
+            }
+            Ok(alerts)
+        }
+        .boxed()
+    }
+
+    fn note_alerts<'a>(
+        &'a self,
+        alerts: &'a [Alert],
+        message: Option<NewMessage>,
+    ) -> BoxFuture<'a, Result<(), StoreError>> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            for (case, key, occasion) in alerts {
+                db::query(NOTE_ALERT)
+                    .bind(case.as_bytes().as_slice())
+                    .bind(key.0.as_bytes().as_slice())
+                    .bind(occasion.as_str())
+                    .execute(&mut *transaction)
+                    .await?;
+            }
+            outbox::insert(&mut transaction, LeafIndex(0), message.as_slice()).await?;
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
     }
 
     fn routed_to<'a>(
