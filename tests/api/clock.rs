@@ -142,7 +142,8 @@ async fn serve(directory: tempfile::TempDir, ahead: Arc<AtomicI64>) -> Server {
     let (stop, stopped) = oneshot::channel();
     let own = Arc::clone(&service);
     tokio::spawn(async move {
-        let served = listener.serve(http::router(state), async { drop(stopped.await) }).await;
+        let router = attestry::web::router(state, http::limits::Limits::default());
+        let served = listener.serve(router, async { drop(stopped.await) }).await;
         // Whoever checks the directory next waits until nobody uses it.
         if let Some(service) = Arc::into_inner(own) {
             service.close().await;

@@ -265,7 +265,7 @@ async fn pages_show_flags_first_and_never_call_refused_or_held_work_good() {
     assert!(!review.contains(r#"id="waive""#));
     assert!(office.page(first, format!("/review/{}", work.id)).await.contains(r#"id="waive""#));
     for path in ["/submissions".to_owned(), format!("/submissions/{}", work.id)] {
-        assert!(office.page(owner, path).await.contains(">Reviewed<"));
+        assert!(office.page(owner, path).await.contains(">Not cleared<"));
     }
     let own = office.page(owner, format!("/submissions/{}", work.id)).await;
     assert!(

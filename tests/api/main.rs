@@ -14,6 +14,8 @@ mod support;
 mod witness;
 
 mod access;
+mod accounts;
+mod administration;
 mod agreements;
 mod bulk;
 mod clearance;

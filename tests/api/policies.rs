@@ -65,7 +65,8 @@ async fn clause_texts_say_which_is_the_newest() {
     assert_eq!(listed.len(), policies.clauses().texts().len());
     for (info, text) in listed.iter().zip(policies.clauses().texts()) {
         assert_eq!((&info["set"], &info["version"]), (&json!(text.set()), &json!(text.version())));
-        assert_eq!((&info["newest"], &info["sign_again"]), (&json!(true), &json!([])));
+        let newest = (text.set(), text.version()) != ("key-approval", "1.0");
+        assert_eq!((&info["newest"], &info["sign_again"]), (&json!(newest), &json!([])));
         let sha256 = info["sha256"].as_str().unwrap();
         let answer =
             server.get(format!("/api/v1/policies/files/{sha256}")).send().await.status(200);

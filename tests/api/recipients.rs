@@ -153,8 +153,7 @@ async fn what_is_withdrawn_is_asked_back_at_once_and_by_letter() {
         }
     };
     let body = letter["body"].as_str().unwrap();
-    for words in ["pilot 1.0", &taken.works[1].id.to_string(), &case.to_string(), "attestry purge"]
-    {
+    for words in ["pilot 1.0", &taken.works[1].id.to_string(), &case.to_string(), "/removals"] {
         assert!(body.contains(words), "{words}: {body}");
     }
     assert!(!body.contains(&taken.works[0].id.to_string()), "{body}");

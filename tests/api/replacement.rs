@@ -1,5 +1,4 @@
-//! A lost key: two officers state who may take its place, and the new one may take back, never say
-//! again, what the lost one submitted.
+//! A lost key that two officers replace. `accounts.rs` has the recovery by e-mail.
 
 use attestry::store::ledger::Role;
 use attestry_proof::payload::{
@@ -121,7 +120,7 @@ async fn with_the_word_of_two_officers_a_new_key_takes_the_place() {
 }
 
 #[tokio::test]
-async fn what_the_lost_key_submitted_is_taken_back_and_never_said_again() {
+async fn the_new_key_reads_amends_and_withdraws_what_the_lost_key_submitted() {
     let scene = Scene::new().await;
     let (server, new, id) = (&scene.server, Member::new(), scene.work.id);
     scene.both_approve(&new).await;
@@ -129,15 +128,15 @@ async fn what_the_lost_key_submitted_is_taken_back_and_never_said_again() {
     assert_eq!(server.shown(&new, id).await["state"], "cleared");
     let listed = server.get("/api/v1/submissions").by(&new).send().await.status(200).json();
     assert_eq!((listed.as_array().unwrap().len(), &listed[0]["id"]), (1, &json!(id)));
-    // Not in any kind of statement, and no file either.
-    for kind in [StatementKind::Effort, StatementKind::OwnWork, StatementKind::Manifest] {
-        let draft = scene.work.statement(server, &new, kind);
-        server.send(&draft, &new).await.refused(NOT_YOURS);
-    }
-    let file = format!("/api/v1/submissions/{id}/files/{}", attestry_proof::hash::Hash::of(b"x"));
-    server.put(file).body("x").by(&new).send().await.refused(FORBIDDEN);
     let content = format!("/api/v1/submissions/{id}/files/{}", scene.work.file());
-    server.get(content).by(&new).send().await.refused(FORBIDDEN);
+    server.get(content).by(&new).send().await.status(200);
+    server.send(&scene.work.statement(server, &new, StatementKind::Effort), &new).await.status(201);
+    assert_eq!(server.shown(&new, id).await["state"], "attested");
+    let leaves = scene.work.leaves(server, &new).await;
+    server
+        .send(&review(server, &scene.reviewer, id, &leaves, true), &scene.reviewer)
+        .await
+        .status(201);
     assert_eq!(server.shown(&new, id).await["state"], "cleared");
 
     let purposes = Scope::Purposes(vec![Purpose::Training]);
@@ -160,6 +159,23 @@ async fn what_the_lost_key_submitted_is_taken_back_and_never_said_again() {
     let draft = review(server, &scene.reviewer, own.id, &leaves, true);
     server.send(&draft, &scene.reviewer).await.status(201);
     assert_eq!(server.shown(&new, own.id).await["state"], "cleared");
+    fsck(scene.server).await;
+}
+
+#[tokio::test]
+async fn a_key_gets_only_what_both_officers_agreed_to() {
+    let scene = Scene::new().await;
+    let (server, new, id) = (&scene.server, Member::new(), scene.work.id);
+    scene.approve(&scene.legal, Role::Legal, &new).await.status(201);
+    let draft = approval(server, (&scene.admin, Role::Admin), &scene.lost, &new);
+    let yes = r#""clause":"earlier-work","answer":"yes""#;
+    server.send(&draft.edit(yes, &yes.replace("yes", "no")), &scene.admin).await.status(201);
+    scene.replace(&new).await.status(201);
+    let draft = scene.work.statement(server, &new, StatementKind::Effort);
+    server.send(&draft, &new).await.refused(NOT_YOURS);
+    let content = format!("/api/v1/submissions/{id}/files/{}", scene.work.file());
+    server.get(content).by(&new).send().await.refused(FORBIDDEN);
+    server.send(&scene.withdrawal(&new, id, Scope::Everything), &new).await.status(201);
     fsck(scene.server).await;
 }
 

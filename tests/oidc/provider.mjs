@@ -1,7 +1,7 @@
 // Real OpenID Connect providers on loopback, for tests: they ask nobody anything.
 //
 // Prints one line with an address; each POST to it opens a provider of its own and answers with its issuer and its clients' secret.
-// Ends when standard input does. Whoever is sent to /interaction/<uid> signs in as ?account=NAME. What tests change at an issuer:
+// Ends when standard input does. Whoever is sent to /interaction/<uid> signs in as ?account=NAME, or as the first account. What tests change at an issuer:
 //   POST /test/accounts   {"name": {"groups": [...], "email": "...", "email_verified": true, "name": "..."}}
 //   POST /test/rotate     new signing keys; the old ones are not shown any more
 //   POST /test/stop       nobody answers any more
@@ -98,7 +98,7 @@ async function open() {
         const url = new URL(request.url, issuer);
         requests[url.pathname] = (requests[url.pathname] ?? 0) + 1;
         if (url.pathname.startsWith("/interaction/")) {
-            return signIn(provider, accounts, url.searchParams.get("account"), request, response);
+            return signIn(provider, accounts, url.searchParams.get("account") ?? [...accounts.keys()][0], request, response);
         }
         switch (url.pathname) {
             case "/test/accounts":

@@ -9,6 +9,8 @@ pub mod card;
 pub mod certificate;
 pub mod croissant;
 #[doc(hidden)]
+pub mod declaration;
+#[doc(hidden)]
 pub mod diff;
 pub mod lineage;
 #[doc(hidden)]

@@ -94,6 +94,7 @@ pub fn router_beside(
     limits: Limits,
     [pages, patient_pages]: [Router<AppState>; 2],
 ) -> Router {
+    app.service.set_public_url(&app.base_url);
     let admission = Arc::new(Admission::new(limits));
     let body = |body_use| {
         middleware::from_fn_with_state((Arc::clone(&admission), body_use), limits::watch)

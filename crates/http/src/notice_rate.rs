@@ -31,6 +31,8 @@ impl Default for NoticeQuota {
 
 /// How many times the time of a notice passes before one more file is allowed: it takes up more room.
 const FILE_COSTS: u32 = 12;
+/// Sign-in links allowed in the time of one notice.
+const LINKS_PER_NOTICE: u32 = 20;
 /// Peers that are remembered before those that have been quiet are forgotten.
 const PEERS_KEPT: usize = 10_000;
 
@@ -40,6 +42,8 @@ pub struct NoticeRate {
     notices: Rate,
     answers: Rate,
     files: Rate,
+    /// Requests for a sign-in link by e-mail, which need no account either.
+    account_links: Rate,
 }
 
 struct Rate {
@@ -57,7 +61,10 @@ impl NoticeRate {
         let slower = |(burst, every): (NonZeroU32, Duration)| (burst, every * FILE_COSTS);
         let (of_peer, of_all) = (slower(quota.of_peer), slower(quota.of_all));
         let files = Rate::new(NoticeQuota { of_peer, of_all });
-        Self { notices: Rate::new(quota), answers: Rate::new(quota), files }
+        let faster = |(burst, every): (NonZeroU32, Duration)| (burst, every / LINKS_PER_NOTICE);
+        let (of_peer, of_all) = (faster(quota.of_peer), faster(quota.of_all));
+        let account_links = Rate::new(NoticeQuota { of_peer, of_all });
+        Self { notices: Rate::new(quota), answers: Rate::new(quota), files, account_links }
     }
 
     /// Takes one from the quota of the peer, where it is known, and of everybody.
@@ -99,6 +106,10 @@ impl AppState {
 
     pub async fn admit_file(&self, peer: Option<IpAddr>) -> Result<(), Duration> {
         self.admit("files", &self.notices.files, peer).await
+    }
+
+    pub(crate) async fn admit_account_link(&self, peer: Option<IpAddr>) -> Result<(), Duration> {
+        self.admit("account-links", &self.notices.account_links, peer).await
     }
 
     async fn admit(&self, name: &str, rate: &Rate, peer: Option<IpAddr>) -> Result<(), Duration> {

@@ -108,7 +108,7 @@ impl Service {
         let identity = IdentityService::new(&kernel);
         let notifications = NotificationsService::new(&kernel, &identity);
         let intake = IntakeService::new(&kernel);
-        let clearance = ClearanceService::new(&kernel, &identity, &intake);
+        let clearance = ClearanceService::new(&kernel, &identity, &notifications, &intake);
         let releases = ReleasesService::new(
             &kernel,
             &transparency,

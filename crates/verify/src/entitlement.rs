@@ -24,24 +24,18 @@ pub(crate) struct Contractors {
 }
 
 impl Contractors {
-    /// Looks only where it matters: at submissions that were reviewed, or at all of them once some
-    /// key stands in for a lost one.
-    pub(crate) fn among(
-        verdicts: &[StatementVerdict],
-        keys: &KeyHistory,
-        lineage: &Lineage,
-    ) -> Self {
+    /// Looks only where it matters: at submissions that were reviewed.
+    pub(crate) fn among(verdicts: &[StatementVerdict], lineage: &Lineage) -> Self {
         let is_review = |verdict: &&StatementVerdict| verdict.kind() == Some(StatementKind::Review);
         let reviewed = verdicts.iter().filter(is_review).filter_map(|it| Seen::of(it, lineage));
         let reviewed: HashSet<_> = reviewed.map(|seen| (seen.origin, seen.subject)).collect();
         let mut contractors = Self::default();
-        if reviewed.is_empty() && !keys.has_replacements() {
+        if reviewed.is_empty() {
             return contractors;
         }
         for verdict in verdicts {
             let Some(seen) = Seen::of(verdict, lineage) else { continue };
-            let matters =
-                keys.has_replacements() || reviewed.contains(&(seen.origin, seen.subject));
+            let matters = reviewed.contains(&(seen.origin, seen.subject));
             if matters && verdict.kind().is_some_and(StatementKind::is_contractor) {
                 contractors.add(&seen);
             }
@@ -103,15 +97,6 @@ impl Contractors {
                 }
                 _ => Ok(()),
             },
-            Speaker::Contractor if kind != StatementKind::Withdrawal => {
-                let mut lineage = keys.lineage(seen.origin, seen.issuer, seen.index);
-                let spoken = self.about(seen);
-                let again = lineage.find_map(|earlier| {
-                    let spoke = spoken.iter().find(|(key, _)| *key == earlier.key)?;
-                    earlier.lost.then_some(*spoke)
-                });
-                again.map_or(Ok(()), |(lost, entry)| Err(Fault::ReplacementAttests { lost, entry }))
-            }
             Speaker::Contractor
             | Speaker::Legal
             | Speaker::Custodian

@@ -239,7 +239,7 @@ pub enum Fault {
         /// The lost key.
         lost: Thumbprint,
     },
-    /// A key that stands in for a lost one attests again what was submitted with that.
+    /// No longer reported: a replacement key may attest to the lost key's submissions.
     #[error(
         "the issuer's key replaces the lost key {lost}, which signed for this submission at \
          entry {entry}: it may withdraw that key's submissions, but not attest to them"

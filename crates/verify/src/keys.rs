@@ -12,7 +12,6 @@ pub(crate) struct KeyHistory {
     changes: HashMap<(String, Thumbprint), Vec<Change>>,
     revocations: HashSet<(String, LeafIndex)>,
     rotations: HashSet<(String, LeafIndex)>,
-    replacements: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,15 +40,7 @@ pub(crate) struct Beginning {
 pub(crate) struct Terms {
     pub(crate) roles: Vec<MemberRole>,
     /// The key of the same holder before this one.
-    pub(crate) before: Option<Predecessor>,
-}
-
-/// A key of the same holder that another one came after.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Predecessor {
-    pub(crate) key: Thumbprint,
-    /// Whether it was lost: then the holder showed who they are, and did not sign with it again.
-    pub(crate) lost: bool,
+    pub(crate) before: Option<Thumbprint>,
 }
 
 /// Most keys of one holder that are followed back.
@@ -88,9 +79,6 @@ impl KeyHistory {
     }
 
     fn add(&mut self, origin: &str, key: Thumbprint, change: Change) {
-        if let What::Began(Beginning { terms: Some(terms), .. }) = &change.what {
-            self.replacements |= terms.before.is_some_and(|before| before.lost);
-        }
         self.changes.entry((origin.to_owned(), key)).or_default().push(change);
     }
 
@@ -122,37 +110,15 @@ impl KeyHistory {
         began.next()
     }
 
-    /// Earlier keys of whoever signs with a key at an entry, from the latest to the first one known.
-    /// Each says whether it, or a later one, was lost.
-    pub(crate) fn lineage(
-        &self,
-        origin: &str,
-        key: Thumbprint,
-        at: LeafIndex,
-    ) -> impl Iterator<Item = Predecessor> {
-        let mut next = Some((Predecessor { key, lost: false }, at));
-        let step = move || {
-            let (current, at) = next?;
-            // Every beginning is before the one that it led to, so this ends.
-            next = self.beginning(origin, current.key, at).and_then(|(began, beginning)| {
-                let before = beginning.terms.as_ref()?.before?;
-                let lost = current.lost || before.lost;
-                Some((Predecessor { key: before.key, lost }, began))
-            });
-            next.map(|(predecessor, _)| predecessor)
-        };
-        std::iter::from_fn(step).take(LINEAGE_MAX)
-    }
-
     /// The first key known of whoever signs with a key at an entry: the same for keys that are
     /// known to be of one holder.
     pub(crate) fn first_key(&self, origin: &str, key: Thumbprint, at: LeafIndex) -> Thumbprint {
-        self.lineage(origin, key, at).last().map_or(key, |first| first.key)
-    }
-
-    /// Whether any key stands in for a lost one.
-    pub(crate) const fn has_replacements(&self) -> bool {
-        self.replacements
+        // Every beginning is before the one that it led to, so this ends.
+        let lineage = std::iter::successors(Some((key, at)), |(key, at)| {
+            let (began, beginning) = self.beginning(origin, *key, *at)?;
+            Some((beginning.terms.as_ref()?.before?, began))
+        });
+        lineage.take(LINEAGE_MAX + 1).last().map_or(key, |(first, _)| first)
     }
 
     /// Where the key ends first after an entry.
@@ -204,14 +170,14 @@ impl Change {
 
 impl From<&KeyEnrolled> for Terms {
     fn from(enrolled: &KeyEnrolled) -> Self {
-        let before = enrolled.replaces.map(|key| Predecessor { key: key.0, lost: true });
+        let before = enrolled.replaces.map(|key| key.0);
         Self { roles: enrolled.roles.clone(), before }
     }
 }
 
 impl From<&KeyRotated> for Terms {
     fn from(rotated: &KeyRotated) -> Self {
-        let before = Some(Predecessor { key: rotated.previous.0, lost: false });
+        let before = Some(rotated.previous.0);
         Self { roles: rotated.roles.clone(), before }
     }
 }

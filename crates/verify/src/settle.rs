@@ -61,7 +61,7 @@ impl Verifier {
         let forked_entries = forked_entries(verdicts, self.lineage());
         self.fail_forked(verdicts, &forked_entries);
         let keys = self.key_histories(verdicts.iter());
-        let contractors = Contractors::among(verdicts, &keys.known, self.lineage());
+        let contractors = Contractors::among(verdicts, self.lineage());
         let words = self.public_words(verdicts);
         let times = Times::of(&self.checkpoints.all_trusted());
         for verdict in verdicts {
@@ -92,7 +92,7 @@ impl Verifier {
     /// Completes the judgements on statements about one submission by what is known of keys.
     pub(crate) fn settle_by(&self, verdicts: &mut [StatementVerdict], keys: &KnownKeys) {
         verdicts.iter_mut().for_each(|verdict| self.link(verdict));
-        let contractors = Contractors::among(verdicts, &keys.0.known, self.lineage());
+        let contractors = Contractors::among(verdicts, self.lineage());
         for verdict in verdicts {
             self.judge_issuer(verdict, &keys.0);
             contractors.judge(verdict, &keys.0.known, self.lineage());

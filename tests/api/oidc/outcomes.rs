@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::{driver::Driver, provider::RealProvider, settings};
 use crate::{
     sessions::{self, Browser},
-    support::{Answer, Call, Member, Refusal, Server},
+    support::{Answer, Call, Member, Refusal, Server, Work, fsck},
 };
 
 const NOTHING: Refusal = (403, "nothing-granted", "No role granted");
@@ -129,6 +129,57 @@ async fn first_an_invitation_for_the_roles_given_then_a_session_for_the_key() {
     let end = browser.call(server, Method::DELETE, "/api/v1/sessions/current");
     end.send().await.status(204);
     scene.is_over(&browser).await;
+}
+
+#[tokio::test]
+async fn staff_in_a_browser_read_under_a_placeholder_until_they_set_up_a_key() {
+    let scene = Scene::new().await;
+    let server = &scene.server;
+    let work = Work::attested(server, &server.person(&["contractor"], "c@example.org").await).await;
+    let open_in_browser = async |groups: &[&str]| {
+        let alice =
+            json!({ "groups": groups, "email": "alice@example.org", "email_verified": true });
+        scene.provider.accounts(&json!({ "alice": alice })).await;
+        let mut driver = Driver::new();
+        driver.accept = "text/html,application/xhtml+xml";
+        driver.sign_in(&scene.login(""), "alice").await.status(200);
+        scene.session("alice").await
+    };
+    // A placeholder follows the groups.
+    let first = open_in_browser(&["reviewers"]).await;
+    let browser = open_in_browser(&["pilot-reviewers"]).await;
+    scene.is_over(&first).await;
+
+    let (file, size) =
+        (format!("/api/v1/submissions/{}/files/{}", work.id, work.file()), server.size());
+    browser.get(server, format!("{file}?purpose=review")).send().await.status(200);
+    let legal = server.person(&["legal"], "eve@example.org").await;
+    let access = format!("/api/v1/entries/{}/payload?purpose=audit", size.0);
+    let access = server.get(access).by(&legal).send().await.status(200).json();
+    assert_eq!(access["body"]["by"], browser.session["thumbprint"], "{access}");
+    let members = server.get("/api/v1/programs/pilot/members").by(&legal).send().await.status(200);
+    assert!(members.json().to_string().contains("alice@example.org"));
+    browser.get(server, "/api/v1/cases").send().await.status(403);
+
+    let set_up = async |browser: &Browser, key: &Member, by: &Member| {
+        let wrapped = json!({ "ciphertext": "AAAA" });
+        let body = json!({ "public_key": key.public_base64(), "wrapped_key": wrapped });
+        let call = browser.call(server, Method::POST, "/api/v1/sessions/current/key");
+        call.json(&body).by(by).send().await
+    };
+    let (key, other) = (Member::new(), Member::new());
+    set_up(&browser, &key, &other).await.refused(UNAUTHENTICATED);
+    assert_eq!(
+        set_up(&browser, &key, &key).await.status(201).json()["key"]["roles"],
+        json!(["reviewer"])
+    );
+    scene.is_over(&browser).await;
+    // From now on the provider releases the wrapped key, but cannot replace it.
+    let browser = scene.session("alice").await;
+    let listed = browser.get(server, "/api/v1/wrapped-keys").send().await.status(200).json();
+    assert_eq!(listed[0]["ciphertext"], "AAAA");
+    set_up(&browser, &other, &other).await.status(409);
+    fsck(scene.server).await;
 }
 
 #[tokio::test]

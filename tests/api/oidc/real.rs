@@ -195,5 +195,5 @@ async fn a_browser_is_shown_a_page() {
     assert!(answer.header("content-type").starts_with("text/html"));
     assert!(answer.header("content-security-policy").contains("default-src 'none'"));
     let page = String::from_utf8(answer.body).unwrap();
-    assert!(page.contains(&format!("{}/enroll#", server.url)), "{page}");
+    assert!(page.contains(&format!("{}/submissions", server.url)), "{page}");
 }

@@ -9,7 +9,8 @@ use super::{
 const ROOMS: [&str; 3] = ["/review/", "/holds/", "/cases/{id}/"];
 
 pub fn has(path: &str) -> bool {
-    ROOMS.iter().any(|room| path.starts_with(room)) || path == "/submissions/{id}/cases/{case}"
+    (ROOMS.iter().any(|room| path.starts_with(room)) && path != "/review/next")
+        || path == "/submissions/{id}/cases/{case}"
 }
 
 /// The path with everything that there is; `None` where the caller has no such thing.

@@ -55,8 +55,13 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
     };
     let csrf = by_session.as_ref().map_or("", |browser| browser.csrf.as_str());
     let form = match route {
+        "POST /program/import" => format!(
+            "--end\r\ncontent-disposition: form-data; name=\"csrf_token\"\r\n\r\n{csrf}\r\n{}",
+            FILE.replace("A file.", "Ann,ann@example.org")
+        ),
         route if programs::has(route) => programs::form(route, caller.name, by_session.as_ref()),
         "POST /language" => "language=de&back=/log".to_owned(),
+        "POST /replace" => "code=unknown".to_owned(),
         "POST /enroll" if target == "unknown" => "code=unknown".to_owned(),
         "POST /enroll" => format!("code={}", world.invitation("pilot").await.0),
         "POST /notices/{secret}" => "says=objection-withdrawn".to_owned(),
@@ -69,7 +74,17 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
             let wish = if target == "sent" { "send" } else { "check" };
             format!("do={wish}&{}", filled(&notice(server, "dsa-notice")))
         }
-        "POST /submissions/{id}/withdraw" => "scope=everything&reason=changed-mind".to_owned(),
+        "POST /submissions/{id}/withdraw" | "POST /submissions/withdraw" => {
+            "scope=everything&reason=changed-mind".to_owned()
+        }
+        "POST /submissions/new/copies" => {
+            let file = json!({ "part": "prompt", "name": "a.txt", "size": 2, "mayStay": false });
+            let head = json!({
+                "files": [file], "title": "Memo", "names": "", "party": "", "plan": { "rows": [] },
+                "findsNames": false,
+            });
+            format!("{head}\nHi")
+        }
         "POST /submissions/new/statements" => {
             let id = match target {
                 "new" => new_id(),
@@ -81,7 +96,7 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
     };
     let mut call = Call::new(server, method.parse().unwrap(), path);
     if method == "POST" {
-        let has_file = route == "POST /notices/{secret}/files";
+        let has_file = ["POST /notices/{secret}/files", "POST /program/import"].contains(&route);
         let content_type = if has_file { FORM_WITH_FILE } else { FORM };
         call = call.header("content-type", content_type).body(form);
     }
@@ -107,13 +122,19 @@ fn handed_in(server: &Server, submission: Uuid) -> Value {
     });
     let scanner = Scanner::new(server.service.policies().scan_rules().unwrap().clone());
     let report = scanner.scan_files(vec![File::of("work.txt", &content[..])]);
-    let answers = include_str!("../../../docs/samples/answers.example.toml");
+    let answers = "title=Memo|hours=1|party=self|country=DE|occupation=Lawyers|seniority=senior|\
+        report-errors=agreed|agreements=none|permission=not-needed|owner=signer|hire=no|\
+        request-right=author|circumstances=none|consent-evaluation=granted|\
+        consent-training=refused|consent-redistribution=refused";
+    let answers = answers.split('|').filter_map(|answer| answer.split_once('='));
+    let replies: Value = answers.map(|(id, value)| (id, json!([value]))).collect();
     json!({
         "submission": submission,
         "openings": openings,
         "report": String::from_utf8(report.to_canonical_json()).unwrap(),
         "reasons": {},
-        "answers": toml::from_str::<Value>(answers).unwrap(),
+        "removals": { "removed": [] },
+        "replies": replies,
     })
 }
 

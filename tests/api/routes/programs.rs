@@ -1,6 +1,7 @@
 //! Requests for pages about programs, their releases, rules and the log.
 
 use attestry_proof::hash::Hash;
+use serde_json::json;
 
 use super::world::{AGREEMENT, Caller, World};
 use crate::{sessions::Browser, support::Member};
@@ -37,6 +38,13 @@ pub async fn path(world: &World, path: &str, target: &str, about: Option<Member>
         "/program/invitations/{id}" => {
             format!("/program/invitations/{}", world.invitation(target).await.1)
         }
+        "/program/invitations/{id}/resend" => {
+            let person = json!({ "name": "Ida", "email": "ida@example.org" });
+            let program = World::program(target);
+            let body = json!({ "roles": ["contractor"], "program": program, "person": person });
+            let call = world.server.post("/api/v1/invitations").json(&body).by(&world.server.admin);
+            path.replace("{id}", call.send().await.status(201).json()["id"].as_str().unwrap())
+        }
         path if path.starts_with(MEMBER) => {
             path.replace("{key}", &about.unwrap().thumbprint().to_string())
         }
@@ -59,6 +67,9 @@ pub fn form(route: &str, caller: &str, browser: Option<&Browser>) -> String {
         "POST /program/agreement" => format!("text={}", AGREEMENT.replace(' ', "+")),
         "POST /program/release" => format!("version=page-{caller}&purpose=evaluation"),
         "POST /program/invite" => "name=Ann&email=ann%40example.org&role=contractor".to_owned(),
+        "POST /program/people" => "query=ann".to_owned(),
+        "POST /program/import/send" => "people=[]".to_owned(),
+        "POST /program/import/links" => "links=[]".to_owned(),
         "POST /program/members/{key}" => "reason=left-program".to_owned(),
         "POST /program/members/{key}/forget" => "sure=yes".to_owned(),
         "POST /program/members/{key}/replacement" => {

@@ -98,6 +98,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/holds", LOG),
     ("GET /api/v1/holds/{id}", PROGRAMS),
     ("POST /api/v1/invitations", PROGRAMS),
+    ("POST /api/v1/invitations/batch", PROGRAMS),
     ("GET /api/v1/invitations", LOG),
     ("DELETE /api/v1/invitations/{id}", PROGRAMS),
     ("POST /api/v1/keys", &["new key", "enrolled key"]),
@@ -107,6 +108,14 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /api/v1/keys/{thumbprint}/rotation", KEYS),
     ("POST /api/v1/keys/{thumbprint}/replacement", &["approved", "not approved"]),
     ("DELETE /api/v1/keys/{thumbprint}/person", KEYS),
+    ("POST /api/v1/enrollments", LOG),
+    ("POST /api/v1/recoveries", LOG),
+    ("GET /api/v1/wrapped-keys", SESSIONS),
+    ("POST /api/v1/wrapped-keys", SESSIONS),
+    ("DELETE /api/v1/wrapped-keys/{id}", SESSIONS),
+    ("POST /api/v1/wrapped-key-lookups", LOG),
+    ("POST /api/v1/account-links", LOG),
+    ("POST /api/v1/sessions/current/key", LOG),
     ("POST /api/v1/sessions/challenges", LOG),
     ("POST /api/v1/sessions", LOG),
     ("GET /api/v1/sessions", KEYS),
@@ -116,6 +125,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/oidc/login", LOG),
     ("GET /api/v1/oidc/callback", LOG),
     ("GET /api/v1/submissions", LOG),
+    ("GET /api/v1/profile", LOG),
     ("GET /api/v1/submissions/{id}", WORK),
     ("GET /api/v1/submissions/{id}/custody", OPENED),
     ("GET /api/v1/submissions/{id}/pack", OPENED),
@@ -160,6 +170,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /notices/{secret}/received", LOG),
     ("GET /register", LOG),
     ("GET /replace", LOG),
+    ("POST /replace", LOG),
+    ("GET /account", LOG),
     ("GET /sign-in", SESSIONS),
     ("POST /sign-out", SESSIONS),
     ("GET /styleguide", LOG),
@@ -184,6 +196,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /review", SESSIONS),
     ("GET /bans", LOG),
     ("POST /bans", LOG),
+    ("GET /review/next", LOG),
     ("GET /review/{id}", WORK),
     ("POST /review/{id}", WORK),
     ("GET /review/{id}/both", WORK),
@@ -195,10 +208,14 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /submissions/{id}/cases/{case}", WORK),
     ("GET /submissions", SESSIONS),
     ("GET /submissions/new", SESSIONS),
+    ("POST /submissions/new/copies", &["by session"]),
     ("POST /submissions/new/statements", WRITTEN),
     ("GET /submissions/{id}", WORK),
     ("GET /submissions/{id}/amend", WORK),
     ("GET /submissions/{id}/statements", WORK),
+    ("GET /submissions/{id}/declaration.pdf", WORK),
+    ("GET /submissions/withdraw", SESSIONS),
+    ("POST /submissions/withdraw", SESSIONS),
     ("GET /submissions/{id}/certificate", WORK),
     ("POST /submissions/{id}/certificate", WORK),
     ("GET /submissions/{id}/withdraw", WORK),
@@ -218,7 +235,10 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /lineage", LOG),
     ("GET /lineage/picture", LOG),
     // Looking after programs, rules and the log.
+    ("GET /dashboard", LOG),
     ("GET /program", LOG),
+    ("GET /program/people", LOG),
+    ("POST /program/people", LOG),
     ("GET /program/new", LOG),
     ("POST /program/new", LOG),
     ("GET /program/retention", LOG),
@@ -229,13 +249,20 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /program/release", LOG),
     ("GET /program/invite", LOG),
     ("POST /program/invite", LOG),
+    ("GET /program/import", LOG),
+    ("POST /program/import", LOG),
+    ("POST /program/import/send", LOG),
+    ("POST /program/import/links", LOG),
+    ("POST /program/resend", LOG),
     ("POST /program/invitations/{id}", PROGRAMS),
+    ("POST /program/invitations/{id}/resend", PROGRAMS),
     ("GET /program/members/{key}", KEYS),
     ("POST /program/members/{key}", KEYS),
     ("GET /program/members/{key}/forget", KEYS),
     ("POST /program/members/{key}/forget", KEYS),
     ("GET /program/members/{key}/replacement", KEYS),
     ("POST /program/members/{key}/replacement", KEYS),
+    ("POST /program/members/{key}/recovery", KEYS),
     ("GET /rules", LOG),
     ("GET /rules/changes/{version}", LOG),
     ("GET /rules/texts/{set}", LOG),
@@ -251,6 +278,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         return pages::request(world, route, target, caller).await;
     }
     match path {
+        _ if super::accounts::has(path) => {
+            super::accounts::request(world, route, target, caller).await
+        }
         "/entries" | "/api/v1/statements" => statement(world, path, target, caller).await,
         _ if path.starts_with("/api/v1/keys") || path.starts_with("/api/v1/invitations") => {
             about_keys(world, route, target, caller).await
@@ -400,6 +430,11 @@ async fn about_keys(world: &World, route: &str, target: &str, caller: &Caller) -
         "POST /api/v1/invitations" => {
             let body = json!({ "roles": ["contractor"], "program": World::program(target) });
             send(server.post("/api/v1/invitations").json(&body), by).await
+        }
+        "POST /api/v1/invitations/batch" => {
+            let program = World::program(target);
+            let body = json!({ "roles": ["contractor"], "program": program, "people": [] });
+            send(server.post("/api/v1/invitations/batch").json(&body), by).await
         }
         "GET /api/v1/invitations" => send(server.get("/api/v1/invitations"), by).await,
         "DELETE /api/v1/invitations/{id}" => {

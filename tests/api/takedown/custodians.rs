@@ -114,7 +114,7 @@ async fn whoever_a_hold_names_is_told_reminded_and_told_of_its_end() {
     for letter in letters.values() {
         let body = letter["body"].as_str().unwrap();
         assert!(subject(letter).contains(&id.to_string()), "{letter}");
-        for words in ["Example v. Example", "attestry hold acknowledge", &id.to_string()] {
+        for words in ["Example v. Example", "/holds/", &id.to_string()] {
             assert!(body.contains(words), "{words}: {body}");
         }
         assert!(

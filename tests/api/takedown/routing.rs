@@ -152,7 +152,7 @@ async fn administrators_are_warned_until_an_officer_of_operations_can_act_in_eve
     assert!(page(server, &admin, "/program").await.contains(BANNER));
     let sent = alerts(&scene, case, 1).await;
     assert_eq!(addresses(&sent), ["admin@example.org"]);
-    assert!(sent[0]["body"].as_str().unwrap().contains("--program operations --role legal"));
+    assert!(sent[0]["body"].as_str().unwrap().contains("/invite?program=operations&role=legal"));
 
     let first = server.person_in("operations", &["legal"], "op1@example.org").await;
     let second = server.person_in("operations", &["legal"], "op2@example.org").await;

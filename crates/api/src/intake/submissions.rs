@@ -1,5 +1,7 @@
 //! Request and response bodies: submissions.
 
+use std::collections::BTreeMap;
+
 use attestry_proof::custody::CustodyEvent as CustodyRecordEvent;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -80,4 +82,34 @@ pub struct CustodyInfo {
 pub struct ManifestRequest {
     /// SHA-256 hash of the openings, previously uploaded as a file, hex.
     pub openings: String,
+}
+
+/// Header of an envelope's response that lists, separated by spaces, the members that hold placeholders.
+pub const UNANSWERED_HEADER: &str = "attestry-unanswered";
+
+/// What a contractor need not be asked again. Answers are lists of values by question ID.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct ProfileInfo {
+    /// The contractor's name, if it is on record.
+    pub name: Option<String>,
+    /// The further questions of the program, as in `questions.toml`.
+    pub further_questions: Vec<String>,
+    /// The contractor's latest answers about themselves.
+    pub answers: BTreeMap<String, Vec<String>>,
+    /// The latest answers about each employer or client, the most recent first.
+    pub employers: Vec<BTreeMap<String, Vec<String>>>,
+}
+
+impl ProfileInfo {
+    /// Puts the parts together.
+    #[must_use]
+    pub const fn new(
+        name: Option<String>,
+        further_questions: Vec<String>,
+        answers: BTreeMap<String, Vec<String>>,
+        employers: Vec<BTreeMap<String, Vec<String>>>,
+    ) -> Self {
+        Self { name, further_questions, answers, employers }
+    }
 }

@@ -15,6 +15,7 @@ use lettre::{
         extension::ClientId,
     },
 };
+use tokio::{net::TcpStream, time::timeout};
 use uuid::Uuid;
 
 use super::{
@@ -26,6 +27,8 @@ use super::{
 const CONNECT_MAX: Duration = Duration::from_secs(20);
 /// Longest time for one message.
 const SEND_MAX: Duration = Duration::from_secs(60);
+const TIMED_OUT: &str = "the mail server timed out";
+const UNREACHABLE: &str = "cannot connect to the server";
 /// How a certificate begins in PEM (RFC 7468 §5.1).
 const PEM: &[u8] = b"-----BEGIN CERTIFICATE-----";
 /// Most characters of a name or a subject.
@@ -130,7 +133,7 @@ impl Courier {
             }
             // From here on the library has closed the connection.
             Ok(Err(error)) => failure(&error),
-            Err(_) => Delivery::Later("the mail server timed out".into()),
+            Err(_) => Delivery::Later(TIMED_OUT.into()),
         }
     }
 
@@ -144,28 +147,38 @@ impl Courier {
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, String> {
         let opening = async {
-            let server = (self.settings.server.as_str(), self.settings.port);
-            let first = self.tls.clone().filter(|_| self.settings.security == Security::Tls);
-            let limit = Some(CONNECT_MAX);
-            let mut connection =
-                AsyncSmtpConnection::connect_tokio1(server, limit, &self.hello, first, None)
-                    .await?;
+            let mut connection = self.open().await?;
             if self.settings.security == Security::Starttls
                 && let Some(tls) = self.tls.clone()
             {
-                connection.starttls(tls, &self.hello).await?;
+                connection.starttls(tls, &self.hello).await.map_err(|error| problem(&error))?;
             }
             if let Some((name, password)) = &self.settings.login {
                 let login = Credentials::new(name.clone(), password.to_string());
-                connection.auth(DEFAULT_MECHANISMS, &login).await?;
+                connection
+                    .auth(DEFAULT_MECHANISMS, &login)
+                    .await
+                    .map_err(|error| problem(&error))?;
             }
-            Ok::<_, Error>(connection)
+            Ok(connection)
         };
-        match tokio::time::timeout(SEND_MAX, opening).await {
-            Ok(Ok(connection)) => Ok(connection),
-            Ok(Err(error)) => Err(problem(&error)),
-            Err(_) => Err("the mail server timed out".into()),
-        }
+        timeout(SEND_MAX, opening).await.unwrap_or_else(|_| Err(TIMED_OUT.into()))
+    }
+
+    /// Connects and greets the server.
+    async fn open(&self) -> Result<AsyncSmtpConnection, String> {
+        let (server, hello) = ((self.settings.server.as_str(), self.settings.port), &self.hello);
+        let opened = if self.settings.security == Security::Tls {
+            let (limit, tls) = (Some(CONNECT_MAX), self.tls.clone());
+            AsyncSmtpConnection::connect_tokio1(server, limit, hello, tls, None).await
+        } else {
+            let stream = timeout(CONNECT_MAX, TcpStream::connect(server)).await;
+            let stream = stream.map_err(|_| TIMED_OUT)?.map_err(|_| UNREACHABLE)?;
+            // The library writes the end of a message separately, which would wait 40 ms for a delayed ACK.
+            stream.set_nodelay(true).map_err(|_| UNREACHABLE)?;
+            AsyncSmtpConnection::connect_with_transport(Box::new(stream), hello).await
+        };
+        opened.map_err(|error| problem(&error))
     }
 
     fn message(&self, outgoing: &Outgoing) -> Result<Message, String> {
@@ -235,11 +248,11 @@ fn lines(text: &str) -> String {
 fn problem(error: &Error) -> String {
     match Refusal::of(error) {
         Some(refusal) => format!("the server answered {refusal}"),
-        None if error.is_timeout() => "the mail server timed out".into(),
+        None if error.is_timeout() => TIMED_OUT.into(),
         None if error.is_tls() => "the TLS connection failed".into(),
         None if error.is_client() => "the server does not support a required feature".into(),
         None if error.is_response() => "the server's response is invalid".into(),
-        None => "cannot connect to the server".into(),
+        None => UNREACHABLE.into(),
     }
 }
 

@@ -5,6 +5,7 @@ use krilla::{
     color::rgb,
     configure::{Accessibility, Archival, ConfigurationBuilder},
     destination::XyzDestination,
+    embed::{AssociationKind, EmbeddedFile, MimeType},
     error::KrillaError,
     geom::{Path, PathBuilder, Point, Rect},
     metadata::{DateTime, Metadata},
@@ -52,11 +53,34 @@ impl Document {
     ///
     /// # Errors
     /// See [`TypesetError`].
-    pub fn finish(mut self) -> Result<Vec<u8>, TypesetError> {
+    pub fn finish(self) -> Result<Vec<u8>, TypesetError> {
+        self.write(None)
+    }
+
+    /// Writes the file with signed statements attached, which makes it PDF/A-3a.
+    ///
+    /// # Errors
+    /// See [`TypesetError`].
+    pub fn finish_with_proof(self, name: &str, proof: Vec<u8>) -> Result<Vec<u8>, TypesetError> {
+        let as_of = chrono::DateTime::from_timestamp(self.imprint.as_of.unix_seconds(), 0);
+        self.write(Some(EmbeddedFile {
+            path: name.to_owned(),
+            mime_type: MimeType::new("application/cbor-seq"),
+            description: Some("Signed statements with their receipts".to_owned()),
+            association_kind: AssociationKind::Source,
+            data: proof.into(),
+            modification_date: as_of.map(date_time),
+            compress: Some(true),
+            location: None,
+        }))
+    }
+
+    fn write(mut self, attachment: Option<EmbeddedFile>) -> Result<Vec<u8>, TypesetError> {
         self.add_margins();
+        let archival = if attachment.is_some() { Archival::A3_A } else { Archival::A2_A };
         let configuration = ConfigurationBuilder::new()
             .with_accessibility_validator(Accessibility::UA1)
-            .with_archival_validator(Archival::A2_A)
+            .with_archival_validator(archival)
             .finish()
             .map_err(|_| TypesetError::Configuration)?;
         let settings = SerializeSettings { configuration, ..SerializeSettings::default() };
@@ -73,6 +97,9 @@ impl Document {
         writer.set_tag_tree(tree(&self.sheets, &drawn));
         writer.set_outline(outline(&self.sheets.bookmarks));
         writer.set_metadata(self.metadata());
+        if let Some(attachment) = attachment {
+            writer.embed_file(attachment);
+        }
         writer.finish().map_err(|fault| TypesetError::Refused { fault })
     }
 

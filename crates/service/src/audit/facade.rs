@@ -48,6 +48,8 @@ delegate! {
     async fn growth(&'a self, days: u32) -> Result<Vec<Growth>, ServiceError>;
     #[doc(hidden)]
     async fn is_disk_full(&'a self, wanted: u64) -> bool;
+    #[doc(hidden)]
+    async fn last_backup(&'a self, caller: &'a KeyRecord) -> Result<Option<i64>, ServiceError>;
     async fn storage(&'a self, caller: &'a KeyRecord) -> Result<Option<StorageTold>, ServiceError>;
 }
 

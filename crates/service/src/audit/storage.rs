@@ -42,6 +42,22 @@ impl AuditService {
         }
     }
 
+    /// When the last undamaged backup was taken, Unix seconds, for those who may invite to their own program.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`] or a failing store.
+    pub(super) async fn last_backup(
+        &self,
+        caller: &KeyRecord,
+    ) -> Result<Option<i64>, ServiceError> {
+        self.kernel.authorize(Some(caller), Action::Invite, Thing::Program(&caller.program))?;
+        if let Some(nodes) = self.kernel.ledger.nodes() {
+            return Ok(nodes.last_backup().await?);
+        }
+        let Some(disk) = self.disk.get() else { return Ok(None) };
+        Ok(tokio::task::spawn_blocking(move || disk.last_backup()).await.ok().flatten())
+    }
+
     /// How much room there is; `None` if that cannot be found out, which is in the operator's log.
     ///
     /// # Errors

@@ -1,5 +1,7 @@
 //! The clearance operations of [`Service`]. Each is documented where it is implemented.
 
+use std::collections::BTreeSet;
+
 use attestry_proof::{hash::Hash, payload::recall::Disposition};
 use attestry_store::{
     ledger::{KeyRecord, PurposeSet, SubmissionRecord},
@@ -11,7 +13,7 @@ use super::{
     clear::Decided,
     compare::Compared,
     flags::Obstacles,
-    review::{ForReview, Sides},
+    review::{FindingKinds, ForReview, Sides},
     show::FileShown,
 };
 use crate::{Service, ServiceError, intake::names::Names, kernel::access::Stated};
@@ -63,6 +65,28 @@ delegate! {
         submission: Uuid,
         stated: &'a Stated,
     ) -> Result<ForReview, ServiceError>;
+    #[doc(hidden)]
+    async fn open_review(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        stated: &'a Stated,
+    ) -> Result<(ForReview, FindingKinds), ServiceError>;
+    #[doc(hidden)]
+    async fn claim_review(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        takes_over: bool,
+    ) -> Result<Option<i64>, ServiceError>;
+    #[doc(hidden)]
+    async fn claim_next_review(
+        &'a self,
+        caller: &'a KeyRecord,
+        after: Option<Uuid>,
+    ) -> Result<Option<Uuid>, ServiceError>;
+    #[doc(hidden)]
+    async fn claimed_by_others(&'a self, caller: &'a KeyRecord) -> Result<BTreeSet<Uuid>, ServiceError>;
     async fn names_for_review(
         &'a self,
         caller: &'a KeyRecord,

@@ -97,7 +97,8 @@ pub(crate) fn raised(about: &StatementsAbout, compared: &Compared) -> Vec<Raised
         raised.answers =
             payloads.flat_map(|payload| payload.answers_raising(raised.flag)).collect();
         // Every attestation repeats the answers of its envelope.
-        raised.answers.dedup();
+        let mut seen = BTreeSet::new();
+        raised.answers.retain(|answer| seen.insert(answer.clone()));
         raised.waiver = about.waiver_of(raised.flag, raised.since).map(str::to_owned);
     }
     all.into_values().collect()

@@ -7,6 +7,7 @@ pub(crate) mod dossier;
 pub mod duplicates;
 mod facade;
 pub mod flags;
+mod queue;
 pub(crate) mod recall;
 pub mod review;
 pub mod show;
@@ -25,12 +26,14 @@ use crate::{
         limiter::Limiter,
         sync::{Mutex, Slot},
     },
+    notifications::NotificationsService,
 };
 
 /// The clearance domain: the domains that it depends on, then its own state.
 pub(crate) struct ClearanceService {
     kernel: Arc<Kernel>,
     identity: Arc<IdentityService>,
+    pub(crate) notifications: Arc<NotificationsService>,
     intake: Arc<IntakeService>,
     /// Held while a due decision is made; submissions are sharded over the locks.
     deciding: [tokio::sync::Mutex<()>; 64],
@@ -58,11 +61,13 @@ impl ClearanceService {
     pub(crate) fn new(
         kernel: &Arc<Kernel>,
         identity: &Arc<IdentityService>,
+        notifications: &Arc<NotificationsService>,
         intake: &Arc<IntakeService>,
     ) -> Arc<Self> {
         Arc::new(Self {
             kernel: Arc::clone(kernel),
             identity: Arc::clone(identity),
+            notifications: Arc::clone(notifications),
             intake: Arc::clone(intake),
             deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
             drawer: Slot::new(),

@@ -1,7 +1,7 @@
 //! What a reviewer reads before deciding about a submission: the files of both sides by name, what its
 //! contractor says about them, and what the service found in them.
 
-use std::ops::Deref;
+use std::{collections::HashMap, ops::Deref};
 
 use attestry_proof::{
     hash::Hash,
@@ -101,6 +101,12 @@ pub struct FoundInFile {
     pub is_open: bool,
 }
 
+/// The rule that made each of a report's findings, by the finding's ID. Content that was not read has none.
+#[doc(hidden)]
+pub type FindingKinds = HashMap<String, String>;
+
+type Findings = (Vec<FoundInFile>, FindingKinds);
+
 /// What is needed of a report.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -128,6 +134,16 @@ impl ClearanceService {
         submission: Uuid,
         stated: &Stated,
     ) -> Result<ForReview, ServiceError> {
+        Ok(self.open_review(caller, submission, stated).await?.0)
+    }
+
+    /// As [`Self::for_review`], with what is needed to group the findings.
+    pub(super) async fn open_review(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        stated: &Stated,
+    ) -> Result<(ForReview, FindingKinds), ServiceError> {
         let opened = (AccessAct::View, AccessObject::Record);
         self.kernel.open_sealed(caller, Action::ReadContent, submission, opened, stated).await?;
         let about = self.kernel.statements_about(submission).await?;
@@ -136,7 +152,7 @@ impl ClearanceService {
             leaf,
             payload: payload.clone(),
         });
-        let scan = self.scan_told(submission, &about).await?;
+        let (scan, kinds) = self.scan_told(submission, &about).await?.unzip();
         let sides = self.current_sides(submission, &about).await?;
         // That took a while, in which it may have been locked.
         let (record, _) =
@@ -144,7 +160,8 @@ impl ClearanceService {
         let is_listed_anew = about.reviewed_lists().is_some_and(|reviewed| {
             sides.iter().any(|side| !reviewed.contains(&side.commitment()))
         });
-        Ok(ForReview { sides, is_listed_anew, attested: attested.collect(), scan, record })
+        let told = ForReview { sides, is_listed_anew, attested: attested.collect(), scan, record };
+        Ok((told, kinds.unwrap_or_default()))
     }
 
     /// The lists of files that count now, but for those that are not there any more. The access is logged first.
@@ -255,10 +272,10 @@ impl ClearanceService {
         &self,
         submission: Uuid,
         about: &StatementsAbout,
-    ) -> Result<Option<ScanTold>, ServiceError> {
+    ) -> Result<Option<(ScanTold, FindingKinds)>, ServiceError> {
         let Some((said, is_current)) = about.last_scan() else { return Ok(None) };
-        let findings = self.findings_of(submission, said).await?;
-        Ok(Some(ScanTold { said: said.clone(), is_current, findings }))
+        let (findings, kinds) = self.findings_of(submission, said).await?.unzip();
+        Ok(Some((ScanTold { said: said.clone(), is_current, findings }, kinds.unwrap_or_default())))
     }
 
     /// What the report of a search holds; `None` if it cannot be shown.
@@ -266,7 +283,7 @@ impl ClearanceService {
         &self,
         submission: Uuid,
         said: &Scan,
-    ) -> Result<Option<Vec<FoundInFile>>, ServiceError> {
+    ) -> Result<Option<Findings>, ServiceError> {
         let file = match self.kernel.vault.open_file(submission, said.report_sha256.0, None).await {
             Ok(file) if file.size <= REPORT_SHOWN_MAX => file,
             Ok(_) | Err(VaultError::FileUnknown { .. }) => return Ok(None),
@@ -298,10 +315,11 @@ fn unreadable(error: &dyn std::fmt::Display) -> ServiceError {
 }
 
 /// What a report holds: first what is open, then the worst.
-fn findings(report: &[u8], said: &Scan) -> Result<Vec<FoundInFile>, ServiceError> {
+fn findings(report: &[u8], said: &Scan) -> Result<Findings, ServiceError> {
     let Report { findings, not_read } =
         serde_json::from_slice(report).map_err(|error| unreadable(&error))?;
     let is_open = |id: &str| said.unaccepted.iter().any(|open| open.as_str() == id);
+    let kinds = findings.iter().map(|it| (it.id.clone(), it.rule.clone())).collect();
     let found = findings.into_iter().map(|finding| FoundInFile {
         is_open: is_open(&finding.id),
         id: finding.id,
@@ -322,7 +340,7 @@ fn findings(report: &[u8], said: &Scan) -> Result<Vec<FoundInFile>, ServiceError
     });
     let mut all: Vec<FoundInFile> = found.chain(left).collect();
     all.sort_by_key(|it| std::cmp::Reverse((it.is_open, it.severity)));
-    Ok(all)
+    Ok((all, kinds))
 }
 
 #[cfg(test)]
@@ -353,7 +371,7 @@ mod tests {
             "findings": [finding("1", "low"), finding("2", "critical"), finding("3", "high")],
             "notRead": [{ "id": "4", "path": ["c"], "kind": "pdf", "reason": "encrypted" }],
         });
-        let found = findings(report.to_string().as_bytes(), &scan("4")).unwrap();
+        let (found, _) = findings(report.to_string().as_bytes(), &scan("4")).unwrap();
         let ids: Vec<&str> = found.iter().map(|it| it.id.as_str()).collect();
         assert_eq!(ids, ["4", "2", "3", "1"]);
         assert!(found[0].is_open && !found[1].is_open);

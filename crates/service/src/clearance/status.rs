@@ -5,7 +5,11 @@ use std::{collections::BTreeSet, time::Duration};
 use attestry_log::LogError;
 use attestry_proof::{
     cose::{ContentType, Subject},
-    payload::{Announcement, Payload, fields::SubmissionId, status::Status},
+    payload::{
+        Announcement, Payload,
+        fields::SubmissionId,
+        status::{Status, SubmissionStatus},
+    },
 };
 use attestry_store::ledger::{Effect, Precondition, SubmissionRecord};
 use futures_util::future::join_all;
@@ -118,14 +122,17 @@ impl ClearanceService {
             said: record.said,
             cleared: record.cleared,
         };
-        let effect = Effect::Published { submission: record.id, word };
+        let mut effects = vec![Effect::Published { submission: record.id, word }];
+        if word.status == SubmissionStatus::Cleared {
+            effects.extend(self.notifications.cleared_mail(record).await?);
+        }
         let candidate = state(
             &*self.kernel.log.signers().service,
             self.kernel.log.origin(),
             now.timestamp(),
             (ContentType::Status, Subject::Submission(record.id)),
             &payload,
-            ([unchanged].into_iter().chain(due.rests_on).collect(), vec![effect]),
+            ([unchanged].into_iter().chain(due.rests_on).collect(), effects),
         )?;
         Ok(self.kernel.log.append(candidate).await?.appended)
     }

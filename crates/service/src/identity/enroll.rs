@@ -143,7 +143,8 @@ impl IdentityService {
         code_digest: Hash,
     ) -> Result<(), ServiceError> {
         self.kernel.authorize(Some(caller), Action::Invite, Thing::Program(&caller.program))?;
-        let invitation = self.kernel.ledger.open_invitation(code_digest, self.kernel.now()).await?;
+        // An expired one can be revoked too, so that it is not resent.
+        let invitation = self.kernel.ledger.open_invitation(code_digest, i64::MIN).await?;
         let mine = invitation.is_some_and(|invitation| {
             self.kernel
                 .authorize(Some(caller), Action::Invite, Thing::Program(&invitation.program))
@@ -170,6 +171,19 @@ impl IdentityService {
                 reason: "specify at least one role".into(),
             });
         }
+        let invited = self.new_invitation(roles, program, inviter, person);
+        self.kernel.ledger.invite(&invited.invitation).await?;
+        Ok(invited)
+    }
+
+    /// An invitation with a fresh code, not stored yet.
+    pub(crate) fn new_invitation(
+        &self,
+        roles: Roles,
+        program: &str,
+        inviter: Option<Thumbprint>,
+        person: Option<Uuid>,
+    ) -> Invited {
         let code = URL_SAFE_NO_PAD.encode(self.kernel.random::<24>());
         let seconds = match (inviter, person) {
             (None, Some(_)) => SIGNED_IN_INVITATION_SECONDS,
@@ -183,8 +197,7 @@ impl IdentityService {
             inviter,
             person,
         };
-        self.kernel.ledger.invite(&invitation).await?;
-        Ok(Invited { code, invitation })
+        Invited { code, invitation }
     }
 
     /// The invitation with this code, if it can be used, and what has to hold when it is.

@@ -23,9 +23,11 @@ use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
 use super::{
+    directory::{Filter, Person},
     enroll::Invited,
     members::PersonProfile,
     programs::{NewProgram, ProgramProfile},
+    progress::Progress,
     sessions::{Challenge, OpenedSession, SessionSecret},
     sign_in::{ProviderIdentity, SignedIn},
 };
@@ -78,6 +80,14 @@ delegate! {
         from: LeafIndex,
         limit: u32,
     ) -> Result<Vec<(KeyRecord, Option<PersonProfile>)>, ServiceError>;
+    #[doc(hidden)]
+    async fn find_people(
+        &'a self,
+        caller: &'a KeyRecord,
+        filter: Filter<'a>,
+    ) -> Result<Vec<Person>, ServiceError>;
+    #[doc(hidden)]
+    async fn progress(&'a self, caller: &'a KeyRecord, program: &'a str) -> Result<Progress, ServiceError>;
     async fn names_of(
         &'a self,
         caller: &'a KeyRecord,

@@ -54,7 +54,26 @@ fn alias_under(key: &SubmissionKey, fingerprint: Hash) -> Hash {
 impl IdentityService {
     /// What to look a fingerprint up by. Without a claim that is the fingerprint itself, as in an unconverted ledger.
     pub(super) async fn alias(&self, fingerprint: Hash) -> Result<Hash, ServiceError> {
-        for person in self.claimants(fingerprint).await? {
+        let claimants = self.claimants(&[fingerprint]).await?.pop().unwrap_or_default();
+        self.alias_among(fingerprint, claimants).await
+    }
+
+    /// The same for many fingerprints, with one look at the claims.
+    pub(super) async fn aliases(&self, fingerprints: &[Hash]) -> Result<Vec<Hash>, ServiceError> {
+        let mut aliases = Vec::with_capacity(fingerprints.len());
+        for (fingerprint, claimants) in fingerprints.iter().zip(self.claimants(fingerprints).await?)
+        {
+            aliases.push(self.alias_among(*fingerprint, claimants).await?);
+        }
+        Ok(aliases)
+    }
+
+    async fn alias_among(
+        &self,
+        fingerprint: Hash,
+        claimants: Vec<Uuid>,
+    ) -> Result<Hash, ServiceError> {
+        for person in claimants {
             match self.kernel.vault.existing_key(person).await {
                 Ok(key) => return Ok(alias_under(&key, fingerprint)),
                 Err(KeysError::Destroyed { .. }) => {}
@@ -79,14 +98,17 @@ impl IdentityService {
         Ok(if alias == fingerprint { own } else { alias })
     }
 
-    async fn claimants(&self, fingerprint: Hash) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(store) = self.kernel.ledger.confidential() else { return Ok(Vec::new()) };
+    async fn claimants(&self, fingerprints: &[Hash]) -> Result<Vec<Vec<Uuid>>, ServiceError> {
+        let Some(store) = self.kernel.ledger.confidential() else {
+            return Ok(vec![Vec::new(); fingerprints.len()]);
+        };
         let vault = &self.kernel.vault;
         let mut read = self.claims.0.lock().await;
         loop {
             let page = store.claims(read.last, PAGE).await?;
             if page.is_empty() {
-                return Ok(read.claimants.get(&fingerprint).cloned().unwrap_or_default());
+                let of = |it: &Hash| read.claimants.get(it).cloned().unwrap_or_default();
+                return Ok(fingerprints.iter().map(of).collect());
             }
             let persons: BTreeSet<Uuid> = page.iter().map(|(_, claim)| claim.person).collect();
             vault.remember_keys(&persons).await?;

@@ -4,15 +4,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
+use attestry_scrub::spellings;
 use attestry_store::{
     identity::people::PersonRecord,
     ledger::{Invitation, KeyRecord},
 };
 use attestry_vault::{KeysError, VaultError};
+use futures_util::future::try_join_all;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::IdentityService;
+use super::{
+    IdentityService,
+    fingerprint::claim_of,
+    invitee::{Invitee, address_key},
+};
 use crate::{
     ServiceError,
     kernel::authorize::{Action, Thing},
@@ -20,9 +26,6 @@ use crate::{
 
 /// Longest name or address, in bytes.
 pub const PROFILE_TEXT_BYTES_MAX: usize = 254;
-
-/// Members in one question.
-const PAGE: u32 = 500;
 
 /// Name and address of a person, sealed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,6 +69,60 @@ impl IdentityService {
         let address = self.claim(fingerprint, id).await?;
         let person = PersonRecord { id, address, profile: Some(sealed) };
         Ok(self.kernel.ledger.people().add_person(&person).await?)
+    }
+
+    /// As [`Self::known_person`] for a few hundred valid, distinct addresses, in three transactions.
+    pub(crate) async fn known_people(
+        &self,
+        program: &str,
+        profiles: &[PersonProfile],
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let mut fingerprints = Vec::with_capacity(profiles.len());
+        for profile in profiles {
+            fingerprints.push(self.address_fingerprint(program, &profile.email).await?);
+        }
+        let mut new = Vec::new();
+        for (at, known) in self.persons_at(&fingerprints).await?.into_iter().enumerate() {
+            if known.is_none() {
+                new.push((self.kernel.new_own_id(), fingerprints[at], &profiles[at]));
+            }
+        }
+        if !new.is_empty() {
+            self.add_people(&new).await?;
+        }
+        let found: Option<Vec<Uuid>> = self.persons_at(&fingerprints).await?.into_iter().collect();
+        // One of them was erased in the meantime.
+        found.ok_or(ServiceError::Busy)
+    }
+
+    async fn add_people(&self, new: &[(Uuid, Hash, &PersonProfile)]) -> Result<(), ServiceError> {
+        let (vault, directory) = (&self.kernel.vault, self.directory()?);
+        // Keys that are created concurrently share a commit.
+        let keys: Vec<_> = new.iter().map(|(id, ..)| vault.submission_key(*id)).collect();
+        let (mut persons, mut claims, mut fingerprints) = (Vec::new(), Vec::new(), Vec::new());
+        for ((id, fingerprint, profile), key) in new.iter().copied().zip(try_join_all(keys).await?)
+        {
+            let (address, claim) = claim_of(vault, (id, &key), fingerprint)?;
+            let profile = Some(self.seal_profile(id, profile).await?);
+            persons.push(PersonRecord { id, address, profile });
+            claims.push(claim);
+            fingerprints.push(fingerprint);
+        }
+        directory.add_claims(&claims).await?;
+        // An earlier claim to an address decides its alias, as in `claim`.
+        for (at, alias) in self.aliases(&fingerprints).await?.into_iter().enumerate() {
+            if alias != fingerprints[at] {
+                persons[at].address = alias;
+            }
+        }
+        Ok(directory.add_persons(&persons).await?)
+    }
+
+    async fn persons_at(&self, fingerprints: &[Hash]) -> Result<Vec<Option<Uuid>>, ServiceError> {
+        let aliases = self.aliases(fingerprints).await?;
+        let known = self.directory()?.persons_at(&aliases).await?;
+        let known: BTreeMap<Hash, Uuid> = known.into_iter().collect();
+        Ok(aliases.iter().map(|alias| known.get(alias).copied()).collect())
     }
 
     /// Members of a program with their names, by enrolment, at most `limit` enrolled at `from` or
@@ -116,7 +173,7 @@ impl IdentityService {
         Ok(names)
     }
 
-    /// Keys of the members of the caller's program who have this name or e-mail address, whatever its capitals: of
+    /// Keys of the members of the caller's program who have this name, address or external ID, whatever its case and accents: of
     /// each the one that took the place of those before it.
     ///
     /// # Errors
@@ -126,21 +183,23 @@ impl IdentityService {
         caller: &KeyRecord,
         who: &str,
     ) -> Result<BTreeSet<Thumbprint>, ServiceError> {
-        let who = who.trim().to_lowercase();
+        let program = Thing::Program(&caller.program);
+        self.kernel.authorize(Some(caller), Action::ReadMembers, program)?;
+        let (address, [name, _]) = (address_key(who), spellings(who));
+        let is_meant = |details: &Invitee| {
+            address_key(&details.email) == address
+                || details.external_id.as_deref() == Some(who.trim())
+                || (!name.is_empty() && spellings(&details.name).contains(&name))
+        };
+        let mut people = self.people(&caller.program).await?;
+        people.retain(|person| is_meant(&person.details));
         let mut keys = BTreeSet::new();
-        let mut from = LeafIndex(0);
-        loop {
-            let page = self.members(caller, &caller.program, from, PAGE).await?;
-            let Some((last, _)) = page.last() else { return Ok(keys) };
-            from = LeafIndex(last.enrolled.0 + 1);
-            for (record, person) in page {
-                let Some(person) = person else { continue };
-                if [person.name, person.email].iter().any(|it| it.trim().to_lowercase() == who) {
-                    let latest = self.latest_key(record.key.thumbprint()).await?;
-                    keys.insert(latest.key.thumbprint());
-                }
+        for person in people {
+            for key in person.keys {
+                keys.insert(self.latest_key(key).await?.key.thumbprint());
             }
         }
+        Ok(keys)
     }
 
     /// Who holds these keys, as far as the caller may know it.

@@ -1,16 +1,30 @@
 //! People, keys, programs and sessions.
 
+pub(crate) mod account_links;
+#[doc(hidden)]
+pub mod directory;
 pub mod enroll;
 mod facade;
 pub(crate) mod fingerprint;
+#[doc(hidden)]
+pub mod invitee;
 pub mod members;
+#[doc(hidden)]
+pub mod placeholder;
 pub mod programs;
+#[doc(hidden)]
+pub mod progress;
+pub(crate) mod replace;
 pub mod revoke;
+#[doc(hidden)]
+pub mod roster;
 pub mod rotate;
 pub mod sessions;
 pub mod sign_in;
 mod succession;
 pub mod tickets;
+#[doc(hidden)]
+pub mod wrapped_keys;
 
 use std::sync::Arc;
 

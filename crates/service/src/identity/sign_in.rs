@@ -85,6 +85,7 @@ impl IdentityService {
             None => Vec::new(),
         };
         let keys: Vec<KeyRecord> = keys.into_iter().filter(|key| key.revoked.is_none()).collect();
+        let keys = self.revoke_outdated_placeholders(keys, granted).await?;
         for key in keys.iter().filter(|key| !is_covered(key, granted)) {
             // Whoever left a group does not stay on an older sign-in either.
             let thumbprint = key.key.thumbprint();
@@ -284,7 +285,7 @@ fn profile_of(identity: &ProviderIdentity) -> Option<PersonProfile> {
 }
 
 /// What a key gets that is enrolled on a provider's word alone.
-fn without_invitation(granted: &Roles) -> Roles {
+pub(super) fn without_invitation(granted: &Roles) -> Roles {
     let roles = granted.as_slice().iter().copied();
     Roles::new(roles.filter(|role| *role != Role::Legal).collect())
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use attestry_proof::{key::Thumbprint, payload::Payload};
+use attestry_proof::{key::Thumbprint, payload::Payload, size::LeafIndex};
 use attestry_store::ledger::{KeyRecord, StoredPayload};
 
 use super::IdentityService;
@@ -18,16 +18,29 @@ impl IdentityService {
         Ok(record)
     }
 
-    /// The key that this one was rotated to.
+    /// The key that this one was rotated to, or that took over from it after a loss.
     async fn successor(&self, key: &KeyRecord) -> Result<Option<Thumbprint>, ServiceError> {
         let Some(end) = key.revoked else { return Ok(None) };
         let Some((_, StoredPayload::Public(payload))) = self.kernel.ledger.payload(end).await?
         else {
             return Ok(None);
         };
-        Ok(match Payload::parse(&payload, false) {
-            Ok(Payload::KeyRotated(event)) => Some(event.body().key.thumbprint.0),
-            _ => None,
-        })
+        if let Ok(Payload::KeyRotated(event)) = Payload::parse(&payload, false) {
+            return Ok(Some(event.body().key.thumbprint.0));
+        }
+        self.heir(key.key.thumbprint()).await
+    }
+
+    /// The first replacement of a lost key, unless the lost key still owns submissions.
+    async fn heir(&self, lost: Thumbprint) -> Result<Option<Thumbprint>, ServiceError> {
+        let ledger = &self.kernel.ledger;
+        let mut heirs: Vec<KeyRecord> = Vec::new();
+        for approval in ledger.people().approvals(lost).await? {
+            let key = ledger.key(approval.replacement).await?;
+            heirs.extend(key.filter(|key| key.replaces == Some(lost)));
+        }
+        let Some(first) = heirs.into_iter().min_by_key(|key| key.enrolled) else { return Ok(None) };
+        let owned = ledger.submissions_of(lost, LeafIndex(u64::MAX), 1).await?;
+        Ok(owned.is_empty().then(|| first.key.thumbprint()))
     }
 }

@@ -132,11 +132,8 @@ impl IntakeService {
             // The turn is held until the search is over, also where nobody waits for it any more.
             let model = TimeLimited::new(model, CONTRACTOR_TIME, turn);
             let rules = policies.scan_rules().map_err(|error| malformed(&error))?;
-            let file = |(name, bytes)| {
-                let watched = Watched { bytes: Cursor::new(bytes), watch: watch.clone() };
-                File::opened_by(name, move || Ok(watched))
-            };
-            let files = files.into_iter().map(file).collect();
+            let files =
+                files.into_iter().map(|(name, bytes)| watched(name, bytes, &watch)).collect();
             let report = search(model.attach(Scanner::new(rules.clone())), pictures, files);
             Ok::<_, ServiceError>((report.to_canonical_json(), model.names_in(&report)))
         });
@@ -146,7 +143,12 @@ impl IntakeService {
     }
 }
 
-/// A file that cannot be read any more once nobody waits for the report.
+/// A file in memory that cannot be read any more once nobody waits for the result.
+pub(super) fn watched(name: String, bytes: Bytes, watch: &Watch) -> File<'static> {
+    let watched = Watched { bytes: Cursor::new(bytes), watch: watch.clone() };
+    File::opened_by(name, move || Ok(watched))
+}
+
 struct Watched {
     bytes: Cursor<Bytes>,
     watch: Watch,

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use uuid::Uuid;
 
 use super::{
+    anonymize::{Anonymized, Originals},
     beforehand::{Busy, Turn},
     drafts::Swept,
     names::Names,
@@ -25,6 +26,12 @@ delegate! {
         submission: Uuid,
         files: &'a [(Hash, bool)],
     ) -> Result<BTreeSet<Hash>, ServiceError>;
+    #[doc(hidden)]
+    async fn anonymize(
+        &'a self,
+        turn: Turn,
+        originals: Originals,
+    ) -> Result<Anonymized, ServiceError>;
     async fn scan_turn(&'a self, key: Thumbprint) -> Result<Turn, Busy>;
     async fn search_beforehand(
         &'a self,

@@ -1,5 +1,7 @@
 //! Uploads, file lists, scans and the search index.
 
+#[doc(hidden)]
+pub mod anonymize;
 pub(crate) mod banned;
 pub mod beforehand;
 pub mod common;
@@ -10,6 +12,8 @@ mod grouped;
 mod index;
 pub mod manifests;
 pub mod names;
+#[doc(hidden)]
+pub mod removals;
 pub mod scan;
 mod words;
 

@@ -72,14 +72,18 @@ impl TimeLimited {
         if self.model.is_some() { scanner.with_recognizer(self.clone()) } else { scanner }
     }
 
-    /// The model's part of a finished scan.
-    pub(super) fn names_in(&self, report: &Report) -> Names {
-        let coverage = match &self.model {
+    /// How much the model has read.
+    pub(super) fn coverage(&self) -> Coverage {
+        match &self.model {
             None => Coverage::NoModel,
             Some(_) if self.is_partial.load(Ordering::Relaxed) => Coverage::Partial,
             Some(_) => Coverage::Complete,
-        };
-        Names { coverage, findings: report.model_findings().cloned().collect() }
+        }
+    }
+
+    /// The model's part of a finished scan.
+    pub(super) fn names_in(&self, report: &Report) -> Names {
+        Names { coverage: self.coverage(), findings: report.model_findings().cloned().collect() }
     }
 }
 

@@ -46,10 +46,10 @@ impl Job {
         Self(Box::<tasks::Scan>::default())
     }
 
-    /// Routes notices and sends queued e-mail. Without a mail server, messages wait until they expire.
+    /// Routes notices, reminds legal officers and sends queued e-mail. Without a mail server, messages wait until they expire.
     #[must_use]
     pub fn mail(courier: Option<Courier>) -> Self {
-        Self(Box::new(tasks::Mail(courier)))
+        Self(Box::new(tasks::Mail::new(courier)))
     }
 
     /// Delivers queued webhooks.

@@ -20,6 +20,9 @@ use crate::{
 
 /// Delay after the mail server could not be reached.
 const MAIL_RETRY: Duration = Duration::from_secs(10);
+/// Time from one check of the open cases to the next. Events in between share an e-mail.
+const REMIND_EVERY_S: i64 = 60;
+
 /// Time from the start to the first sweep.
 const SWEEP_FIRST: Duration = Duration::from_secs(60);
 /// Time from one sweep to the next.
@@ -64,6 +67,9 @@ impl Service {
             }
             if let Err(error) = self.legal.open_retention_cases().await {
                 tracing::warn!(%error, "retention periods will be checked later");
+            }
+            if let Err(error) = self.notifications.complete_recoveries().await {
+                tracing::warn!(%error, "lost keys will be replaced later");
             }
             self.legal.follow_cases().await
         })
@@ -132,7 +138,17 @@ impl Task<Service> for Scan {
     }
 }
 
-pub(super) struct Mail(pub(super) Option<Courier>);
+pub(super) struct Mail {
+    courier: Option<Courier>,
+    /// When open cases are next checked for reminders, Unix seconds.
+    remind_at: i64,
+}
+
+impl Mail {
+    pub(super) const fn new(courier: Option<Courier>) -> Self {
+        Self { courier, remind_at: 0 }
+    }
+}
 
 impl Task<Service> for Mail {
     fn name(&self) -> &'static str {
@@ -140,7 +156,7 @@ impl Task<Service> for Mail {
     }
 
     fn start(&mut self, service: &Service) -> Next {
-        service.notifications.has_mail_server.store(self.0.is_some(), Ordering::Relaxed);
+        service.notifications.has_mail_server.store(self.courier.is_some(), Ordering::Relaxed);
         Next::Tick
     }
 
@@ -151,10 +167,17 @@ impl Task<Service> for Mail {
     fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
         Box::pin(async {
             service.legal.route_notices().await;
-            Ok(match service.send_due(self.0.as_mut()).await? {
-                Round::Done => Next::Tick,
-                Round::NoServer => Next::After(MAIL_RETRY),
-            })
+            if service.now() >= self.remind_at {
+                self.remind_at = service.now() + REMIND_EVERY_S;
+                if let Err(error) = service.legal.remind_officers().await {
+                    tracing::warn!(%error, "legal officers will be reminded later");
+                }
+            }
+            if service.send_due(self.courier.as_mut()).await? == Round::NoServer {
+                return Ok(Next::After(MAIL_RETRY));
+            }
+            let is_behind = self.courier.is_some() && service.notifications.has_mail_due().await?;
+            Ok(if is_behind { Next::After(Duration::ZERO) } else { Next::Tick })
         })
     }
 }

@@ -10,9 +10,13 @@ use attestry_policy::{
     engine::PolicyEngine,
     letters::{self, Letters},
     load::LoadError,
+    questions::Questions,
     takedown,
 };
-use attestry_proof::{hash::Hash, payload::flags::WAIVER_CLAUSES};
+use attestry_proof::{
+    hash::Hash,
+    payload::{DECLARATION_CLAUSES, flags::WAIVER_CLAUSES},
+};
 use attestry_scrub::{RuleError, RuleSet};
 use attestry_store::ledger::Precondition;
 
@@ -60,6 +64,7 @@ pub enum PoliciesError {
 pub struct Policies {
     engine: PolicyEngine,
     clauses: ClauseCatalogue,
+    questions: Questions,
     files: Vec<PolicyFileBytes>,
     /// `None` in a bundle without them: then there are no cases.
     takedown: Option<takedown::Rules>,
@@ -79,6 +84,7 @@ impl Policies {
             files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
         let engine = PolicyEngine::load(&named)?;
         let clauses = ClauseCatalogue::parse(&named)?;
+        let questions = Questions::load(&named)?;
         let rules = files.iter().find(|(path, _)| path == takedown::RULES_PATH);
         let takedown = match rules {
             None => None,
@@ -95,7 +101,15 @@ impl Policies {
                 Some(Letters::parse(text)?)
             }
         };
-        Ok(Self { engine, clauses, files, takedown, letters, scan_rules: OnceLock::new() })
+        Ok(Self {
+            engine,
+            clauses,
+            questions,
+            files,
+            takedown,
+            letters,
+            scan_rules: OnceLock::new(),
+        })
     }
 
     /// The rules.
@@ -108,6 +122,12 @@ impl Policies {
     #[must_use]
     pub const fn clauses(&self) -> &ClauseCatalogue {
         &self.clauses
+    }
+
+    /// The further questions that counsel has chosen.
+    #[must_use]
+    pub const fn questions(&self) -> &Questions {
+        &self.questions
     }
 
     /// The rules that files are searched by; every example of every rule is tried the first time, so
@@ -176,7 +196,13 @@ pub fn gaps(engine: &PolicyEngine, clauses: &ClauseCatalogue) -> Vec<String> {
     let text = "the clause set \"waiver\" is missing, so legal officers cannot waive flags; add \
         clauses/en/waiver.md and its entry in clauses/catalogue.toml";
     let has_text = clauses.current(WAIVER_CLAUSES, "en").is_some();
-    let gaps = [(!engine.knows_flags()).then_some(rules), (!has_text).then_some(text)];
+    let short = "the clause set \"declaration\" is missing, so contractors answer every question and sign six \
+                 texts; add clauses/en/declaration.md and its entry in clauses/catalogue.toml";
+    let gaps = [
+        (!engine.knows_flags()).then_some(rules),
+        (!has_text).then_some(text),
+        clauses.current(DECLARATION_CLAUSES, "en").is_none().then_some(short),
+    ];
     gaps.into_iter().flatten().map(|gap| format!("{gap} (docs/OPERATIONS.md, Upgrading)")).collect()
 }
 

@@ -87,7 +87,7 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::UnknownKey`] or a failing store.
-    pub(super) async fn own_submissions(
+    pub(crate) async fn own_submissions(
         &self,
         caller: &KeyRecord,
         before: LeafIndex,

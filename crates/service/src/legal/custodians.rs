@@ -30,7 +30,7 @@ use crate::{
         authorize::{Action, Thing},
         judgement::Judgement,
     },
-    notifications::outbox::Recipient,
+    notifications::{members::link, outbox::Recipient},
 };
 
 /// Custodians, or holds, in one question.
@@ -195,9 +195,8 @@ impl LegalService {
             Blank::Number => hold.to_string(),
             Blank::Statement => said.map(what_to_keep).unwrap_or_default(),
             Blank::Log => self.kernel.log.origin().to_owned(),
-            Blank::Ground | Blank::Source | Blank::Submissions | Blank::Link | Blank::Due => {
-                String::new()
-            }
+            Blank::Link => link(&format!("/holds/{hold}")),
+            Blank::Ground | Blank::Source | Blank::Submissions | Blank::Due => String::new(),
         };
         Ok((true, self.notifications.message(hold, occasion, to, value).await?.map(Box::new)))
     }

@@ -4,15 +4,47 @@ use attestry_connectors::{
     mail::Courier,
     webhook::{Caller, Reach},
 };
-use attestry_store::ledger::KeyRecord;
+use attestry_proof::hash::Hash;
+use attestry_store::ledger::{KeyRecord, Roles};
 
-use super::{outbox::Round, webhooks::WebhookTold};
-use crate::{Service, ServiceError};
+use super::{
+    invitations::{Mode, Outcome},
+    outbox::Round,
+    webhooks::WebhookTold,
+};
+use crate::{
+    Service, ServiceError,
+    identity::{enroll::Invited, invitee::Invitee},
+};
 
 delegate! {
     to notifications;
 
     async fn send_due(&'a self, courier: Option<&'a mut Courier>) -> Result<Round, ServiceError>;
+    #[doc(hidden)]
+    async fn email_invitation(&'a self, invited: &'a Invited) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
+    async fn invite_all(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+        roles: &'a Roles,
+        invitees: &'a [Invitee],
+        mode: Mode,
+    ) -> Result<Vec<Outcome>, ServiceError>;
+    #[doc(hidden)]
+    async fn resend_invitation(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+        code_digest: Hash,
+    ) -> Result<Vec<(Invitee, Invited)>, ServiceError>;
+    #[doc(hidden)]
+    async fn resend_expired(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+    ) -> Result<Vec<(Invitee, Invited)>, ServiceError>;
     async fn register_webhook(
         &'a self,
         caller: &'a KeyRecord,
@@ -22,4 +54,19 @@ delegate! {
     async fn webhook(&'a self, caller: &'a KeyRecord) -> Result<Option<WebhookTold>, ServiceError>;
     async fn remove_webhook(&'a self, caller: &'a KeyRecord) -> Result<(), ServiceError>;
     async fn call_due(&'a self, caller: &'a Caller) -> Result<(), ServiceError>;
+}
+
+impl Service {
+    /// Sets the URL that links in e-mails begin with, without a trailing slash.
+    #[doc(hidden)]
+    pub fn set_public_url(&self, url: &str) {
+        self.notifications.public_url.set(Some(url.to_owned()));
+    }
+
+    /// Whether a mail server is configured.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn can_send_mail(&self) -> bool {
+        self.notifications.can_send()
+    }
 }

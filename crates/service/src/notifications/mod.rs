@@ -1,13 +1,20 @@
 //! E-mail and webhooks.
 
+mod accounts;
 mod facade;
+#[doc(hidden)]
+pub mod invitations;
+pub(crate) mod members;
 pub(crate) mod notices;
 pub mod outbox;
 pub mod webhooks;
 
 use std::sync::{Arc, atomic::AtomicBool};
 
-use crate::{identity::IdentityService, kernel::Kernel};
+use crate::{
+    identity::IdentityService,
+    kernel::{Kernel, sync::Slot},
+};
 
 /// The notifications domain: the domains that it depends on, then its own state.
 pub(crate) struct NotificationsService {
@@ -15,6 +22,8 @@ pub(crate) struct NotificationsService {
     identity: Arc<IdentityService>,
     /// Whether a mail server is configured.
     pub(crate) has_mail_server: AtomicBool,
+    /// What links in e-mails begin with.
+    public_url: Slot<String>,
 }
 
 impl NotificationsService {
@@ -23,6 +32,7 @@ impl NotificationsService {
             kernel: Arc::clone(kernel),
             identity: Arc::clone(identity),
             has_mail_server: AtomicBool::new(false),
+            public_url: Slot::new(),
         })
     }
 }

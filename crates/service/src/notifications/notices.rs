@@ -7,7 +7,7 @@ use attestry_proof::key::Thumbprint;
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
-use super::{NotificationsService, outbox::Recipient};
+use super::{NotificationsService, members::link, outbox::Recipient};
 use crate::ServiceError;
 
 impl NotificationsService {
@@ -27,9 +27,11 @@ impl NotificationsService {
             Blank::Number => about.to_string(),
             Blank::Submissions => named(copies),
             Blank::Log => self.kernel.log.origin().to_owned(),
-            Blank::Ground | Blank::Source | Blank::Link | Blank::Statement | Blank::Due => {
-                String::new()
-            }
+            Blank::Link => match copies {
+                [(release, _)] if occasion != Occasion::RecipientAsked => release_link(release),
+                _ => link("/removals"),
+            },
+            Blank::Ground | Blank::Source | Blank::Statement | Blank::Due => String::new(),
         };
         notices.extend(self.message(about, occasion, to, value).await?);
         Ok(notices)
@@ -41,6 +43,11 @@ const NAMED_IN_LETTER: usize = 50;
 
 /// A release, and the submissions in it that a notice is about.
 pub(crate) type Copies<'a> = (&'a ReleaseRecord, &'a [Uuid]);
+
+/// The page of a release, which lists its suspensions and recalls.
+pub(crate) fn release_link(release: &ReleaseRecord) -> String {
+    link(&format!("/releases/{}", release.version))
+}
 
 /// Releases, and the submissions in each.
 pub(crate) fn named(copies: &[Copies<'_>]) -> String {

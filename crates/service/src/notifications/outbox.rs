@@ -17,7 +17,7 @@ use attestry_vault::{SubmissionKey, open_payload};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::NotificationsService;
+use super::{NotificationsService, members::SITE};
 use crate::{ServiceError, identity::members::PersonProfile};
 
 /// Messages of one round.
@@ -113,11 +113,22 @@ impl NotificationsService {
         about: Uuid,
         occasion: &str,
         to: Recipient,
+        text: (String, String),
+    ) -> Result<NewMessage, ServiceError> {
+        self.message_with(random_uuid(&*self.kernel.entropy), about, occasion, to, text).await
+    }
+
+    /// The same with this ID. The outbox takes each ID once.
+    pub(super) async fn message_with(
+        &self,
+        id: Uuid,
+        about: Uuid,
+        occasion: &str,
+        to: Recipient,
         (subject, body): (String, String),
     ) -> Result<NewMessage, ServiceError> {
         let Recipient { to, person } = to;
         let written = Written { to: to.address, name: to.name, subject, body };
-        let id = random_uuid(&*self.kernel.entropy);
         let under = person.unwrap_or(about);
         let mut sealed = self.seal_beside(under, &message_digest(id), &written).await?;
         if let Some(person) = person {
@@ -181,6 +192,12 @@ impl NotificationsService {
         Ok(round)
     }
 
+    /// Whether e-mail is waiting that could be sent now.
+    pub(crate) async fn has_mail_due(&self) -> Result<bool, ServiceError> {
+        let due = self.kernel.ledger.outbox().due(Channel::Mail, self.kernel.now(), 1).await?;
+        Ok(!due.is_empty())
+    }
+
     /// E-mails to a person's address that are not sent yet.
     pub(crate) async fn unsent_to(&self, person: Uuid) -> Result<Vec<MessageRecord>, ServiceError> {
         let due = self.kernel.ledger.outbox().due(Channel::Mail, i64::MAX, u32::MAX).await?;
@@ -222,6 +239,8 @@ impl NotificationsService {
         let key = self.kernel.vault.existing_key(under).await?;
         let written = open_beside(&key, under, &message_digest(record.id), sealed)?;
         let Written { to, name, subject, body } = written;
+        let site = self.public_url.get().unwrap_or_default();
+        let (subject, body) = (subject.replace(SITE, &site), body.replace(SITE, &site));
         Ok(Outgoing { id: record.id, at: record.queued_at, to, name, subject, body })
     }
 }

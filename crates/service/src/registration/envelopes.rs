@@ -18,6 +18,8 @@ use attestry_proof::{
     },
 };
 
+/// Language of the clause texts that pages show.
+pub(crate) const DEFAULT_LOCALE: &str = "en";
 /// Clause set of the disclosures for electronic signatures.
 const ESIGN_SET: &str = "e-sign";
 

@@ -1,5 +1,7 @@
 //! The registration operations of [`Service`]. Each is documented where it is implemented.
 
+use std::collections::BTreeMap;
+
 use attestry_log::Logged;
 use attestry_proof::{
     hash::Hash,
@@ -8,7 +10,11 @@ use attestry_proof::{
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::Uuid;
 
-use super::interview::earlier::{Before, Newest};
+use super::interview::{
+    earlier::{Before, Newest},
+    questions::Interview,
+    remembered::Remembered,
+};
 use crate::{Service, ServiceError};
 
 delegate! {
@@ -34,6 +40,26 @@ delegate! {
         caller: &'a KeyRecord,
         submission: Uuid,
     ) -> Result<Option<Envelope>, ServiceError>;
+    #[doc(hidden)]
+    async fn last_envelope(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+    ) -> Result<Option<(Envelope, Vec<&'static str>)>, ServiceError>;
+    #[doc(hidden)]
+    async fn remembered(&'a self, caller: &'a KeyRecord) -> Result<Remembered, ServiceError>;
+    #[doc(hidden)]
+    async fn submission_titles(
+        &'a self,
+        caller: &'a KeyRecord,
+        submissions: &'a [Uuid],
+    ) -> Result<BTreeMap<Uuid, String>, ServiceError>;
+    #[doc(hidden)]
+    async fn own_attestations(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+    ) -> Result<Vec<(u64, Hash, Payload)>, ServiceError>;
     async fn would_take(
         &'a self,
         key: &'a KeyRecord,
@@ -47,4 +73,25 @@ delegate! {
         digest: Hash,
         bytes: &'a [u8],
     ) -> Result<(), ServiceError>;
+}
+
+impl Service {
+    /// The questions of the caller's program.
+    ///
+    /// # Errors
+    /// [`ServiceError::Malformed`] if the policy bundle has no text to sign.
+    #[doc(hidden)]
+    pub fn interview(&self, caller: &KeyRecord) -> Result<Interview, ServiceError> {
+        self.registration.interview(caller)
+    }
+
+    /// The name of the person who holds this key, if it is on record.
+    ///
+    /// # Errors
+    /// A failing store or vault.
+    #[doc(hidden)]
+    pub async fn signer_name(&self, key: &KeyRecord) -> Result<Option<String>, ServiceError> {
+        let Some(person) = key.person else { return Ok(None) };
+        Ok(self.identity.profile(person).await?.map(|profile| profile.name))
+    }
 }

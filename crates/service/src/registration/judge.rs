@@ -185,6 +185,7 @@ impl RegistrationService {
             self.kernel.authorize(Some(key), Action::Attest, Thing::OwnSubmission(submission))?;
             key.key.thumbprint()
         };
+        self.check_answers(key, payload)?;
         self.intake.check_manifest(submission, payload).await?;
         self.check_superseded(submission, payload).await?;
         let effect = match payload {
@@ -273,8 +274,11 @@ impl RegistrationService {
         let owner_valid = Precondition::Key { thumbprint: record.owner, version: owner.version };
         let nothing_since = Precondition::LastSaid { submission, at: record.said };
         let reviewer = key.key.thumbprint();
-        let effect = Effect::Reviewed { submission, accepted, reviewer };
-        Ok((vec![owner_valid, nothing_since], vec![effect]))
+        let mut effects = vec![Effect::Reviewed { submission, accepted, reviewer }];
+        if !accepted {
+            effects.extend(self.clearance.notifications.sent_back_mail(&record).await?);
+        }
+        Ok((vec![owner_valid, nothing_since], effects))
     }
 
     async fn judge_approval(

@@ -14,7 +14,10 @@ use super::{ReleasesService, narrowed::COPIES_MAX};
 use crate::{
     ServiceError,
     clearance::recall::disposition_in,
-    notifications::{notices::named, outbox::Recipient},
+    notifications::{
+        notices::{named, release_link},
+        outbox::Recipient,
+    },
 };
 
 /// Most `status` statements that one round of notices covers.
@@ -32,19 +35,18 @@ const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
             "release-suspended",
             "Suspended: stop using these submissions and preserve your copies",
             "They are suspended. Stop using them now, and keep every copy: do not delete or change them. You will be\n\
-             told if they are cleared again or recalled. `attestry sync` reads the full list from the log.",
+             told if they are cleared again or recalled.",
         ),
         Some(Disposition::Recalled) => (
             "release-recalled",
             "Recalled: delete your copies of these submissions",
-            "They are recalled. Delete every copy that you have or shared. `attestry purge DIR` removes them from a\n\
-             downloaded release and leaves suspended submissions in place.",
+            "They are recalled. Delete every copy that you have or shared, but keep suspended submissions.",
         ),
         None => (
             "release-reinstated",
             "Suspension lifted: these submissions are cleared again",
-            "They are cleared again, possibly with amended files. Run `attestry release export` into the same\n\
-             directory before you use them: it reports whether your files are the cleared ones.",
+            "They are cleared again, possibly with amended files. Download the release again and verify it\n\
+             before you use them.",
         ),
     }
 }
@@ -139,9 +141,11 @@ impl ReleasesService {
         {
             let body = format!(
                 "This is about submissions in a release that you downloaded from {}:\n\n{}\n\n{instructions}\n\n\
+                 See the full list on the page of the release:\n\n{}\n\n\
                  This e-mail was sent automatically to everyone who downloaded the release.\n",
                 self.kernel.log.origin(),
-                named(&copies)
+                named(&copies),
+                release_link(release)
             );
             let to = Recipient::person(person, profile);
             messages.push(

@@ -216,37 +216,18 @@ fn a_rotated_key_goes_on_where_its_predecessor_stopped() {
 }
 
 #[test]
-fn a_replacement_withdraws_what_the_lost_key_submitted_and_attests_to_none_of_it() {
+fn a_replacement_amends_and_withdraws_what_the_lost_key_submitted() {
     let mut world = World::usual();
-    let lost = 3;
     world.revoke(ALICE);
     world.enroll_as(NEXT, &[MemberRole::Contractor], Some(ALICE));
-    let (again, withdrawn) = (world.attest(NEXT, TASK), world.withdraw(NEXT, TASK));
-    let new = "00000000-0000-4000-8000-000000000002";
-    let own = world.attest(NEXT, new);
-    let found = report(&world);
-    fails(&found, again, "replacement-attests");
-    assert!(of(&found, again).reasons[0].contains(&format!("entry {lost}")));
-    passes(&found, withdrawn);
-    passes(&found, own);
-    // Nor does the key after it.
+    let (amended, stale) = (world.attest(NEXT, TASK), world.attest(ALICE, TASK));
     world.rotate(NEXT, 34);
-    let (again, own) = (world.attest(34, TASK), world.attest(34, new));
-    let found = report(&world);
-    fails(&found, again, "replacement-attests");
-    passes(&found, own);
-}
-
-#[test]
-fn a_key_that_is_lost_after_a_rotation_takes_the_work_of_both_along() {
-    let mut world = World::usual();
-    world.rotate(ALICE, NEXT);
-    world.revoke(NEXT);
-    world.enroll_as(34, &[MemberRole::Contractor], Some(NEXT));
     let (again, withdrawn) = (world.attest(34, TASK), world.withdraw(34, TASK));
     let found = report(&world);
-    fails(&found, again, "replacement-attests");
-    passes(&found, withdrawn);
+    for statement in [amended, again, withdrawn] {
+        passes(&found, statement);
+    }
+    fails(&found, stale, "key-ended");
 }
 
 #[test]

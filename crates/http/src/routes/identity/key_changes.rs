@@ -139,7 +139,7 @@ async fn replace(
     Ok((StatusCode::CREATED, Json(answer)))
 }
 
-fn public_key(text: &str) -> Result<PublicKey, Problem> {
+pub(super) fn public_key(text: &str) -> Result<PublicKey, Problem> {
     let bytes = URL_SAFE_NO_PAD.decode(text);
     let bytes = bytes
         .map_err(|_| Problem::malformed("public_key must be 32 bytes in unpadded base64url"))?;

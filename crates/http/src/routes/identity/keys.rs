@@ -1,6 +1,7 @@
 //! Invitations and keys.
 
 use attestry_api::{
+    identity::invitations::InvitationCreated,
     identity::keys::{
         EnrollAnswer, EnrollRequest, InvitationInfo, InviteAnswer, InviteRequest, KeyInfo,
         PersonRequest,
@@ -12,7 +13,10 @@ use attestry_proof::{
     key::{PublicKey, Thumbprint},
     size::LeafIndex,
 };
-use attestry_service::{ServiceError, identity::members::PersonProfile};
+use attestry_service::{
+    ServiceError,
+    identity::{enroll::Invited, members::PersonProfile},
+};
 use attestry_store::ledger::{KeyRecord, Role, Roles};
 use axum::{
     Json,
@@ -44,11 +48,11 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(show))
 }
 
-/// Invite a member (administrators).
+/// Invite a member, by e-mail if the service has a mail server (administrators).
 #[utoipa::path(
     post, path = "/api/v1/invitations", tag = "Keys", request_body = InviteRequest,
     responses(
-        (status = 201, body = InviteAnswer, description = "The code, shown once"),
+        (status = 201, body = InvitationCreated, description = "The code, shown once"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not an administrator"),
     ),
@@ -57,12 +61,12 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 async fn invite(
     State(app): App,
     body: SignedBody,
-) -> Result<(StatusCode, Json<InviteAnswer>), Problem> {
+) -> Result<(StatusCode, Json<InvitationCreated>), Problem> {
     let request = json_body(&body.bytes)?;
-    Ok((StatusCode::CREATED, Json(invited(&app, &body.key, request).await?)))
+    Ok((StatusCode::CREATED, Json(create_invitation(&app, &body.key, request).await?)))
 }
 
-/// Makes an invitation.
+/// Makes an invitation, and e-mails it if possible.
 ///
 /// # Errors
 /// A problem with status 400 for an unknown role, or for what the service refuses.
@@ -71,13 +75,17 @@ pub async fn invited(
     by: &KeyRecord,
     request: InviteRequest,
 ) -> Result<InviteAnswer, Problem> {
-    let roles: Option<Vec<Role>> = request.roles.iter().map(|word| Role::parse(word)).collect();
-    let roles = roles.ok_or_else(|| {
-        Problem::malformed(
-            "each role must be one of: admin, contractor, reviewer, legal, consumer, auditor",
-        )
-    })?;
-    let roles = Roles::new(roles);
+    let InvitationCreated { id, code, link, expires_at, .. } =
+        create_invitation(app, by, request).await?;
+    Ok(InviteAnswer { id, code, link, expires_at })
+}
+
+async fn create_invitation(
+    app: &AppState,
+    by: &KeyRecord,
+    request: InviteRequest,
+) -> Result<InvitationCreated, Problem> {
+    let roles = parse_roles(request.roles.iter().map(String::as_str))?;
     let invited = match request.person {
         None => app.service.invite(by, roles, &request.program, None).await?,
         Some(PersonRequest { name, email }) => {
@@ -85,9 +93,28 @@ pub async fn invited(
             app.service.invite_person(by, roles, &request.program, &profile).await?
         }
     };
+    let emailed = app.service.email_invitation(&invited).await?;
+    Ok(InvitationCreated::new(answer_of(app, invited), emailed))
+}
+
+pub(super) fn answer_of(app: &AppState, invited: Invited) -> InviteAnswer {
     let link = enrolment_link(&app.base_url, &invited.code);
     let (id, expires_at) = (invited.invitation.code_digest.to_hex(), invited.invitation.expires_at);
-    Ok(InviteAnswer { id, code: invited.code, link, expires_at })
+    InviteAnswer { id, code: invited.code, link, expires_at }
+}
+
+/// Reads the names of roles.
+///
+/// # Errors
+/// A problem with status 400.
+#[doc(hidden)]
+pub fn parse_roles<'a>(words: impl Iterator<Item = &'a str>) -> Result<Roles, Problem> {
+    let roles: Option<Vec<Role>> = words.map(Role::parse).collect();
+    roles.map(Roles::new).ok_or_else(|| {
+        Problem::malformed(
+            "each role must be one of: admin, contractor, reviewer, legal, consumer, auditor",
+        )
+    })
 }
 
 #[derive(Deserialize, IntoParams)]

@@ -8,7 +8,7 @@ use attestry_api::{
     problem::Problem,
 };
 use attestry_service::identity::{enroll::Invited, sign_in::SignedIn};
-use attestry_store::identity::sessions::SessionMethod;
+use attestry_store::{identity::sessions::SessionMethod, ledger::Role};
 use axum::{
     Json,
     extract::{FromRequestParts as _, Query, Request, State},
@@ -161,7 +161,21 @@ async fn callback(State(app): App, _: SignsIn, request: Request) -> Result<Respo
     let program = wish.program.as_deref();
     let claimed = (&identity, unverified.as_deref());
     let signed_in = app.service.sign_in_claiming(claimed, &granted, program, wish.person).await?;
+    let signed_in = match signed_in {
+        SignedIn::Invited(invited) if reads_first(&app, &parts.headers, &invited) => {
+            SignedIn::Session(app.service.sign_in_without_key(&invited.code).await?)
+        }
+        other => other,
+    };
     respond(&app, &parts.headers, signed_in)
+}
+
+/// Whether a user without a key gets a session instead of the invitation: staff do, in a browser, if the service has
+/// pages. Contractors have nothing to read before they sign.
+fn reads_first(app: &AppState, headers: &HeaderMap, invited: &Invited) -> bool {
+    let has_pages = app.base_url.matches('/').count() == 2;
+    let is_staff = invited.invitation.roles.as_slice().iter().any(|role| *role != Role::Contractor);
+    has_pages && is_staff && wants_page(headers)
 }
 
 fn respond(app: &AppState, headers: &HeaderMap, outcome: SignedIn) -> Result<Response, Problem> {
@@ -201,7 +215,7 @@ fn invitation(base_url: &str, Invited { code, invitation }: &Invited) -> SignInI
 fn page(base_url: &str, answer: &SignInAnswer) -> String {
     let base = escaped(base_url);
     let said = match &answer.invitation {
-        None => format!("<h1>Signed in</h1><p><a href=\"{base}/\">Continue</a></p>"),
+        None => format!("<h1>Signed in</h1><p><a href=\"{base}/submissions\">Continue</a></p>"),
         Some(invitation) => format!(
             "<h1>Last step: enroll your key</h1><p>You are eligible for the role {} in the \
              program {}. Use this link to enroll your signing key. It works once, expires in an \

@@ -26,7 +26,8 @@ pub const SEARCHED_BYTES_MAX: usize = 64 << 20;
 /// Most files of one search.
 pub const SEARCHED_FILES_MAX: usize = 10_000;
 /// Longest time in which files arrive and are searched.
-const SEARCH_TIME_MAX: Duration = Duration::from_secs(600);
+#[doc(hidden)]
+pub const SEARCH_TIME_MAX: Duration = Duration::from_secs(600);
 
 /// The route whose body is whole in memory, and whose answer takes as long as the search.
 pub(crate) fn routes() -> Router<AppState> {
@@ -71,7 +72,10 @@ async fn search(
     Ok(response)
 }
 
-fn busy(why: Busy) -> Problem {
+/// The refusal of a scan that got no turn.
+#[doc(hidden)]
+#[must_use]
+pub fn busy(why: Busy) -> Problem {
     let (status, kind, title) = match why {
         Busy::Yours => (StatusCode::TOO_MANY_REQUESTS, "too-many-requests", "Too many requests"),
         Busy::Others => (StatusCode::SERVICE_UNAVAILABLE, "busy", "Busy"),
@@ -79,7 +83,10 @@ fn busy(why: Busy) -> Problem {
     Problem::new(status, kind, title, why.to_string())
 }
 
-fn too_long() -> Problem {
+/// The refusal of a scan that exceeded [`SEARCH_TIME_MAX`].
+#[doc(hidden)]
+#[must_use]
+pub fn too_long() -> Problem {
     let detail = "uploading and scanning these files took too long; send fewer files, or scan them \
          locally: attestry scrub";
     Problem::new(StatusCode::REQUEST_TIMEOUT, "too-slow", "Request timeout", detail)

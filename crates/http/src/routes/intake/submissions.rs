@@ -1,7 +1,9 @@
 //! Submissions: their custody, payloads sent ahead, and manifests.
 
 use attestry_api::{
-    intake::submissions::{CustodyInfo, ManifestInfo, ManifestRequest, SubmissionInfo},
+    intake::submissions::{
+        CustodyInfo, ManifestInfo, ManifestRequest, ProfileInfo, SubmissionInfo, UNANSWERED_HEADER,
+    },
     problem::Problem,
 };
 use attestry_proof::size::LeafIndex;
@@ -12,6 +14,7 @@ use axum::{
     body::Body,
     extract::{Path, Query, State},
     http::StatusCode,
+    response::IntoResponse,
 };
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -36,6 +39,7 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(show))
         .routes(routes!(custody))
         .routes(routes!(envelope))
+        .routes(routes!(profile))
         .routes(routes!(stage_payload))
         .routes(routes!(put_manifest))
 }
@@ -145,7 +149,8 @@ async fn custody(
 }
 
 /// Get the envelope of the latest attestation without its answers, for drafting a withdrawal. It is
-/// available during a legal hold, and to a key that replaced the lost one.
+/// available during a legal hold, and to a key that replaced the lost one. The header
+/// `attestry-unanswered` lists members that hold placeholders; a withdrawal of schema 2 omits them.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/envelope", operation_id = "submission_envelope", tag = "Submissions",
     params(("id" = Uuid, Path, description = "Submission")),
@@ -161,12 +166,34 @@ async fn envelope(
     State(app): App,
     Path(id): Path<String>,
     caller: Caller,
-) -> Result<Json<attestry_proof::payload::envelope::Envelope>, Problem> {
-    let signed = app.service.signed_last(&caller.key, submission_id(&id)?).await?;
-    let mut envelope =
+) -> Result<impl IntoResponse, Problem> {
+    let signed = app.service.last_envelope(&caller.key, submission_id(&id)?).await?;
+    let (mut envelope, unanswered) =
         signed.ok_or_else(|| Problem::not_found("this submission has no attestation"))?;
     envelope.answers.clear();
-    Ok(Json(envelope))
+    Ok(([(UNANSWERED_HEADER, unanswered.join(" "))], Json(envelope)))
+}
+
+/// Get the caller's earlier answers about themselves and their employers, and the further questions of
+/// their program. The answers come from submissions that are neither withdrawn nor erased.
+#[utoipa::path(
+    get, path = "/api/v1/profile", operation_id = "contractor_profile", tag = "Submissions",
+    responses(
+        (status = 200, body = ProfileInfo, description = "Empty answers before the first submission"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller may not list their own submissions"),
+    ),
+    security(("request-token" = []))
+)]
+async fn profile(State(app): App, caller: Caller) -> Result<Json<ProfileInfo>, Problem> {
+    let remembered = app.service.remembered(&caller.key).await?;
+    let further = app.service.policies().questions().of(&caller.key.program);
+    Ok(Json(ProfileInfo::new(
+        app.service.signer_name(&caller.key).await?,
+        further.into_iter().map(|further| further.as_str().to_owned()).collect(),
+        remembered.profile.0,
+        remembered.employers.into_iter().map(|employer| employer.0).collect(),
+    )))
 }
 
 /// Stage a payload before its statement, for tools that register plain COSE.

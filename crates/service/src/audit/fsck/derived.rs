@@ -320,7 +320,8 @@ fn owner_problems(row: &RawSubmission, first: i64, issuer: &[u8], facts: &Facts)
     let mut problems = Vec::new();
     let opened_by = Hash::from_slice(issuer).map(Thumbprint);
     let owner = opened_by.map(|key| facts.owner_now(key));
-    if owner.is_none_or(|owner| owner.0.as_bytes().as_slice() != row.owner) {
+    let is_inherited = opened_by.is_some_and(|key| facts.may_have_inherited(&row.owner, key));
+    if !is_inherited && owner.is_none_or(|owner| owner.0.as_bytes().as_slice() != row.owner) {
         let (found, signer) = (key_text(&row.owner), key_text(issuer));
         problems.push(match owner.filter(|owner| Some(*owner) != opened_by) {
             None => format!("its owner is {found}, but entry {first} was signed by {signer}"),

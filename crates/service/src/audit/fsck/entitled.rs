@@ -5,6 +5,7 @@
 
 use attestry_proof::{
     cose::{SignedStatement, Subject},
+    hash::Hash,
     key::Thumbprint,
     payload::{Payload, Speaker, StatementKind},
 };
@@ -23,11 +24,6 @@ pub(super) enum Unentitled {
     RoleMissing { kind: StatementKind, required: String, issuer: Thumbprint, found: String },
     #[error("it is signed by the key {issuer}, but the submission was created by {owner}")]
     NotTheOwner { issuer: Thumbprint, owner: Thumbprint },
-    #[error(
-        "it is signed by the replacement for the lost key {lost}, which may withdraw that key's \
-         submissions but not attest to them"
-    )]
-    ReplacementAttests { lost: Thumbprint },
     #[error(
         "the reviewer's key {issuer} and the contractor's key {owner} belong to the same person"
     )]
@@ -62,7 +58,7 @@ impl Facts {
         }
         self.check_role(kind, payload, issuer)?;
         match (kind.speaker(), header.subject, opened_by) {
-            (Speaker::Contractor, _, Some(owner)) => self.check_owner(kind, issuer, owner),
+            (Speaker::Contractor, _, Some(owner)) => self.check_owner(issuer, owner),
             (Speaker::Reviewer, _, Some(owner))
                 if self.first_key(issuer) == self.first_key(owner) =>
             {
@@ -93,22 +89,14 @@ impl Facts {
         Err(Unentitled::RoleMissing { kind, required, issuer, found: found.to_words() })
     }
 
-    fn check_owner(
-        &self,
-        kind: StatementKind,
-        issuer: Thumbprint,
-        owner: Thumbprint,
-    ) -> Result<(), Unentitled> {
+    fn check_owner(&self, issuer: Thumbprint, owner: Thumbprint) -> Result<(), Unentitled> {
         if issuer == owner {
             return Ok(());
         }
         let Lineage { keys, complete } = self.lineage(issuer);
-        match keys.iter().find(|earlier| earlier.key == owner) {
-            Some(Predecessor { lost: true, .. }) if kind != StatementKind::Withdrawal => {
-                Err(Unentitled::ReplacementAttests { lost: owner })
-            }
-            None if complete => Err(Unentitled::NotTheOwner { issuer, owner }),
-            _ => Ok(()),
+        match complete && keys.iter().all(|earlier| earlier.key != owner) {
+            true => Err(Unentitled::NotTheOwner { issuer, owner }),
+            false => Ok(()),
         }
     }
 
@@ -142,6 +130,14 @@ impl Facts {
     pub fn stands_in_for(&self, key: Thumbprint) -> Option<Thumbprint> {
         let keys = self.lineage(key).keys;
         keys.iter().find(|earlier| earlier.lost).map(|earlier| earlier.key)
+    }
+
+    /// Whether `key` is the holder's current key after a loss of `earlier`, or of a successor. Whether it also took
+    /// over the submissions is in the officers' approvals, which can be erased, so both outcomes are accepted.
+    pub fn may_have_inherited(&self, key: &[u8], earlier: Thumbprint) -> bool {
+        let Some(key) = Hash::from_slice(key).map(Thumbprint) else { return false };
+        !self.successors.contains_key(&key)
+            && self.lineage(key).keys.iter().any(|it| it.lost && it.key == earlier)
     }
 
     /// The key that owns now what `opened_by` opened: its last successor by rotation.
@@ -324,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn ownership_follows_rotation_and_a_stand_in_only_withdraws() {
+    fn ownership_follows_rotation_and_replacement() {
         let mut log = Log::staffed();
         log.rotate(ALICE, NEXT, &[Role::Contractor]);
         assert_eq!(log.0.owner_now(thumbprint(ALICE)), thumbprint(NEXT));
@@ -333,9 +329,8 @@ mod tests {
         log.enrol(7, &[Role::Contractor], Some(NEXT));
         // Both the lost key and the one before it.
         for owner in [ALICE, NEXT] {
-            let lost = thumbprint(owner);
-            let again = log.judge(7, StatementKind::Effort, owner);
-            assert_eq!(again, Err(Unentitled::ReplacementAttests { lost }));
+            assert_eq!(log.judge(7, StatementKind::Effort, owner), Ok(()));
+            assert!(log.0.may_have_inherited(thumbprint(7).0.as_bytes(), thumbprint(owner)));
             assert_eq!(log.judge(7, StatementKind::Withdrawal, owner), Ok(()));
         }
         assert_eq!(log.judge(7, StatementKind::Effort, 7), Ok(()));
@@ -344,7 +339,10 @@ mod tests {
         for (seed, lost) in [(7, Some(NEXT)), (8, Some(NEXT)), (NEXT, None), (BOB, None)] {
             assert_eq!(log.0.stands_in_for(thumbprint(seed)), lost.map(thumbprint));
         }
-        assert!(log.judge(8, StatementKind::Effort, ALICE).is_err());
+        assert!(log.judge(8, StatementKind::Effort, BOB).is_err());
+        for (seed, earlier) in [(7, ALICE), (8, BOB), (NEXT, ALICE)] {
+            assert!(!log.0.may_have_inherited(thumbprint(seed).0.as_bytes(), thumbprint(earlier)));
+        }
         assert_eq!(log.judge(8, StatementKind::Effort, 7), Ok(()));
     }
 

@@ -193,6 +193,9 @@ impl HoldTold {
             HoldScope::Release(version) => Some(version.as_str()),
             _ => None,
         };
+        let is_inherited = contractor
+            .zip(row.contractor.as_deref())
+            .is_some_and(|(named, found)| facts.may_have_inherited(found, named));
         let contractor = contractor.map(|Thumbprint(key)| key.as_bytes().to_vec());
         let named = self.hold.scope.submissions().iter();
         let mut held: Vec<String> = named.map(|it| it.0.simple().to_string()).collect();
@@ -200,7 +203,7 @@ impl HoldTold {
         different(&[
             ("program", self.hold.program.as_str() == row.program),
             ("scope", scope == row.scope),
-            ("contractor", contractor == row.contractor),
+            ("contractor", contractor == row.contractor || is_inherited),
             ("held_submissions", held.join(",") == row.held),
             ("of_release", release == row.release.as_deref()),
             ("placed_index", self.placed == row.placed),

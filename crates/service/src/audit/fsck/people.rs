@@ -6,16 +6,13 @@ use std::collections::{BTreeSet, HashSet};
 use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_store::{
     audit::{Place, RawApproval, RawProfile},
-    ledger::StoreError,
+    ledger::{Role, StoreError},
 };
 use attestry_vault::open_payload;
 use uuid::Uuid;
 
 use super::{Check, ROWS_PER_PAGE, derived::key_text, facts::Facts};
 use crate::identity::programs::profile_checksum;
-
-/// Officers that it takes to replace a lost key.
-const OFFICERS_REQUIRED: usize = 2;
 
 /// Bytes of the digest before a sealed profile.
 const DIGEST_BYTES: usize = 32;
@@ -71,7 +68,7 @@ impl Check<'_> {
         Ok(())
     }
 
-    /// Nobody's key is replaced on the word of one officer.
+    /// A contractor's key is replaced only with an officer's approval, and any other key only with two.
     fn replacements(&mut self, facts: &Facts) {
         for (thumbprint, known) in &facts.keys {
             let before = known.details.as_ref().and_then(|details| details.before);
@@ -85,9 +82,11 @@ impl Check<'_> {
             });
             let officers: BTreeSet<Thumbprint> =
                 for_this.map(|approval| facts.first_key(approval.officer)).collect();
-            if officers.len() < OFFICERS_REQUIRED {
+            let roles = known.details.as_ref().map(|details| details.roles.as_slice());
+            let required = if matches!(roles, Some([Role::Contractor])) { 1 } else { 2 };
+            if officers.len() < required {
                 let problem = format!(
-                    "it replaces the lost key {lost}, but only {} of {OFFICERS_REQUIRED} \
+                    "it replaces the lost key {lost}, but only {} of {required} \
                      officers had approved",
                     officers.len()
                 );

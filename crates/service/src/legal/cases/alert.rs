@@ -18,7 +18,10 @@ use crate::{
     ServiceError,
     kernel::case_access::OPERATIONS,
     legal::LegalService,
-    notifications::outbox::{Recipient, TO_ADMINISTRATOR, TO_OFFICER},
+    notifications::{
+        members::link,
+        outbox::{Recipient, TO_ADMINISTRATOR, TO_OFFICER},
+    },
 };
 
 /// Cases in one question.
@@ -62,7 +65,7 @@ impl LegalService {
         let owners = self.owners_of(&about).await?;
         let (occasion, told) = audience(staff, program.as_deref(), &owners);
         let is_handled = occasion == TO_OFFICER;
-        let text = self.alert_text(record, is_handled, program.as_deref()).await?;
+        let text = self.alert_text(record, is_handled, program.as_deref());
         let mut alerts = Vec::new();
         for key in told {
             let Some(person) = key.person else { continue };
@@ -85,7 +88,10 @@ impl LegalService {
         Ok(())
     }
 
-    async fn owners_of(&self, about: &[SubmissionRecord]) -> Result<BTreeSet<Uuid>, ServiceError> {
+    pub(super) async fn owners_of(
+        &self,
+        about: &[SubmissionRecord],
+    ) -> Result<BTreeSet<Uuid>, ServiceError> {
         let mut owners = BTreeSet::new();
         for submission in about {
             owners.extend(self.kernel.key(submission.owner).await?.person);
@@ -93,38 +99,43 @@ impl LegalService {
         Ok(owners)
     }
 
+    /// The title of a case's ground.
+    pub(super) fn ground_of_case(&self, record: &CaseRecord) -> String {
+        let policies = self.kernel.policies();
+        let ground = policies.takedown().and_then(|rules| rules.ground(&record.ground));
+        ground.map_or_else(|| record.ground.clone(), |ground| ground.title.to_string())
+    }
+
     /// Subject and body.
-    async fn alert_text(
+    fn alert_text(
         &self,
         record: &CaseRecord,
         is_handled: bool,
         program: Option<&str>,
-    ) -> Result<(String, String), ServiceError> {
-        let policies = self.kernel.policies();
-        let ground = policies.takedown().and_then(|rules| rules.ground(&record.ground));
-        let ground = ground.map_or(record.ground.as_str(), |ground| &ground.title);
-        let (case, log) = (record.id, self.kernel.log.origin());
-        // The claimant's link begins with the service's address.
-        let link = self.kept_link(case).await?.unwrap_or_default();
-        let site = link.rsplit_once("/notices/").map_or("", |it| it.0).trim_end_matches("/api/v1");
+    ) -> (String, String) {
+        let (case, log, ground) =
+            (record.id, self.kernel.log.origin(), self.ground_of_case(record));
         let came = format!("{log} received a takedown notice: case {case} ({ground}).");
-        Ok(match is_handled {
+        match is_handled {
             true => (
                 format!("Takedown notice to handle: {case}"),
                 format!(
-                    "{came}\n\nIts deadlines are running. Open the case:\n\n{site}/cases/{case}\n\n\
-                     or run: attestry case show {case}\n"
+                    "{came}\n\nIts deadlines are running. Open the case:\n\n{}\n",
+                    link(&format!("/cases/{case}"))
                 ),
             ),
             false => (
                 format!("Action required: no one can handle takedown notice {case}"),
                 format!(
                     "{came}\n\nNo legal officer can act on it, and its deadlines are running. Invite one:\n\n\
-                     {site}/program/invite\n\nor run: {}\n\nErasing content takes two legal officers.\n",
-                    invitation(program)
+                     {}\n\nErasing content takes two legal officers.\n",
+                    link(&format!(
+                        "/program/invite?program={}&role=legal",
+                        program.unwrap_or(OPERATIONS)
+                    ))
                 ),
             ),
-        })
+        }
     }
 
     /// How many open notices no one can act on, among those that the caller, as an administrator, can find an

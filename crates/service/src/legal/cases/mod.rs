@@ -18,6 +18,7 @@ mod next;
 pub mod notice;
 mod open;
 mod related;
+mod reminders;
 pub(super) mod requester;
 mod restored;
 mod retention;

@@ -21,7 +21,10 @@ use uuid::Uuid;
 
 use super::{claimant::fields_of, rules_of, said::StepTold, tell::CaseClock, unruled};
 use crate::{
-    ServiceError, kernel::authorize::Action, legal::LegalService, notifications::outbox::Recipient,
+    ServiceError,
+    kernel::authorize::Action,
+    legal::LegalService,
+    notifications::{members::link, outbox::Recipient},
 };
 
 /// Most submissions that one letter names.
@@ -206,7 +209,10 @@ impl LegalService {
                 Blank::Ground => ground.title.to_string(),
                 Blank::Source => ground.source.to_string(),
                 Blank::Submissions => named.clone(),
-                Blank::Link => "attestry case about SUBMISSION".to_owned(),
+                Blank::Link => match submissions[..] {
+                    [submission] => link(&format!("/submissions/{submission}")),
+                    _ => link("/submissions"),
+                },
                 Blank::Statement => outcome.statement.unwrap_or_default().to_owned(),
                 Blank::Due => String::new(),
                 Blank::Log => self.kernel.log.origin().to_owned(),

@@ -154,10 +154,22 @@ impl RegistrationService {
         caller: &KeyRecord,
         submission: Uuid,
     ) -> Result<Option<Envelope>, ServiceError> {
+        Ok(self.last_envelope(caller, submission).await?.map(|(envelope, _)| envelope))
+    }
+
+    /// As [`Self::signed_last`], with the members of the envelope that hold placeholders.
+    pub(in crate::registration) async fn last_envelope(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<Option<(Envelope, Vec<&'static str>)>, ServiceError> {
         self.kernel.submission_for(caller, Action::Withdraw, submission).await?;
         let about = self.kernel.statements_about(submission).await?;
         let mut newest = about.newest().into_iter().rev();
-        Ok(newest.find_map(|(_, _, payload)| payload.envelope().cloned()))
+        Ok(newest.find_map(|(_, _, payload)| {
+            let omitted = payload.unanswered().filter(|field| field.starts_with("envelope."));
+            Some((payload.envelope()?.clone(), omitted.collect()))
+        }))
     }
 }
 

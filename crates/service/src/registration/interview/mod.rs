@@ -1,14 +1,24 @@
-//! The interview: what a contractor answers once about a submission, and the payloads that come of
-//! it. Programs read the answers from a file, pages from a form.
+//! What a contractor answers about a submission, and the payloads that follow from it.
 //!
-//! The shape of each section is that of the payload's body; what a program knows better than a person
-//! (digests of clause texts, manifests, time, salts) is filled in here.
-//!
-//! Not here: showing, signing and sending.
+//! [`Answers`] is an answers file: each section has the shape of a payload's body, and the payloads have schema 1. The submit
+//! page and the interactive command ask the shorter `questions` instead, and `declare` turns their `replies` into schema 2. Clause
+//! hashes, manifests, time and salts are filled in here.
 
 pub mod accepted;
+#[doc(hidden)]
+pub mod declare;
 pub mod earlier;
+#[doc(hidden)]
+pub mod questions;
+#[doc(hidden)]
+pub mod recall;
+#[doc(hidden)]
+pub mod remembered;
+#[doc(hidden)]
+pub mod replies;
 pub mod report;
+#[cfg(test)]
+mod short_tests;
 
 use std::{collections::BTreeMap, fmt};
 

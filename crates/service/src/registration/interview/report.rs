@@ -228,6 +228,25 @@ impl SearchReport {
         findings.chain(unread).filter(move |&(id, ..)| seen.insert(id.as_str()))
     }
 
+    /// The result for each hidden channel, given the channels that content was removed from.
+    #[must_use]
+    pub fn channels(&self, cleaned: &[Channel]) -> BTreeMap<HiddenChannel, ChannelResult> {
+        let Says { findings, not_read, .. } = &self.says;
+        let is_partly_read = not_read.iter().any(|entry| entry.reason.hides_something());
+        let result = |channels: &[Channel]| {
+            if findings.iter().any(|found| channels.contains(&found.location.channel)) {
+                ChannelResult::Accepted
+            } else if is_partly_read {
+                ChannelResult::NotChecked
+            } else if cleaned.iter().any(|channel| channels.contains(channel)) {
+                ChannelResult::Removed
+            } else {
+                ChannelResult::Clean
+            }
+        };
+        PLACES.iter().map(|(place, channels)| (*place, result(channels))).collect()
+    }
+
     /// Requires that nobody says of a hidden place that nothing is in it where something was found,
     /// however harmless.
     ///

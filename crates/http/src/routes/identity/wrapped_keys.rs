@@ -1,0 +1,233 @@
+//! Signing keys that a browser encrypted under a passkey or a passphrase, and how it gets them back.
+
+use std::{net::SocketAddr, time::Duration};
+
+use attestry_api::problem::Problem;
+use attestry_proof::hash::Hash;
+use attestry_service::{
+    ServiceError,
+    identity::{
+        members::PROFILE_TEXT_BYTES_MAX,
+        wrapped_keys::{NewWrappedKey, WrappedKey},
+    },
+};
+use attestry_store::identity::sessions::SessionRecord;
+use axum::{
+    Extension, Json,
+    body::Bytes,
+    extract::{ConnectInfo, Path, State},
+    http::{HeaderName, HeaderValue, StatusCode, header},
+    response::{IntoResponse as _, Response},
+};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use utoipa_axum::{router::OpenApiRouter, routes};
+
+use crate::{
+    App, AppState,
+    auth::{Caller, SignedBody},
+    open::SignsIn,
+    routes::{
+        legal::notices::too_many, registration::statements::json_body, transparency::log::digest,
+    },
+};
+
+const NO_STORE: (HeaderName, HeaderValue) =
+    (header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+/// A request for a link takes at least this long, so that its duration does not reveal a member's address.
+const LINK_REQUEST_MIN: Duration = Duration::from_millis(300);
+
+pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(add, list))
+        .routes(routes!(remove))
+        .routes(routes!(look_up))
+        .routes(routes!(send_link))
+}
+
+/// An encrypted signing key.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct WrappedKeyRequest {
+    /// The encrypted key, in base64; at most 1,024 characters.
+    ciphertext: String,
+    /// For a passkey, the secret that releases the ciphertext: 32 bytes, hex. Omit it for a passphrase.
+    #[serde(default)]
+    passkey_secret: Option<String>,
+}
+
+impl WrappedKeyRequest {
+    pub(super) fn parse(self) -> Result<NewWrappedKey, Problem> {
+        let passkey_secret = self.passkey_secret.as_deref().map(secret).transpose()?;
+        Ok(NewWrappedKey { ciphertext: self.ciphertext, passkey_secret })
+    }
+}
+
+fn secret(text: &str) -> Result<Hash, Problem> {
+    Hash::from_hex(text)
+        .ok_or_else(|| Problem::malformed("passkey_secret must be 32 bytes in lowercase hex"))
+}
+
+/// A stored, encrypted signing key.
+#[derive(Serialize, ToSchema)]
+struct WrappedKeyInfo {
+    /// Its ID, hex.
+    id: String,
+    /// `passkey` or `passphrase`.
+    method: String,
+    /// The encrypted key, in base64.
+    ciphertext: String,
+    /// Unix seconds.
+    created_at: i64,
+}
+
+impl From<WrappedKey> for WrappedKeyInfo {
+    fn from(key: WrappedKey) -> Self {
+        let method = if key.is_passkey { "passkey" } else { "passphrase" };
+        let (id, method) = (key.id.to_hex(), method.to_owned());
+        Self { id, method, ciphertext: key.ciphertext, created_at: key.created_at }
+    }
+}
+
+/// A stolen session must not be able to lock the member out.
+fn require_token(session: Option<&SessionRecord>) -> Result<(), Problem> {
+    if session.is_none() {
+        return Ok(());
+    }
+    let reason = "changing sign-in methods requires a token signed by your key".to_owned();
+    Err(ServiceError::Unauthenticated { reason }.into())
+}
+
+/// Add a passkey to your key, or set its passphrase.
+#[utoipa::path(
+    post, path = "/api/v1/wrapped-keys", operation_id = "add_wrapped_key", tag = "Keys", request_body = WrappedKeyRequest,
+    responses(
+        (status = 201, body = WrappedKeyInfo, description = "Stored; a passphrase replaces the previous one"),
+        (status = 400, body = Problem, description = "Malformed, or the key already has ten"),
+        (status = 401, body = Problem, description = "Missing or invalid token; a session is not enough"),
+    ),
+    security(("request-token" = []))
+)]
+async fn add(State(app): App, body: SignedBody) -> Result<Response, Problem> {
+    require_token(body.session.as_ref())?;
+    let request: WrappedKeyRequest = json_body(&body.bytes)?;
+    let wrapped = request.parse()?;
+    let stored = app.service.add_wrapped_key(&body.key, &wrapped).await?;
+    Ok((StatusCode::CREATED, [NO_STORE], Json(WrappedKeyInfo::from(stored))).into_response())
+}
+
+/// List the encrypted copies of your key.
+#[utoipa::path(
+    get, path = "/api/v1/wrapped-keys", operation_id = "list_wrapped_keys", tag = "Keys",
+    responses(
+        (status = 200, body = Vec<WrappedKeyInfo>, description = "Oldest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token or session"),
+    ),
+    security(("request-token" = []), ("session" = []))
+)]
+async fn list(State(app): App, caller: Caller) -> Result<Response, Problem> {
+    let stored = app.service.wrapped_keys(&caller.key).await?;
+    let listed: Vec<WrappedKeyInfo> = stored.into_iter().map(WrappedKeyInfo::from).collect();
+    Ok(([NO_STORE], Json(listed)).into_response())
+}
+
+/// Remove a passkey or the passphrase from your key.
+#[utoipa::path(
+    delete, path = "/api/v1/wrapped-keys/{id}", operation_id = "remove_wrapped_key", tag = "Keys",
+    params(("id" = String, Path, description = "ID of the wrapped key, hex")),
+    responses(
+        (status = 204, description = "Removed"),
+        (status = 401, body = Problem, description = "Missing or invalid token; a session is not enough"),
+        (status = 404, body = Problem, description = "Your key has no wrapped copy with this ID"),
+    ),
+    security(("request-token" = []))
+)]
+async fn remove(
+    State(app): App,
+    Path(id): Path<String>,
+    caller: Caller,
+) -> Result<StatusCode, Problem> {
+    require_token(caller.session.as_ref())?;
+    app.service.remove_wrapped_key(&caller.key, digest(&id)?).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// What releases a wrapped key. Give exactly one member.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct WrappedKeyLookup {
+    /// The secret that a passkey yields: 32 bytes, hex.
+    #[serde(default)]
+    passkey_secret: Option<String>,
+    /// The code of a link that was sent by e-mail. This request spends it.
+    #[serde(default)]
+    code: Option<String>,
+}
+
+/// A wrapped key that was released.
+#[derive(Serialize, ToSchema)]
+struct WrappedKeyFound {
+    /// The encrypted key.
+    wrapped_key: WrappedKeyInfo,
+    /// Whether it cannot sign in yet, because it waits for approval to replace a lost key.
+    awaits_approval: bool,
+}
+
+/// Get your encrypted key in order to sign in.
+#[utoipa::path(
+    post, path = "/api/v1/wrapped-key-lookups", operation_id = "look_up_wrapped_key", tag = "Sessions", request_body = WrappedKeyLookup,
+    responses(
+        (status = 200, body = WrappedKeyFound, description = "The encrypted key"),
+        (status = 404, body = Problem, description = "Unknown passkey, or the link was used or has expired"),
+    )
+)]
+async fn look_up(State(app): App, _: SignsIn, body: Bytes) -> Result<Response, Problem> {
+    let request: WrappedKeyLookup = json_body(&body)?;
+    let (key, awaits_approval) = match (request.passkey_secret, request.code) {
+        (Some(text), None) => app.service.wrapped_key_for_passkey(secret(&text)?).await?,
+        (None, Some(code)) => (app.service.wrapped_key_for_link(&code).await?, false),
+        _ => return Err(Problem::malformed("give either passkey_secret or code")),
+    };
+    let found = WrappedKeyFound { wrapped_key: key.into(), awaits_approval };
+    Ok(([NO_STORE], Json(found)).into_response())
+}
+
+/// Where to send a link.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct AccountLinkRequest {
+    /// The member's e-mail address.
+    email: String,
+}
+
+/// Request an e-mail with a link to sign in by passphrase, or to replace a lost key.
+#[utoipa::path(
+    post, path = "/api/v1/account-links", operation_id = "send_account_link", tag = "Sessions", request_body = AccountLinkRequest,
+    responses(
+        (status = 202, description = "The same for every address. A member gets at most five links an hour"),
+        (status = 404, body = Problem, description = "This service does not send e-mail"),
+        (status = 429, body = Problem, description = "Too many requests"),
+    )
+)]
+async fn send_link(
+    State(app): App,
+    _: SignsIn,
+    peer: Option<Extension<ConnectInfo<SocketAddr>>>,
+    body: Bytes,
+) -> Result<StatusCode, Problem> {
+    if !app.service.can_send_mail() {
+        let detail = "this service does not send e-mail; ask an administrator for a recovery link";
+        return Err(Problem::not_found(detail));
+    }
+    let peer = peer.map(|Extension(ConnectInfo(address))| address.ip());
+    app.admit_account_link(peer).await.map_err(too_many)?;
+    let request: AccountLinkRequest = json_body(&body)?;
+    let email = request.email.trim();
+    if !email.contains('@') || email.len() > PROFILE_TEXT_BYTES_MAX {
+        return Err(Problem::malformed("enter an e-mail address, such as name@example.com"));
+    }
+    let earliest = tokio::time::Instant::now() + LINK_REQUEST_MIN;
+    app.service.send_account_links(email).await?;
+    tokio::time::sleep_until(earliest).await;
+    Ok(StatusCode::ACCEPTED)
+}

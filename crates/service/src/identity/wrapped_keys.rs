@@ -1,0 +1,229 @@
+//! Signing keys that a browser encrypted under a passkey or a passphrase. The service cannot decrypt them.
+//!
+//! A passkey yields two values: one wraps the key, and the other is the secret that releases the ciphertext. A
+//! passphrase can be guessed, so its ciphertext is released only to a session or for a link that was sent by e-mail.
+
+use attestry_log::Logged;
+use attestry_proof::{
+    hash::Hash,
+    key::{PublicKey, Thumbprint},
+};
+use attestry_store::{
+    identity::accounts::{Accounts, WrappedKeyRecord},
+    ledger::KeyRecord,
+};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use uuid::Uuid;
+
+use super::{IdentityService, fingerprint::ADDRESS_BOOK};
+use crate::{
+    Service, ServiceError,
+    kernel::authorize::{Action, Thing},
+};
+
+/// Most wrapped copies of one signing key.
+const WRAPPED_KEYS_MAX: u32 = 10;
+/// Longest ciphertext, in base64. A browser's has at most 300 characters.
+const CIPHERTEXT_CHARACTERS_MAX: usize = 1024;
+
+/// A wrapped key to be stored.
+#[derive(Clone)]
+pub struct NewWrappedKey {
+    /// The encrypted key, in base64.
+    pub ciphertext: String,
+    /// The secret that a passkey yields; `None` for a passphrase.
+    pub passkey_secret: Option<Hash>,
+}
+
+/// A stored wrapped key.
+#[derive(Clone, Debug)]
+pub struct WrappedKey {
+    /// Its ID.
+    pub id: Hash,
+    /// Whether a passkey wraps it, and not a passphrase.
+    pub is_passkey: bool,
+    /// The encrypted key, in base64.
+    pub ciphertext: String,
+    /// Unix seconds.
+    pub created_at: i64,
+}
+
+delegate! {
+    to identity;
+    #[doc(hidden)]
+    async fn enroll_wrapped(
+        &'a self,
+        code: &'a str,
+        key: PublicKey,
+        wrapped: Option<&'a NewWrappedKey>,
+    ) -> Result<(KeyRecord, Logged), ServiceError>;
+    #[doc(hidden)]
+    async fn add_wrapped_key(
+        &'a self,
+        caller: &'a KeyRecord,
+        wrapped: &'a NewWrappedKey,
+    ) -> Result<WrappedKey, ServiceError>;
+    #[doc(hidden)]
+    async fn wrapped_keys(&'a self, caller: &'a KeyRecord) -> Result<Vec<WrappedKey>, ServiceError>;
+    #[doc(hidden)]
+    async fn remove_wrapped_key(&'a self, caller: &'a KeyRecord, id: Hash) -> Result<(), ServiceError>;
+    #[doc(hidden)]
+    async fn wrapped_key_for_passkey(&'a self, secret: Hash) -> Result<(WrappedKey, bool), ServiceError>;
+    #[doc(hidden)]
+    async fn wrapped_key_for_link(&'a self, code: &'a str) -> Result<WrappedKey, ServiceError>;
+    #[doc(hidden)]
+    async fn address_of(&'a self, person: Option<Uuid>) -> Result<Option<String>, ServiceError>;
+}
+
+impl IdentityService {
+    pub(super) fn accounts(&self) -> Result<&dyn Accounts, ServiceError> {
+        self.kernel.ledger.accounts().ok_or_else(|| ServiceError::NotFound {
+            what: "storage for wrapped keys",
+            id: "in this ledger; use a key file".to_owned(),
+        })
+    }
+
+    /// A person's e-mail address. The caller must have checked that it goes to that person.
+    async fn address_of(&self, person: Option<Uuid>) -> Result<Option<String>, ServiceError> {
+        let Some(person) = person else { return Ok(None) };
+        Ok(self.profile(person).await?.map(|profile| profile.email))
+    }
+
+    /// Enrolls a key whose possession was proven. The wrapped copy is stored first, so a crash cannot leave an
+    /// enrolled key that no one can unlock.
+    async fn enroll_wrapped(
+        &self,
+        code: &str,
+        key: PublicKey,
+        wrapped: Option<&NewWrappedKey>,
+    ) -> Result<(KeyRecord, Logged), ServiceError> {
+        let invitation = self.require_invitation(code).await?;
+        self.store_for_new_key(key, invitation.person, wrapped).await?;
+        self.enroll(code, key).await
+    }
+
+    /// Refuses a key that is already enrolled, and stores its wrapped copy unless the holder keeps a key file.
+    pub(super) async fn store_for_new_key(
+        &self,
+        key: PublicKey,
+        person: Option<Uuid>,
+        wrapped: Option<&NewWrappedKey>,
+    ) -> Result<(), ServiceError> {
+        let thumbprint = key.thumbprint();
+        if self.kernel.ledger.key(thumbprint).await?.is_some() {
+            return Err(ServiceError::KeyEnrolled { thumbprint });
+        }
+        if let Some(wrapped) = wrapped {
+            self.store_wrapped(thumbprint, person, wrapped).await?;
+        }
+        Ok(())
+    }
+
+    /// Adds a passkey to the caller's key, or sets its one passphrase.
+    async fn add_wrapped_key(
+        &self,
+        caller: &KeyRecord,
+        wrapped: &NewWrappedKey,
+    ) -> Result<WrappedKey, ServiceError> {
+        self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
+        let person = self.holder_of(caller).await?;
+        self.store_wrapped(caller.key.thumbprint(), person, wrapped).await
+    }
+
+    async fn store_wrapped(
+        &self,
+        thumbprint: Thumbprint,
+        person: Option<Uuid>,
+        wrapped: &NewWrappedKey,
+    ) -> Result<WrappedKey, ServiceError> {
+        let malformed = |reason: String| ServiceError::Malformed { what: "wrapped key", reason };
+        let ciphertext = wrapped.ciphertext.clone();
+        if !(1..=CIPHERTEXT_CHARACTERS_MAX).contains(&ciphertext.len())
+            || STANDARD.decode(&ciphertext).is_err()
+        {
+            return Err(malformed(format!(
+                "the ciphertext must be 1 to {CIPHERTEXT_CHARACTERS_MAX} characters of base64"
+            )));
+        }
+        let id = wrapped.passkey_secret.map_or_else(|| passphrase_id(thumbprint), passkey_id);
+        let (is_passkey, created_at) = (wrapped.passkey_secret.is_some(), self.kernel.now());
+        let sealed = self.seal_profile(person.unwrap_or(ADDRESS_BOOK), &ciphertext).await?;
+        let record = WrappedKeyRecord { id, thumbprint, person, is_passkey, sealed, created_at };
+        if !self.accounts()?.put_wrapped_key(&record, WRAPPED_KEYS_MAX).await? {
+            return Err(malformed(format!(
+                "a key can have at most {WRAPPED_KEYS_MAX} sign-in methods, and a passkey serves \
+                 one key; remove a method or create another passkey"
+            )));
+        }
+        Ok(WrappedKey { id, is_passkey, ciphertext, created_at })
+    }
+
+    /// The wrapped copies of the caller's key, oldest first.
+    async fn wrapped_keys(&self, caller: &KeyRecord) -> Result<Vec<WrappedKey>, ServiceError> {
+        self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
+        let mut opened = Vec::new();
+        for record in self.accounts()?.wrapped_keys_of(caller.key.thumbprint()).await? {
+            opened.push(self.open_wrapped(&record).await?);
+        }
+        Ok(opened)
+    }
+
+    async fn remove_wrapped_key(&self, caller: &KeyRecord, id: Hash) -> Result<(), ServiceError> {
+        self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
+        match self.accounts()?.remove_wrapped_key(caller.key.thumbprint(), id).await? {
+            true => Ok(()),
+            false => Err(ServiceError::NotFound { what: "wrapped key", id: id.to_hex() }),
+        }
+    }
+
+    /// The key that a passkey wraps, and whether it still waits for approval to replace a lost one.
+    async fn wrapped_key_for_passkey(
+        &self,
+        secret: Hash,
+    ) -> Result<(WrappedKey, bool), ServiceError> {
+        let unknown =
+            || ServiceError::NotFound { what: "active key", id: "for this passkey".to_owned() };
+        let record = self.accounts()?.wrapped_key(passkey_id(secret)).await?.ok_or_else(unknown)?;
+        // Requests are read first, because a request is deleted only after its key is enrolled.
+        let requests = self.accounts()?.recoveries(self.kernel.now()).await?;
+        let is_enrolled = self.kernel.ledger.key(record.thumbprint).await?.is_some();
+        if !is_enrolled
+            && requests.iter().all(|it| it.replacement.thumbprint() != record.thumbprint)
+        {
+            return Err(unknown());
+        }
+        Ok((self.open_wrapped(&record).await?, !is_enrolled))
+    }
+
+    /// Spends a link that was sent by e-mail, and returns the key that its holder's passphrase wraps.
+    async fn wrapped_key_for_link(&self, code: &str) -> Result<WrappedKey, ServiceError> {
+        let link = self.account_link(code).await?;
+        let record = self.accounts()?.wrapped_key(passphrase_id(link.thumbprint)).await?;
+        let record = record.filter(|_| link.by_email).ok_or_else(|| ServiceError::NotFound {
+            what: "passphrase",
+            id: "for this link".to_owned(),
+        })?;
+        let wrapped = self.open_wrapped(&record).await?;
+        self.spend_link(&link).await?;
+        Ok(wrapped)
+    }
+
+    pub(crate) async fn has_passphrase(&self, key: Thumbprint) -> Result<bool, ServiceError> {
+        Ok(self.accounts()?.wrapped_key(passphrase_id(key)).await?.is_some())
+    }
+
+    async fn open_wrapped(&self, record: &WrappedKeyRecord) -> Result<WrappedKey, ServiceError> {
+        let under = record.person.unwrap_or(ADDRESS_BOOK);
+        let ciphertext: String = self.open_profile(under, &record.sealed).await?;
+        let (id, is_passkey, created_at) = (record.id, record.is_passkey, record.created_at);
+        Ok(WrappedKey { id, is_passkey, ciphertext, created_at })
+    }
+}
+
+fn passkey_id(secret: Hash) -> Hash {
+    Hash::of_parts(&[b"attestry/passkey/v1", secret.as_bytes()])
+}
+
+fn passphrase_id(key: Thumbprint) -> Hash {
+    Hash::of_parts(&[b"attestry/passphrase/v1", key.0.as_bytes()])
+}
