@@ -249,6 +249,7 @@ impl Application {
             Some(url) => url.trim_end_matches('/').into(),
             None => listener.base_url().into(),
         };
+        self.service.set_public_url(&base_url);
         let courier = listen.mail.clone().map(Courier::new).transpose()?;
         self.jobs.start(&self.service, Job::mail(courier));
         let caller = Caller::new(listen.webhooks).map_err(StartError::Webhooks)?;

@@ -1,15 +1,15 @@
-//! `attestry enroll` and `attestry invite`: how keys come into a log.
+//! `attestry enroll`: how a key comes into a log.
 
 use std::{path::PathBuf, process::ExitCode};
 
-use attestry_api::identity::keys::{EnrollAnswer, PersonRequest};
+use attestry_api::identity::keys::EnrollAnswer;
 use attestry_client::Client;
 
 use super::{
     block_on,
     output::{Failure, Output},
     passphrase::Unlocking,
-    pin::{Caller, Pin, path_beside},
+    pin::{Pin, path_beside},
     trust::fingerprint,
 };
 
@@ -18,7 +18,7 @@ use super::{
 pub struct Arguments {
     /// Invitation link, ADDRESS/enroll#CODE.
     link: Option<String>,
-    /// Key to enroll.
+    /// Key to enroll. Default: ATTESTRY_KEY.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
     /// URL of the service, if you use --code instead of a link.
@@ -75,6 +75,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     if pinned && arguments.trust.is_none() {
         output.line("  Confirm the fingerprint with the operator through a separate channel.");
     }
+    super::login::save_first(&server, key, output);
     output.json(&Enrolled { answer, origin: pin.origin(), fingerprint, pin: path });
     Ok(ExitCode::SUCCESS)
 }
@@ -88,36 +89,4 @@ struct Enrolled<'a> {
     fingerprint: String,
     /// Trust policy that this key's requests and statements are held against.
     pin: PathBuf,
-}
-
-/// Whom to invite.
-#[derive(clap::Args)]
-pub struct InviteArguments {
-    #[command(flatten)]
-    caller: Caller,
-    /// Role to grant; may be repeated.
-    #[arg(long = "role", value_name = "ROLE", required = true)]
-    roles: Vec<String>,
-    /// Program to invite the member to.
-    #[arg(long, default_value = "main")]
-    program: String,
-    /// The person's name, stored encrypted. Reviews and clearance require a known identity.
-    #[arg(long, requires = "email")]
-    name: Option<String>,
-    /// The person's e-mail address, stored encrypted. The address identifies the person.
-    #[arg(long, requires = "name")]
-    email: Option<String>,
-}
-
-pub fn invite(arguments: InviteArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let answer = block_on(async {
-        let client = arguments.caller.connect().await?;
-        let person = arguments.name.zip(arguments.email);
-        let person = person.map(|(name, email)| PersonRequest { name, email });
-        client.invite(&arguments.roles, &arguments.program, person).await
-    })?;
-    output.good("invitation created; it works once and expires in a week:");
-    output.line(format_args!("  {}", answer.link));
-    output.json(&answer);
-    Ok(ExitCode::SUCCESS)
 }

@@ -59,7 +59,7 @@ pub enum Command {
     /// Rotate your key. The new key takes over its roles and submissions.
     Rotate(key_changes::RotateArguments),
     /// Approve the replacement of a lost key (administrators, legal officers). Two approvals are
-    /// required.
+    /// required, or one for a contractor who proved their e-mail address.
     Approve(key_changes::ApproveArguments),
     /// Replace your lost key after two officers have approved.
     Replace(key_changes::ReplaceArguments),

@@ -21,7 +21,7 @@ use attestry_proof::{
 };
 
 use super::{
-    block_on,
+    block_on, login,
     office::Signing,
     output::{Failure, Output},
     passphrase::{Unlocking, read_next},
@@ -59,6 +59,7 @@ pub fn rotate(arguments: &RotateArguments, output: &Output) -> Result<ExitCode, 
         answer.key.thumbprint, answer.registered.index
     ));
     output.line(format_args!("  sign with {} from now on", arguments.to.display()));
+    login::follow_rotation(arguments.caller.key_file(), &arguments.to, output);
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
 }
@@ -118,7 +119,10 @@ pub fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode
         let (about, out) = (Subject::Key(lost), signing.out.as_deref());
         let said = say(&client, about, &payload, &catalogue, (out, signing.yes), output).await?;
         output.good(format_args!("approved: entry {}", said.registered.index));
-        output.line("  once two officers have approved, the holder runs: attestry key replace");
+        output.line(
+            "  once there are enough approvals, a request made in a browser takes effect by itself; \
+             otherwise the holder runs: attestry key replace",
+        );
         Ok(said.tell(&payload, out, output))
     })?;
     output.json(&object);
@@ -159,7 +163,7 @@ pub struct ReplaceArguments {
     /// The new key file.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// URL of the service.
+    /// URL of the service. Default: ATTESTRY_SERVER, or the saved login.
     #[arg(long, value_name = "URL")]
     server: String,
     /// Trust policy of the log, if you have one. Default: pin the log that responds.
@@ -186,8 +190,8 @@ pub fn replace(arguments: &ReplaceArguments, output: &Output) -> Result<ExitCode
         "{} replaced the lost key at entry {}",
         answer.key.thumbprint, answer.registered.index
     ));
-    output.line("  it can withdraw the lost key's submissions and submit new work");
     output.line(format_args!("  log pinned in {}", path_beside(&arguments.key).display()));
+    login::save_first(server, &arguments.key, output);
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
 }

@@ -8,6 +8,7 @@ pub mod answers;
 mod backup;
 mod ban;
 mod bench;
+mod completions;
 mod configuration;
 mod custody;
 mod demo;
@@ -18,9 +19,11 @@ mod facts;
 mod flags;
 mod fsck;
 mod held;
+mod invite;
 mod key;
 mod key_changes;
 mod lineage;
+mod login;
 mod migrate;
 mod model;
 mod newest;
@@ -53,7 +56,7 @@ pub use attestry_client as client;
 
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory as _, Parser, Subcommand};
 use futures_util::future::LocalBoxFuture;
 
 use self::output::{Failure, Output};
@@ -83,8 +86,12 @@ enum Command {
     Trust(trust::Arguments),
     /// Enroll a key with an invitation.
     Enroll(enroll::Arguments),
-    /// Invite a member (administrators).
-    Invite(enroll::InviteArguments),
+    /// Invite a member, or everyone in a spreadsheet (administrators).
+    Invite(invite::Arguments),
+    /// Save a service and a key file, so that you can omit --server and --key.
+    Login(login::Arguments),
+    /// Remove the saved login.
+    Logout,
     /// Scan files offline for sensitive information, visible or hidden, and redact it.
     Scrub(scrub::Arguments),
     /// Install, check or remove the model that finds names in scanned text.
@@ -157,6 +164,8 @@ enum Command {
     /// Run benchmarks on this machine.
     #[command(subcommand)]
     Bench(bench::Command),
+    /// Print a completion script for a shell.
+    Completions(completions::Arguments),
     /// Render a PDF page for the service.
     #[command(hide = true)]
     DrawPage(draw::Arguments),
@@ -174,7 +183,9 @@ pub fn run() -> ExitCode {
         Command::Key(command) => key::run(command, &output),
         Command::Trust(arguments) => trust::run(arguments, &output),
         Command::Enroll(arguments) => enroll::run(arguments, &output),
-        Command::Invite(arguments) => enroll::invite(arguments, &output),
+        Command::Invite(arguments) => invite::run(&arguments, &output),
+        Command::Login(arguments) => login::run(&arguments, &output),
+        Command::Logout => login::logout(&output),
         Command::Scrub(arguments) => scrub::run(arguments, &output),
         Command::Model(command) => model::run(&command, &output),
         Command::Submit(arguments) => submit::run(arguments, &output),
@@ -205,6 +216,7 @@ pub fn run() -> ExitCode {
         Command::Restore(arguments) => restore::run(&arguments, &output),
         Command::Policy(command) => policy::run(command, &output),
         Command::Bench(command) => bench::run(command, &output),
+        Command::Completions(shell) => Ok(completions::run(&shell, Arguments::command(), &output)),
         Command::DrawPage(arguments) => draw::run(&arguments),
     };
     match result {

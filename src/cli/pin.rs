@@ -14,10 +14,10 @@ pub use attestry_client::pin::{Pin, path_beside};
 /// The service, the caller's key and the log that both are about.
 #[derive(clap::Args)]
 pub struct Caller {
-    /// URL of the service.
+    /// URL of the service. Default: ATTESTRY_SERVER, or the saved login.
     #[arg(long, value_name = "URL")]
     server: String,
-    /// Your key file.
+    /// Your key file. Default: ATTESTRY_KEY, or the saved login.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
     /// Trust policy of the log. Default: the pin that `attestry enroll` wrote (the key's path plus
@@ -34,6 +34,10 @@ impl Caller {
     pub fn new(server: &str, key: &Path, trust: Option<&Path>, unlocking: &Unlocking) -> Self {
         let (key, trust) = (key.to_owned(), trust.map(Path::to_owned));
         Self { server: server.to_owned(), key, trust, unlocking: unlocking.clone() }
+    }
+
+    pub(super) fn key_file(&self) -> &Path {
+        &self.key
     }
 
     /// Reads key and policy, and makes sure that the service is the log that the policy means.

@@ -2,6 +2,7 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
+use attestry_api::intake::submissions::UNANSWERED_HEADER;
 use attestry_client::Client;
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
@@ -97,8 +98,12 @@ pub(super) async fn draft(
     (reason, erase): (WithdrawalReason, bool),
     note: Option<Passage>,
 ) -> Result<Payload, Failure> {
-    let earlier: Envelope =
-        client.get_signed(&format!("/api/v1/submissions/{subject}/envelope")).await?;
+    let answer =
+        client.get_signed_answer(&format!("/api/v1/submissions/{subject}/envelope")).await?;
+    let unanswered = answer.headers().get(UNANSWERED_HEADER).and_then(|it| it.to_str().ok());
+    let unanswered = unanswered.unwrap_or_default().to_owned();
+    let earlier = answer.bytes().await.map_err(Failure::service)?;
+    let earlier: Envelope = serde_json::from_slice(&earlier).map_err(Failure::service)?;
     let locale = earlier.clauses.locale.as_str();
     let text = catalogue.current("withdrawal", locale).ok_or_else(|| {
         Failure::service(format!("the service has no withdrawal clause text in {locale:?}"))
@@ -127,5 +132,6 @@ pub(super) async fn draft(
     let erasure = if erase { Erasure::Requested } else { Erasure::NotRequested };
     let body = Withdrawal { scope, reason, note, erasure };
     let salt = Salt(random_bytes(&OsEntropy));
-    Ok(Attestation::new(salt, envelope, body).map_err(Failure::usage)?.into())
+    let payload = Payload::from(Attestation::new(salt, envelope, body).map_err(Failure::usage)?);
+    payload.without_answers(&unanswered.split(' ').collect::<Vec<_>>()).map_err(Failure::usage)
 }

@@ -22,6 +22,7 @@ use attestry_client::failure::{Failure, REFUSED};
 use attestry_log::{guard::lock_directory, lineage};
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
+    disk::Disk,
     entropy::{OsEntropy, random_uuid},
     keys::LogSigners,
 };
@@ -115,7 +116,23 @@ pub(crate) async fn backup(
     let copy = Storage::new(working.join("copy"), None);
     let written = write(source, &signers, (&data, &keys), &copy).await;
     let _gone = fs::remove_dir_all(&copy.data);
+    if written.as_ref().is_ok_and(|written| written.damage.is_none()) {
+        note_backup(source).await;
+    }
     written
+}
+
+/// Records the time for the administrator's checklist. The backup is complete even if this fails.
+async fn note_backup(source: &Source<'_>) {
+    let now = SystemClock.now().timestamp();
+    if let Err(error) = Disk::of(&source.storage.data).note_backup(now) {
+        tracing::warn!(%error, "the time of the backup could not be saved in the data directory");
+    }
+    if let Some(address) = source.address
+        && let Err(error) = address.note_backup(now).await
+    {
+        tracing::warn!(%error, "the time of the backup could not be saved in the database");
+    }
 }
 
 fn require_separate(storage: &Storage, to: &str, keys_to: &str) -> Result<(), Failure> {

@@ -2,11 +2,11 @@
 
 use std::{collections::BTreeSet, path::Path};
 
-use attestry_scrub::{
-    Copier, Plan, Report, Scanner, Severity,
-    anonymize::{Action, Row},
+use attestry_scrub::{Copier, Report, Scanner};
+use attestry_service::intake::{
+    removals::{is_stand_in, with_stand_ins},
+    scan::THRESHOLD,
 };
-use attestry_service::intake::scan::THRESHOLD;
 
 use super::{
     Arguments,
@@ -18,9 +18,6 @@ use super::{
     summary,
 };
 use crate::cli::output::{Failure, Output};
-
-/// Rules whose findings are stand-ins by their form.
-const STAND_IN_RULES: [&str; 2] = ["personal.stand-in", "personal.email-reserved"];
 
 /// The copies, and what a scan says of them.
 pub(super) struct Outcome {
@@ -91,23 +88,7 @@ pub(super) fn run(
         ));
     }
     let mut remaining = report.clone();
-    remaining.findings.retain(|it| {
-        !settled.contains(it.id.as_str())
-            && (it.severity > Severity::Low || !STAND_IN_RULES.contains(&it.rule.as_str()))
-    });
+    remaining.findings.retain(|it| !settled.contains(it.id.as_str()) && !is_stand_in(it));
     remaining.counts.findings = remaining.findings.len() as u64;
     Ok(Some(Outcome { copies, report, remaining }))
-}
-
-/// The plan, followed by rows that keep each stand-in and each of its words.
-fn with_stand_ins(plan: &Plan) -> Plan {
-    let mut known = plan.clone();
-    for row in plan.rows.iter().filter(|row| row.action == Action::Replace) {
-        for value in row.stand_in.split(' ').chain([row.stand_in.as_str()]) {
-            let mut kept = Row::new(row.kind, value);
-            kept.action = Action::Keep;
-            known.rows.push(kept);
-        }
-    }
-    known
 }

@@ -8,14 +8,12 @@ use std::{
 };
 
 use attestry_client::write;
-use attestry_proof::{
-    hash::Hash,
-    payload::redaction_check::{RedactionCategory, RedactionMethod, Removal},
-};
+use attestry_proof::hash::Hash;
 use attestry_scrub::{
     Copied, Plan,
-    anonymize::{Action, EntityKind, Row},
+    anonymize::{Action, Row},
 };
+use attestry_service::intake::removals::Removals;
 use serde::{Deserialize, Serialize};
 
 use crate::cli::output::Failure;
@@ -23,7 +21,8 @@ use crate::cli::output::Failure;
 /// What was done to one copy, or to several together.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Record {
-    pub(crate) removed: Vec<Removal>,
+    #[serde(flatten)]
+    pub(crate) done: Removals,
     /// Values that would block a submission and that the plan keeps, with the reasons.
     pub(crate) kept: Plan,
 }
@@ -35,44 +34,11 @@ fn folder() -> Option<PathBuf> {
     )
 }
 
-const fn category(kind: EntityKind) -> RedactionCategory {
-    match kind {
-        EntityKind::Person => RedactionCategory::PersonName,
-        EntityKind::Organization | EntityKind::Term | EntityKind::Domain => {
-            RedactionCategory::OrganisationName
-        }
-        EntityKind::Address | EntityKind::Email | EntityKind::Phone | EntityKind::Place => {
-            RedactionCategory::Contact
-        }
-        EntityKind::Secret => RedactionCategory::Credential,
-        _ => RedactionCategory::Identifier,
-    }
-}
-
 impl Record {
     pub(super) fn of(copied: &Copied, plan: &Plan) -> Self {
         let mut record = Self::default();
-        for (row, count) in &copied.replaced {
-            let Row { kind, action, .. } = &plan.rows[*row];
-            let method = if *action == Action::Replace {
-                RedactionMethod::Synthetic
-            } else {
-                RedactionMethod::Removed
-            };
-            record.count(category(*kind), method, *count);
-        }
-        let hidden = copied.removed.iter().map(|removed| removed.count).sum();
-        record.count(RedactionCategory::Metadata, RedactionMethod::Removed, hidden);
+        record.done.add_copy(copied, plan);
         record
-    }
-
-    fn count(&mut self, category: RedactionCategory, method: RedactionMethod, places: u64) {
-        let places = u32::try_from(places).unwrap_or(u32::MAX);
-        match self.removed.iter_mut().find(|it| (it.category, it.method) == (category, method)) {
-            Some(removal) => removal.places = removal.places.saturating_add(places),
-            None if places > 0 => self.removed.push(Removal { category, method, places }),
-            None => {}
-        }
     }
 
     pub(super) fn keep(&mut self, row: &Row) {
@@ -86,7 +52,7 @@ impl Record {
 
     /// Saves it, unless there is nothing to say.
     pub(super) fn save(&self, size: u64, digest: Hash) -> Result<(), Failure> {
-        if self.removed.is_empty() && self.kept.rows.is_empty() {
+        if self.done.removed.is_empty() && self.kept.rows.is_empty() {
             return Ok(());
         }
         let folder = folder().ok_or_else(|| Failure::usage("there is no home folder"))?;
@@ -114,9 +80,7 @@ impl Record {
                 serde_json::from_slice::<Self>(&bytes).ok()
             };
             let Some(record) = read() else { continue };
-            for Removal { category, method, places } in record.removed {
-                sum.count(category, method, places.into());
-            }
+            sum.done.merge(record.done);
             record.kept.rows.iter().for_each(|row| sum.keep(row));
         }
         sum

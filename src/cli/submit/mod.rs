@@ -5,6 +5,7 @@
 //! the same `--out` continues where it was interrupted: nothing is signed twice, nothing that is
 //! stored is sent again. A run that differs from what was signed there is refused.
 
+mod ask;
 mod files;
 mod prepare;
 mod reading;
@@ -22,10 +23,13 @@ use attestry_client::{Client, write};
 use attestry_platform::{entropy::OsEntropy, keys::Signer as _};
 use attestry_proof::{
     cose::{SignedStatement, key::encode_key_set},
+    manifest::RequestPart,
     payload::Payload,
     size::LeafIndex,
 };
-use attestry_service::registration::interview::earlier::Newest;
+use attestry_service::registration::interview::{
+    declare::ScanFacts, earlier::Newest, report::SearchReport,
+};
 use indicatif::{ProgressBar, ProgressStyle};
 use uuid::Uuid;
 
@@ -57,14 +61,21 @@ pub struct Arguments {
     /// The task request: a file or directory; may be repeated.
     #[arg(long, value_name = "PATH", required = true)]
     request: Vec<PathBuf>,
+    /// Material that came with the task request: a file or directory; may be repeated.
+    #[arg(long, value_name = "PATH")]
+    reference: Vec<PathBuf>,
+    /// How a result is graded: a file or directory; may be repeated.
+    #[arg(long, value_name = "PATH")]
+    rubric: Vec<PathBuf>,
     /// The deliverable: a file, directory or git repository; may be repeated.
     #[arg(long, value_name = "PATH", required = true, num_args = 1..)]
     deliverable: Vec<PathBuf>,
     #[command(flatten)]
     selection: Selection,
-    /// File with your attestation answers; see docs/samples/answers.example.toml.
+    /// File with your attestation answers; see docs/samples/answers.example.toml. Without it, you are
+    /// asked, and your earlier answers about yourself and each employer are reused.
     #[arg(long, value_name = "FILE")]
-    answers: PathBuf,
+    answers: Option<PathBuf>,
     /// Amend this submission of yours, for example after it was sent back. Each new statement
     /// supersedes the earlier one.
     #[arg(long, value_name = "SUBMISSION")]
@@ -108,6 +119,42 @@ pub struct Submission<'a> {
     pub quiet: bool,
 }
 
+/// A [`Submission`] whose task request may have parts, and whose answers may still have to be asked for.
+struct Job<'a> {
+    /// Paths of the task request. Those of a part are listed in its folder.
+    request: Vec<(Option<RequestPart>, &'a [PathBuf])>,
+    deliverable: &'a [PathBuf],
+    answers: Option<&'a Answers>,
+    out: &'a Path,
+    amends: Option<&'a Newest>,
+    search: SearchOptions<'a>,
+    quiet: bool,
+    /// Whether to sign without asking.
+    yes: bool,
+}
+
+impl<'a> From<&Submission<'a>> for Job<'a> {
+    fn from(submission: &Submission<'a>) -> Self {
+        let Submission { request, deliverable, answers, out, amends, search, quiet } = *submission;
+        let (request, answers) = (vec![(None, request)], Some(answers));
+        Self { request, deliverable, answers, out, amends, search, quiet, yes: false }
+    }
+}
+
+impl Arguments {
+    /// With only `--request` and `--answers`, the files are listed under their own names.
+    fn request_parts(&self) -> Vec<(Option<RequestPart>, &[PathBuf])> {
+        let has_parts =
+            self.answers.is_none() || !self.reference.is_empty() || !self.rubric.is_empty();
+        let parts = [
+            (has_parts.then_some(RequestPart::Prompt), &self.request[..]),
+            (Some(RequestPart::Reference), &self.reference[..]),
+            (Some(RequestPart::Rubric), &self.rubric[..]),
+        ];
+        parts.into_iter().filter(|(_, paths)| !paths.is_empty()).collect()
+    }
+}
+
 /// A statement that is in the log.
 #[derive(Clone, Debug, serde::Serialize)]
 pub struct Submitted {
@@ -124,7 +171,7 @@ pub struct Submitted {
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let answers = answers::read(&arguments.answers)?;
+    let answers = arguments.answers.as_deref().map(answers::read).transpose()?;
     let (yes, mut left_out) = (arguments.yes, LeftOut::default());
     let (prepared, submitted, policy) = block_on(async {
         let client = arguments.caller.connect().await?;
@@ -132,10 +179,11 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             Some(id) => Some(newest_about(&client, id).await?),
             None => None,
         };
-        let submission = Submission {
-            request: &arguments.request,
+        let submission = Job {
+            request: arguments.request_parts(),
             deliverable: &arguments.deliverable,
-            answers: &answers,
+            answers: answers.as_ref(),
+            yes,
             out: &arguments.out,
             amends: amends.as_ref(),
             search: SearchOptions {
@@ -151,7 +199,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             confirm(yes)
         })
         .await?;
-        let submitted = finish(&client, &submission, &prepared, output).await?;
+        let submitted = send(&client, &arguments.out, &prepared, output).await?;
         Ok((prepared, submitted, client.pin()?.path().to_owned()))
     })?;
     let id = prepared.id;
@@ -182,12 +230,12 @@ pub async fn prepare(
     confirm: impl FnOnce(&Reading<'_>) -> Result<(), Failure>,
 ) -> Result<Prepared, Failure> {
     let selected = (&Selection::default(), &mut LeftOut::default());
-    prepare_selected(client, submission, selected, output, confirm).await
+    prepare_selected(client, &submission.into(), selected, output, confirm).await
 }
 
 async fn prepare_selected(
     client: &Client,
-    submission: &Submission<'_>,
+    submission: &Job<'_>,
     (selection, left_out): (&Selection, &mut LeftOut),
     output: &Output,
     confirm: impl FnOnce(&Reading<'_>) -> Result<(), Failure>,
@@ -206,9 +254,10 @@ async fn prepare_selected(
     }
     let record =
         Record::of_files(found.iter().flatten().map(|file| (file.path.as_path(), file.size)));
-    let answers = submission.answers.clone().with_removals(&record.removed);
-    let (submission, rules) =
-        (&Submission { answers: &answers, ..*submission }, (rules, &record.kept));
+    let answers = submission.answers.map(|it| it.clone().with_removals(&record.done.removed));
+    let submission =
+        &Job { answers: answers.as_ref(), request: submission.request.clone(), ..*submission };
+    let rules = (rules, &record.kept);
     if let Some((mut signed, manifests)) = earlier {
         let progress = progress(output, "hashing");
         let sides = prepare::hash(&found, &OsEntropy, &progress)?;
@@ -216,20 +265,42 @@ async fn prepare_selected(
         let resumed = resume::Resumed::read(client, submission, &signed).await?;
         resumed.require_unchanged((&manifests, &sides), &catalogue)?;
         resumed.require_current()?;
-        resumed.require_accepted(&search::search(submission, &found, rules, output)?.accepted)?;
+        if answers.is_some() {
+            let searched = search::search(submission, &found, rules, None, output)?;
+            resumed.require_accepted(&searched.accepted)?;
+        }
         output.line(format_args!("resuming submission {}: nothing is signed again", signed.id));
         signed.sources.extend(sides.into_iter().flat_map(|side| side.sources));
         return Ok(signed);
     }
     client.require_clock()?;
-    let searched = search::search(submission, &found, rules, output)?;
-    let progress = progress(output, "hashing");
-    let drafted =
-        prepare::draft(submission, &found, (&catalogue, &searched), &OsEntropy, &progress)?;
-    progress.finish_and_clear();
+    let mut asking = None;
+    let drafted = if let Some(answers) = &answers {
+        let searched = search::search(submission, &found, rules, None, output)?;
+        let (known, progress) = ((&catalogue, &searched), progress(output, "hashing"));
+        prepare::draft(submission, &found, known, &OsEntropy, &progress, |context, sides, salt| {
+            answers.statements(context, sides, salt)
+        })?
+    } else {
+        let asking = asking.insert(ask::Asking::begin(client, &catalogue).await?);
+        let searched = search::search(submission, &found, rules, asking.party(), output)?;
+        let checked = asking.finish(&catalogue)?;
+        let report = SearchReport::parse(searched.report()).map_err(Failure::usage)?;
+        let facts = ScanFacts {
+            removed: record.done.removed.clone(),
+            channels: report.channels(&Vec::from_iter(record.done.cleaned.iter().copied())),
+        };
+        let (known, progress) = ((&catalogue, &searched), progress(output, "hashing"));
+        prepare::draft(submission, &found, known, &OsEntropy, &progress, |context, sides, salt| {
+            asking.interview.statements((&checked, &facts), context, sides, salt)
+        })?
+    };
     drafted.refuse_banned(client).await?;
     let reading = Reading::new(&drafted.payloads, &catalogue)?;
-    confirm(&reading)?;
+    match asking {
+        Some(asking) => asking.confirm(&reading, &found, (submission.yes, output))?,
+        None => confirm(&reading)?,
+    }
     reading.keep_texts(submission.out)?;
     drafted.sign(client.signer()?, client.origin(), submission.out)
 }
@@ -238,6 +309,15 @@ async fn prepare_selected(
 pub async fn finish(
     client: &Client,
     submission: &Submission<'_>,
+    prepared: &Prepared,
+    output: &Output,
+) -> Result<Vec<Submitted>, Failure> {
+    send(client, submission.out, prepared, output).await
+}
+
+async fn send(
+    client: &Client,
+    out: &Path,
     prepared: &Prepared,
     output: &Output,
 ) -> Result<Vec<Submitted>, Failure> {
@@ -252,7 +332,6 @@ pub async fn finish(
         let bytes = super::facts::for_registration(client.signer()?, statement, payload)?;
         places.push(client.register(bytes).await?.index);
     }
-    let out = submission.out;
     let mut submitted = Vec::with_capacity(places.len());
     for ((statement, payload), index) in prepared.statements.iter().zip(places) {
         let kind = payload.kind().as_str().to_owned();

@@ -22,13 +22,16 @@ use attestry_proof::{
         fields::Timestamp,
     },
 };
-use attestry_service::registration::{envelopes, interview::Context};
+use attestry_service::registration::{
+    envelopes,
+    interview::{AnswersError, Context},
+};
 use indicatif::ProgressBar;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::{
-    Submission, files, new_id,
+    Job, files, new_id,
     search::{Searched, report_path},
     upload::Source,
 };
@@ -75,13 +78,26 @@ const ROLES: [Role; 2] = [Role::Request, Role::Deliverable];
 
 /// The files of both sides.
 pub(super) fn find(
-    submission: &Submission<'_>,
+    submission: &Job<'_>,
     selection: &Selection,
     left_out: &mut LeftOut,
 ) -> Result<[Vec<files::LocalFile>; 2], Failure> {
-    let mut side =
-        |role, paths| files::listable(role, selection.walk(paths, Some(submission.out), left_out)?);
-    Ok([side(Role::Request, submission.request)?, side(Role::Deliverable, submission.deliverable)?])
+    let mut walk = |paths| selection.walk(paths, Some(submission.out), left_out);
+    let mut request = Vec::new();
+    for &(part, paths) in &submission.request {
+        let mut entries = walk(paths)?;
+        if let Some(part) = part {
+            if entries.is_empty() {
+                return Err(Failure::usage(format!("the {} has no files", part.folder())));
+            }
+            for entry in &mut entries {
+                entry.relative = Path::new(part.folder()).join(&entry.relative);
+            }
+        }
+        request.append(&mut entries);
+    }
+    let request = files::listable(Role::Request, request)?;
+    Ok([request, files::listable(Role::Deliverable, walk(submission.deliverable)?)?])
 }
 
 /// Hashes the files of both sides.
@@ -95,15 +111,20 @@ pub(super) fn hash(
     sides.map(|(role, found)| files::hash(role, found, entropy, progress)).collect()
 }
 
+/// Gives fresh random bytes.
+pub(super) type Salts<'a> = &'a dyn Fn() -> [u8; 32];
+
 /// Hashes the files and fills in every payload.
 pub(super) fn draft(
-    submission: &Submission<'_>,
+    submission: &Job<'_>,
     found: &[Vec<files::LocalFile>; 2],
     (catalogue, searched): (&ClauseCatalogue, &Searched),
     entropy: &dyn Entropy,
     progress: &ProgressBar,
+    statements: impl FnOnce(&Context<'_>, &[&Manifest], Salts<'_>) -> Result<Vec<Payload>, AnswersError>,
 ) -> Result<Draft, Failure> {
     let sides = hash(found, entropy, progress)?;
+    progress.finish_and_clear();
     for file in sides.iter().flat_map(|side| side.manifest.files()) {
         if !searched.contains(&file.path, file.sha256) {
             return Err(Failure::usage(format!(
@@ -133,8 +154,8 @@ pub(super) fn draft(
         salt
     };
     let lists: Vec<&Manifest> = sides.iter().map(|side| &side.manifest).collect();
-    let payloads = submission.answers.statements(&context, &lists, salt);
-    let payloads = payloads.map_err(Failure::usage)?;
+    let payloads = statements(&context, &lists, &salt).map_err(Failure::usage)?;
+    payloads.iter().try_for_each(Payload::require_known_codes).map_err(Failure::usage)?;
     Ok(Draft { id, sides, report: searched.report().to_vec(), payloads })
 }
 
@@ -238,7 +259,7 @@ impl Prepared {
     /// What an earlier run signed under the same output directory, with its manifests; `None` if there was none. Its
     /// sources are only the files in that directory.
     pub(super) fn read(
-        submission: &Submission<'_>,
+        submission: &Job<'_>,
         issuer: Thumbprint,
         origin: &str,
     ) -> Result<Option<(Self, Vec<Manifest>)>, Failure> {

@@ -109,6 +109,11 @@ impl<'a> Reading<'a> {
         } else if !kept {
             let _shown = std::io::stderr().lock().write_all(self.render(str::to_owned).as_bytes());
         }
+        self.warn(output);
+    }
+
+    /// Warns of answers that block clearance.
+    pub(super) fn warn(&self, output: &Output) {
         let payloads = self.parts.iter().filter_map(|part| match part {
             Part::Payload(payload) => Some(*payload),
             Part::Text(_) => None,
@@ -260,6 +265,7 @@ mod tests {
             search: crate::cli::submit::SearchOptions::default(),
             quiet: true,
         };
+        let submission = crate::cli::submit::Job::from(&submission);
         let progress = ProgressBar::hidden();
         let found =
             prepare::find(&submission, &Default::default(), &mut Default::default()).unwrap();
@@ -267,7 +273,15 @@ mod tests {
         let memo = ("memo.txt".to_owned(), Hash::of(b"A memo.\n"));
         let searched = Searched::new(how, Vec::new(), [memo]);
         let with = (&catalogue, &searched);
-        let draft = prepare::draft(&submission, &found, with, &OsEntropy, &progress).unwrap();
+        let draft = prepare::draft(
+            &submission,
+            &found,
+            with,
+            &OsEntropy,
+            &progress,
+            |context, sides, salt| answers.statements(context, sides, salt),
+        )
+        .unwrap();
         (draft.payloads, catalogue)
     }
 

@@ -21,7 +21,7 @@ use attestry_service::registration::{
 use reqwest::StatusCode;
 use serde_json::Value;
 
-use super::{Prepared, Submission, files::Side, reading::text_path};
+use super::{Job, Prepared, files::Side, reading::text_path};
 use crate::cli::{
     output::Failure,
     selection::{printable, some_of},
@@ -29,7 +29,7 @@ use crate::cli::{
 
 /// What an earlier run signed, and what the log has of it.
 pub(super) struct Resumed<'a> {
-    submission: &'a Submission<'a>,
+    submission: &'a Job<'a>,
     signed: &'a Prepared,
     payloads: Vec<Payload>,
     events: Vec<CustodyInfo>,
@@ -38,7 +38,7 @@ pub(super) struct Resumed<'a> {
 impl<'a> Resumed<'a> {
     pub(super) async fn read(
         client: &Client,
-        submission: &'a Submission<'a>,
+        submission: &'a Job<'a>,
         signed: &'a Prepared,
     ) -> Result<Self, Failure> {
         let events = match client.custody(signed.id).await {
@@ -149,6 +149,7 @@ impl<'a> Resumed<'a> {
         sides: &[Manifest],
         catalogue: &ClauseCatalogue,
     ) -> Result<Vec<String>, Failure> {
+        let Some(answers) = self.submission.answers else { return Ok(Vec::new()) };
         let check = self.payloads.iter().find_map(|payload| match payload {
             Payload::RedactionCheck(check) => Some((check.body(), payload.envelope()?)),
             _ => None,
@@ -168,7 +169,7 @@ impl<'a> Resumed<'a> {
             earlier: &|_, _| None,
         };
         let sides: Vec<&Manifest> = sides.iter().collect();
-        let now = self.submission.answers.statements(&context, &sides, || random_bytes(&OsEntropy));
+        let now = answers.statements(&context, &sides, || random_bytes(&OsEntropy));
         let now = answers_of(&now.map_err(Failure::usage)?, catalogue);
         let mut changes = Vec::new();
         compare("", &answers_of(&self.payloads, catalogue), &now, &mut changes);

@@ -17,7 +17,7 @@ use attestry_proof::{
         text::{Line, Passage},
     },
 };
-use attestry_scrub::{Plan, Report, RuleSet, Scanner, anonymize::Kept};
+use attestry_scrub::{DenyList, Plan, Report, RuleSet, Scanner, anonymize::Kept};
 use attestry_service::{
     intake::scan::THRESHOLD,
     kernel::policies::load_scan_rules_trusting,
@@ -28,7 +28,7 @@ use attestry_service::{
 };
 use serde::Deserialize;
 
-use super::{Submission, files::LocalFile};
+use super::{Job, files::LocalFile};
 use crate::{
     assets,
     cli::{
@@ -123,14 +123,26 @@ pub fn report_path(out: &Path) -> PathBuf {
 
 /// Scans the files of both sides, and requires that every blocking finding is accepted, or kept by `plan`.
 pub fn search(
-    submission: &Submission<'_>,
+    submission: &Job<'_>,
     found: &[Vec<LocalFile>; 2],
     (rules, plan): (RuleSet, &Plan),
+    party: Option<&str>,
     output: &Output,
 ) -> Result<Searched, Failure> {
     let mut scanner = with_pictures(Scanner::new(rules));
-    if let Some(path) = submission.search.deny_list {
-        scanner = scanner.with_deny_list(announced_deny_list(path, output)?);
+    let list = submission.search.deny_list.map(|path| announced_deny_list(path, output));
+    let mut list = list.transpose()?;
+    if let Some(party) = party {
+        let wider = DenyList::new(list.iter().flat_map(|list| list.terms()).chain([party]));
+        match wider {
+            Ok(wider) => list = Some(wider),
+            Err(error) => {
+                output.caution(format_args!("the files are not scanned for {party}: {error}"))
+            }
+        }
+    }
+    if let Some(list) = list {
+        scanner = scanner.with_deny_list(list);
     }
     let (whole, kept) = searched(&scanner, found, plan, output);
     let kept = kept.iter().map(|kept| (kept.id.as_str(), plan.rows[kept.row].reason.as_str()));
@@ -138,8 +150,9 @@ pub fn search(
     let report = whole.without_deny_list();
     let json = report.to_canonical_json();
     let accepted = accepted(submission, &whole, kept.collect())?;
-    let check = submission.answers.hidden_channels();
-    contradictions(&whole, check)?;
+    if let Some(answers) = submission.answers {
+        contradictions(&whole, answers.hidden_channels())?;
+    }
     show::minor(&whole, THRESHOLD, output);
     let line = |text: &str| Line::new(text).map_err(Failure::usage);
     let rules_sha256 = Hash::from_hex(&report.rules_digest);
@@ -179,12 +192,12 @@ fn searched(
 
 /// What is left in place, each with its reason; an error shows what has none.
 fn accepted(
-    submission: &Submission<'_>,
+    submission: &Job<'_>,
     report: &Report,
     kept: BTreeMap<&str, &str>,
 ) -> Result<Vec<AcceptedFinding>, Failure> {
     let mut reasons: BTreeMap<String, (Option<RedactionCategory>, Passage)> = BTreeMap::new();
-    for said in submission.answers.accepted_findings() {
+    for said in submission.answers.iter().flat_map(|answers| answers.accepted_findings()) {
         reasons.insert(said.finding.to_string(), (Some(said.category), said.reason.clone()));
     }
     if let Some(path) = submission.search.accept {
@@ -245,7 +258,7 @@ fn is_id(text: &str) -> bool {
 }
 
 fn in_the_way(
-    submission: &Submission<'_>,
+    submission: &Job<'_>,
     report: &Report,
     blocking: &attestry_scrub::report::Blocking<'_>,
 ) -> Failure {
