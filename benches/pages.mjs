@@ -6,7 +6,7 @@
 
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
+import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -62,7 +62,7 @@ const LOOK = `
 `;
 // Notes when files begin to be read and when all of them are.
 const WATCH = `
-  const progress = document.getElementById("deliverable-files").closest("[data-role]").querySelector("progress");
+  const progress = document.getElementById("anonymize-progress");
   observed.tasks = [];
   new MutationObserver(() => {
     if (progress.hidden) observed.end = performance.now();
@@ -180,7 +180,7 @@ function rateOfOpenssl() {
   return Number(/([\d.]+)k\s*$/.exec(printed)[1]) / 1000;
 }
 
-// Chooses files on the page for handing in work, which takes their digests.
+// Chooses files on the submit page, and then a scan report, which makes the page hash them.
 async function measureFolder(browser, { url, doors }, { mib, files }, folder) {
   const paths = makeFiles(folder, mib * MIB, files);
   const megabytes = (Math.floor((mib * MIB) / files) * files) / 1e6;
@@ -188,8 +188,12 @@ async function measureFolder(browser, { url, doors }, { mib, files }, folder) {
   await visit(browser, `${url}/submissions/new`);
   await browser.wait(`return document.querySelector("form[data-ready=yes]") !== null`);
   const before = rateOfSha256sum(paths, megabytes);
-  await browser.run(WATCH);
+  const report = join(folder, "report.json");
+  writeFileSync(report, JSON.stringify({ inputs: [], findings: [], notRead: [] }));
   await browser.choose("#deliverable-files", paths);
+  await browser.wait(`return document.getElementById("deliverable-files").validity.valid`);
+  await browser.run(WATCH);
+  await browser.choose("#report", [report]);
   // Seldom, since each question takes time from the page.
   await browser.wait("return observed.end !== undefined", 500);
   await sleep(SETTLE_MS);

@@ -26,11 +26,13 @@ fn whoever_a_hold_names_is_written_to_and_answers() {
     let placed = scene.run("lena", &[&place[..], &names, &matter].concat()).exits(DONE).json();
     let hold = placed["hold"].as_str().unwrap();
 
-    let letter = post.message();
+    let is_invitation = |mail: &Value| mail["body"].as_str().unwrap().contains("/enroll#");
+    let mut letters = std::iter::repeat_with(|| post.message()).filter(|it| !is_invitation(it));
+    let letter = letters.next().unwrap();
     assert_eq!(letter["to"], json!(["cara@example.org"]), "{letter}");
     let body = letter["body"].as_str().unwrap();
-    let command = format!("attestry hold acknowledge {hold}");
-    assert!(body.contains(&command) && body.contains("Example v. Example"), "{body}");
+    let link = format!("{}/holds/{hold}", scene.url());
+    assert!(body.contains(&link) && body.contains("Example v. Example"), "{body}");
 
     let listed = scene.run("cara", &["hold", "list"]).exits(DONE).json();
     assert_eq!(listed["holds"][0]["id"], hold, "{listed}");
@@ -50,7 +52,7 @@ fn whoever_a_hold_names_is_written_to_and_answers() {
     let end = ["hold", "release", hold, "--reason", "It is settled.", "--yes"];
     scene.run("lena", &end).exits(DONE);
     the_chain_of_a_hold_is_told(&scene, hold);
-    let letter = post.message();
+    let letter = letters.next().unwrap();
     assert!(
         letter["headers"]["subject"].as_str().unwrap().contains("Legal hold released"),
         "{letter}"

@@ -134,7 +134,8 @@ fn a_changed_text_is_a_new_version_and_says_who_signs_again() {
         "{said}"
     );
     assert!(
-        said.contains("breaks count now") && !said.contains("signatures remain valid"),
+        said.contains("breaks count now")
+            && !said.contains("effort 1.0: existing signatures remain valid"),
         "{said}"
     );
 

@@ -51,6 +51,8 @@ fn every_line_of_the_walkthrough_works_in_order() {
         let mut command = std::process::Command::new("python3");
         command.args(["-c", AT_A_TERMINAL, &typed.replace("#CODE", &format!("#{code}"))]);
         command.current_dir(folder.path()).env("PATH", &path).env("NO_COLOR", "1");
+        command.env("XDG_STATE_HOME", folder.path().join("state"));
+        command.env_remove("ATTESTRY_SERVER").env_remove("ATTESTRY_KEY");
         command.env("ATTESTRY_MODEL_DIR", crate::support::NO_MODEL);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let run = finish(command);

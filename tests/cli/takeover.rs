@@ -109,13 +109,12 @@ fn a_lost_key_is_replaced_once_two_officers_approved() {
     assert_eq!(replaced["key"]["thumbprint"], loss.found.as_str());
 
     let (scene, id) = (&loss.scene, loss.submission.as_str());
-    // The lost key ends; the new one withdraws what it submitted, attests to nothing of it, and
-    // submits new work.
+    // The lost key ends; the new one takes over what it submitted, and submits new work.
     scene.run("cara", &["custody", id]).exits(REFUSED);
     scene.run("found", &["withdraw", id, "--yes"]).exits(DONE);
     let custody = scene.run("found", &["custody", id]).exits(DONE).json();
     assert_eq!(custody["submission"]["withdrawn"], true);
-    assert_eq!(custody["submission"]["owner"], loss.lost.as_str(), "it stays whose it was");
+    assert_eq!(custody["submission"]["owner"], loss.found.as_str());
     let own = scene.submission_of("found");
     assert_ne!(own, id);
 }

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use attestry_api::problem::Problem;
 use attestry_export::verifier;
-use attestry_proof::hash::Hash;
+use attestry_proof::{hash::Hash, payload::codes::ListedOccupation};
 use axum::{
     body::Bytes,
     extract::Path,
@@ -19,13 +19,8 @@ use super::packed;
 /// Letters of a digest in a name.
 const DIGEST_LETTERS: usize = 12;
 
-/// What knows the keys of members.
-const MEMBER: &str = concat!(
-    include_str!("assets/der.js"),
-    include_str!("assets/protected.js"),
-    include_str!("assets/passphrase.js"),
-    include_str!("assets/member.js"),
-);
+/// What the browser keeps for a member.
+const MEMBER: &str = include_str!("assets/member.js");
 
 /// What shows a form one question at a time.
 const QUESTIONS: &str = include_str!("assets/questions.js");
@@ -41,19 +36,35 @@ fn signing() -> String {
     verifier::statement_library() + &parts.concat()
 }
 
-/// What hands in work, in the order in which its parts use each other.
-fn submitting() -> String {
+/// The modules of the submit page. The first has what signs and uploads.
+fn submit_modules(kind: &'static str) -> Vec<Asset> {
     let parts = [
         QUESTIONS,
-        include_str!("intake/submit/kept.js"),
-        include_str!("intake/submit/service.js"),
-        include_str!("intake/submit/files.js"),
-        include_str!("intake/submit/search.js"),
-        include_str!("intake/submit/answers.js"),
         include_str!("intake/submit/send.js"),
-        include_str!("intake/submit/page.js"),
+        include_str!("intake/submit/service.js"),
     ];
-    signing() + &parts.concat()
+    let library = signing() + &parts.concat();
+    let sources = [
+        ("service.js", library.as_str()),
+        ("dom.js", include_str!("intake/submit/dom.js")),
+        ("draft.js", include_str!("intake/submit/draft.js")),
+        ("hash.js", include_str!("intake/submit/hash.js")),
+        ("choose.js", include_str!("intake/submit/choose.js")),
+        ("answers.js", include_str!("intake/submit/answers.js")),
+        ("findings.js", include_str!("intake/submit/findings.js")),
+        ("entities.js", include_str!("intake/submit/entities.js")),
+        ("compare.js", include_str!("intake/submit/compare.js")),
+        ("anonymize.js", include_str!("intake/submit/anonymize.js")),
+        ("check.js", include_str!("intake/submit/check.js")),
+        ("submit.js", include_str!("intake/submit/page.js")),
+    ];
+    linked(kind, &sources)
+}
+
+/// The titles of the occupations that contractors choose from.
+fn occupations() -> String {
+    let titles: Vec<&str> = ListedOccupation::offered().map(|it| it.title).collect();
+    format!("export default {};", serde_json::json!(titles))
 }
 
 /// What sorts out the chosen files, with the names of desktop litter.
@@ -83,7 +94,7 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
     let script = "text/javascript; charset=utf-8";
     let style = "text/css; charset=utf-8";
     let style_of = |parts: &[&str]| parts.concat();
-    vec![
+    let mut assets = vec![
         Asset::new("mark.svg", "image/svg+xml", include_str!("assets/mark.svg").into()),
         Asset::new(
             "site.css",
@@ -119,19 +130,53 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
         Asset::new("notice.js", script, QUESTIONS.to_owned() + include_str!("assets/notice.js")),
         Asset::new("verify.js", script, verifier::script() + include_str!("assets/verify.js")),
         Asset::new("entry.js", script, verifier::library() + include_str!("assets/entry.js")),
-        Asset::new(
-            "key.js",
-            script,
-            verifier::key_library() + MEMBER + include_str!("assets/key.js"),
-        ),
         Asset::new("sign.js", script, signing()),
         Asset::new("submit.css", style, include_str!("intake/submit/submit.css").into()),
-        Asset::new("submit.js", script, submitting()),
+        Asset::new("occupations.js", script, occupations()),
         Asset::new("select.js", script, selecting()),
         Asset::new("ignore.js", script, include_str!("intake/submit/ignore.js").into()),
         Asset::new("listing.js", script, listing()),
-    ]
+    ];
+    assets.extend(key_modules(script));
+    assets.extend(submit_modules(script));
+    assets
 });
+
+/// The modules that set up and unlock keys.
+fn key_modules(kind: &'static str) -> Vec<Asset> {
+    let library = [
+        verifier::key_library().as_str(),
+        include_str!("assets/der.js"),
+        include_str!("assets/protected.js"),
+        include_str!("assets/passphrase.js"),
+        MEMBER,
+        include_str!("assets/key.js"),
+    ]
+    .concat();
+    let sources = [
+        ("key.js", library.as_str()),
+        ("elements.js", include_str!("assets/elements.js")),
+        ("passkey.js", include_str!("assets/passkey.js")),
+        ("setup.js", include_str!("assets/setup.js")),
+        ("unlock.js", include_str!("assets/unlock.js")),
+        ("sign-in.js", include_str!("assets/sign-in.js")),
+        ("enroll.js", include_str!("assets/enroll.js")),
+        ("account.js", include_str!("assets/account.js")),
+    ];
+    linked(kind, &sources)
+}
+
+/// Modules by name. Each imports earlier ones as `./NAME`, which becomes their hashed path.
+fn linked(kind: &'static str, sources: &[(&'static str, &str)]) -> Vec<Asset> {
+    let mut modules: Vec<Asset> = Vec::new();
+    for &(name, source) in sources {
+        let linked = modules.iter().fold(source.to_owned(), |text, module| {
+            text.replace(&format!("\"./{}\"", module.name), &format!("\"{}\"", module.path))
+        });
+        modules.push(Asset::new(name, kind, linked));
+    }
+    modules
+}
 
 impl Asset {
     fn new(name: &'static str, kind: &'static str, text: String) -> Self {

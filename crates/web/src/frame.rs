@@ -61,6 +61,7 @@ pub struct Frame {
     place: String,
     member: Option<Member>,
     origin: String,
+    url: String,
     is_https: bool,
     is_packed: bool,
     unhandled_notices: u32,
@@ -103,6 +104,7 @@ impl Frame {
             place: parts.uri.path_and_query().map_or("/", |it| it.as_str()).to_owned(),
             member,
             origin: app.service.log().origin().to_owned(),
+            url: app.base_url.to_string(),
             is_https: app.base_url.starts_with("https:"),
             is_packed: packed::is_safe_for_page(&parts.headers),
         }
@@ -151,6 +153,22 @@ impl Frame {
     #[must_use]
     pub fn origin(&self) -> &str {
         &self.origin
+    }
+
+    /// The service's public URL.
+    pub(crate) fn url(&self) -> &str {
+        &self.url
+    }
+
+    /// Whether the reader signed in by single sign-on and has not set up a key yet.
+    pub(crate) fn has_placeholder(&self) -> bool {
+        let is_placeholder = attestry_service::identity::placeholder::is_placeholder;
+        self.member.as_ref().is_some_and(|member| is_placeholder(&member.caller.key))
+    }
+
+    /// The reader's program; empty for visitors.
+    pub(crate) fn program(&self) -> &str {
+        self.member.as_ref().map_or("", |member| &member.caller.key.program)
     }
 
     /// Path of the page.

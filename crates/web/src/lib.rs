@@ -24,6 +24,7 @@ mod releases;
 mod start;
 #[cfg(debug_assertions)]
 mod styleguide;
+mod titles;
 mod transparency;
 mod typed;
 mod words;
@@ -38,12 +39,20 @@ use axum::{
     routing::{get, post},
 };
 
+#[doc(hidden)]
+pub use self::intake::wording::{Row, Wording};
+
 /// Largest form of an objection: what is sent, with every byte written as three.
 const FORM_BYTES_MAX: usize = 4 * NOTICE_BYTES_MAX;
 
 /// The pages and every route of the API, with these limits.
 pub fn router(app: AppState, limits: Limits) -> Router {
-    let pages = [pages(), intake::submit::patient().merge(legal::notice::attach::patient())];
+    let pages = [
+        pages(),
+        intake::submit::patient()
+            .merge(legal::notice::attach::patient())
+            .merge(identity::admin::patient()),
+    ];
     if prefix::has_path(&app.base_url) {
         let refused = pages.map(|it| it.route_layer(middleware::from_fn(prefix::refuse_page)));
         return http::router_beside(app, limits, refused);
@@ -78,8 +87,6 @@ fn pages() -> Router<AppState> {
             get(legal::notice::case::follow).post(legal::notice::case::answer).layer(form),
         )
         .route("/notices/{secret}/received", get(legal::notice::case::received))
-        .route("/enroll", get(identity::session::enroll).post(identity::session::invitation))
-        .route("/replace", get(identity::session::replace))
         .route("/sign-in", get(identity::session::sign_in))
         .route("/sign-out", post(identity::session::sign_out))
         .route("/cases", get(legal::office::board))
@@ -102,14 +109,20 @@ fn pages() -> Router<AppState> {
         .route("/holds", get(legal::office::holds::list))
         .route("/holds/new", get(legal::office::holds::blank).post(legal::office::holds::place))
         .route("/holds/{id}", get(legal::office::holds::show).post(legal::office::holds::answer))
-        .route("/review", get(clearance::review::list))
+        .route("/review", get(clearance::review::queue::list))
+        .route("/review/next", get(clearance::review::queue::next))
         .route("/review/{id}", get(clearance::review::show).post(clearance::review::draft))
         .route("/review/{id}/both", get(clearance::review::file::both))
         .route("/review/{id}/changes", get(clearance::review::changes::show))
         .route("/review/{id}/files/{sha256}", get(clearance::review::file::show))
         .route("/review/{id}/files/{sha256}/picture", get(clearance::review::file::picture))
         .route("/review/{id}/files/{sha256}/pages/{page}", get(clearance::review::file::page))
-        .route("/submissions", get(intake::submission::list))
+        .route("/submissions", get(intake::list::list))
+        .route(
+            "/submissions/withdraw",
+            get(legal::withdraw::form_for_all).post(legal::withdraw::draft_for_all),
+        )
+        .route("/submissions/{id}/declaration.pdf", get(intake::copy::download))
         .route("/submissions/new", get(intake::submit::page))
         .route("/submissions/{id}", get(intake::submission::show))
         .route("/submissions/{id}/amend", get(intake::submit::again))
@@ -127,6 +140,7 @@ fn pages() -> Router<AppState> {
             get(legal::withdraw::form).post(legal::withdraw::draft),
         )
         .merge(releases::routes())
+        .merge(identity::account::routes())
         .merge(identity::admin::routes());
     #[cfg(debug_assertions)]
     let pages = pages.route("/styleguide", get(styleguide::show));

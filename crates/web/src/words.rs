@@ -16,6 +16,7 @@ macro_rules! catalogue {
             include_str!(concat!("words/", $language, "/keys.ftl")),
             include_str!(concat!("words/", $language, "/sign.ftl")),
             include_str!(concat!("words/", $language, "/submit.ftl")),
+            include_str!(concat!("words/", $language, "/interview.ftl")),
             include_str!(concat!("words/", $language, "/office.ftl")),
             include_str!(concat!("words/", $language, "/review.ftl")),
             include_str!(concat!("words/", $language, "/flags.ftl")),
@@ -32,8 +33,9 @@ const DIGITS_MAX: usize = 15;
 /// Hyphenated words that are ordinary English, although they are also wire values.
 const COMPOUNDS: [&str; 2] = ["e-mail", "counter-notice"];
 /// Labels in a statement's summary whose value is a wire value, with the messages that name it.
-const NAMED_VALUES: [(&str, &str); 8] = [
+const NAMED_VALUES: [(&str, &str); 9] = [
     ("Statement", "kind"),
+    ("Reason", "reason"),
     ("Status", "work"),
     ("Status filter", "work"),
     ("From", "case"),
@@ -443,8 +445,10 @@ mod tests {
         add("decided", words::Purpose::ALL.iter().map(|it| it.as_str()).collect());
         add("verdict", words::Verdict::ALL.iter().map(|it| it.as_str()).collect());
         add("act", vec!["view", "download", "export"]);
-        add("clauses", vec!["waiver", "e-sign", "dtsa-notice"]);
-        ids.extend(crate::intake::submit::messages());
+        add("clauses", vec!["waiver", "declaration", "e-sign", "dtsa-notice"]);
+        add("submit-step", vec!["profile", "employer", "work"]);
+        add("submit-summary", vec!["describe", "anonymize", "profile", "employer", "work"]);
+        ids.extend(crate::intake::wording::messages());
         ids.extend((1..=12).map(|month| format!("month-{month}")));
         ids
     }
@@ -488,10 +492,8 @@ mod tests {
             taken back|take it back|whoever|somebody|anybody|everybody|nobody|objection|object to|\
             sealed|locked|confidential things|where it stands|for good|good until|signed state|\
             house rule|small letters|anew|picture|agreement for users|pass on|needs a hand";
-        // The submission form's questions are not checked.
-        let is_question = |line: &&str| line.starts_with("ask-") || line.starts_with("say-");
         let lines = Language::English.source().lines();
-        for line in lines.filter(|line| !line.starts_with('#') && !is_question(line)) {
+        for line in lines.filter(|line| !line.starts_with('#')) {
             let text = line.split_once(" = ").map_or(line, |(_, text)| text).to_lowercase();
             let words: Vec<&str> = text.split(|it: char| !it.is_alphabetic()).collect();
             let text = format!(" {} ", words.join(" "));

@@ -171,8 +171,8 @@ fn what_comes_due_is_for_officers(released: &Released, site: &Site) {
     site.sign_in("/holds", &scene.key("lena"));
     site.shows("Legal holds");
     site.press("main a[href='/program/retention']", "Content due for disposal");
-    let words = site.words();
-    assert!(released.ids.iter().all(|id| words.contains(id.as_str())), "{words}");
+    let links = site.browser.text("return document.querySelector('main tbody').innerHTML");
+    assert!(released.ids.iter().all(|id| links.contains(id.as_str())), "{links}");
     site.is_sound("program-due");
     // They are the second officer where a key was lost, and invite nobody.
     site.press(".top a[href='/program']", "Members");

@@ -1,5 +1,4 @@
-//! Members: joining with a key that the browser makes, signing in, looking at what they handed in, and a new
-//! key for whoever lost theirs.
+//! Members: enrolling with a passkey, key files, looking at what they submitted, and replacing a lost key.
 
 use std::{fs, os::unix::fs::PermissionsExt as _, path::Path, process::Command};
 
@@ -7,14 +6,13 @@ use attestry_proof::hash::Hash;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::json;
 
-use super::{Site, office::sign};
+use super::{Site, office::sign, passkeys::PASSPHRASE};
 use crate::{
     review::{accept, reviewed_program},
     scene::Scene,
     support::{DONE, USAGE, attestry},
 };
 
-const PASSPHRASE: &str = "three früh words";
 /// What would run if anything typed became markup.
 const HOSTILE: &str = "<img src=x onerror=alert(1)>\"'&";
 
@@ -22,52 +20,8 @@ fn private(file: &Path) {
     fs::set_permissions(file, fs::Permissions::from_mode(0o600)).unwrap();
 }
 
-/// Opens a link, makes a key there and saves it to a file, whose passphrase is [`PASSPHRASE`].
-fn make_key(site: &Site, link: &str, file: &Path) {
-    let browser = &site.browser;
-    let folder = file.parent().unwrap();
-    let saved = json!({ "behavior": "allow", "downloadPath": folder });
-    browser.devtools("Browser.setDownloadBehavior", saved);
-    open(site, link);
-    let make = |chosen: &str, again: &str| {
-        browser.run("document.getElementById('make').reset()");
-        browser.write("#chosen", chosen);
-        browser.write("#again", again);
-        browser.click("#make-key");
-    };
-    let says = |words: &str| {
-        let problem = "document.getElementById('make-problem').textContent";
-        browser.wait(&format!("return {problem}.includes('{words}')"));
-    };
-    make("too short", "too short");
-    says("at least 12");
-    make(PASSPHRASE, "three late words");
-    says("do not match");
-    make(PASSPHRASE, PASSPHRASE);
-    browser.wait("return !document.getElementById('kept').disabled");
-    let words = browser.text("return document.getElementById('made').textContent");
-    let downloaded = folder.join(words.rsplit(' ').next().unwrap());
-    while !downloaded.exists() {
-        std::thread::sleep(std::time::Duration::from_millis(20));
-    }
-    fs::rename(downloaded, file).unwrap();
-    private(file);
-}
-
-fn open(site: &Site, link: &str) {
-    site.browser.open(link);
-    site.browser.wait("return document.getElementById('enroll').dataset.ready === 'yes'");
-}
-
-/// Types a passphrase where the page asks for the one of a key file.
-fn unlock(site: &Site, passphrase: &str) {
-    site.browser.wait("return document.querySelector('dialog[open]') !== null");
-    site.browser.write("#passphrase", passphrase);
-    site.browser.click("dialog button");
-}
-
 fn a_wrong_passphrase_opens_nothing(site: &Site) {
-    unlock(site, "three late words");
+    site.enter_passphrase("three late words");
     site.browser.wait("return document.getElementById('passphrase-problem').textContent !== ''");
     site.is_sound("sign-in-passphrase");
     site.browser.run("document.getElementById('passphrase').value = ''");
@@ -101,26 +55,28 @@ fn is_read_by_others(scene: &Scene, backup: &str) {
 #[test]
 fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     let scene = reviewed_program();
-    let site = Site::of(&scene);
+    let site = Site::with_passkeys(&scene);
     let browser = &site.browser;
     let link = scene.invite_person("pilot", "contractor", "dora");
-    open(&site, &link);
+    site.open_link(&link);
     for word in ["An administrator of this", "pilot", "Contractor: submits work"] {
         assert!(site.words().contains(word), "{word}: {}", site.words());
     }
     site.is_sound("enroll-invited");
-    let backup = scene.path("backup.pem");
-    make_key(&site, &link, &backup);
-    browser.click("#kept");
-    site.press("#join", "My submissions");
+    site.enroll(&link);
+    site.shows("My submissions");
     assert!(site.words().contains("You have no submissions yet"), "{}", site.words());
     site.is_sound("submissions-empty");
     the_key_cannot_be_taken_out(&site);
-    open(&site, &link);
+    site.on_another_device();
+    site.press("#use-passkey", "My submissions");
+    let backup = scene.path("backup.pem");
+    passkeys_are_removed_and_added(&site, &backup);
+    site.open_link(&link);
     site.refused(403, "/enroll");
     assert!(site.words().contains("This invitation is invalid, has been used"), "{}", site.words());
     let words = site.words();
-    assert!(!words.contains("Create a key") && words.contains("Sign in"), "{words}");
+    assert!(!words.contains("Create a passkey") && words.contains("Sign in"), "{words}");
 
     is_read_by_others(&scene, &scene.at("backup.pem"));
     let (url, known) = (scene.url(), scene.at("dora.pem.log"));
@@ -155,7 +111,7 @@ fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     a_wrong_passphrase_opens_nothing(&site);
     a_line_that_is_cut_is_spoken_of(&site);
     browser.choose("#key-file", &backup);
-    unlock(&site, PASSPHRASE);
+    site.enter_passphrase(PASSPHRASE);
     site.shows("Your submission");
     site.proves(".timeline a[href^='/log/']");
 
@@ -166,6 +122,38 @@ fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     scene.run("dora", &["custody", &id]).exits(DONE);
     a_lost_key_is_replaced(&scene, &site);
     consent_is_taken_back(&site, &id);
+}
+
+/// The last method that is known to work cannot be removed. With a key file it can, and another can be added.
+fn passkeys_are_removed_and_added(site: &Site, backup: &Path) {
+    let browser = &site.browser;
+    site.open_account();
+    site.is_sound("account");
+    assert_eq!(browser.run("return document.querySelector('#methods button')"), json!(null));
+    site.download_key("#save-file", backup);
+    site.go("/account");
+    site.is_ready("account");
+    browser.choose("#key-file", backup);
+    site.enter_passphrase(PASSPHRASE);
+    site.reports("methods", "Passkey");
+    browser.click("#methods button");
+    site.reports("account-status", "was removed");
+
+    site.on_another_device();
+    browser.click("#use-passkey");
+    site.reports("key-problem", "does not belong to an active account");
+    site.refused(404, "/api/v1/wrapped-key-lookups");
+    site.sign_in("/account", backup.to_str().unwrap());
+    site.enter_passphrase(PASSPHRASE);
+    site.is_ready("account");
+    browser.choose("#key-file", backup);
+    site.enter_passphrase(PASSPHRASE);
+    browser.wait("return !document.getElementById('manage').hidden");
+    site.use_authenticator(json!({ "hasPrf": true }));
+    browser.click("#add-passkey");
+    site.reports("account-status", "was added");
+    site.on_another_device();
+    site.press("#use-passkey", "My submissions");
 }
 
 /// From the list of them to a file and back. Nobody else's access is told there.
@@ -203,7 +191,7 @@ fn a_line_that_is_cut_is_spoken_of(site: &Site) {
         site.browser.devtools("Network.emulateNetworkConditions", speed);
     };
     line(true);
-    unlock(site, PASSPHRASE);
+    site.enter_passphrase(PASSPHRASE);
     let problem = "document.getElementById('key-problem').textContent";
     site.browser.wait(&format!("return {problem}.includes('cannot be reached')"));
     line(false);
@@ -295,7 +283,7 @@ fn nothing_is_signed_without_a_receipt(site: &Site) {
     browser.run("window.fetch = window.asIs; return true");
 }
 
-/// Two officers agree that a new key takes the place of dora's, and she goes on with it.
+/// Without mail, an officer creates the link, the fallback is a key file, and two officers approve.
 fn a_lost_key_is_replaced(scene: &Scene, site: &Site) {
     let browser = &site.browser;
     scene.join("pilot", "admin", "eve");
@@ -305,44 +293,32 @@ fn a_lost_key_is_replaced(scene: &Scene, site: &Site) {
     site.sign_in(&place, &scene.key("eve"));
     site.shows("dora");
     site.press("main a[href$='/replacement']", "Replace a lost key");
-    let link = browser.text("return document.getElementById('link').textContent");
-
+    browser.click("#create-link");
+    site.reports("link", "/replace#");
+    site.open_link(&browser.text("return document.getElementById('link').textContent"));
     let backup = scene.path("new.pem");
-    make_key(site, &link, &backup);
+    browser.click("#no-passkey");
+    site.download_key("#make-key", &backup);
     site.is_sound("replace");
-    let number = browser.text("return document.getElementById('number').textContent");
     browser.click("#kept");
     browser.click("#join");
-    browser.wait(
-        "return document.getElementById('enroll-problem').textContent.includes('Two officers')",
-    );
-    site.refused(403, &format!("/api/v1/keys/{lost}/replacement"));
-    site.refused(401, "/api/v1/sessions");
+    browser.wait("return document.activeElement.id === 'requested'");
+    let number = browser.text("return document.getElementById('number').textContent");
 
     site.go(&format!("{place}/replacement"));
-    site.shows("Replace a lost key");
-    browser.write("#replacement", &lost);
-    browser.click("#video");
-    browser.write("#seen", "<img src=x onerror=\"document.title='owned'\">");
-    browser.click("main form button");
-    browser.wait("return document.querySelector('.summary') !== null");
-    site.refused(400, &format!("{place}/replacement"));
+    assert!(site.words().contains(&number) && site.words().contains("0 / 2"), "{}", site.words());
     site.is_sound("program-replacement");
-    browser.run("document.getElementById('replacement').value = ''");
-    browser.write("#replacement", &number);
-    browser.click("main form button");
-    sign(site, "dora");
+    browser.click("#video");
+    browser.write("#seen", HOSTILE);
+    browser.click("#approve");
+    sign(site, "Replace a lost key");
+    assert!(site.words().contains("1 / 2"), "{}", site.words());
     let approve = ["key", "approve", &lost, "--with", &number, "--identity", "in-person", "--yes"];
     scene.run("lena", &approve).exits(DONE);
-
-    // She comes back another day, with the file.
-    open(site, &link);
-    browser.click("#enroll summary");
+    let revoked = || scene.get_json(&format!("/api/v1/keys/{lost}"))["revoked_index"].as_u64();
+    crate::takedown::until("the lost key is revoked", revoked);
+    site.on_another_device();
     browser.choose("#key-file", &backup);
-    unlock(site, PASSPHRASE);
-    browser.wait("return !document.getElementById('kept').disabled");
-    browser.click("#kept");
-    site.press("#join", "My submissions");
-    let shown = scene.get_json(&format!("/api/v1/keys/{lost}"));
-    assert!(shown["revoked_index"].is_u64(), "{shown}");
+    site.enter_passphrase(PASSPHRASE);
+    site.shows("My submissions");
 }

@@ -1,26 +1,37 @@
-//! Handing in work when things go wrong: a service that drafts something else, a file saved again, a line that is cut
-//! between two statements, a report that hides something.
+//! Submitting when things go wrong: errors, reloads, an expired session, a cut line, files that cannot be anonymized, a service
+//! that drafts something else, and a report that hides something.
 
-use std::fs;
+use std::{
+    fs,
+    path::Path,
+    thread,
+    time::{Duration, Instant},
+};
 
 use attestry_proof::hash::Hash;
 use serde_json::json;
 
 use super::{
-    ENTER, Site,
-    office::{change_to, sign},
+    ENTER, PATIENCE, START, Site,
+    office::change_to,
     proofs::judged,
-    submit::{
-        FILES_ARE_READ, HOSTILE, NEW, SECRET, TOPICS, agree_to_clauses, answer, begins,
-        choose_files, says,
-    },
+    submit::{HOSTILE, NEW, SECRET, begins, is_anonymized, is_drafted, is_loaded, says},
 };
 use crate::{
-    review::reviewed_program,
+    folder::Folder,
+    reload::reload,
+    review::{accept, is_stated_anew, reviewed_program, reviewed_program_with},
     scene::Scene,
     support::{DONE, attestry},
     takedown::until,
 };
+
+/// Answers after the first step that raise no flag.
+const ANSWERS: &str = "country=DE|occupation=Lawyers|seniority=senior|report-errors=agreed|\
+    agreements=none|permission=not-needed|owner=signer|hire=no|request-right=author|\
+    circumstances=none";
+const CONSENT: &str =
+    "consent-evaluation=granted|consent-training=granted|consent-redistribution=refused";
 
 /// The next statements that the service drafts are about other files.
 const OTHER_FILES: &str = r#"
@@ -29,7 +40,7 @@ const OTHER_FILES: &str = r#"
         if (path !== '/submissions/new/statements') return asIs(path, request);
         window.fetch = asIs;
         const made = await (await asIs(path, request)).json();
-        made[3].bytes = made[3].bytes.replace(/"commitment":"\w+"/, `"commitment":"${'0'.repeat(64)}"`);
+        made.statements[3].bytes = made.statements[3].bytes.replace(/"commitment":"\w+"/, `"commitment":"${'0'.repeat(64)}"`);
         return Response.json(made);
     }"#;
 /// One statement arrives, and the line is cut once.
@@ -39,93 +50,325 @@ const CUT_AFTER_ONE: &str = "
     window.fetch = (path, request) =>
         path === '/api/v1/statements' && ++sent === 2 ? Promise.reject(new TypeError('cut')) : asIs(path, request)";
 
-fn go_to(site: &Site, question: &str) {
-    site.browser.run(&format!("location.hash = '#{question}'"));
-    site.browser.wait(&format!("return document.getElementById('{question}').checkVisibility()"));
-}
+/// Drops a folder with another one in it, as browsers hand them to a page: they tell a part at a time.
+const DROP_FOLDER: &str = "
+    const file = (path, text) => (
+        { isFile: true, fullPath: path, file: (take) => take(new File([text], path.split('/').pop())) });
+    const folder = (...parts) => (
+        { isFile: false, createReader: () => ({ readEntries: (take) => take(parts.splice(0, 1)) }) });
+    const inner = folder(file('/plan/in/two.txt', 'Two.'));
+    const whole = folder(file('/plan/one.txt', 'One.'), inner);
+    const dataTransfer = { items: [{ webkitGetAsEntry: () => whole }] };
+    const drop = Object.assign(new Event('drop', { bubbles: true, cancelable: true }), { dataTransfer });
+    return document.querySelector('[data-part=deliverable]').dispatchEvent(drop)";
 
-fn answer_all(site: &Site) {
-    for (topic, _, answers) in TOPICS {
-        go_to(site, topic);
-        answers.iter().for_each(|one| answer(&site.browser, *one));
-        agree_to_clauses(&site.browser, topic);
+/// Answers questions, written `name=value|…`, as a click or typing does.
+fn answer(site: &Site, answers: &str) {
+    for (name, value) in answers.split('|').filter_map(|it| it.split_once('=')) {
+        let script = format!(
+            "const all = [...document.getElementsByName({})].filter(it => it.matches(':enabled'));\
+             const option = all.find(it => ['radio', 'checkbox'].includes(it.type) && it.value === {value});\
+             if (option) option.click();\
+             else {{ all[0].value = {value}; all[0].dispatchEvent(new Event('input', {{ bubbles: true }})); }}",
+            json!(name),
+            value = json!(value)
+        );
+        site.browser.run(&script);
     }
 }
 
-/// Goes to the statements, which say this.
-fn read(site: &Site, said: &str) {
-    go_to(site, "read");
-    let ask = "document.getElementById('ask')";
-    site.browser.wait(&format!("return !{ask}.hidden && {ask}.textContent.includes('{said}')"));
+fn go_to(site: &Site, step: &str) {
+    site.browser.run(&format!("location.hash = '#{step}'"));
+    site.browser.wait(&format!("return document.getElementById('{step}').checkVisibility()"));
 }
 
-/// Signs, and goes on to the submission; answers with its id.
+fn choose(site: &Site, part: &str, file: &Path) {
+    site.browser.choose(&format!("#{part}-files"), file);
+    let listed = format!("document.querySelector('[data-part={part}] .chosen').textContent");
+    let name = json!(file.file_name().unwrap().to_str());
+    let is_read = format!("document.getElementById('{part}-files').validity.valid");
+    site.browser.wait(&format!("return {listed}.includes({name}) && {is_read}"));
+}
+
+/// Completes the first step with an uploaded request and this deliverable, and opens the second.
+fn describe(site: &Site, scene: &Scene, (name, content): (&str, &str)) {
+    fs::write(scene.path(name), content).unwrap();
+    choose(site, "prompt", &scene.path("request/mail.txt"));
+    choose(site, "deliverable", &scene.path(name));
+    answer(site, "title=A memo|hours=2|party=self");
+    go_to(site, "anonymize");
+}
+
+fn use_report(site: &Site, report: &Path) {
+    site.browser.run("document.getElementById('by-tool').open = true");
+    site.browser.choose("#report", report);
+}
+
+fn answer_all(site: &Site) {
+    answer(site, &format!("{ANSWERS}|{CONSENT}"));
+    go_to(site, "check");
+    is_drafted(site);
+}
+
+/// Goes back to the summary, until the statements hold this.
+fn drafts(site: &Site, said: &str) {
+    go_to(site, "check");
+    let statements = "document.getElementById('statements').textContent";
+    site.browser.wait(&format!("return {statements}.includes({})", json!(said)));
+    is_drafted(site);
+}
+
+/// Signs, opens the submission, and returns its ID.
 fn finish(site: &Site) -> String {
-    sign(site, "Your submission");
+    site.browser.click("#sign");
+    opened(site)
+}
+
+fn opened(site: &Site) -> String {
+    site.shows("Submitted");
+    site.browser.click("#next");
+    site.browser.wait("return /^.submissions.[0-9a-f-]{36}$/.test(location.pathname) && document.readyState === 'complete'");
     site.path().rsplit('/').next().unwrap().to_owned()
 }
 
+/// Reloads once the browser has written everything.
+fn reload_page(site: &Site) {
+    site.browser.wait(
+        "return new Promise(resolve => indexedDB.open('attestry').onsuccess = ({ target: { result } }) => {\
+             result.transaction(['drafts', 'chosen'], 'readwrite').oncomplete = () => { result.close(); resolve(true) } })\
+         .then(() => dispatchEvent(new Event('beforeunload', { cancelable: true })))",
+    );
+    site.browser.run("delete document.querySelector('form').dataset.ready; location.reload()");
+    is_loaded(site);
+}
+
+/// The name of the radio buttons of the entity with this value.
+fn entity(site: &Site, value: &str) -> String {
+    site.browser.text(&format!(
+        "return [...document.querySelectorAll('#entities .entity')]\
+         .find(it => it.querySelector('bdi').textContent === {}).querySelector('input').name",
+        json!(value)
+    ))
+}
+
 #[test]
-fn nothing_is_signed_but_what_was_answered_last() {
+fn errors_clear_and_nothing_typed_is_lost_to_a_reload_an_expired_session_or_a_cut_line() {
     let scene = reviewed_program();
     let site = Site::of(&scene);
     let browser = &site.browser;
     site.sign_in(NEW, &scene.key("cara"));
     begins(&site);
-    a_file_that_was_saved_again_is_named(&site, &scene);
-    answer_all(&site);
-    browser.run(OTHER_FILES);
-    go_to(&site, "read");
-    says(&site, &browser.text("return document.querySelector('form').dataset.other"));
-    assert_eq!(browser.run("return document.querySelector('#ask .statement')"), json!(null));
+    browser.click("#describe > a.button");
+    says(&site, "Task request – Paste the task request");
+    site.is_sound("submit-errors");
+    let errors = "return document.querySelectorAll('.summary li').length";
+    assert_eq!(browser.run(errors), json!(5));
+    let request =
+        format!("From: A\nTo: B\nSubject: C\nDue: Friday\n\nWrite to Quillmere. {HOSTILE}");
+    answer(&site, &format!("title={HOSTILE}|request={request}|hours=0|party=self"));
+    assert_eq!(browser.run(errors), json!(2));
+    answer(&site, "hours=20000");
+    // Too large to be sent together with others.
+    let sums = "The sums are right.\n".repeat(3_500);
+    let memo = format!("Strictly confidential\n\nQuillmere and Zentrava agree.\n\n{SECRET}{sums}");
+    fs::write(scene.path("memo.txt"), memo).unwrap();
+    fs::write(scene.path("plan.dwg"), b"AC1032\0\0\0\x01\x02\xff\xfe\x80".repeat(20)).unwrap();
+    choose(&site, "deliverable", &scene.path("memo.txt"));
+    choose(&site, "deliverable", &scene.path("plan.dwg"));
+    browser.wait("return document.querySelector('.summary, .faulty, [aria-invalid]') === null");
+    browser.click("#extras summary");
+    choose(&site, "rubric", &scene.path("request/mail.txt"));
+    site.press("#describe > a.button", "Anonymize");
+    answer(&site, "names=Quillmere\nZentrava");
 
-    go_to(&site, "time");
-    read(&site, r#""training":"granted""#);
+    site.end_session();
+    browser.click("#anonymize-go");
+    says(&site, "Your session has expired");
+    browser.wait("return document.getElementById('key-needed').checkVisibility()");
+    browser.choose("#key-file", scene.key("cara").as_ref());
+    browser.wait("return document.getElementById('key-needed').hidden");
+    browser.click("#anonymize-go");
+    is_anonymized(&site);
+    site.complaints()
+        .retain(|it| !it.contains("a status of 401") && !it.contains("a status of 403"));
+    decisions_are_applied(&site);
+
+    reload_page(&site);
+    is_anonymized(&site);
+    site.is_sound("submit-restored");
+    let typed = "return ['q-title', 'request', 'names', 'reason-0'].map(id => document.getElementById(id).value)";
+    assert_eq!(browser.run(typed), json!([HOSTILE, request, "Quillmere\nZentrava", HOSTILE]));
+    answer(&site, &format!("{ANSWERS}|{CONSENT}|agreements=nda|agreement-nda=not-reviewed"));
+    // Only the service knows the largest number of hours.
+    browser.run("location.hash = '#check'");
+    says(&site, "Enter up to 10,000 hours");
+    site.refused(422, "/submissions/new/statements");
+    answer(&site, "hours=1:30");
+    drafts(&site, r#""minutes":90"#);
+    says(&site, "An agreement that may apply was not read");
+    says(&site, "rubric/mail.txt");
+    browser.click("#disputes summary");
+    answer(&site, "disputed=work-described|clause:work-described=exception");
+    browser.click("#sign");
+    says(&site, "Enter an answer");
+    answer(&site, "exception:work-described=The request was spoken.");
+    drafts(&site, "The request was spoken.");
+    site.is_sound("submit-warnings");
+    sign_on_a_bad_line(&site);
+    let id = opened(&site);
+    is_amended(&site, &scene, &id);
+}
+
+/// One name is kept and one redacted; a file that cannot be read stays; and what still blocks gets a reason.
+fn decisions_are_applied(site: &Site) {
+    let browser = &site.browser;
+    let (kept, redacted) = (entity(site, "Zentrava"), entity(site, "Quillmere"));
+    answer(site, &format!("{kept}=keep|{redacted}=redact|refused-0=unchanged"));
+    browser.click("#apply");
+    says(site, "Give a reason for keeping it");
+    answer(site, &format!("{kept}-reason=It is a public product."));
+    browser.click("#apply");
+    is_anonymized(site);
+    browser.click("#anonymized");
+    says(site, "Give a reason for keeping it");
+    for number in
+        0..browser.run("return document.querySelectorAll('#found input').length").as_u64().unwrap()
+    {
+        answer(site, &format!("reason-{number}={HOSTILE}"));
+    }
+    browser.click("#compare > summary");
+    says(site, "Due: Friday\n\nWrite to [REDACTED].");
+    says(site, "This could not be scanned");
+    says(site, "memo.txt: Line 1 (Strictly confidential)");
+    site.is_sound("submit-decisions");
+}
+
+/// Of the next large file only half arrives before the line is cut, and the page does not hear how much.
+const CUT: &str = "
+    const whole = window.fetch;
+    window.cut = { path: null, offsets: [] };
+    window.fetch = async (path, request) => {
+        if (request?.method !== 'PATCH') return whole(path, request);
+        window.cut.offsets.push(request.headers['upload-offset']);
+        if (window.cut.path !== null) return whole(path, request);
+        window.cut.path = path;
+        const headers = { ...request.headers, 'upload-complete': '?0' };
+        const body = request.body.slice(0, request.body.size / 2);
+        await whole(path, { ...request, headers, body });
+        throw new TypeError('cut');
+    }";
+
+/// The line is cut before anything is sent and in the middle of a file, and slow. It goes on by itself.
+fn sign_on_a_bad_line(site: &Site) {
+    let browser = &site.browser;
+    browser.run(CUT);
+    let line = |offline: bool, latency_ms: u32, bytes_per_s: i32| {
+        let conditions = json!({
+            "offline": offline, "latency": latency_ms,
+            "downloadThroughput": bytes_per_s, "uploadThroughput": bytes_per_s,
+        });
+        browser.devtools("Network.emulateNetworkConditions", conditions);
+    };
+    let is_cut = |complaint: &String| complaint.contains("ERR_INTERNET_DISCONNECTED");
+    line(true, 0, -1);
+    site.keys("#sign", ENTER);
+    let end = Instant::now() + PATIENCE;
+    while !site.complaints().iter().any(is_cut) {
+        assert!(Instant::now() < end, "nothing was sent");
+        thread::sleep(Duration::from_millis(40));
+    }
+    line(false, 100, 100_000);
+    browser.wait("return !document.getElementById('done').hidden");
+    line(false, 0, -1);
+    site.complaints().retain(|complaint| !is_cut(complaint));
+    // At first nothing of the file was there; after the cut only the rest was sent.
+    site.refused(404, &browser.text("return window.cut.path"));
+    let half = "const { offsets: [first, rest, ...more] } = window.cut; return first === 0 && rest > 30000 && more.length === 0";
+    assert_eq!(browser.run(half), json!(true));
+}
+
+/// A reviewer sends it back. The page starts from the earlier files and answers, but not from the consent.
+fn is_amended(site: &Site, scene: &Scene, id: &str) {
+    let browser = &site.browser;
+    let reason = "redaction-check:not-redacted:The drawing has to go.";
+    scene.run("rosa", &["review", id, "--send-back", reason, "--yes"]).exits(DONE);
+    site.go(&format!("/submissions/{id}/amend"));
+    begins(site);
+    for shown in ["The drawing has to go.", "plan.dwg", "mail.txt"] {
+        says(site, shown);
+    }
+    browser.wait("return document.getElementById('request').value.includes('[REDACTED]')");
+    site.is_sound("submit-amend");
+    browser.click("[aria-label='Remove: plan.dwg']");
+    fs::write(scene.path("memo.txt"), "A memo.\n").unwrap();
+    browser.choose("#deliverable-files", &scene.path("memo.txt"));
+    says(site, "Replaced by a file with the same name: memo.txt");
+    site.press("#describe > a.button", "Anonymize");
+    browser.click("#anonymize-go");
+    is_anonymized(site);
+    site.press("#anonymized", "About this work");
+    assert_eq!(
+        browser.run("return document.querySelector('[name^=consent]:checked')"),
+        json!(null)
+    );
+    answer(site, &format!("{CONSENT}|agreement-nda=no|disputed=work-described"));
+    site.press("#work > a.button", "Check and sign");
+    is_drafted(site);
+    let released = browser.text("return document.getElementById('for-consumers').textContent");
+    assert!(released.contains("Minutes spent") && !released.contains(HOSTILE), "{released}");
+    assert_eq!(finish(site), id);
+    is_stated_anew(scene, id);
+    accept(scene, "rosa", id);
+}
+
+#[test]
+fn nothing_is_signed_but_what_was_answered_last() {
+    let policies = Folder::new();
+    let scene = reviewed_program_with(&["--policies", policies.arg()]);
+    let site = Site::of(&scene);
+    let browser = &site.browser;
+    site.sign_in(NEW, &scene.key("cara"));
+    begins(&site);
+    describe(&site, &scene, ("memo.txt", "A memo.\n"));
+    browser.click("#anonymize-go");
+    is_anonymized(&site);
+    answer(&site, &format!("{ANSWERS}|{CONSENT}"));
+    browser.run(OTHER_FILES);
+    go_to(&site, "check");
+    says(&site, "does not match your files");
+    assert_eq!(browser.run("return document.querySelector('.statement')"), json!(null));
+    browser.click("#redraft");
+    is_drafted(&site);
     browser.run("document.querySelector('.payload').append(' ')");
     browser.click("#sign");
-    says(&site, &browser.text("return document.getElementById('to-sign').dataset.changed"));
+    says(&site, "This page was modified");
     browser.run("document.querySelector('.payload').lastChild.remove()");
+
+    // Counsel adds a question: the service refuses an attestation without its answer, and the page then asks it.
+    policies.edit("questions.toml", "ask = []", r#"ask = ["role"]"#);
+    reload(&scene, "in-force");
+    browser.click("#sign");
+    says(&site, "this program requires an answer for");
+    site.complaints().retain(|it| !it.contains("/api/v1/statements "));
+    // The log has a part of it, so it is no longer new work.
+    site.go(NEW);
+    begins(&site);
+    browser.click("#unfinished a");
+    site.browser.wait("return location.pathname.endsWith('/amend')");
+    begins(&site);
+    site.press("#describe > a.button", "About this job");
+    answer(&site, "role=Analyst");
+    drafts(&site, "Analyst");
 
     browser.run(CUT_AFTER_ONE);
     browser.click("#sign");
     says(&site, "cannot be reached");
-    // The log has a part of it, so it is no new work any more.
-    browser.beside(|| {
-        site.go(NEW);
-        begins(&site);
-        says(&site, "Your last submission was interrupted");
-    });
-    go_to(&site, "use");
-    answer(browser, ("own-work/consent/training", "refused"));
-    read(&site, r#""training":"refused""#);
+    go_to(&site, "work");
+    answer(&site, "consent-training=refused");
+    drafts(&site, r#""training":"refused""#);
     let id = finish(&site);
     says(&site, "Attested");
     their_own_proof_holds(&site, &scene, &id);
-}
-
-/// It is chosen anew, with its folder, and searched.
-fn a_file_that_was_saved_again_is_named(site: &Site, scene: &Scene) {
-    let browser = &site.browser;
-    fs::create_dir(scene.path("memos")).unwrap();
-    choose_files(site, scene, ("memos/memo.txt", "A memo.\n"));
-    go_to(site, "search");
-    fs::write(scene.path("memos/memo.txt"), "A better memo.\n").unwrap();
-    let saved = fs::File::open(scene.path("memos/memo.txt")).unwrap();
-    saved.set_modified(std::time::UNIX_EPOCH + std::time::Duration::from_secs(1 << 30)).unwrap();
-    browser.click("#consent");
-    browser.click("#search-here");
-    says(site, "memo.txt: A file could not be read");
-    site.go(NEW);
-    begins(site);
-    site.complaints().retain(|complaint| !complaint.contains("ERR_UPLOAD_FILE_CHANGED"));
-    browser.choose("#request-files", &scene.path("request/mail.txt"));
-    browser.choose("[data-role=deliverable] [webkitdirectory]", &scene.path("memos"));
-    says(site, "memos/memo.txt");
-    browser.wait(FILES_ARE_READ);
-    go_to(site, "search");
-    browser.click("#consent");
-    browser.click("#search-here");
-    browser.wait("return document.getElementById('consent').validity.valid");
 }
 
 /// What the page of the submission offers is enough for the program, and for the page that checks a file.
@@ -149,7 +392,7 @@ fn their_own_proof_holds(site: &Site, scene: &Scene, id: &str) {
     browser.click("#own-key");
     judged(site, &statements, "unconfirmed");
     judged(site, &list, "unconfirmed");
-    judged(site, &scene.path("memos/memo.txt"), "verified");
+    judged(site, &scene.path("memo.txt"), "verified");
 }
 
 #[test]
@@ -170,13 +413,10 @@ fn what_a_report_hid_is_for_the_reviewer_to_accept() {
     let browser = &site.browser;
     site.sign_in(NEW, &scene.key("cara"));
     begins(&site);
-    choose_files(&site, &scene, ("memo.txt", SECRET));
-    go_to(&site, "search");
-    browser.click("#by-tool summary");
-    browser.choose("#report", &scene.path("report.json"));
-    browser.wait("return document.getElementById('consent').validity.valid");
+    describe(&site, &scene, ("memo.txt", SECRET));
+    use_report(&site, &scene.path("report.json"));
+    is_anonymized(&site);
     answer_all(&site);
-    read(&site, "own-work");
     let id = finish(&site);
     let event = |kind: &str| {
         let custody = scene.run("cara", &["custody", &id]).exits(DONE).json();
@@ -192,7 +432,7 @@ fn what_a_report_hid_is_for_the_reviewer_to_accept() {
     site.is_sound("review-finding");
     site.enter(&format!("a[href$='/files/{after}']"), "memo.txt");
     site.enter(".back a", "Review");
-    site.enter("#accept button", "Review and sign");
+    site.enter("#accept [value=accept]", "Review and sign");
     says(&site, HOSTILE);
     browser.wait("return !document.getElementById('sign').disabled");
     site.keys("#sign", ENTER);
@@ -235,55 +475,61 @@ fn untidy_repository(scene: &Scene) {
 }
 
 #[test]
-fn a_real_folder_is_sifted_its_findings_are_shown_and_it_passes_a_proxy() {
+fn a_real_folder_is_sifted_scanned_on_the_device_and_passes_a_proxy() {
     let scene = reviewed_program();
     untidy_repository(&scene);
     let site = Site::of(&scene);
     let browser = &site.browser;
     site.sign_in(NEW, &scene.key("cara"));
     begins(&site);
+    browser.run(DROP_FOLDER);
+    says(&site, "plan/in/two.txt");
+    // The page warns of leaving until the draft is saved.
+    browser.wait("return dispatchEvent(new Event('beforeunload', { cancelable: true }))");
+    // Signing out leaves nothing for the next user of this browser.
+    site.go("/submissions");
+    site.press(".top form[action='/sign-out'] button", START);
+    site.sign_in(NEW, &scene.key("cara"));
+    begins(&site);
+    assert!(!site.words().contains("two.txt"), "{}", site.words());
     site.is_sound("submit-empty");
-    browser.choose("#request-files", &scene.path("request/mail.txt"));
-    let choose = || {
-        browser.run("document.getElementById('deliverable-folder').value = ''");
-        browser.choose("#deliverable-folder", &scene.path("repo"));
-    };
-    choose();
+
+    choose(&site, "prompt", &scene.path("request/mail.txt"));
+    browser.choose("#deliverable-folder", &scene.path("repo"));
     says(&site, "differ only in upper and lower case");
     says(&site, "Left out (macOS Finder metadata): repo/.DS_Store");
     says(&site, "Left out (Office lock or temporary file): repo/~$memo.docx");
     for name in ["repo/old.txt", "repo/CALL.txt"] {
         fs::remove_file(scene.path(name)).unwrap();
     }
-    choose();
+    browser.choose("#deliverable-folder", &scene.path("repo"));
     says(&site, "no longer in the folder");
     assert!(site.words().contains("repo/node_modules/"), "{}", site.words());
-    go_to(&site, "search");
-    browser.click("#consent");
-    browser.click("#search-here");
-    says(&site, "details that may be sensitive");
+    answer(&site, "title=A tool|hours=2|party=self");
+    go_to(&site, "anonymize");
+
+    // The command line takes the same files.
+    let (mail, repo) = (scene.at("request/mail.txt"), scene.at("repo"));
+    let scanned = attestry(&["--json", "scrub", &repo, "--report", &scene.at("part.json")]);
+    let inputs = scanned.exits(DONE).json()["report"]["inputs"].clone();
+    assert!(
+        ["repo/tracked.log", "repo/src/keep.log"].iter().all(|it| inputs.to_string().contains(it))
+    );
+    use_report(&site, &scene.path("part.json"));
+    says(&site, "This report does not match the files that you selected");
+    attestry(&["scrub", &mail, &repo, "--report", &scene.at("whole.json")]).exits(DONE);
+    use_report(&site, &scene.path("whole.json"));
+    is_anonymized(&site);
     let minor = browser.text("return document.getElementById('minor').innerText");
-    assert!(minor.matches("repo/call.txt").count() >= 2, "{minor}");
+    assert!(minor.matches("repo/call.txt: Line 1").count() >= 2, "{minor}");
     site.is_sound("submit-minor");
     answer_all(&site);
-    read(&site, "own-work");
     browser.run(SMALL_PROXY);
     let id = finish(&site);
     // The page asks how much of each large file is there, and at first nothing is.
     site.complaints().retain(|it| !(it.contains("/files/") && it.contains("a status of 404")));
-    // The command line takes the same files.
-    let scanned = attestry(&["--json", "scrub", &scene.at("repo")]).exits(DONE).json();
-    let names: Vec<&str> = scanned["report"]["inputs"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|it| it["name"].as_str().unwrap())
-        .collect();
-    assert!(
-        names.contains(&"repo/tracked.log") && names.contains(&"repo/src/keep.log"),
-        "{names:?}"
-    );
     let custody = scene.run("cara", &["custody", &id]).exits(DONE).json();
     let mut manifests = custody["submission"]["manifests"].as_array().unwrap().iter();
-    assert_eq!(manifests.find(|it| it["role"] == "deliverable").unwrap()["files"], names.len());
+    let deliverable = manifests.find(|it| it["role"] == "deliverable").unwrap();
+    assert_eq!(deliverable["files"], inputs.as_array().unwrap().len());
 }

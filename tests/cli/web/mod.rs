@@ -9,10 +9,14 @@ mod members;
 mod mishaps;
 mod notice;
 mod office;
+mod onboarding;
+mod own;
+mod passkeys;
 mod pictures;
 mod proofs;
 mod releases;
 mod review;
+mod single_sign_on;
 mod submit;
 mod visits;
 

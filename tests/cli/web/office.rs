@@ -519,6 +519,6 @@ fn what_is_found_is_held(site: &Site, id: &str) {
     site.browser.click("main form button");
     sign(site, "Legal hold");
     let words = site.words();
-    assert!(words.contains(id) && words.contains("mail.txt"), "{words}");
+    assert!(words.contains(&id[..8]) && words.contains("mail.txt"), "{words}");
     assert_ne!(site.browser.text("return document.title"), "owned");
 }

@@ -56,11 +56,12 @@ fn a_reviewer_reads_both_sides_sends_back_and_then_accepts() {
     site.shows("Review queue");
     site.is_sound("review-list");
     site.press(&format!("a[href='/review/{id}']"), "Review");
+    site.is_sound("review");
+    browser.click("#says summary");
     let words = site.words();
     for word in ["Task request", "Deliverable", HOSTILE, "src/main.rs", "Own-work attestation"] {
         assert!(words.contains(word), "{word}: {words}");
     }
-    site.is_sound("review");
     // Where the lists go on, nothing is said of what stands before, and nobody accepts without having it at hand.
     site.go(&format!("/review/{id}?from=200"));
     assert!(!site.words().contains("The scan found nothing"), "{}", site.words());
@@ -82,8 +83,9 @@ fn a_reviewer_reads_both_sides_sends_back_and_then_accepts() {
     assert!(site.words().contains("No preview is available"), "{}", site.words());
 
     site.press(".back a", "Review");
+    browser.click("#back summary");
     browser.write("#text-0", HOSTILE);
-    browser.click("#send-back button");
+    browser.click("#send-back [value=send-back]");
     site.is_sound("review-sign");
     sign(&site, "Review queue");
     assert_eq!(state(&scene, &id), "sent-back");
@@ -96,7 +98,7 @@ fn a_reviewer_reads_both_sides_sends_back_and_then_accepts() {
     owner.is_sound("submission-sent-back");
     site.press("a[href='/review?show=sent-back']", "Review queue");
     site.press(&format!("a[href='/review/{id}']"), "Review");
-    browser.click("#accept button");
+    browser.click("#accept [value=accept]");
     sign(&site, "Review queue");
     assert_eq!(state(&scene, &id), "cleared");
     assert_ne!(browser.text("return document.title"), "owned");
@@ -117,7 +119,7 @@ fn a_review_is_of_what_was_read_and_by_somebody_else() {
     site.refused(409, &format!("/review/{id}"));
     site.is_sound("review-overtaken");
     assert_eq!(state(&scene, &id), "attested");
-    site.keys("#accept button", ENTER);
+    site.keys("#accept [value=accept]", ENTER);
     sign(&site, "Review queue");
     assert_eq!(state(&scene, &id), "cleared");
 
@@ -138,6 +140,7 @@ fn two_files_are_compared(site: &Site) {
         let chosen = format!("[...select.options].find(it => it.text.includes('{name}')).value");
         browser.run(&format!("{select}; select.value = {chosen}"));
     }
+    browser.click("#both summary");
     site.press("form[action$='/both'] button", "Side by side");
     for (place, text) in [("first", "Please write the memo.\n"), ("second", "fn main() {}\n")] {
         let shown = format!("return document.getElementById('{place}-text').textContent");

@@ -1,536 +1,302 @@
-//! Handing in work wholly in the browser: files, a search, the interview, signatures, and receipts.
+//! Submitting in the browser, from a new service to a release, within the budget of pages, inputs and words.
 
 use std::{
-    fs, thread,
-    time::{Duration, Instant},
+    fs,
+    io::{Cursor, Read as _, Write as _},
+    path::Path,
+    process::Command,
 };
 
 use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
-use super::{ENTER, PATIENCE, START, Site};
+use super::{ENTER, START, Site};
 use crate::{
     browser::Browser,
-    review::{accept, is_stated_anew, reviewed_program},
+    review::{accept, reviewed_program},
     scene::Scene,
-    support::{DONE, attestry},
+    support::{DONE, names},
+    takedown::until,
 };
 
 pub const NEW: &str = "/submissions/new";
 const SHA256: &str = include_str!("../../../crates/web/src/intake/submit/sha256.js");
 const LISTING: &str = include_str!("../../../crates/web/src/intake/submit/listing.js");
-const SIGNED_OUT: &str = "You signed out in another tab";
 pub const HOSTILE: &str = "<img src=x onerror=alert(1)>\"'&";
 pub const SECRET: &str = "-----BEGIN PRIVATE KEY-----\n\
     MC4CAQAwBQYDK2VwBCIEIJ1hsZ3v/VpguoRK9JLsLMREScVpezJpGXA7rAMcrn9g\n\
     -----END PRIVATE KEY-----\n";
 
-pub const FILES_ARE_READ: &str = "
-    const isRead = (side) => !side.querySelector('.chosen').hidden && side.querySelector('progress').hidden;
-    return [...document.querySelectorAll('[data-role]')].every(isRead)";
-/// Drops a folder with another one in it, as browsers hand them to a page: they tell a part at a time.
-const DROP_FOLDER: &str = "
-    const file = (path, text) => (
-        { isFile: true, fullPath: path, file: (take) => take(new File([text], path.split('/').pop())) });
-    const folder = (...parts) => (
-        { isFile: false, createReader: () => ({ readEntries: (take) => take(parts.splice(0, 1)) }) });
-    const inner = folder(file('/plan/in/two.txt', 'Two.'));
-    const whole = folder(file('/plan/one.txt', 'One.'), inner);
-    const dataTransfer = { items: [{ webkitGetAsEntry: () => whole }] };
-    const drop = Object.assign(new Event('drop', { bubbles: true, cancelable: true }), { dataTransfer });
-    return document.querySelector('[data-role=deliverable]').dispatchEvent(drop)";
+/// Writes a memo with a comment, tracked changes and properties, and a workbook with a comment.
+const DOCUMENTS: &str = r#"
+import openpyxl, sys, zipfile
+from openpyxl.comments import Comment
+memo, budget, client = sys.argv[1:]
+OFFICE = "http://schemas.openxmlformats.org/"
+W = f'xmlns:w="{OFFICE}wordprocessingml/2006/main"'
+BY = 'w:author="Odalys Brennecke" w:date="2025-05-06T09:00:00Z"'
+TYPE = "application/vnd.openxmlformats-officedocument.wordprocessingml"
+def run(text, tag="t"):
+    return f'<w:r><w:{tag} xml:space="preserve">{text}</w:{tag}></w:r>'
+def link(kind, target):
+    return (f'<Relationships xmlns="{OFFICE}package/2006/relationships"><Relationship Id="rId1" '
+        f'Type="{OFFICE}officeDocument/2006/relationships/{kind}" Target="{target}"/></Relationships>')
+with zipfile.ZipFile(memo, "w") as file:
+    file.writestr("[Content_Types].xml", f'<Types xmlns="{OFFICE}package/2006/content-types">'
+        '<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>'
+        f'<Override PartName="/word/document.xml" ContentType="{TYPE}.document.main+xml"/>'
+        f'<Override PartName="/word/comments.xml" ContentType="{TYPE}.comments+xml"/></Types>')
+    file.writestr("_rels/.rels", link("officeDocument", "word/document.xml"))
+    file.writestr("word/_rels/document.xml.rels", link("comments", "comments.xml"))
+    file.writestr("word/comments.xml", f'<w:comments {W}><w:comment w:id="0" {BY}>'
+        f'<w:p>{run(f"{client} will haggle over this.")}</w:p></w:comment></w:comments>')
+    file.writestr("word/document.xml", f'<w:document {W}><w:body><w:p>{run("We advise " + client[:4])}'
+        f'{run(client[4:] + " to renew the lease")}<w:del w:id="1" {BY}>{run(" at a steep rebate", "delText")}</w:del>'
+        f'<w:ins w:id="2" {BY}>{run(" for three years")}</w:ins><w:r><w:commentReference w:id="0"/></w:r></w:p>'
+        f'<w:p>{run("Prepared by Halvorix for Ms Odalys Brennecke.")}</w:p></w:body></w:document>')
+book = openpyxl.Workbook()
+book.properties.creator = "Odalys Brennecke"
+sheet = book.active
+sheet.title = "Costs"
+for row in [["Item", "Note", "Amount"], ["Rent", "monthly", 1200], ["Power", "monthly", 300], ["Fee", f"billed to {client}", 900]]:
+    sheet.append(row)
+sheet["C4"].comment = Comment(f"{client} will haggle over this.", "Odalys Brennecke")
+book.save(budget)
+"#;
 
-type Answers = &'static [(&'static str, &'static str)];
+/// What the documents hold and the release must not.
+const CONFIDENTIAL: [&str; 7] =
+    ["quillmere", "zentrava", "halvorix", "odalys", "brennecke", "haggle", "rebate"];
 
-/// Each topic with the title of the next one, and what is answered. Clauses are answered yes.
-pub const TOPICS: [(&str, &str, Answers); 13] = [
-    (
-        "you",
-        "About the files",
-        &[
-            ("signer/capacity", "contractor"),
-            ("signer/jurisdiction", "us-ca"),
-            ("signer/governing_law", "DE"),
-            ("work-period/start", "2025-05-01"),
-            ("work-period/end", "2025-05-31"),
-            ("knowledge", "personal-knowledge"),
-            ("duty-to-update", "agreed"),
-            ("electronic-signature/ueta_intent", "agreed"),
-        ],
-    ),
-    ("list", "Who made it?", &[]),
-    (
-        "authors",
-        "Who owns it?",
-        &[("own-work/role", HOSTILE), ("own-work/authorship_percent", "100")],
-    ),
-    (
-        "owner",
-        "What comes from others?",
-        &[
-            ("own-work/ownership/owner", "client"),
-            ("own-work/ownership/name", HOSTILE),
-            ("own-work/work_for_hire", "no"),
-        ],
-    ),
-    (
-        "others",
-        "What may it be used for?",
-        &[
-            ("own-work/ai_assistance", "used"),
-            ("own-work/ai_assistance/used/tools", "One, Another"),
-            ("own-work/ai_assistance/used/extent", HOSTILE),
-        ],
-    ),
-    (
-        "use",
-        "What have you agreed to?",
-        &[
-            ("own-work/consent/training", "granted"),
-            ("own-work/consent/evaluation", "granted"),
-            ("own-work/consent/redistribution", "refused"),
-            ("own-work/moral_rights", "retained"),
-        ],
-    ),
-    (
-        "agreements",
-        "May you show it?",
-        &[
-            ("nda-check/done_for/0", "client"),
-            ("nda-check/done_for/0/client", HOSTILE),
-            ("nda-check/agreements/nda", "reviewed"),
-            ("nda-check/agreements/nda/reviewed/document", "not-held"),
-            ("nda-check/agreements/nda/reviewed/survival", "until"),
-            ("nda-check/agreements/nda/reviewed/survival/until", "2027-01-31"),
-            ("nda-check/agreements/nda/reviewed/restricts", "no"),
-            ("nda-check/agreements/employment", "none"),
-            ("nda-check/agreements/ip-assignment", "none"),
-            ("nda-check/agreements/contractor", "not-reviewed"),
-            ("nda-check/agreements/policy", "none"),
-            ("nda-check/agreements/protective-order", "none"),
-            ("nda-check/agreements/government-export", "none"),
-        ],
-    ),
-    ("duties", "Special kinds of information", &[("nda-check/permission", "not-needed")]),
-    (
-        "inside",
-        "Hidden places",
-        &[
-            ("nda-check/mnpi", "none"),
-            ("nda-check/regulated_sectors/3", "legal"),
-            ("nda-check/counsel", "not-consulted"),
-        ],
-    ),
-    (
-        "hidden",
-        "What did you remove?",
-        &[
-            ("redaction-check/hidden_channels/tracked-changes", "clean"),
-            ("redaction-check/hidden_channels/comments", "clean"),
-            ("redaction-check/hidden_channels/hidden-content", "clean"),
-            ("redaction-check/hidden_channels/speaker-notes", "not-applicable"),
-            ("redaction-check/hidden_channels/document-properties", "clean"),
-            ("redaction-check/hidden_channels/embedded", "clean"),
-            ("redaction-check/hidden_channels/external-links", "clean"),
-            ("redaction-check/hidden_channels/image-metadata", "not-applicable"),
-            ("redaction-check/hidden_channels/pdf-revisions", "not-applicable"),
-            ("redaction-check/hidden_channels/covered-text", "clean"),
-            ("redaction-check/hidden_channels/repository-history", "not-applicable"),
-            ("redaction-check/hidden_channels/notebook-outputs", "not-checked"),
-        ],
-    ),
-    (
-        "removed",
-        "Who asked for it?",
-        &[
-            ("redaction-check/residual_risk", "low"),
-            ("redaction-check/residual_risk_note", HOSTILE),
-            ("redaction-check/substance", "not-secret"),
-        ],
-    ),
-    (
-        "request",
-        "How long did it take?",
-        &[
-            ("task-authority/requester", "client"),
-            ("task-authority/requester_role", HOSTILE),
-            ("task-authority/channel", "email"),
-            ("task-authority/wording", "verbatim"),
-            ("task-authority/ownership/owner", "signer"),
-            ("task-authority/right_to_share", "author"),
-            ("task-authority/personal_data", "none"),
-        ],
-    ),
-    (
-        "time",
-        "Review and sign",
-        &[
-            ("effort/minutes", "6.25"),
-            ("effort/basis", "calendar"),
-            ("effort/period/start", "2025-05-05"),
-            ("effort/period/end", "2025-05-09"),
-            ("effort/on_the_job", "yes"),
-            ("effort/occupation/title", HOSTILE),
-            ("effort/occupation/scheme", "isco-08"),
-            ("effort/occupation/code", "2413"),
-            ("effort/seniority", "senior"),
-        ],
-    ),
-];
+/// Counts the steps that are opened, the controls that are used, and the words that are visible at any time. Findings and the
+/// declaration are left out. Consenting to the upload is an input too.
+const COUNT: &str = "
+    const [steps, inputs, texts] = [new Set(['#describe']), new Set(), new Map()];
+    addEventListener('hashchange', () => steps.add(location.hash));
+    addEventListener('input', ({ target }) => {
+        if (!target.closest('[data-findings]')) inputs.add(target.type === 'checkbox' ? target.id : target.name);
+    });
+    document.getElementById('anonymize-go').addEventListener('click', () => inputs.add('consent'));
+    window.count = () => {
+        const walker = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT);
+        while (walker.nextNode()) {
+            const { parentElement: parent } = walker.currentNode;
+            if (parent.closest('[data-findings], #declaration') || !parent.checkVisibility()) continue;
+            const own = [...parent.childNodes].map(node => node.data ?? '').join(' ');
+            const words = own.split(/\\s+/).filter(word => /[\\p{L}\\p{N}]/u.test(word)).length;
+            texts.set(parent, Math.max(texts.get(parent) ?? 0, words));
+        }
+        return [steps.size, inputs.size, [...texts.values()].reduce((sum, words) => sum + words)];
+    }";
 
-/// Answers one question, as a click or somebody who types does.
-pub fn answer(browser: &Browser, (name, value): (&str, &str)) {
-    let script = format!(
-        "const all = [...document.getElementsByName({})].filter(it => !it.matches(':disabled'));\
-         const one = all.find(it => it.type !== 'radio' && it.type !== 'checkbox') ?? all.find(it => it.value === {value});\
-         if (one === undefined) return false;\
-         if (one.type === 'radio' || one.type === 'checkbox') one.click();\
-         else {{ one.value = {value}; one.dispatchEvent(new Event('input', {{ bubbles: true }})); }}\
-         return one.checkVisibility()",
-        json!(format!("answers/{name}")),
-        value = json!(value)
-    );
-    assert_eq!(browser.run(&script), json!(true), "{name} = {value}");
-}
-
-pub fn agree_to_clauses(browser: &Browser, topic: &str) {
-    browser.run(&format!(
-        "document.querySelectorAll('#{topic} .clause-asked > .tick > [value=yes]').forEach(it => it.click())"
-    ));
-}
-
-/// The same by the keyboard, one clause after the other.
-fn agree_by_keys(site: &Site, topic: &str) {
-    let clauses = format!(
-        "const agreed = document.querySelectorAll('#{topic} .clause-asked > .tick > [value=yes]');\
-         return [...agreed].map(it => it.name)"
-    );
-    for clause in site.browser.run(&clauses).as_array().unwrap() {
-        site.fill_in(clause.as_str().unwrap(), "yes");
-    }
-}
-
-/// Chooses a file on each side, the second of which is this one.
-pub fn choose_files(site: &Site, scene: &Scene, (name, content): (&str, &str)) {
-    let work = scene.path(name);
-    fs::write(&work, content).unwrap();
-    // A browser adds to what was chosen before.
-    site.browser
-        .run("document.querySelectorAll('[data-role] [multiple]').forEach(it => it.value = '')");
-    site.browser.choose("#request-files", &scene.path("request/mail.txt"));
-    site.browser.choose("#deliverable-files", &work);
-    site.browser.wait(FILES_ARE_READ);
-}
-
-/// Waits until the page for files is there, with its scripts.
+/// Waits until the first step is there, with its scripts.
 pub fn begins(site: &Site) {
-    site.shows("Choose your files");
-    site.browser.wait("return document.querySelector('form').dataset.ready === 'yes'");
+    site.shows("Describe the work");
+    is_loaded(site);
+}
+
+pub fn is_loaded(site: &Site) {
+    site.browser.wait("return document.querySelector('form.questions')?.dataset.ready === 'yes'");
 }
 
 pub fn says(site: &Site, text: &str) {
     site.browser.wait(&format!("return document.body.innerText.includes({})", json!(text)));
 }
 
-#[test]
-fn work_is_handed_in_without_leaving_the_browser() {
-    let scene = reviewed_program();
-    let site = Site::of(&scene);
-    let browser = &site.browser;
-    site.sign_in("/submissions", &scene.key("cara"));
-    site.shows("My submissions");
-    browser.click("a[href='/submissions/new']");
-    begins(&site);
-
-    // Without files it does not go on.
-    browser.click("#files > a.button");
-    assert!(site.words().contains("Choose at least one file"), "{}", site.words());
-    // Too large to be sent together with others.
-    let memo = format!("A memo.\n\n{SECRET}{}", "The sums are right.\n".repeat(3_500));
-    choose_files(&site, &scene, ("memo.txt", &memo));
-    site.is_sound("submit-files");
-    site.press("#files > a.button", "Scan for sensitive information");
-    browser.click("#search > a.button");
-    assert!(site.words().contains("Scan your files first"), "{}", site.words());
-
-    // What was found stays in the way until there is a reason for it.
-    browser.click("#consent");
-    browser.click("#search-here");
-    browser.wait("return !document.getElementById('found').hidden");
-    site.is_sound("submit-found");
-    browser.click("#search > a.button");
-    assert!(site.words().contains("Give a reason for keeping this content"), "{}", site.words());
-    let open = "return document.querySelectorAll('#found textarea').length";
-    for number in 0..browser.run(open).as_u64().unwrap() {
-        site.keys(&format!("#reason-{number}"), HOSTILE);
-    }
-    site.enter("#search > a.button", "About you");
-
-    // From here to the end the keyboard is enough.
-    for (topic, next, answers) in TOPICS {
-        for (name, value) in answers {
-            site.fill_in(&format!("answers/{name}"), value);
-        }
-        agree_by_keys(&site, topic);
-        if topic == "time" {
-            site.sign_out_beside();
-            says(&site, SIGNED_OUT);
-            // They type on, and the page has no key any more.
-            answer(browser, answers[0]);
-            browser.wait("return !document.getElementById('key-needed').hidden");
-        }
-        site.is_sound(&format!("submit-{topic}"));
-        site.enter(&format!("#{topic} > a.button"), next);
-    }
-    goes_on_in_a_new_session(&site, &scene);
-    assert!(site.words().contains(HOSTILE), "{}", site.words());
-    says(&site, "An agreement that may apply was not read");
-    site.is_sound("submit-read");
-    sign_on_a_bad_line(&site);
-    site.is_sound("submit-done");
-    site.enter("#next", "Your submission");
-    assert!(site.words().contains("Attested"), "{}", site.words());
-
-    let path = site.path();
-    let id = path.rsplit('/').next().unwrap();
-    let custody = scene.run("cara", &["custody", id]).exits(DONE).json();
-    assert_eq!(custody["submission"]["state"], "attested", "{custody}");
-    let events = custody["events"].as_array().unwrap();
-    assert_eq!(events.len(), 7, "{custody}");
-    let says = |text: &str| events.iter().any(|event| event["summary"].to_string().contains(text));
-    for text in ["US-CA", "375", "attestry-web", "One", "credential", "legal"] {
-        assert!(says(text), "{text}: {custody}");
-    }
-    is_corrected(&site, &scene, id);
+/// Waits until the files to submit are ready.
+pub fn is_anonymized(site: &Site) {
+    site.browser.wait("return !document.getElementById('anonymized').hidden");
 }
 
-/// Whoever signed out in another tab, and signs in anew there, goes on in this one, and what they typed is kept again.
-fn goes_on_in_a_new_session(site: &Site, scene: &Scene) {
-    let browser = &site.browser;
-    says(site, "Your session has expired");
-    browser.beside(|| {
-        site.sign_in("/submissions", &scene.key("cara"));
-        site.shows("My submissions");
-    });
-    site.enter("#read > .back a", "How long did it take?");
-    site.enter("#time > a.button", "Review and sign");
-    browser.wait("return document.querySelectorAll('#ask .statement').length === 7 && !document.getElementById('ask').hidden");
-    browser.wait("return !document.getElementById('kept').hidden");
-    assert!(!site.words().contains(SIGNED_OUT), "{}", site.words());
-    let asked = ["/api/v1/sessions/current ", "/submissions/new/statements "];
-    let is_over = |complaint: &String| {
-        asked.iter().any(|path| complaint.contains(path)) && complaint.contains("a status of 40")
-    };
-    site.complaints().retain(|complaint| !is_over(complaint));
-}
-
-/// Of the next large file only half arrives before the line is cut, and the page does not hear how much.
-const CUT: &str = "
-    const whole = window.fetch;
-    window.cut = { path: null, offsets: [] };
-    window.fetch = async (path, request) => {
-        if (request?.method !== 'PATCH') return whole(path, request);
-        window.cut.offsets.push(request.headers['upload-offset']);
-        if (window.cut.path !== null) return whole(path, request);
-        window.cut.path = path;
-        const headers = { ...request.headers, 'upload-complete': '?0' };
-        const body = request.body.slice(0, request.body.size / 2);
-        await whole(path, { ...request, headers, body });
-        throw new TypeError('cut');
-    }";
-
-/// The line is cut before anything is sent and in the middle of a file, and slow. It goes on by itself.
-fn sign_on_a_bad_line(site: &Site) {
-    let browser = &site.browser;
-    browser.run(CUT);
-    let line = |offline: bool, latency_ms: u32, bytes_per_s: i32| {
-        let conditions = json!({
-            "offline": offline, "latency": latency_ms,
-            "downloadThroughput": bytes_per_s, "uploadThroughput": bytes_per_s,
-        });
-        browser.devtools("Network.emulateNetworkConditions", conditions);
-    };
-    let is_cut = |complaint: &String| complaint.contains("ERR_INTERNET_DISCONNECTED");
-    line(true, 0, -1);
-    site.keys("#sign", ENTER);
-    let end = Instant::now() + PATIENCE;
-    while !site.complaints().iter().any(is_cut) {
-        assert!(Instant::now() < end, "nothing was sent");
-        thread::sleep(Duration::from_millis(40));
-    }
-    line(false, 100, 100_000);
-    browser.wait("return !document.getElementById('done').hidden");
-    line(false, 0, -1);
-    site.complaints().retain(|complaint| !is_cut(complaint));
-    // At first nothing of the file was there; after the cut only the rest was sent.
-    site.refused(404, &browser.text("return window.cut.path"));
-    let half = "const { offsets: [first, rest, ...more] } = window.cut; return first === 0 && rest > 30000 && more.length === 0";
-    assert_eq!(browser.run(half), json!(true));
-}
-
-/// A reviewer sends it back; its contractor corrects it in the browser, and then it is accepted.
-fn is_corrected(site: &Site, scene: &Scene, id: &str) {
-    let browser = &site.browser;
-    let reason = "redaction-check:not-redacted:The key has to go.";
-    scene.run("rosa", &["review", id, "--send-back", reason, "--yes"]).exits(DONE);
-    site.go(&format!("/submissions/{id}"));
-    site.shows("Your submission");
-    browser.click(&format!("a[href='/submissions/{id}/amend']"));
-    begins(site);
-    says(site, "The key has to go.");
-    says(site, "Choose again: memo.txt");
-    says(site, "Reviewers and auditors can still read the earlier version");
-    let take_back = format!("#files a[href='/submissions/{id}/withdraw']");
-    browser.wait(&format!("return document.querySelector(\"{take_back}\") !== null"));
-    site.is_sound("submit-again");
-    choose_files(site, scene, ("memo.txt", "A memo.\n"));
-    says(site, "Changed: memo.txt");
-    site.press("#files > a.button", "Scan for sensitive information");
-    browser.click("#consent");
-    browser.click("#search-here");
-    browser.wait("return document.getElementById('consent').validity.valid");
-
-    // Everything is answered but what is decided each time.
-    site.press("#to-open", "About you");
-    answer(browser, ("electronic-signature/ueta_intent", "agreed"));
-    site.press("#to-open", "What may it be used for?");
-    let (topic, _, answers) = TOPICS[5];
-    answers.iter().for_each(|one| answer(browser, *one));
-    agree_to_clauses(browser, topic);
-    site.press("#to-open", "Review and sign");
-    browser.wait("return document.querySelectorAll('#ask .statement').length === 7 && !document.getElementById('ask').hidden");
-    let released = browser.text("return document.getElementById('for-consumers').innerText");
-    assert!(released.contains("Minutes spent") && !released.contains(HOSTILE), "{released}");
-    browser.click("#sign");
-    browser.wait("return !document.getElementById('done').hidden");
-    site.press("#next", "Your submission");
-    says(site, "Attested");
-    is_stated_anew(scene, id);
-    accept(scene, "rosa", id);
-    site.go(&format!("/submissions/{id}"));
-    says(site, "Reviewed");
-    scene.join("pilot", "legal", "lena");
-    let (unread, unlicensed) = ("agreement-not-read=I read it.", "no-license=The client agreed.");
-    scene.run("lena", &["waive", id, "--flag", unread, "--flag", unlicensed, "--yes"]).exits(DONE);
-    site.go(&format!("/submissions/{id}"));
-    says(site, "Cleared");
-    facts_are_signed(scene);
-}
-
-/// The page signed the facts that consumers get.
-fn facts_are_signed(scene: &Scene) {
-    scene.join("pilot", "admin", "eve");
-    scene.join("pilot", "consumer", "lab");
-    scene
-        .run("eve", &["release", "create", "pilot", "--purpose", "evaluation", "--version", "1"])
-        .exits(DONE);
-    let exported = scene
-        .run("lab", &["release", "export", "pilot", "1", &scene.at("release")])
-        .exits(DONE)
-        .json();
-    assert_eq!(exported["report"]["release_facts"][0]["signed_by_contractor"], 1, "{exported}");
-}
-
-#[test]
-fn nobody_says_that_nothing_is_where_something_was_found() {
-    let scene = reviewed_program();
-    let site = Site::of(&scene);
-    let browser = &site.browser;
-    site.sign_in(NEW, &scene.key("cara"));
-    begins(&site);
-    let cell = json!({ "cell_type": "code", "source": "6 * 7", "outputs": [{ "text": "42" }] });
-    let notebook = json!({ "cells": [cell], "nbformat": 4 }).to_string();
-    choose_files(&site, &scene, ("sums.ipynb", &notebook));
-    site.press("#files > a.button", "Scan for sensitive information");
-    browser.click("#consent");
-    browser.click("#search-here");
-    browser.wait("return document.getElementById('consent').validity.valid");
-
-    browser.run("location.hash = '#hidden'; return true");
-    site.shows("Hidden places");
-    let marked = "return [...document.querySelectorAll('[data-channels] > .inset:not([hidden])')].map(it => it.id)";
-    let outputs = "redaction-check/hidden_channels/notebook-outputs";
-    assert_eq!(browser.run(marked), json!([format!("answers/{outputs}-found")]));
-    let chosen = "return document.querySelectorAll('#hidden [data-channels] :checked').length";
-    assert_eq!(browser.run(chosen), json!(0), "nothing is answered for anybody");
-    site.is_sound("submit-hidden-found");
-    let denied = "Confirm that it can remain";
-    answer(browser, (outputs, "clean"));
-    browser.click("#hidden > a.button");
-    assert!(site.words().contains(denied), "{}", site.words());
-    answer(browser, (outputs, "accepted"));
-    browser.click("#hidden > a.button");
-    assert!(!site.words().contains(denied), "{}", site.words());
-    outlives_the_page(&site, &scene, &notebook);
-}
-
-/// The page is loaded anew: only the files are asked for again, and held against those before.
-fn outlives_the_page(site: &Site, scene: &Scene, notebook: &str) {
-    let browser = &site.browser;
-    browser.wait(
-        "return new Promise(resolve => {\
-             const opening = indexedDB.open('attestry');\
-             opening.onsuccess = () => {\
-                 const { result } = opening;\
-                 const drafts = result.transaction('drafts').objectStore('drafts').getAll();\
-                 drafts.onsuccess = () => {\
-                     result.close();\
-                     resolve(JSON.stringify(drafts.result).includes('accepted'));\
-                 };\
-             };\
-         })",
+/// Waits until the statements can be signed.
+pub fn is_drafted(site: &Site) {
+    site.browser.wait(
+        "return document.getElementById('sign').matches(':enabled') && document.getElementById('summary').checkVisibility()",
     );
+}
+
+/// Leaves a step by keyboard, after counting its words.
+fn leave(site: &Site, step: &str, next: &str) {
+    site.browser.run("return count()");
+    site.enter(&format!("#{step} > a.button"), next);
+}
+
+/// Fills in the first step up to the employer.
+fn describe(site: &Site, scene: &Scene, client: &str) {
+    let (memo, budget) = (scene.path(&format!("{client} memo.docx")), scene.path("budget.xlsx"));
+    let python = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/.tools/venv/bin/python");
+    let made =
+        Command::new(python).args(["-c", DOCUMENTS]).args([&memo, &budget]).arg(client).status();
+    assert!(made.unwrap().success());
     site.go(NEW);
     begins(site);
-    says(site, "Your answers have been restored");
-    says(site, "Choose again: sums.ipynb");
-    site.is_sound("submit-restored");
-    choose_files(site, scene, ("sums.ipynb", "{}"));
-    says(site, "Changed: sums.ipynb");
-    assert_eq!(
-        browser.run("return document.getElementById('consent').validity.valid"),
-        json!(false)
-    );
-    choose_files(site, scene, ("sums.ipynb", notebook));
-    // The same files need no second search.
-    browser.wait("return document.getElementById('consent').validity.valid");
-    assert!(!site.words().contains("Changed:"), "{}", site.words());
-    let chosen = "return document.querySelector('[name$=\"/notebook-outputs\"]:checked').value";
-    assert_eq!(browser.run(chosen), json!("accepted"));
-
-    // Signing out leaves nothing for whoever comes next.
-    site.go("/submissions");
-    site.press(".top form[action='/sign-out'] button", START);
-    site.sign_in(NEW, &scene.key("cara"));
-    begins(site);
-    assert!(!site.words().contains("Your answers have been restored"), "{}", site.words());
-    a_folder_is_dropped_and_searched_by_the_program(site, scene);
+    site.browser.run(COUNT);
+    site.fill_in("title", &format!("Lease memo for {client}"));
+    site.fill_in("request", &format!("Please advise {client} on the lease."));
+    site.browser.write("#deliverable-files", &format!("{}\n{}", memo.display(), budget.display()));
+    says(site, "budget.xlsx");
+    site.fill_in("hours", "6,5");
 }
 
-/// The program searches the same files on the device, and the page takes its report about them and no other.
-fn a_folder_is_dropped_and_searched_by_the_program(site: &Site, scene: &Scene) {
-    let browser = &site.browser;
-    fs::create_dir_all(scene.path("dropped/plan/in")).unwrap();
-    fs::write(scene.path("dropped/plan/one.txt"), "One.").unwrap();
-    fs::write(scene.path("dropped/plan/in/two.txt"), "Two.").unwrap();
-    browser.choose("#request-files", &scene.path("request/mail.txt"));
-    browser.run(DROP_FOLDER);
-    says(site, "plan/in/two.txt");
-    browser.wait(FILES_ARE_READ);
-    site.press("#files > a.button", "Scan for sensitive information");
-    browser.click("#by-tool summary");
+fn anonymize(site: &Site, client: &str) {
+    leave(site, "describe", "Anonymize");
+    site.fill_in("names", client);
+    site.browser.run("return count()");
+    site.keys("#anonymize-go", ENTER);
+    is_anonymized(site);
+    for shown in ["budget.xlsx: Sheet Costs, B4", "Comments", "Tracked changes", "Halvorix"] {
+        says(site, shown);
+    }
+    says(site, &format!("We advise {client} to renew"));
+    assert!(!site.words().contains(".xml"), "{}", site.words());
+}
 
-    let (mail, plan) = (scene.at("request/mail.txt"), scene.at("dropped/plan"));
-    attestry(&["scrub", &plan, "--report", &scene.at("part.json")]).exits(DONE);
-    browser.choose("#report", &scene.path("part.json"));
-    says(site, "This report does not match the files that you selected");
-    attestry(&["scrub", &mail, &plan, "--report", &scene.at("whole.json")]).exits(DONE);
-    browser.choose("#report", &scene.path("whole.json"));
-    browser.wait("return document.getElementById('consent').validity.valid");
+fn consent(site: &Site) {
+    let chosen = "return document.querySelectorAll('#work :checked').length";
+    assert_eq!(site.browser.run(chosen), json!(0), "nothing is answered in advance");
+    site.keys("#q-circumstances-none", " ");
+    site.fill_in("consent-evaluation", "granted");
+    site.fill_in("consent-training", "granted");
+    site.fill_in("consent-redistribution", "refused");
+    leave(site, "work", "Check and sign");
+    is_drafted(site);
+    for shown in ["Cara Mendes", "budget.xlsx", "prompt/request.txt", "Germany", "Dana Roe"] {
+        says(site, shown);
+    }
+    says(site, "Accountants and Auditors");
+    says(site, "I breach no agreement");
+    site.browser.run("return count()");
+}
+
+/// Signs, checks the counts against their limits, and returns the submission's ID.
+fn sign(site: &Site, limits: [u64; 3]) -> String {
+    site.keys("#sign", ENTER);
+    site.shows("Submitted");
+    let counts: [u64; 3] = serde_json::from_value(site.browser.run("return count()")).unwrap();
+    let line = format!("pages, inputs and words: {counts:?}\n");
+    std::io::stderr().write_all(line.as_bytes()).unwrap();
+    assert!(counts.iter().zip(limits).all(|(count, limit)| *count <= limit), "{counts:?}");
+    let pdf = "return fetch(document.getElementById('signed-copy').href).then(it => it.headers.get('content-type'))";
+    assert_eq!(site.browser.text(pdf), "application/pdf");
+    site.browser.text("return document.getElementById('next').pathname.split('/').pop()")
+}
+
+fn first_submission(site: &Site, scene: &Scene) -> String {
+    describe(site, scene, "Quillmere");
+    site.fill_in("party", "employer");
+    site.fill_in("party-name", "Halvorix");
+    site.is_sound("submit-describe");
+    anonymize(site, "Quillmere");
+    site.is_sound("submit-anonymize");
+    leave(site, "anonymize", "About you");
+
+    site.keys("#q-country", "Germany");
+    site.keys("#q-occupation", "accountant");
+    says(site, "Accountants and Auditors");
+    site.browser.run("return count()");
+    site.is_sound("submit-profile");
+    site.keys("#occupations button", ENTER);
+    site.fill_in("seniority", "senior");
+    site.fill_in("report-errors", "agreed");
+    leave(site, "profile", "About this job");
+
+    site.keys("#q-agreements-nda", " ");
+    for (name, value) in [
+        ("agreement-nda", "covered"),
+        ("permission", "obtained"),
+        ("permission-by", "Dana Roe"),
+        ("permission-position", "Managing partner"),
+        ("permission-date", "2025-06-02"),
+        ("permission-document", "held-undisclosed"),
+        ("exclusion", "permission"),
+        ("owner", "party"),
+        ("hire", "yes"),
+        ("license", "permission"),
+        ("request-right", "permission"),
+    ] {
+        site.fill_in(name, value);
+    }
+    site.is_sound("submit-employer");
+    leave(site, "employer", "About this work");
+    consent(site);
+    site.is_sound("submit-check");
+    let id = sign(site, [6, 30, 1000]);
+    site.is_sound("submit-done");
+    id
+}
+
+fn next_submission(site: &Site, scene: &Scene) -> String {
+    describe(site, scene, "Zentrava");
+    says(site, "Halvorix");
+    site.fill_in("party", "0");
+    anonymize(site, "Zentrava");
+    leave(site, "anonymize", "About this work");
+    consent(site);
+    sign(site, [4, 12, 400])
+}
+
+/// The name and content of a file, and of everything in it if it is a ZIP archive, in lower case.
+fn text_of(name: &str, bytes: &[u8]) -> String {
+    let mut text = format!("{name}\n{}\n", String::from_utf8_lossy(bytes)).to_lowercase();
+    if let Ok(mut archive) = zip::ZipArchive::new(Cursor::new(bytes)) {
+        for index in 0..archive.len() {
+            let mut content = Vec::new();
+            archive.by_index(index).unwrap().read_to_end(&mut content).unwrap();
+            text += &text_of("", &content);
+        }
+    }
+    text
 }
 
 #[test]
-fn only_contractors_hand_in_work_and_correct_their_own() {
+fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
+    let scene = Scene::scanning(&[]);
+    scene.open("pilot", "reviewed");
+    for (role, name) in [("reviewer", "rosa"), ("admin", "eve"), ("consumer", "lab")] {
+        scene.join("pilot", role, name);
+    }
+    let person = ["--name", "Cara Mendes", "--email", "cara@example.org"];
+    let invite = [&["invite", "--program", "pilot", "--role", "contractor"], &person[..]].concat();
+    let invited = scene.run("admin", &invite).exits(DONE).json();
+    let site = Site::with_passkeys(&scene);
+    site.enroll(invited["link"].as_str().unwrap());
+
+    for id in [first_submission(&site, &scene), next_submission(&site, &scene)] {
+        let custody =
+            || scene.run("rosa", &["custody", &id, "--purpose", "review"]).exits(DONE).json();
+        let summary = |kind: &str| {
+            let events = custody()["events"].as_array().unwrap().clone();
+            events.iter().find(|it| it["kind"] == kind).map(|it| it["summary"].to_string())
+        };
+        let scan = until("the service's scan", || summary("scan"));
+        assert!(scan.contains("\"same\""), "the service reproduces the signed report: {scan}");
+        let check = summary("redaction-check").unwrap();
+        for fact in ["comments: removed", "tracked-changes: removed", "organisation-name"] {
+            assert!(check.contains(fact), "{fact}: {check}");
+        }
+        accept(&scene, "rosa", &id);
+        until("cleared", || (custody()["submission"]["state"] == "cleared").then_some(()));
+    }
+
+    let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "1"];
+    scene.run("eve", &create).exits(DONE);
+    let export = ["release", "export", "pilot", "1", &scene.at("release")];
+    let exported = scene.run("lab", &export).exits(DONE).json();
+    assert_eq!(exported["report"]["release_facts"][0]["signed_by_contractor"], 2, "{exported}");
+    let folder = scene.path("release");
+    let read = |name: &String| text_of(name, &fs::read(folder.join(name)).unwrap());
+    let release: String = names(&folder).iter().map(read).collect();
+    assert!(release.matches("for three years").count() >= 2, "the memos are in the release");
+    let log = scene.service.operators_log().to_lowercase();
+    for word in CONFIDENTIAL {
+        assert!(!release.contains(word) && !log.contains(word), "{word} has leaked");
+    }
+    // The memos have a client's name in two runs.
+    assert!(!release.contains("we advise quil") && !release.contains("we advise zent"));
+}
+
+#[test]
+fn only_contractors_submit_work_and_amend_their_own() {
     let scene = reviewed_program();
     let site = Site::of(&scene);
     site.sign_in(NEW, &scene.key("rosa"));

@@ -17,7 +17,7 @@ fn every_public_page_is_open_to_all() {
         ("/verify", "verify", "Verify a proof"),
         ("/notices/new", "grounds", "Request a takedown or erasure"),
         ("/sign-in", "sign-in", "Sign in"),
-        ("/enroll", "enroll", "Enroll with your own key"),
+        ("/enroll", "enroll", "Set up your account"),
         ("/styleguide", "styleguide", "Style guide"),
     ] {
         site.go(path);

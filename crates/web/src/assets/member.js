@@ -1,27 +1,4 @@
-// Keys of members: made, read, kept and used here. What leaves the browser is signatures and public halves.
-
-const PEM = /-----BEGIN ((?:ENCRYPTED )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)-----END \1-----/;
-const PROTECTED = "ENCRYPTED PRIVATE KEY";
-const KEY_FILE_BYTES_MAX = 16 << 10;
-
-// A key that signs here and that nobody can take out, not even this page. Its bytes are wiped.
-async function memberKey(bytes) {
-  const taken = (mayLeave) => crypto.subtle.importKey("pkcs8", bytes, "Ed25519", mayLeave, ["sign"]);
-  const { x } = await crypto.subtle.exportKey("jwk", await taken(true));
-  const privateKey = await taken(false);
-  bytes.fill(0);
-  const { thumbprint } = await keyOf(hashOfBase64url(x), "the key");
-  return { privateKey, publicKey: x, thumbprint };
-}
-
-// The key in a file, whose passphrase is asked for if it has one.
-async function readKey(file, words) {
-  require(file.size <= KEY_FILE_BYTES_MAX, words);
-  const [, label, body] = PEM.exec(await file.text()) ?? [];
-  const bytes = body ? bytesOfBase64(body.replace(/\s/g, "")) : null;
-  require(bytes !== null, words);
-  return memberKey(label === PROTECTED ? await unlock(bytes) : bytes).catch(() => fail(words));
-}
+// What this browser keeps for a member: their key, in a form that cannot be exported, and their drafts.
 
 // What this browser keeps, with the name of what tells the records apart.
 const STORES = { keys: "thumbprint", drafts: "id", chosen: "id" };

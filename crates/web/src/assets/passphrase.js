@@ -25,11 +25,12 @@ function isAnswered(dialog) {
   });
 }
 
-// Opens a protected key: asks for its passphrase until that is the right one, or nobody wants to say it.
-async function unlock(bytes) {
+// Opens a protected key: asks for its passphrase until that is the right one, or nobody wants to say it. The source
+// is the key's bytes, or a function that fetches them once a passphrase has been entered.
+async function unlock(source) {
   const dialog = document.getElementById("locked").content.cloneNode(true).firstElementChild;
-  const parts = partsOf(bytes);
-  require(parts !== null, dialog.dataset.unknown);
+  const parse = (bytes) => partsOf(bytes) ?? fail(dialog.dataset.unknown);
+  let parts = typeof source === "function" ? null : parse(source);
   document.body.append(dialog);
   const [typed, problem] = [dialog.querySelector("[type=password]"), dialog.querySelector(".fault")];
   dialog.showModal();
@@ -37,6 +38,7 @@ async function unlock(bytes) {
     while (dialog.open && (await isAnswered(dialog))) {
       // Said anew each time, so that it is read out each time.
       problem.textContent = "";
+      parts ??= parse(await source());
       const key = await unprotect(parts, typed.value);
       if (key !== null) return key;
       problem.textContent = dialog.dataset.wrong;

@@ -7,7 +7,7 @@ const title = document.title;
 // The first field of a question that is not filled in as it should be, with what to say about it.
 function problems(question) {
   const found = new Map();
-  for (const field of question.querySelectorAll("input, textarea")) {
+  for (const field of question.querySelectorAll("input, select, textarea")) {
     if (field.matches(":disabled")) continue;
     const { valueMissing, valid } = field.validity;
     const isEmpty = valueMissing || (field.required && field.value.trim() === "");
@@ -24,6 +24,21 @@ function element(name, properties, ...children) {
   return made;
 }
 
+// For each field that is marked as wrong, by its name: what removes the marks.
+const complaints = new Map();
+
+function clearCorrected() {
+  for (const [fieldName, { question, clear }] of complaints) {
+    if (problems(question).some(({ field }) => field.name === fieldName)) continue;
+    complaints.delete(fieldName);
+    clear();
+    if (question.querySelector(".summary.scripted li")) continue;
+    question.querySelector(".summary.scripted")?.remove();
+    name();
+  }
+}
+form.addEventListener("input", clearCorrected);
+
 function forget(question) {
   question.querySelectorAll(".scripted").forEach((it) => it.remove());
   question.querySelectorAll(".faulty").forEach((it) => it.classList.remove("faulty"));
@@ -38,14 +53,24 @@ function complain(question, found) {
     const line = element("p", { className: "fault scripted", id: `${field.name}-now` }, words);
     const hint = place.querySelector(":scope > .hint");
     if (hint) hint.after(line);
+    else if (place.firstElementChild.matches("label, legend")) place.firstElementChild.after(line);
     else place.prepend(line);
     field.setAttribute("aria-describedby", [hint?.id, line.id].filter(Boolean).join(" "));
-    const link = element("a", { href: `#${field.id}` }, words);
+    // Some forms have one message for many fields.
+    const label = form.dataset.labelsErrors === undefined ? "" : `${place.querySelector("legend, label").textContent} – `;
+    const link = element("a", { href: `#${field.id}` }, label, words);
     link.addEventListener("click", (event) => {
       event.preventDefault();
       field.focus();
     });
-    return element("li", {}, link);
+    const item = element("li", {}, link);
+    const clear = () => {
+      for (const part of [item, line]) part.remove();
+      place.classList.remove("faulty");
+      field.removeAttribute("aria-invalid");
+    };
+    complaints.set(field.name, { question, clear });
+    return item;
   });
   const heading = element("h2", {}, form.dataset.summary);
   const summary = element("div", { className: "summary scripted", tabIndex: -1 }, heading, element("ul", {}, ...items));
@@ -76,7 +101,7 @@ form.addEventListener("keydown", (event) => {
   const isLine = event.target.matches("input:not([type=checkbox], [type=radio], [type=file])");
   if (event.key !== "Enter" || !isLine) return;
   event.preventDefault();
-  event.target.closest(".question").querySelector(onward).click();
+  event.target.closest(".question").querySelector(onward)?.click();
 });
 
 function name() {

@@ -4,22 +4,46 @@ const toSign = document.getElementById("to-sign");
 const at = (id) => document.getElementById(id);
 const { audience, receiptKey, thumbprint, offline } = toSign.dataset;
 let key;
-// Whether its file was chosen on this page. One that was kept is good as long as the session.
+// Whether it was unlocked on this page. One that was kept is good as long as the session.
 let isKeyChosen = false;
 // What some pages do once everything is signed, and before the log gets it.
 let beforeLog = async () => {};
 // And once all of it is in the log, by receipts that were checked.
 let afterLog = async () => {};
 
-function showKey() {
-  at("key-needed").hidden = key !== undefined;
+// Loads the code that unlocks a key, which most visits do not need.
+let unlocking;
+async function offerUnlock() {
+  const { offerKeyForSigning } = await import(at("key-needed").dataset.script);
+  await offerKeyForSigning(thumbprint, async (unlocked) => {
+    [key, isKeyChosen] = [unlocked, true];
+    at("sign-problem").textContent = "";
+    await showKey();
+    at("sign").focus();
+  });
+}
+
+async function showKey() {
   at("sign").disabled = key === undefined || toSign.dataset.signing !== undefined;
+  if (key === undefined) {
+    unlocking ??= offerUnlock().catch(() => {
+      unlocking = undefined;
+      at("sign-problem").textContent = offline;
+    });
+    await unlocking;
+  }
+  at("key-needed").hidden = key !== undefined;
 }
 
 async function takeUpKey() {
   key ??= await keptKey(thumbprint).catch(() => undefined);
-  showKey();
+  await showKey();
 }
+
+// The member may have signed in from another tab.
+addEventListener("focus", () => {
+  if (key === undefined && !isEmptied) takeUpKey();
+});
 
 // Whoever signs out in another tab leaves no page behind that signs for them.
 addEventListener("emptied", () => {
@@ -73,27 +97,13 @@ async function signAll() {
   await afterLog();
   // What the form had (typed.js) is said.
   sessionStorage.removeItem("typed");
+  if (document.querySelector("[data-advance]")) return location.replace(at("next").href);
   // The page came by a form. Whoever comes back to it or loads it anew sees what is next, and signs nothing twice.
   if (location.hash === "") history.replaceState(null, "", at("next").href);
   at("ask").hidden = true;
   at("done").hidden = false;
   at("done").focus();
 }
-
-at("key-file").addEventListener("change", async ({ target }) => {
-  if (target.files.length === 0) return;
-  at("key-problem").textContent = "";
-  try {
-    const read = await readKey(target.files[0], toSign.dataset.noKey);
-    require(read.thumbprint === thumbprint, toSign.dataset.otherKey);
-    await keepKey(read);
-    [key, isKeyChosen] = [read, true];
-  } catch (error) {
-    at("key-problem").textContent = error.message;
-    target.value = "";
-  }
-  showKey();
-});
 
 at("sign").addEventListener("click", async () => {
   at("sign").disabled = true;
@@ -106,9 +116,9 @@ at("sign").addEventListener("click", async () => {
   } catch (error) {
     at("sign-problem").textContent = error.message;
     delete toSign.dataset.signing;
-    showKey();
+    await showKey();
     // A button that is disabled loses the keyboard.
-    if (document.activeElement === document.body) at(key === undefined ? "key-file" : "sign").focus();
+    if (document.activeElement === document.body) at(key === undefined ? "key-needed" : "sign").focus();
   }
   delete toSign.dataset.signing;
   at("sign-status").textContent = "";

@@ -45,6 +45,7 @@ document.querySelector("form.languages")?.addEventListener("submit", ({ target }
 document.querySelector("form[action='/sign-out']")?.addEventListener("submit", () => {
   indexedDB.deleteDatabase("attestry");
   sessionStorage.clear();
+  localStorage.removeItem("passphrase-key");
 });
 
 // Nor where the session ran out. A page that another site linked to is made without the cookie, so the service is

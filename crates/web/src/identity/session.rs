@@ -1,21 +1,19 @@
-//! Joining, signing in and signing out. Keys are made and used by the page; the service sees
-//! signatures.
+//! Signing in and signing out. The page unlocks the key; the service sees signatures.
 
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{
     App,
-    open::{Enrolls, SignsIn},
+    open::SignsIn,
     session::{no_session_cookie, signs_out},
 };
-use attestry_store::ledger::Role;
 use axum::{
-    Form, Json,
+    Form,
     extract::{Query, State},
     http::{HeaderMap, header},
     response::{IntoResponse as _, Redirect, Response},
 };
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 use crate::{frame::Frame, start::own_path};
 
@@ -37,77 +35,12 @@ pub(crate) fn other_work(f: &Frame) -> Option<&'static str> {
 }
 
 #[derive(Template)]
-#[template(path = "enroll.html")]
-struct EnrollPage<'a> {
-    f: &'a Frame,
-    url: &'a str,
-}
-
-/// `GET /enroll`. The code of the invitation is in the fragment, which a browser does not send.
-pub(crate) async fn enroll(State(app): App, _: Enrolls, f: Frame) -> Response {
-    f.show(&EnrollPage { f: &f, url: &app.base_url })
-}
-
-/// The code of an invitation.
-#[derive(Deserialize)]
-pub(crate) struct Code {
-    code: String,
-}
-
-/// What somebody is invited to, in their language.
-#[derive(Serialize)]
-struct Invited {
-    by: String,
-    program: String,
-    roles: Vec<String>,
-}
-
-/// `POST /enroll`: what somebody is invited to, before they make a key for it. Names of members are not for
-/// visitors, so it says in which capacity somebody invites.
-pub(crate) async fn invitation(
-    State(app): App,
-    _: Enrolls,
-    f: Frame,
-    Form(Code { code }): Form<Code>,
-) -> Result<Response, Problem> {
-    let invitation = app.service.require_invitation(&code).await?;
-    let by = match invitation.inviter {
-        Some(key) => {
-            let inviter = app.service.key(key).await?;
-            let is_of_program = inviter.program == invitation.program;
-            if is_of_program { "enroll-by-program" } else { "enroll-by-service" }
-        }
-        None if invitation.opens_the_log() => "enroll-by-operator",
-        None => "enroll-by-sign-in",
-    };
-    let role = |role: &Role| {
-        let word = role.as_str();
-        format!("{}: {}", f.word("member", word), f.word("member-may", word))
-    };
-    let roles = invitation.roles.as_slice().iter().map(role).collect();
-    let invited = Invited { by: f.say(by), program: invitation.program, roles };
-    Ok(([(header::CACHE_CONTROL, "private, no-store")], Json(invited)).into_response())
-}
-
-#[derive(Template)]
-#[template(path = "replace.html")]
-struct ReplacePage<'a> {
-    f: &'a Frame,
-    url: &'a str,
-}
-
-/// `GET /replace`: a new key takes the place of a lost one, which is in the fragment.
-pub(crate) async fn replace(State(app): App, _: Enrolls, f: Frame) -> Response {
-    f.show(&ReplacePage { f: &f, url: &app.base_url })
-}
-
-#[derive(Template)]
 #[template(path = "sign-in.html")]
 struct SignInPage<'a> {
     f: &'a Frame,
-    url: &'a str,
     next: &'a str,
     has_provider: bool,
+    has_mail: bool,
 }
 
 /// Where to go once signed in.
@@ -129,7 +62,8 @@ pub(crate) async fn sign_in(
     if f.member().is_some() && query.anew.is_none() {
         return Redirect::to(next).into_response();
     }
-    f.show(&SignInPage { f: &f, url: &app.base_url, next, has_provider: app.oidc.is_some() })
+    let (has_provider, has_mail) = (app.oidc.is_some(), app.service.can_send_mail());
+    f.show(&SignInPage { f: &f, next, has_provider, has_mail })
 }
 
 /// The page that asks somebody to sign in, and then brings them back.

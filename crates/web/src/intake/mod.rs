@@ -1,4 +1,7 @@
 //! Uploads, file lists and scans.
 
+pub(super) mod copy;
+pub(super) mod list;
 pub(super) mod submission;
 pub(super) mod submit;
+pub(crate) mod wording;

@@ -25,21 +25,19 @@ use attestry_store::ledger::SubmissionRecord;
 use axum::{
     extract::{Path, Query, State},
     http::header,
-    response::{IntoResponse as _, Redirect, Response},
+    response::{IntoResponse as _, Response},
 };
 use uuid::Uuid;
 
-use super::submit::may_submit;
+use super::list::{may_withdraw, own_status};
 use crate::{
     clearance::review::{LISTED, Part},
     frame::Frame,
-    identity::session::{other_work, to_sign_in},
+    identity::session::to_sign_in,
     transparency::log::Before,
     words::{Language, Marked, Time},
 };
 
-/// Submissions on one page.
-const SUBMISSIONS: u32 = 25;
 /// Lines of statements that the page has already, or that tell people nothing.
 const NOT_TOLD: [&str; 6] = ["Statement", "Submission", "Action", "Accessed at", "Salt", "Schema"];
 /// Why others than the owner open a record, the most frequent first.
@@ -50,63 +48,6 @@ const PURPOSES: [AccessPurpose; 5] = [
     AccessPurpose::Review,
     AccessPurpose::Support,
 ];
-
-#[derive(Template)]
-#[template(path = "submissions.html")]
-struct ListPage<'a> {
-    f: &'a Frame,
-    program: &'a str,
-    url: &'a str,
-    rows: Vec<Row>,
-    older: Option<u64>,
-    /// Whether the reader may hand in work.
-    submits: bool,
-}
-
-struct Row {
-    id: String,
-    state: &'static str,
-    opened: Time,
-    files: u64,
-    missing: Vec<&'static str>,
-}
-
-/// `GET /submissions`.
-pub(crate) async fn list(
-    State(app): App,
-    f: Frame,
-    Query(page): Query<Before>,
-) -> Result<Response, Problem> {
-    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    if let Some(place) = other_work(&f) {
-        return Ok(Redirect::to(place).into_response());
-    }
-    let key = &member.caller.key;
-    let before = LeafIndex(page.before.unwrap_or(u64::MAX));
-    let mut records = app.service.own_submissions(key, before, SUBMISSIONS + 1).await?;
-    let has_more = records.len() > SUBMISSIONS as usize;
-    records.truncate(SUBMISSIONS as usize);
-    let mut rows = Vec::with_capacity(records.len());
-    for record in &records {
-        rows.push(row(&app, &f, record).await?);
-    }
-    let older = records.last().filter(|_| has_more).map(|last| last.opened.0);
-    let submits = may_submit(&app, key).is_ok();
-    Ok(f.show(&ListPage { f: &f, program: &key.program, url: &app.base_url, rows, older, submits }))
-}
-
-async fn row(app: &AppState, f: &Frame, record: &SubmissionRecord) -> Result<Row, Problem> {
-    let ledger = app.service.ledger();
-    let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
-    let times = ledger.committed_at(&[record.opened]).await.map_err(ServiceError::from)?;
-    Ok(Row {
-        id: record.id.to_string(),
-        state: status(record),
-        opened: f.time(times.first().copied().flatten().unwrap_or(0).div_euclid(1000)),
-        files: manifests.iter().map(|manifest| manifest.files).sum(),
-        missing: record.attested.missing().map(|kind| kind.as_str()).collect(),
-    })
-}
 
 /// `GET /submissions/{id}/statements`: what the reader signed about it, to keep.
 pub(crate) async fn statements(
@@ -129,6 +70,8 @@ pub(crate) async fn statements(
 struct SubmissionPage<'a> {
     f: &'a Frame,
     id: String,
+    title: Option<String>,
+    may_withdraw: bool,
     /// Whether the reader handed it in, with this key or one that they lost.
     is_own: bool,
     /// Whether the reader can state it anew.
@@ -267,9 +210,12 @@ pub(crate) async fn show(
         true => app.service.listed_files(&caller.key, id, &stated).await?,
         false => Sides::default(),
     };
+    let title = app.service.submission_titles(&caller.key, &[id]).await?.remove(&id);
     Ok(f.show(&SubmissionPage {
         f: &f,
         id: id.to_string(),
+        title,
+        may_withdraw: is_own && may_withdraw(&record),
         is_own,
         may_amend,
         is_unfinished: [Standing::Received, Standing::SentBack].contains(&standing),
@@ -278,7 +224,7 @@ pub(crate) async fn show(
         pack_for: stated.purpose.filter(|_| exports).map(AccessPurpose::as_str),
         older: older.map(|first| first.index.0),
         purpose: stated.purpose.map(AccessPurpose::as_str),
-        state: status(&record),
+        state: if is_own { own_status(&record, obstacles.blocks()) } else { status(&record) },
         obstacles,
         purposes: record.cleared.iter().map(|purpose| purpose.as_str()).collect(),
         missing: record.attested.missing().map(|kind| kind.as_str()).collect(),

@@ -9,19 +9,21 @@ use attestry_proof::payload::{
     text::Passage,
     withdrawal::{Erasure, Purpose, Scope, Withdrawal, WithdrawalReason},
 };
+use attestry_proof::size::LeafIndex;
 use attestry_service::{kernel::authorize::Action, registration::envelopes};
 use attestry_store::ledger::KeyRecord;
 use axum::{
     Form,
     extract::{Path, State},
     http::StatusCode,
-    response::Response,
+    response::{IntoResponse as _, Redirect, Response},
 };
 use uuid::Uuid;
 
 use crate::{
     frame::{Frame, Kept},
-    identity::session::to_sign_in,
+    identity::session::{HOME, to_sign_in},
+    intake::list::may_withdraw,
     registration::sign::{self, unusable},
     typed::{Typed, mend},
 };
@@ -32,7 +34,8 @@ const CLAUSES: &str = "withdrawal";
 #[template(path = "withdraw.html")]
 struct WithdrawPage<'a> {
     f: &'a Frame,
-    id: Uuid,
+    /// `None` for all of the reader's submissions.
+    id: Option<Uuid>,
     purposes: &'a [Purpose],
     reasons: &'a [WithdrawalReason],
     typed: &'a Typed,
@@ -40,7 +43,7 @@ struct WithdrawPage<'a> {
 }
 
 impl<'a> WithdrawPage<'a> {
-    fn new(f: &'a Frame, id: Uuid, typed: &'a Typed) -> Self {
+    fn new(f: &'a Frame, id: Option<Uuid>, typed: &'a Typed) -> Self {
         let (purposes, reasons) = (Purpose::ALL, WithdrawalReason::ALL);
         Self { f, id, purposes, reasons, typed, trouble: None }
     }
@@ -65,7 +68,7 @@ pub(crate) async fn form(
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     app.service.submission_for(&member.caller.key, Action::Withdraw, id).await?;
-    Ok(f.show(&WithdrawPage::new(&f, id, &Typed::default())))
+    Ok(f.show(&WithdrawPage::new(&f, Some(id), &Typed::default())))
 }
 
 /// `POST /submissions/{id}/withdraw`: the statement that comes of the answers, to be signed.
@@ -84,12 +87,67 @@ pub(crate) async fn draft(
             let place = format!("/submissions/{id}");
             sign::ask(&app, &f, &[payload], (&place, f.path()))
         }
-        Err(problem) if problem.status() == StatusCode::BAD_REQUEST => {
-            let status = problem.status();
-            let page = WithdrawPage { trouble: Some(problem), ..WithdrawPage::new(&f, id, &typed) };
-            Ok(f.show_as(status, Kept::No, &page))
+        Err(problem) => ask_again(&f, Some(id), &typed, problem),
+    }
+}
+
+fn ask_again(
+    f: &Frame,
+    id: Option<Uuid>,
+    typed: &Typed,
+    problem: Problem,
+) -> Result<Response, Problem> {
+    if problem.status() != StatusCode::BAD_REQUEST {
+        return Err(problem);
+    }
+    let page = WithdrawPage { trouble: Some(problem), ..WithdrawPage::new(f, id, typed) };
+    Ok(f.show_as(StatusCode::BAD_REQUEST, Kept::No, &page))
+}
+
+/// `GET /submissions/withdraw`.
+pub(crate) async fn form_for_all(State(app): App, f: Frame) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    if withdrawable(&app, &member.caller.key).await?.is_empty() {
+        return Ok(Redirect::to(HOME).into_response());
+    }
+    Ok(f.show(&WithdrawPage::new(&f, None, &Typed::default())))
+}
+
+/// `POST /submissions/withdraw`: one statement for each submission, signed together.
+pub(crate) async fn draft_for_all(
+    State(app): App,
+    f: Frame,
+    Form(pairs): Form<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let (key, typed) = (&member.caller.key, Typed::new(pairs));
+    let ids = withdrawable(&app, key).await?;
+    if ids.is_empty() {
+        return Ok(Redirect::to(HOME).into_response());
+    }
+    let mut titles = app.service.submission_titles(key, &ids).await?;
+    let (mut payloads, mut names) = (Vec::new(), Vec::new());
+    for id in ids {
+        match statement(&app, key, id, &typed).await {
+            Ok(payload) => payloads.push(payload),
+            // It has no attestation, so no consent either.
+            Err(problem) if problem.status() == StatusCode::NOT_FOUND => continue,
+            Err(problem) => return ask_again(&f, None, &typed, problem),
         }
-        Err(problem) => Err(problem),
+        names.push(titles.remove(&id).unwrap_or_else(|| id.to_string()));
+    }
+    sign::ask_together(&app, &f, &payloads, &names, (HOME, f.path()))
+}
+
+/// The caller's submissions that still have consent, the newest first.
+async fn withdrawable(app: &AppState, key: &KeyRecord) -> Result<Vec<Uuid>, Problem> {
+    const PAGE: u32 = 500;
+    let (mut ids, mut before) = (Vec::new(), LeafIndex(u64::MAX));
+    loop {
+        let records = app.service.own_submissions(key, before, PAGE).await?;
+        let Some(oldest) = records.last() else { return Ok(ids) };
+        before = oldest.opened;
+        ids.extend(records.iter().filter(|record| may_withdraw(record)).map(|record| record.id));
     }
 }
 
@@ -100,10 +158,10 @@ async fn statement(
     typed: &Typed,
 ) -> Result<Payload, Problem> {
     let body = withdrawal(typed)?;
-    let envelope = envelope(app, caller, id).await?;
-    let payload = Attestation::new(sign::salt(), envelope, body)
-        .map_err(|error| Problem::malformed(error.to_string()))?;
-    Ok(payload.into())
+    let (envelope, unanswered) = envelope(app, caller, id).await?;
+    Attestation::new(sign::salt(), envelope, body)
+        .and_then(|said| Payload::from(said).without_answers(&unanswered))
+        .map_err(|error| Problem::malformed(error.to_string()))
 }
 
 fn withdrawal(typed: &Typed) -> Result<Withdrawal, Problem> {
@@ -131,21 +189,26 @@ fn scope(typed: &Typed) -> Result<Scope, Problem> {
 }
 
 /// Who signs and under which law is as they said last about the submission.
-async fn envelope(app: &AppState, caller: &KeyRecord, id: Uuid) -> Result<Envelope, Problem> {
-    let earlier = app.service.signed_last(caller, id).await?;
-    let earlier = earlier.ok_or_else(|| {
+async fn envelope(
+    app: &AppState,
+    caller: &KeyRecord,
+    id: Uuid,
+) -> Result<(Envelope, Vec<&'static str>), Problem> {
+    let earlier = app.service.last_envelope(caller, id).await?;
+    let (earlier, unanswered) = earlier.ok_or_else(|| {
         Problem::not_found("you have stated nothing yet that could be taken back")
     })?;
     let policies = app.service.policies();
     let text = envelopes::text(policies.clauses(), CLAUSES, sign::LOCALE).map_err(unusable)?;
-    Ok(Envelope {
+    let envelope = Envelope {
         stated_at: sign::now(app)?,
         clauses: envelopes::reference(text).map_err(unusable)?,
         answers: envelopes::answers(text, &[]).map_err(unusable)?,
         supersedes: None,
         tool: sign::tool()?,
         ..earlier
-    })
+    };
+    Ok((envelope, unanswered))
 }
 
 #[cfg(test)]

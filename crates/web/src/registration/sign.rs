@@ -43,17 +43,39 @@ struct SignPage<'a> {
     thumbprint: String,
     receipt_key: String,
     statements: Vec<Shown>,
+    together: Option<Together>,
     next: &'a str,
     back: &'a str,
+    /// Whether the browser goes on to `next` without a result page.
+    advances: bool,
+}
+
+/// Labels of a summary that say how a statement is made, not what it says. They are shown with the exact bytes.
+#[rustfmt::skip]
+const TECHNICAL: [&str; 14] = [
+    "Statement", "Stated at", "Signer's capacity", "Manifest", "Based on the statement", "Supersedes",
+    "Clauses shown", "ESIGN disclosures shown", "ESIGN disclosures", "Intent to sign (UETA)",
+    "eIDAS level", "Signed with", "Salt", "Schema",
+];
+
+/// What many statements of one kind have in common.
+struct Together {
+    title: String,
+    lines: Vec<(&'static str, Marked)>,
+    texts: Vec<Text>,
 }
 
 /// A statement as it is read before it is signed.
-#[derive(Default, Serialize)]
+#[derive(Serialize)]
 pub(crate) struct Shown {
     pub title: String,
     pub subject: String,
     pub texts: Vec<Text>,
+    #[serde(skip)]
     pub lines: Vec<(&'static str, Marked)>,
+    /// Lines with a [`TECHNICAL`] label, and the clauses that are simply agreed to.
+    #[serde(skip)]
+    pub technical: Vec<(&'static str, Marked)>,
     /// Its answers that block clearance, in the reader's language.
     pub warnings: Vec<String>,
     pub sha256: String,
@@ -64,18 +86,11 @@ pub(crate) struct Shown {
     pub fact_lines: Vec<(&'static str, Marked)>,
 }
 
-impl Shown {
-    /// One without words, for pages that fill them in.
-    pub fn blank() -> Self {
-        let text = Text { name: String::new(), title: String::new(), content: String::new() };
-        Self { texts: vec![text], ..Self::default() }
-    }
-}
-
 /// A text that the statement says was shown.
 #[derive(Serialize)]
 pub(crate) struct Text {
-    pub name: String,
+    /// Whether it only informs, and has no clause to agree to.
+    pub is_notice: bool,
     /// What it is called, in the reader's language.
     pub title: String,
     pub content: String,
@@ -86,18 +101,64 @@ pub(crate) fn ask(
     app: &AppState,
     f: &Frame,
     payloads: &[Payload],
+    places: (&str, &str),
+) -> Result<Response, Problem> {
+    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, false)
+}
+
+/// As [`ask`], but the browser opens `next` as soon as it has checked the receipts.
+pub(crate) fn ask_and_advance(
+    app: &AppState,
+    f: &Frame,
+    payloads: &[Payload],
+    places: (&str, &str),
+) -> Result<Response, Problem> {
+    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, true)
+}
+
+fn page(
+    app: &AppState,
+    f: &Frame,
+    (statements, together): (Vec<Shown>, Option<Together>),
     (next, back): (&str, &str),
+    advances: bool,
 ) -> Result<Response, Problem> {
     let member = f.member().ok_or_else(|| Problem::malformed("only members sign"))?;
     let page = SignPage {
         f,
         thumbprint: member.caller.key.key.thumbprint().to_string(),
         receipt_key: receipt_key(app),
-        statements: shown(f, payloads, &app.service.policies())?,
+        statements,
+        together,
         next,
         back,
+        advances,
     };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
+}
+
+/// As [`ask`], for many statements of one kind, each with a name. What they have in common is shown once.
+pub(crate) fn ask_together(
+    app: &AppState,
+    f: &Frame,
+    payloads: &[Payload],
+    names: &[String],
+    places: (&str, &str),
+) -> Result<Response, Problem> {
+    let mut statements = shown(f, payloads, &app.service.policies())?;
+    let Some(first) = statements.first() else { return ask(app, f, payloads, places) };
+    let (title, mut lines) = (first.title.clone(), first.lines.clone());
+    // The names stand for the submissions' IDs.
+    lines.retain(|line| {
+        line.0 != "Submission" && statements.iter().all(|it| it.lines.contains(line))
+    });
+    let mut texts = Vec::new();
+    for (statement, name) in statements.iter_mut().zip(names) {
+        statement.title.clone_from(name);
+        statement.lines.retain(|line| !lines.contains(line));
+        texts.append(&mut statement.texts);
+    }
+    page(app, f, (statements, Some(Together { title, lines, texts })), places, false)
 }
 
 /// The key that receipts are signed by, as pages check them.
@@ -131,8 +192,15 @@ fn shown_one(
         let text = policies.clauses().get(set.as_str(), version.as_str(), locale.as_str());
         let text = text.ok_or_else(|| Problem::not_found(format!("there is no text {set}")))?;
         let title = f.clause_title(set.as_str());
-        texts.push(Text { name: set.to_string(), title, content: text.content().to_owned() });
+        let is_notice = text.clauses().is_empty();
+        texts.push(Text { is_notice, title, content: text.content().to_owned() });
     }
+    texts.sort_by_key(|text| text.is_notice);
+    let (technical, lines): (Vec<_>, Vec<_>) =
+        payload.summary().into_iter().partition(|(label, value)| {
+            let is_agreed = value.split_once(": ").is_some_and(|(_, answer)| answer == "yes");
+            TECHNICAL.contains(label) || *label == "Clause" && is_agreed
+        });
     let (bytes, facts) = (payload.to_bytes(), Facts::of(payload));
     Ok(Shown {
         facts: String::from_utf8(facts.iter().flat_map(Facts::to_bytes).collect())
@@ -150,7 +218,8 @@ fn shown_one(
             .collect(),
         subject: payload.subject().map(|subject| subject.uri()).unwrap_or_default(),
         texts,
-        lines: payload.summary().into_iter().map(stated).collect(),
+        lines: lines.into_iter().map(stated).collect(),
+        technical: technical.into_iter().map(stated).collect(),
         sha256: Hash::of(&bytes).to_hex(),
         bytes: String::from_utf8(bytes).unwrap_or_default(),
     })

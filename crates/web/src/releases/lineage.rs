@@ -1,6 +1,6 @@
 //! Where work went: from a submission to releases to runs, and from a run back to what it used.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use askama::Template;
 use attestry_api::problem::Problem;
@@ -23,7 +23,7 @@ use serde::Deserialize;
 use uuid::Uuid;
 
 use super::used::Run;
-use crate::{frame::Frame, identity::session::to_sign_in};
+use crate::{frame::Frame, identity::session::to_sign_in, titles::SubmissionNames};
 
 /// Lets a drawing have its own style and nothing else, also where somebody opens it alone.
 const DRAWING_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
@@ -35,6 +35,8 @@ struct LineagePage<'a> {
     /// What was asked for; empty for the newest runs.
     of: &'a str,
     is_submission: bool,
+    /// What the submission is called.
+    name: String,
     /// Releases that have the submission.
     branches: Vec<Branch>,
     /// Runs, where the question was not about a submission.
@@ -111,9 +113,13 @@ async fn page(
             (app.service.uses(key, run, before).await?, Vec::new())
         }
     };
+    let name = match submission.filter(|_| !branches.is_empty()) {
+        Some(id) => SubmissionNames::load(app, f, &[id]).await?.of(id),
+        None => String::new(),
+    };
     let older = uses.last().filter(|_| uses.len() == USES_MAX as usize).map(|told| told.index.0);
     let runs = uses.iter().filter(|_| !is_submission).map(|told| Run::of(f, key, told)).collect();
-    Ok(f.show(&LineagePage { f, of, is_submission, branches, runs, older }))
+    Ok(f.show(&LineagePage { f, of, is_submission, name, branches, runs, older }))
 }
 
 /// Where a submission went; nowhere also where it is not for the reader, who is told the same.
@@ -164,13 +170,18 @@ pub(super) async fn picture(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     let drawn = if let Some(stated) = stated {
-        of_run(&f, &uses_of_run(&app, key, LeafIndex(stated)).await?)
+        let uses = uses_of_run(&app, key, LeafIndex(stated)).await?;
+        let ids: BTreeSet<Uuid> =
+            uses.iter().flat_map(|told| told.said.members.named()).map(|id| id.0).collect();
+        let ids = Vec::from_iter(ids);
+        of_run(&f, &uses, &SubmissionNames::load(&app, &f, &ids).await?)
     } else {
         let submission: Option<Uuid> = of.trim().parse().ok();
         let submission =
             submission.ok_or_else(|| Problem::not_found("there is no such submission"))?;
         let found = app.service.lineage(key, submission, LeafIndex(u64::MAX)).await?;
-        of_submission(&f, submission, &found)
+        let name = SubmissionNames::load(&app, &f, &[submission]).await?.of(submission);
+        of_submission(&f, name, &found)
     };
     let titles = ["lineage-submission", "nav-releases", "lineage-runs"].map(|id| f.say(id));
     let drawing = lineage_file(&drawn, titles.each_ref().map(String::as_str));
@@ -195,9 +206,9 @@ async fn uses_of_run(
     Ok(app.service.uses(key, Some(told.said.run.as_str()), LeafIndex(u64::MAX)).await?)
 }
 
-fn of_submission(f: &Frame, submission: Uuid, found: &Lineage) -> Drawn {
+fn of_submission(f: &Frame, name: String, found: &Lineage) -> Drawn {
     let mut drawing = Drawing::default();
-    let work = Place { label: submission.to_string(), detail: String::new() };
+    let work = Place { label: name, detail: String::new() };
     drawing.drawn.work.push(work);
     for ReleaseOf { release, .. } in &found.releases {
         let at = drawing.release(f, release);
@@ -211,7 +222,7 @@ fn of_submission(f: &Frame, submission: Uuid, found: &Lineage) -> Drawn {
     drawing.drawn
 }
 
-fn of_run(f: &Frame, uses: &[UseTold]) -> Drawn {
+fn of_run(f: &Frame, uses: &[UseTold], names: &SubmissionNames) -> Drawn {
     let mut drawing = Drawing::default();
     let mut work: HashMap<(Option<usize>, String), usize> = HashMap::new();
     for told in uses {
@@ -220,7 +231,8 @@ fn of_run(f: &Frame, uses: &[UseTold]) -> Drawn {
         // A run that used a whole release names nothing of it.
         let all = named.is_empty().then(|| (Some(release), f.say("run-all")));
         for place in named.iter().map(|id| (None, id.to_string())).chain(all) {
-            let (places, label) = (&mut drawing.drawn.work, place.1.clone());
+            let label = place.1.parse().map_or_else(|_| place.1.clone(), |id| names.of(id));
+            let places = &mut drawing.drawn.work;
             let at = *work.entry(place).or_insert_with(|| {
                 places.push(Place { label, detail: String::new() });
                 places.len() - 1

@@ -20,9 +20,13 @@ use axum::{
     response::Response,
 };
 use serde::Deserialize;
+use uuid::Uuid;
 
 use super::{agreement, used};
-use crate::{frame::Frame, identity::session::to_sign_in, intake::submission::size, words::Time};
+use crate::{
+    frame::Frame, identity::session::to_sign_in, intake::submission::size, titles::SubmissionNames,
+    words::Time,
+};
 
 /// Withdrawals after which a page is full.
 const WITHDRAWALS: usize = 50;
@@ -62,6 +66,7 @@ struct ReleasePage<'a> {
 /// That a submission of the release may not be used any more as it was released.
 struct TakenBack {
     submission: String,
+    name: String,
     disposition: &'static str,
     at: Time,
     index: u64,
@@ -94,6 +99,8 @@ pub(super) async fn show(
         let now = app.service.disposition_now(it.said.subject.0, record, earlier).await?;
         taken_back.extend(now.map(|now| (it, now)));
     }
+    let ids: Vec<Uuid> = taken_back.iter().map(|(it, _)| it.said.subject.0).collect();
+    let names = SubmissionNames::load(&app, &f, &ids).await?;
     let files = app.service.size_of_release(&release).await?;
     Ok(f.show(&ReleasePage {
         f: &f,
@@ -112,7 +119,7 @@ pub(super) async fn show(
         may_download: may(Action::DownloadRelease),
         is_due: agreement::told(&app, key).await?.is_some_and(|told| told.is_due),
         may_state: may(Action::StateUse),
-        taken_back: taken_back.iter().map(|it| row(&f, it)).collect(),
+        taken_back: taken_back.iter().map(|it| row(&f, &names, it)).collect(),
         is_whole: page.from.is_none() && further.is_none(),
         further: further.map(|index| index.0),
         runs: used::runs_of(&app, &f, key, record).await?,
@@ -142,9 +149,14 @@ async fn taken_back(
     Ok((found, Some(from)))
 }
 
-fn row(f: &Frame, (Withdrawal { index, said, .. }, disposition): &Disposed) -> TakenBack {
+fn row(
+    f: &Frame,
+    names: &SubmissionNames,
+    (Withdrawal { index, said, .. }, disposition): &Disposed,
+) -> TakenBack {
     TakenBack {
         submission: said.subject.to_string(),
+        name: names.of(said.subject.0),
         disposition: disposition.as_str(),
         at: f.time(said.effective_at.unix_seconds()),
         index: index.0,

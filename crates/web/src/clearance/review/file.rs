@@ -93,18 +93,7 @@ impl Opened {
     /// What it says, a line for each thing, so that it can be compared.
     fn lines(&self) -> Option<String> {
         let Content::Text(shown) = &self.content else { return None };
-        let lines = shown.passages.iter().flat_map(|passage| match passage {
-            Passage::Lines(text) | Passage::Paragraph(text) | Passage::Heading(_, text) => {
-                vec![text.trim_end().to_owned()]
-            }
-            Passage::Table(table) => {
-                table.rows.iter().map(|(_, cells)| cells.join(" | ")).collect()
-            }
-            // The same text can be on another page of another file.
-            Passage::Page(_) | Passage::Slide(_) | Passage::Sheet(_) => Vec::new(),
-        });
-        let text: String = lines.flat_map(|line| [line, "\n".to_owned()]).collect();
-        Some(text).filter(|text| !text.trim().is_empty())
+        Some(text_of(shown)).filter(|text| !text.trim().is_empty())
     }
 
     /// Its name without folders.
@@ -126,6 +115,19 @@ impl Opened {
         let shown = self.pages.as_ref().map_or(0, |pages| pages.sizes.len());
         usize::try_from(*number).is_ok_and(|number| number <= shown)
     }
+}
+
+/// A file's text, with a line for each paragraph and table row.
+pub(super) fn text_of(shown: &Shown) -> String {
+    let lines = shown.passages.iter().flat_map(|passage| match passage {
+        Passage::Lines(text) | Passage::Paragraph(text) | Passage::Heading(_, text) => {
+            vec![text.trim_end().to_owned()]
+        }
+        Passage::Table(table) => table.rows.iter().map(|(_, cells)| cells.join(" | ")).collect(),
+        // The same text can be on another page of another file.
+        Passage::Page(_) | Passage::Slide(_) | Passage::Sheet(_) => Vec::new(),
+    });
+    lines.flat_map(|line| [line, "\n".to_owned()]).collect()
 }
 
 /// The element of a heading in a document, which stands below two of the page.

@@ -1,12 +1,12 @@
-//! Reviewing: what waits, both sides of a submission with what its contractor says and what was found in
-//! it, and the word of the reviewer to sign.
+//! The review page: a submission's risks, files and attestations, and the review to sign.
 
 pub(crate) mod changes;
 pub(crate) mod file;
+mod findings;
 mod names;
+mod previews;
+pub(crate) mod queue;
 mod verdict;
-
-use std::collections::HashMap;
 
 use askama::Template;
 use attestry_api::problem::Problem;
@@ -17,54 +17,46 @@ use attestry_http::{
 use attestry_proof::{
     manifest::{FileRecord, Manifest},
     payload::{
-        Payload,
         access::AccessPurpose,
         flags::Flag,
         review::{ReviewTopic, SendBackCode},
-        scan::FindingCounts,
     },
     size::LeafIndex,
 };
 use attestry_service::{
     ServiceError,
-    clearance::{
-        compare::is_history,
-        flags::Obstacles,
-        review::{Attested, ForReview, FoundInFile, ScanTold},
-    },
+    clearance::{compare::is_history, flags::Obstacles, review::Attested},
     kernel::{access::Stated, authorize::Action},
 };
-use attestry_store::{identity::people::WorkFilter, ledger::Role};
+use attestry_store::ledger::Role;
 use axum::{
     Form,
     extract::{Path, Query, State},
-    response::Response,
+    http::StatusCode,
+    response::{IntoResponse as _, Redirect, Response},
 };
 use serde::Deserialize;
+use uuid::Uuid;
 
-use self::names::{NameList, NamesQuery};
+use self::{
+    findings::Scanned,
+    names::{NameList, NamesQuery},
+    previews::Preview,
+};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     intake::submission::{size, status},
     registration::sign,
-    typed::Typed,
+    titles::SubmissionNames,
+    typed::{Typed, mend},
     words::Time,
 };
 
-/// Submissions on one page.
-const SUBMISSIONS: u32 = 25;
 /// Files of a side, and findings, that a page lists at once.
 pub(crate) const LISTED: usize = 200;
-/// What the list can show, by the word in its address.
-const FILTERS: [(&str, WorkFilter); 4] = [
-    ("waiting", WorkFilter::Waiting),
-    ("sent-back", WorkFilter::SentBack),
-    ("cleared", WorkFilter::Cleared),
-    ("all", WorkFilter::All),
-];
 
-/// For which purpose somebody opens what is sealed: their office says it.
+/// The purpose of an access, which follows from the reader's role.
 fn purpose(caller: &Caller) -> AccessPurpose {
     let roles = &caller.key.roles;
     if roles.contains(Role::Reviewer) {
@@ -83,78 +75,28 @@ fn stated(caller: &Caller) -> Stated {
 }
 
 #[derive(Template)]
-#[template(path = "review-list.html")]
-struct ListPage<'a> {
-    f: &'a Frame,
-    program: &'a str,
-    shown: &'static str,
-    filters: [&'static str; 4],
-    rows: Vec<Row>,
-    older: Option<u64>,
-}
-
-struct Row {
-    id: String,
-    state: &'static str,
-    opened: Time,
-    files: u64,
-}
-
-/// Which part of the list is shown.
-#[derive(Deserialize)]
-pub(crate) struct Which {
-    show: Option<String>,
-    before: Option<u64>,
-}
-
-/// `GET /review`.
-pub(crate) async fn list(
-    State(app): App,
-    f: Frame,
-    Query(which): Query<Which>,
-) -> Result<Response, Problem> {
-    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let key = &member.caller.key;
-    let asked = FILTERS.into_iter().find(|(word, _)| which.show.as_deref() == Some(*word));
-    let (shown, filter) = asked.unwrap_or(FILTERS[0]);
-    let before = LeafIndex(which.before.unwrap_or(u64::MAX));
-    let found = app.service.work_list(key, &key.program, filter, before, SUBMISSIONS + 1).await;
-    let mut records = found?;
-    let has_more = records.len() > SUBMISSIONS as usize;
-    records.truncate(SUBMISSIONS as usize);
-    let opened: Vec<LeafIndex> = records.iter().map(|record| record.opened).collect();
-    let ledger = app.service.ledger();
-    let times = ledger.committed_at(&opened).await.map_err(ServiceError::from)?;
-    let mut rows = Vec::with_capacity(records.len());
-    for (record, time) in records.iter().zip(times) {
-        let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
-        rows.push(Row {
-            id: record.id.to_string(),
-            state: status(record),
-            opened: f.time(time.unwrap_or(0).div_euclid(1000)),
-            files: manifests.iter().map(|manifest| manifest.files).sum(),
-        });
-    }
-    let older = opened.last().filter(|_| has_more).map(|last| last.0);
-    let filters = FILTERS.map(|(word, _)| word);
-    Ok(f.show(&ListPage { f: &f, program: &key.program, shown, filters, rows, older }))
-}
-
-#[derive(Template)]
 #[template(path = "review.html")]
 struct ReviewPage<'a> {
     f: &'a Frame,
     id: String,
+    name: String,
     state: &'static str,
+    /// Whether the reader comes from signing another review.
+    has_signed: bool,
+    /// Until when another reviewer has claimed it.
+    claimed_until: Option<Time>,
     obstacles: Obstacles,
     /// Flags that the reader can waive.
     waivable: Vec<Flag>,
     /// Files and findings that come before those listed.
     from: usize,
     sides: Vec<Side>,
+    previews: Vec<Preview>,
     is_listed_anew: bool,
+    /// What all attestations say alike.
+    shared: Lines,
     statements: Vec<Said>,
-    scan: Option<Scanned<'a>>,
+    scan: Option<Scanned>,
     has_model: bool,
     /// What the model found, if the reviewer asked.
     names: Option<NameList>,
@@ -172,6 +114,10 @@ impl ReviewPage<'_> {
     /// Where the next part of the lists begins.
     fn rest(&self) -> usize {
         self.from.saturating_add(LISTED)
+    }
+
+    fn preview(&self, sha256: &str) -> Option<&Preview> {
+        self.previews.iter().find(|preview| preview.sha256 == sha256)
     }
 
     /// What was typed in the field of a row.
@@ -203,29 +149,14 @@ struct Listed {
     size: String,
 }
 
+/// Labels and values of a statement's summary.
+type Lines = Vec<(&'static str, String)>;
+
 /// A statement of the contractor.
 struct Said {
     kind: &'static str,
     index: LeafIndex,
-    lines: Vec<(&'static str, String)>,
-}
-
-/// What the service found.
-struct Scanned<'a> {
-    is_current: bool,
-    found: FindingCounts,
-    /// Whether the report can be shown.
-    is_shown: bool,
-    findings: Vec<Found<'a>>,
-    more: usize,
-}
-
-struct Found<'a> {
-    it: &'a FoundInFile,
-    severity: &'static str,
-    file: String,
-    /// Why the contractor says it may stay.
-    excuse: Option<String>,
+    lines: Lines,
 }
 
 /// Which part of long lists is shown.
@@ -235,36 +166,41 @@ pub(crate) struct Part {
     pub(crate) from: usize,
 }
 
-/// `GET /review/{id}`. Opening it is logged.
+/// How the reader came to the page.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Arrival {
+    signed: bool,
+    /// Whether they take it over from another reviewer.
+    take: bool,
+}
+
+/// `GET /review/{id}`. Opening it is logged, and claims it for a reviewer.
 pub(crate) async fn show(
     State(app): App,
     f: Frame,
     Path(id): Path<String>,
     Query(Part { from }): Query<Part>,
     Query(query): Query<NamesQuery>,
+    Query(arrival): Query<Arrival>,
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let (caller, typed) = (&member.caller, Typed::default());
+    if arrival.take {
+        app.service.claim_review(&caller.key, id, true).await?;
+        // Reloading the page must not take it over again.
+        return Ok(Redirect::to(f.path()).into_response());
+    }
     let names = if query.names && app.service.has_name_model() {
         Some(app.service.names_for_review(&caller.key, id, &stated(caller)).await?)
     } else {
         None
     };
-    let (told, obstacles) = open(&app, caller, id).await?;
-    let mut page = page(&app, &f, caller, (&told, obstacles, from), &typed).await;
+    let mut page = page(&app, &f, caller, (id, from), &typed).await?;
     page.names = names.map(NameList::from);
+    page.has_signed = arrival.signed;
     Ok(f.show(&page))
-}
-
-/// The flags come first: finding them reads lists of files, for which the rest would hold the only turn.
-async fn open(
-    app: &AppState,
-    caller: &Caller,
-    id: uuid::Uuid,
-) -> Result<(ForReview, Obstacles), Problem> {
-    let obstacles = app.service.obstacles(&caller.key, id).await?;
-    Ok((app.service.for_review(&caller.key, id, &stated(caller)).await?, obstacles))
 }
 
 /// `POST /review/{id}`: the review that comes of the answers, to be signed.
@@ -276,20 +212,34 @@ pub(crate) async fn draft(
 ) -> Result<Response, Problem> {
     let (id, typed) = (submission_id(&id)?, Typed::new(pairs));
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let key = &member.caller.key;
-    match verdict::statement(&app, key, id, &typed).await {
-        Ok(payload) => {
-            // Officers have no work list; they are shown what their waiver came to.
-            let stays = payload.waiver().is_some();
-            sign::ask(&app, &f, &[payload], (if stays { f.path() } else { "/review" }, f.path()))
+    let caller = &member.caller;
+    let problem = match verdict::statement(&app, &caller.key, id, &typed).await {
+        // Officers have no queue; they are shown the result of their waiver.
+        Ok(payload) if payload.waiver().is_some() => {
+            return sign::ask(&app, &f, &[payload], (f.path(), f.path()));
         }
-        Err(problem) if problem.status().is_client_error() => {
-            let (told, obstacles) = open(&app, &member.caller, id).await?;
-            let mut page = page(&app, &f, &member.caller, (&told, obstacles, 0), &typed).await;
-            page.trouble = Some(problem.clone());
-            Ok(f.show_as(problem.status(), Kept::No, &page))
-        }
-        Err(problem) => Err(problem),
+        Ok(payload) => match claim(&app, caller, id).await? {
+            Some(_) => mend("claim", "review-claim-lost").with_status(StatusCode::CONFLICT),
+            None if typed.get("do").ends_with("-next") => {
+                let next = format!("/review/next?after={id}&signed=true");
+                return sign::ask_and_advance(&app, &f, &[payload], (&next, f.path()));
+            }
+            None => return sign::ask(&app, &f, &[payload], ("/review", f.path())),
+        },
+        Err(problem) if problem.status().is_client_error() => problem,
+        Err(problem) => return Err(problem),
+    };
+    let mut page = page(&app, &f, caller, (id, 0), &typed).await?;
+    let status = problem.status();
+    page.trouble = Some(problem);
+    Ok(f.show_as(status, Kept::No, &page))
+}
+
+/// Claims the submission if the caller can review it. Returns until when another reviewer has it.
+async fn claim(app: &AppState, caller: &Caller, id: Uuid) -> Result<Option<i64>, Problem> {
+    match app.service.claim_review(&caller.key, id, false).await {
+        Err(ServiceError::Forbidden(_)) => Ok(None),
+        claimed => Ok(claimed?),
     }
 }
 
@@ -297,28 +247,48 @@ async fn page<'a>(
     app: &AppState,
     f: &'a Frame,
     caller: &Caller,
-    (told, obstacles, from): (&'a ForReview, Obstacles, usize),
+    (id, from): (Uuid, usize),
     typed: &'a Typed,
-) -> ReviewPage<'a> {
-    let (service, id) = (&app.service, told.record.id);
-    let may_accept = service.submission_for(&caller.key, Action::Review, id).await.is_ok();
-    let may_send_back = service.submission_for(&caller.key, Action::SendBack, id).await.is_ok();
+) -> Result<ReviewPage<'a>, Problem> {
+    let (service, key) = (&app.service, &caller.key);
+    // Long file lists are in memory for one call at a time, so flags come before them and previews after them.
+    let obstacles = service.obstacles(key, id).await?;
+    let (told, kinds) = service.open_review(key, id, &stated(caller)).await?;
+    let sides = told.sides.iter().map(|manifest| side(manifest, from)).collect();
+    let mut to_preview = previews::chosen(&told.sides);
+    drop(told.sides);
+
+    let claimed_until = claim(app, caller, id).await?;
+    let is_free = claimed_until.is_none();
+    let may_accept = is_free && service.submission_for(key, Action::Review, id).await.is_ok();
+    let may_send_back = is_free && service.submission_for(key, Action::SendBack, id).await.is_ok();
+    if from > 0 || !(may_accept || may_send_back) {
+        to_preview.clear();
+    }
+    let previews = previews::load(app, caller, id, &to_preview).await;
     let open = obstacles.raised.iter().filter(|it| it.blocks() && it.flag.needs_waiver());
     let mut waivable: Vec<Flag> = open.map(|it| it.flag).collect();
-    if !waivable.is_empty() && service.waivable(&caller.key, id).await.is_err() {
+    if !waivable.is_empty() && service.waivable(key, id).await.is_err() {
         waivable.clear();
     }
-    ReviewPage {
+    let name = SubmissionNames::load(app, f, &[id]).await?.of(id);
+    let (shared, statements) = summaries(&told.attested);
+    Ok(ReviewPage {
         f,
         id: id.to_string(),
+        name,
         state: status(&told.record),
+        has_signed: false,
+        claimed_until: claimed_until.map(|at| f.time(at)),
         obstacles,
         waivable,
         from,
-        sides: told.sides.iter().map(|manifest| side(manifest, from)).collect(),
+        sides,
+        previews,
         is_listed_anew: told.is_listed_anew,
-        statements: told.attested.iter().map(said).collect(),
-        scan: told.scan.as_ref().map(|scan| scanned(scan, &told.attested, from)),
+        shared,
+        statements,
+        scan: told.scan.as_ref().map(|scan| findings::scanned(scan, &kinds, &told.attested, from)),
         has_model: service.has_name_model(),
         names: None,
         read: told.attested.iter().map(|it| it.leaf.to_hex()).collect(),
@@ -328,7 +298,7 @@ async fn page<'a>(
         codes: SendBackCode::ALL,
         typed,
         trouble: None,
-    }
+    })
 }
 
 fn side(manifest: &Manifest, from: usize) -> Side {
@@ -352,38 +322,18 @@ fn side(manifest: &Manifest, from: usize) -> Side {
     }
 }
 
-fn said(attested: &Attested) -> Said {
-    let Attested { index, payload, .. } = attested;
-    Said { kind: payload.kind().as_str(), index: *index, lines: payload.summary() }
-}
-
-fn scanned<'a>(scan: &'a ScanTold, attested: &[Attested], from: usize) -> Scanned<'a> {
-    let redaction = attested.iter().find_map(|it| match &it.payload {
-        Payload::RedactionCheck(said) => Some(said.body()),
-        _ => None,
-    });
-    let accepted = redaction.map_or(&[][..], |said| &said.accepted_findings);
-    let excuses: HashMap<&str, String> =
-        accepted.iter().map(|it| (it.finding.as_str(), it.reason.to_string())).collect();
-    let found = |it: &'a FoundInFile| Found {
-        it,
-        severity: match it.severity {
-            Some(attestry_scrub::Severity::Critical) => "critical",
-            Some(attestry_scrub::Severity::High) => "high",
-            Some(attestry_scrub::Severity::Medium) => "medium",
-            Some(attestry_scrub::Severity::Low) => "low",
-            None => "not-read",
-        },
-        file: it.path.join(" › "),
-        excuse: excuses.get(it.id.as_str()).cloned(),
+/// The lines that all attestations have, and the rest of each.
+fn summaries(attested: &[Attested]) -> (Lines, Vec<Said>) {
+    let said = |it: &Attested| Said {
+        kind: it.payload.kind().as_str(),
+        index: it.index,
+        lines: it.payload.summary(),
     };
-    let findings = scan.findings.as_deref();
-    let all = findings.unwrap_or_default();
-    Scanned {
-        is_current: scan.is_current,
-        found: scan.said.found,
-        is_shown: findings.is_some(),
-        findings: all.iter().skip(from).take(LISTED).map(found).collect(),
-        more: all.len().saturating_sub(from).saturating_sub(LISTED),
+    let mut statements: Vec<Said> = attested.iter().map(said).collect();
+    let mut shared = statements.get(1).map(|second| second.lines.clone()).unwrap_or_default();
+    shared.retain(|line| statements.iter().all(|said| said.lines.contains(line)));
+    for said in &mut statements {
+        said.lines.retain(|line| !shared.contains(line));
     }
+    (shared, statements)
 }

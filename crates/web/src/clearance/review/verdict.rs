@@ -26,7 +26,7 @@ pub(super) async fn statement(
     typed: &Typed,
 ) -> Result<Payload, Problem> {
     let waives = typed.is("do", "waive");
-    let accepts = waives || typed.is("do", "accept");
+    let accepts = waives || typed.is("do", "accept") || typed.is("do", "accept-next");
     let rests_on = typed.all("read").map(|leaf| read("what was read", leaf));
     let body = Review {
         subject: SubmissionId(submission),

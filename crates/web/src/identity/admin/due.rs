@@ -10,7 +10,7 @@ use axum::{
 use serde::Deserialize;
 use uuid::Uuid;
 
-use crate::{frame::Frame, identity::session::to_sign_in, words::Time};
+use crate::{frame::Frame, identity::session::to_sign_in, titles::SubmissionNames, words::Time};
 
 /// Submissions on one page.
 const DUE: u32 = 100;
@@ -30,6 +30,7 @@ struct DuePage<'a> {
 
 struct Due {
     submission: Uuid,
+    name: String,
     at: Time,
     is_held: bool,
     /// An open case that concerns it.
@@ -55,8 +56,11 @@ pub(super) async fn show(
     let has_more = told.due.len() > DUE as usize;
     told.due.truncate(DUE as usize);
     let more = told.due.last().filter(|_| has_more).map(|(last, _)| last.submission);
+    let ids: Vec<Uuid> = told.due.iter().map(|(kept, _)| kept.submission).collect();
+    let names = SubmissionNames::load(&app, &f, &ids).await?;
     let due = told.due.into_iter().map(|(kept, at)| Due {
         submission: kept.submission,
+        name: names.of(kept.submission),
         at: f.time(at),
         is_held: kept.held,
         case: kept.case,

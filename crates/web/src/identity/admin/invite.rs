@@ -1,4 +1,4 @@
-//! Inviting somebody: the link is shown once.
+//! Inviting one person. The link is e-mailed if possible, and shown once.
 
 use askama::Template;
 use attestry_api::{
@@ -55,6 +55,7 @@ struct InvitedPage<'a> {
     name: &'a str,
     link: String,
     until: Time,
+    is_emailed: bool,
 }
 
 /// `GET /program/invite`. Whoever had the key `again` is known; addresses of pages name nobody.
@@ -91,7 +92,8 @@ pub(super) async fn send(State(app): App, f: Frame, act: Act) -> Result<Response
     match invited(&app, &act.key, request).await {
         Ok(told) => {
             let until = f.time(told.expires_at);
-            Ok(f.show(&InvitedPage { f: &f, name: &name, link: told.link, until }))
+            let is_emailed = app.service.can_send_mail();
+            Ok(f.show(&InvitedPage { f: &f, name: &name, link: told.link, until, is_emailed }))
         }
         Err(problem) => ask(&app, &f, (typed, Some(to_mend(problem)?))),
     }

@@ -4,12 +4,16 @@
 //! it, and what can be mended is said above the form, which keeps what was typed.
 
 mod agreement;
+mod dashboard;
 mod due;
 mod explain;
 mod forget;
 mod health;
+mod import;
 mod invite;
+mod links;
 mod member;
+mod people;
 mod program;
 mod release;
 mod replacement;
@@ -20,6 +24,7 @@ use attestry_api::problem::Problem;
 use attestry_http::AppState;
 use axum::{
     Router,
+    extract::DefaultBodyLimit,
     http::StatusCode,
     routing::{get, post},
 };
@@ -27,24 +32,38 @@ use axum::{
 /// The pages of this room.
 pub(crate) fn routes() -> Router<AppState> {
     Router::new()
+        .route("/dashboard", get(dashboard::show))
         .route("/program", get(program::show))
+        .route("/program/people", get(people::list).post(people::search))
         .route("/program/new", get(terms::blank).post(terms::open))
         .route("/program/retention", get(due::show).post(terms::retention))
         .route("/program/agreement", get(agreement::show).post(agreement::set))
         .route("/program/release", get(release::blank).post(release::make))
         .route("/program/invite", get(invite::blank).post(invite::send))
         .route("/program/invitations/{id}", post(invite::cancel))
+        .route("/program/invitations/{id}/resend", post(links::resend))
         .route("/program/members/{key}", get(member::show).post(member::end))
         .route("/program/members/{key}/forget", get(forget::ask).post(forget::forget))
         .route(
             "/program/members/{key}/replacement",
             get(replacement::blank).post(replacement::draft),
         )
+        .route("/program/members/{key}/recovery", post(replacement::link_or_decline))
         .route("/rules", get(rules::list))
         .route("/rules/changes/{version}", get(rules::changes))
         .route("/rules/texts/{set}", get(rules::text))
         .route("/rules/explain", get(explain::show))
         .route("/log/health", get(health::show))
+}
+
+/// The pages that handle thousands of invitations, and may take longer than other requests.
+pub(crate) fn patient() -> Router<AppState> {
+    Router::new()
+        .route("/program/import", get(import::blank).post(import::preview))
+        .route("/program/import/send", post(import::send))
+        .route("/program/import/links", post(links::download))
+        .route("/program/resend", post(links::resend_expired))
+        .layer(DefaultBodyLimit::max(import::FORM_BYTES_MAX))
 }
 
 /// What to say above a form that can be filled in otherwise. Other refusals are pages of their own.

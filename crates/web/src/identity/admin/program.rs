@@ -41,6 +41,8 @@ struct ProgramPage<'a> {
     is_named: bool,
     /// Where the list of members goes on.
     more: Option<u64>,
+    /// Members who have asked to replace a lost key, by key and name.
+    lost_keys: Vec<(String, String)>,
     invited: Vec<Invited>,
     /// The last of them, if there may be more.
     last_invited: Option<Hash>,
@@ -86,6 +88,9 @@ struct Invited {
     id: String,
     /// Empty if nobody said.
     name: String,
+    email: String,
+    /// Whether it is for a known person, and made by an administrator.
+    can_resend: bool,
     roles: Vec<&'static str>,
     /// The program, if it is another one.
     elsewhere: Option<String>,
@@ -126,6 +131,7 @@ pub(super) async fn show(
     } else {
         Vec::new()
     };
+    let lost_keys = if is_named { lost_keys(&app, key).await? } else { Vec::new() };
     let last_opened = opened.get(OPENED as usize - 1).map(|last| last.name.clone());
     let opened = opened.into_iter().map(|it| Opened { name: it.name, since: f.time(it.opened_at) });
     Ok(f.show(&ProgramPage {
@@ -135,6 +141,7 @@ pub(super) async fn show(
         more: members.last().filter(|_| has_more).map(|(last, _)| last.enrolled.0 + 1),
         members: members.into_iter().map(|(key, profile)| member_of(&key, profile)).collect(),
         is_named,
+        lost_keys,
         last_invited: invited.get(INVITATIONS as usize - 1).map(|(last, _)| last.code_digest),
         invited: invited
             .into_iter()
@@ -166,6 +173,13 @@ async fn members(
         }
         members => Ok((members?, true)),
     }
+}
+
+async fn lost_keys(app: &AppState, reader: &KeyRecord) -> Result<Vec<(String, String)>, Problem> {
+    let requests = app.service.recoveries(reader).await?;
+    let keys = requests.iter().map(|request| request.lost).collect();
+    let holders = app.service.holders(reader, keys).await?;
+    Ok(holders.into_iter().map(|(key, person)| (key.to_string(), person.name)).collect())
 }
 
 async fn terms(app: &AppState, key: &KeyRecord) -> Result<Option<Terms>, Problem> {
@@ -201,9 +215,12 @@ fn invited_of(
     own: &str,
     (invitation, profile): (&Invitation, Option<PersonProfile>),
 ) -> Invited {
+    let (name, email) = profile.map(|it| (it.name, it.email)).unwrap_or_default();
     Invited {
         id: invitation.code_digest.to_hex(),
-        name: profile.map(|it| it.name).unwrap_or_default(),
+        name,
+        email,
+        can_resend: invitation.person.is_some() && invitation.inviter.is_some(),
         roles: words(&invitation.roles),
         elsewhere: Some(invitation.program.clone()).filter(|program| program != own),
         until: f.time(invitation.expires_at),

@@ -1,166 +1,177 @@
-// The interview: what is asked once a word is chosen, lists that grow, and the answers as one object.
+// The questions (fields.rs): which of them apply, what is answered, and what is remembered from earlier submissions.
 
-const ANSWERS = "answers/";
-const NUMBERED = ["id", "name", "for", "aria-describedby", "data-for"];
-let added = 0;
+import { all, at, linkButton, setProblem } from "./dom.js";
+import { draft, save, start } from "./draft.js";
+import { clearCorrected, element, form } from "./service.js";
 
-// Only what belongs to a chosen word is asked, and counts.
-function showAsked() {
-  for (const more of form.querySelectorAll("[data-for]")) more.disabled = !at(more.dataset.for).checked;
+/** @typedef {import("./draft.js").Replies} Replies */
+
+const NONE = "none";
+const OCCUPATIONS_SHOWN = 8;
+// Words also match by their first letters, so that "accountant" finds "accounting".
+const STEM_LETTERS = 6;
+
+const questions = all(form, "[data-question]");
+const employers = [...(start.earlier ? [start.earlier.replies] : []), ...start.remembered.employers];
+/** @type {Set<HTMLInputElement>} Controls whose answers the service refused. */
+const refused = new Set();
+
+/** @param {HTMLElement} question */
+const idOf = (question) => question.dataset.question ?? "";
+/** @param {HTMLElement} question */
+const controlsOf = (question) => all(question, "input, select, textarea");
+/** @param {HTMLInputElement} control */
+const isOption = ({ type }) => type === "radio" || type === "checkbox";
+
+/**
+ * @param {HTMLElement} question
+ * @returns {string[]}
+ */
+function read(question) {
+  return controlsOf(question).filter((control) => (isOption(control) ? control.checked : control.value !== "")).map(({ value }) => value);
 }
 
-function addTo(list, number = added) {
-  const item = list.querySelector("template").content.cloneNode(true).firstElementChild;
-  added = Math.max(added, number) + 1;
-  for (const part of item.querySelectorAll("*")) {
-    for (const name of NUMBERED) {
-      if (part.hasAttribute(name)) part.setAttribute(name, part.getAttribute(name).replace("@", number));
+/**
+ * @param {HTMLElement} question
+ * @param {string[]} [values]
+ */
+function write(question, values = []) {
+  for (const control of controlsOf(question)) {
+    if (isOption(control)) control.checked = values.includes(control.value);
+    else control.value = values[0] ?? "";
+  }
+}
+
+/**
+ * @param {Replies} replies
+ * @returns {string} The name of the employer or client; empty if there is none.
+ */
+export function partyName(replies) {
+  return replies.party?.[0] === "self" ? "" : replies["party-name"]?.[0]?.trim() ?? "";
+}
+
+/** @param {Replies} replies */
+const partyOf = (replies) => `${replies.party?.[0]} ${partyName(replies).toLowerCase()}`;
+
+/**
+ * @param {Replies} replies
+ * @returns {Replies | undefined} The earlier answers about the employer or client that they name.
+ */
+function knownEmployer(replies) {
+  return replies.party && employers.find((known) => partyOf(known) === partyOf(replies));
+}
+
+/** @returns {Replies} The option of a remembered employer stands for its kind and name. */
+function readAll() {
+  const replies = Object.fromEntries(questions.map((question) => [idOf(question), read(question)]));
+  const chosen = start.remembered.employers[Number(replies.party[0])];
+  return chosen ? { ...replies, party: chosen.party, "party-name": chosen["party-name"] } : replies;
+}
+
+/** Shows the questions and options that apply, and exempts all others from validation. */
+function showApplying() {
+  /** @type {Replies} */
+  const given = {};
+  /** @type {Record<string, () => boolean>} */
+  const has = { permission: () => given.permission?.includes("obtained"), party: () => !given.party.includes("self") };
+  for (const question of questions) {
+    /** @type {[string, string][]} */
+    const conditions = JSON.parse(question.dataset.when ?? "[]");
+    question.hidden = conditions.length > 0 && !conditions.some(([id, value]) => given[id]?.includes(value));
+    const controls = controlsOf(question);
+    for (const control of controls) {
+      const { needs } = control.dataset;
+      const isOffered = needs === undefined || has[needs]();
+      control.disabled = question.hidden || !isOffered;
+      if (needs !== undefined) control.parentElement?.toggleAttribute("hidden", !isOffered);
+      if (!isOffered) control.checked = false;
     }
+    const [values, [first]] = [read(question), controls];
+    if (first.type === "checkbox") setProblem(first, values.length === 0 ? first.dataset.missing ?? "" : "");
+    if (!question.hidden) given[idOf(question)] = values;
   }
-  list.querySelector("ol").append(item);
-  showRemovable(list);
-  return item;
 }
 
-function showRemovable(list) {
-  const buttons = list.querySelectorAll("[data-do=remove]");
-  for (const button of buttons) button.hidden = buttons.length <= Number(list.dataset.least);
+/**
+ * @param {string} step
+ * @returns {boolean} Whether the step's questions were answered for an earlier submission.
+ */
+export function isRemembered(step) {
+  if (step === "employer") return knownEmployer(draft.replies) !== undefined;
+  return step === "profile" && (start.remembered.profile.country ?? start.earlier?.replies.country) !== undefined;
 }
 
-function field(path) {
-  return form.elements.namedItem(ANSWERS + path);
+/**
+ * Marks an answer that the service refused, until the next change.
+ * @param {string} id
+ * @param {string} message
+ */
+export function refuse(id, message) {
+  const control = all(form, "[data-question] :enabled").find(({ name }) => name === id);
+  if (control === undefined) return;
+  setProblem(control, message);
+  refused.add(control);
 }
 
-function itemsOf(path) {
-  return form.querySelector(`[data-many="${ANSWERS}${path}"] > ol`).children;
-}
-
-// Whether days are in order; those that are missing are spoken of elsewhere.
-function areInOrder(...days) {
-  const known = days.filter((day) => day !== "");
-  return known.every((day, number) => number === 0 || known[number - 1] <= day);
-}
-
-// Things in a list that are told apart by these answers: each is said once.
-function compareItems(path, names) {
-  const seen = new Set();
-  for (const item of itemsOf(path)) {
-    const chosen = names.map((name) => item.querySelector(`[name$="/${name}"]:checked`));
-    const what = chosen.map((answer) => answer?.value).join(" ");
-    const isAgain = chosen.every(Boolean) && seen.has(what);
-    seen.add(what);
-    for (const answer of item.querySelectorAll(`[name$="/${names.at(-1)}"]`)) {
-      object(answer, isAgain && answer.checked ? form.dataset.again : "");
+/** @param {HTMLInputElement} control */
+function changed(control) {
+  for (const marked of refused) setProblem(marked, "");
+  refused.clear();
+  if (control.type === "checkbox" && control.checked) {
+    const others = all(form, "[type=checkbox]").filter((other) => other.name === control.name && other !== control);
+    for (const other of others) other.checked &&= other.value !== NONE && control.value !== NONE;
+  }
+  const now = readAll();
+  if (partyOf(now) !== partyOf(draft.replies)) {
+    // What was answered about one remembered employer never carries over to another.
+    const known = knownEmployer(now);
+    if (known || knownEmployer(draft.replies)) {
+      for (const question of all(at("employer"), "[data-question]")) write(question, known?.[idOf(question)]);
     }
+    draft.visited = draft.visited.filter((step) => step !== "employer" && step !== "check");
   }
+  showApplying();
+  draft.replies = readAll();
+  save();
 }
 
-// Answers that have to fit each other.
-function compare() {
-  const { spread, order, within, cover } = form.dataset;
-  const percent = field("own-work/authorship_percent");
-  const isAlone = itemsOf("own-work/co_authors").length === 0;
-  object(percent, percent.value !== "" && (percent.value === "100") !== isAlone ? spread : "");
-  const [start, end] = [field("work-period/start"), field("work-period/end")];
-  object(end, areInOrder(start.value, end.value) ? "" : order);
-  const [first, last] = [field("effort/period/start"), field("effort/period/end")];
-  object(first, areInOrder(start.value, first.value, end.value) ? "" : within);
-  object(last, areInOrder(first.value, last.value) ? (areInOrder(last.value, end.value) ? "" : within) : order);
-  const isCovered = form.querySelector("[name^='answers/nda-check/agreements'][value=covered]:enabled:checked");
-  const permission = field("nda-check/permission");
-  const hasCover = itemsOf("nda-check/exclusions").length > 0 || permission.value === "obtained";
-  object(permission[0], isCovered && !hasCover ? cover : "");
-  compareItems("nda-check/exclusions", ["ground"]);
-  compareItems("redaction-check/removed", ["category", "method"]);
-  compareChannels();
+/** @type {Promise<{default: string[]}> | undefined} */
+let occupations;
+
+/** Lists the occupations that match what is typed. If they cannot be loaded, the service checks the answer. */
+async function suggest() {
+  const input = at("q-occupation");
+  occupations ??= import(form.dataset.occupations);
+  const titles = (await occupations?.catch(() => (occupations = undefined)))?.default ?? [];
+  const typed = input.value.trim().toLowerCase();
+  const isKnown = titles.length === 0 || titles.some((title) => title.toLowerCase() === typed);
+  const starts = (typed.match(/\p{L}{2,}/gu) ?? []).flatMap((word) => [word, word.slice(0, STEM_LETTERS)]);
+  const stems = starts.map((letters) => new RegExp(`\\b${letters}`, "iu"));
+  // A word counts for more the fewer titles have it: "software" more than "engineer".
+  const found = stems.map((stem) => new Set(titles.filter((title) => stem.test(title))));
+  const scored = titles.map((title) => ({ title, score: found.reduce((sum, some) => sum + (some.has(title) ? 1 / some.size : 0), 0) }));
+  const matches = scored.filter(({ score }) => score > 0 && !isKnown);
+  matches.sort((one, other) => other.score - one.score || one.title.length - other.title.length);
+  const option = (/** @type {{title: string}} */ { title }) => element("li", {}, linkButton(title, () => {
+    input.value = title;
+    input.focus();
+    input.dispatchEvent(new Event("input", { bubbles: true }));
+  }));
+  at("occupations").replaceChildren(...matches.slice(0, OCCUPATIONS_SHOWN).map(option));
+  setProblem(input, isKnown ? "" : input.dataset.usual ?? input.dataset.unfit ?? "");
+  clearCorrected();
 }
 
-function put(answers, path, value) {
-  const names = path.split("/");
-  const last = names.pop();
-  let inner = answers;
-  for (const name of names) {
-    // A word that has more below it is the name of that.
-    if (typeof inner[name] !== "object") inner[name] = {};
-    inner = inner[name];
-  }
-  inner[last] = value;
+for (const question of questions) {
+  write(question, draft.replies[idOf(question)]);
+  question.addEventListener("input", ({ target }) => changed(/** @type {HTMLInputElement} */ (target)));
 }
-
-function valueOf(control) {
-  const { type, dataset } = control;
-  const text = written(control);
-  if (type === "number") return Math.round(Number(text) * Number(dataset.times ?? 1));
-  if (dataset.words !== undefined) return text.split(",").map((word) => word.trim()).filter(Boolean);
-  return dataset.capital === undefined ? text : text.toUpperCase();
+const offered = at(`q-party-${start.remembered.employers.findIndex((known) => partyOf(known) === partyOf(draft.replies))}`);
+if (offered) {
+  offered.checked = true;
+  at("q-party-name").value = "";
 }
-
-// The fields that say something now.
-function answered() {
-  const isChosen = ({ type, checked }) => !["radio", "checkbox"].includes(type) || checked;
-  const isAnswer = (it) => it.name?.startsWith(ANSWERS) && !it.matches(":disabled") && isChosen(it);
-  return [...form.elements].filter(isAnswer);
-}
-
-// Their names, with what somebody wrote or chose there.
-function filled() {
-  const isTyped = ({ type, value }) => type !== "hidden" && value !== "";
-  return answered().filter(isTyped).map(({ name: field, value }) => [field, value]);
-}
-
-// Fills them in as they were.
-function fill(fields) {
-  for (const list of form.querySelectorAll("[data-least]")) {
-    const start = `${list.dataset.many}/`;
-    const inside = fields.filter(([field]) => field.startsWith(start));
-    const numbers = inside.map(([field]) => Number.parseInt(field.slice(start.length), 10));
-    for (const number of new Set(numbers)) addTo(list, number);
-  }
-  const values = new Map(fields);
-  for (const control of form.elements) {
-    const value = values.get(control.name);
-    if (value === undefined) continue;
-    if (["radio", "checkbox"].includes(control.type)) control.checked = control.value === value;
-    else control.value = value;
-  }
-}
-
-// What the form says, as the service reads it.
-function answers() {
-  const all = {};
-  for (const list of form.querySelectorAll("[data-many]")) put(all, list.dataset.many, []);
-  for (const control of answered()) {
-    if (written(control) !== "") put(all, control.name, valueOf(control));
-  }
-  // What was removed from a list left a gap.
-  const withoutGaps = (_, value) => (Array.isArray(value) ? value.filter(() => true) : value);
-  return JSON.parse(JSON.stringify(all, withoutGaps)).answers;
-}
-
-function changedAnswers() {
-  showAsked();
-  compare();
-  keepAnswers();
-}
-
-form.addEventListener("click", ({ target }) => {
-  const act = target.closest("[data-do=add], [data-do=remove]")?.dataset.do;
-  if (act === undefined) return;
-  const list = target.closest("[data-least]");
-  if (act === "add") {
-    addTo(list).querySelector("input, textarea").focus();
-  } else {
-    target.closest("li").remove();
-    showRemovable(list);
-    list.querySelector("[data-do=add]").focus();
-  }
-  changedAnswers();
-});
-form.addEventListener("input", changedAnswers);
-
-fill(kept.answers);
-for (const list of form.querySelectorAll("[data-least='1']")) {
-  if (list.querySelector("ol").children.length === 0) addTo(list);
-}
-showAsked();
-compare();
+at("q-occupation").addEventListener("input", suggest);
+at("disputes").toggleAttribute("open", draft.replies.disputed?.length > 0);
+showApplying();
+draft.replies = readAll();

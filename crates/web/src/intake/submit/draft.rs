@@ -1,7 +1,6 @@
-//! The statements that come of a form: made here, read and signed in the browser. Making them changes
-//! nothing and keeps nothing.
+//! The statements that a form gives, and the summary of them that the contractor checks. Drafting stores nothing.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_api::problem::Problem;
 use attestry_http::{
@@ -20,10 +19,16 @@ use attestry_proof::{
     },
 };
 use attestry_service::{
-    intake::common::is_common,
+    intake::{common::is_common, removals::Removals},
     kernel::policies::Policies,
     registration::interview::{
-        Answers, AnswersError, Context, earlier::Newest, report::SearchReport,
+        Context,
+        declare::ScanFacts,
+        earlier::Newest,
+        questions::Interview,
+        recall::replies_of,
+        replies::{Checked, Replies},
+        report::SearchReport,
     },
 };
 use axum::{
@@ -34,15 +39,17 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use serde::Deserialize;
+use serde_json::json;
 use uuid::Uuid;
 
 use super::{
+    fields::step_of,
     may_submit,
-    refusal::{Fault, refuse_banned, refuse_form},
+    refusal::{Fault, refuse_answers, refuse_banned, refuse_form},
 };
-use crate::{frame::Frame, registration::sign};
+use crate::{frame::Frame, intake::wording::Wording, registration::sign};
 
-/// Most bytes of what statements are made of: lists of a hundred thousand files, and a report of them.
+/// Most bytes of a draft: lists of a hundred thousand files, and a report on them.
 const DRAFT_BYTES_MAX: usize = 64 << 20;
 
 /// What statements are made of.
@@ -50,17 +57,18 @@ const DRAFT_BYTES_MAX: usize = 64 << 20;
 #[serde(deny_unknown_fields)]
 struct Draft {
     submission: SubmissionId,
-    /// The lists of what was asked for and of the work, as they will be stored.
+    /// The file lists of the task request and the deliverable, as they will be stored.
     openings: [String; 2],
-    /// The report of the search, as it will be stored.
+    /// The scan report, as it will be stored.
     report: String,
-    /// Why findings are left in place, by their ids.
+    /// Why findings are kept, by their IDs.
     reasons: BTreeMap<String, Passage>,
-    answers: Answers,
+    removals: Removals,
+    replies: Replies,
 }
 
-/// `POST /submissions/new/statements`: what is to be read and signed.
-pub(crate) async fn draft(
+/// `POST /submissions/new/statements`.
+pub(super) async fn draft(
     State(app): App,
     f: Frame,
     caller: Caller,
@@ -77,13 +85,18 @@ pub(crate) async fn draft(
     };
     let submission = draft.submission.0;
     let newest = app.service.newest_about(&caller.key, submission).await?;
+    let interview = app.service.interview(&caller.key)?;
+    let checked = match interview.check(&draft.replies) {
+        Ok(checked) => checked,
+        Err(faults) => return Ok(refuse_answers(&f, &interview, &faults)),
+    };
     let lists = draft.openings.clone();
     let (now, tool, policies) = (sign::now(&app)?, sign::tool()?, app.service.policies());
     let made = tokio::task::spawn_blocking(move || {
-        let payloads = draft.statements(&policies, (now, &tool), &newest);
-        payloads.map(|payloads| (payloads, policies))
+        let payloads = draft.statements((&interview, &checked), &policies, (now, &tool), &newest);
+        payloads.map(|payloads| (payloads, interview, policies))
     });
-    let (payloads, policies) = match made.await {
+    let (payloads, interview, policies) = match made.await {
         Ok(Ok(made)) => made,
         Ok(Err(fault)) => return Ok(fault.refuse(&f)),
         Err(error) => return Err(Problem::malformed(error.to_string())),
@@ -91,8 +104,32 @@ pub(crate) async fn draft(
     if let Some((path, sha256)) = first_banned(&app, submission, lists).await? {
         return Ok(refuse_banned(&f, &path, sha256));
     }
-    let shown = sign::shown(&f, &payloads, &policies)?;
-    Ok(([(header::CACHE_CONTROL, "private, no-store")], Json(shown)).into_response())
+    let statements = sign::shown(&f, &payloads, &policies)?;
+    let answer = json!({ "statements": statements, "rows": rows(&f, &interview, &payloads) });
+    Ok(([(header::CACHE_CONTROL, "private, no-store")], Json(answer)).into_response())
+}
+
+/// The step, label and value of each row of the summary. They are read back from the payloads, so they show what is signed.
+fn rows(
+    f: &Frame,
+    interview: &Interview,
+    payloads: &[Payload],
+) -> Vec<(&'static str, String, String)> {
+    let answers = Wording::new(f.language(), interview).rows(&replies_of(payloads));
+    let mut rows: Vec<_> =
+        answers.into_iter().map(|row| (step_of(row.section), row.label, row.value)).collect();
+    for payload in payloads {
+        let Payload::RedactionCheck(check) = payload else { continue };
+        let check = check.body();
+        let places: u64 = check.removed.iter().map(|it| u64::from(it.places)).sum();
+        rows.push(("anonymize", f.say("submit-removed"), places.to_string()));
+        let reasons: BTreeSet<&str> =
+            check.accepted_findings.iter().map(|it| it.reason.as_str()).collect();
+        if !reasons.is_empty() {
+            rows.push(("anonymize", f.say("submit-reasons"), Vec::from_iter(reasons).join("\n")));
+        }
+    }
+    rows
 }
 
 /// Path and SHA-256 of a listed file that was erased in a takedown.
@@ -117,7 +154,8 @@ async fn first_banned(
 
 impl Draft {
     fn statements(
-        &self,
+        self,
+        (interview, checked): (&Interview, &Checked),
         policies: &Policies,
         (now, tool): (Timestamp, &Tool),
         newest: &Newest,
@@ -129,7 +167,6 @@ impl Draft {
         ];
         let report = SearchReport::parse(self.report.as_bytes())?;
         report.require_files(&sides)?;
-        report.require_truth(self.answers.hidden_channels())?;
         let context = Context {
             subject: self.submission.0,
             manifests: &sides.map(ManifestCommitment::of),
@@ -140,13 +177,9 @@ impl Draft {
             tool,
             earlier: &|kind, side| newest.of(kind, side),
         };
-        let payloads = self.answers.statements(&context, &sides, || random_bytes(&OsEntropy))?;
-        // What the log would refuse once others are in it is refused now.
-        for payload in &payloads {
-            let kind = payload.kind();
-            Payload::parse(&payload.to_bytes(), true)
-                .map_err(|error| AnswersError::Payload { kind, error })?;
-        }
-        Ok(payloads)
+        let channels = report.channels(&Vec::from_iter(self.removals.cleaned));
+        let facts = ScanFacts { removed: self.removals.removed, channels };
+        Ok(interview
+            .statements((checked, &facts), &context, &sides, || random_bytes(&OsEntropy))?)
     }
 }

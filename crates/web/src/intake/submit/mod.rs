@@ -1,13 +1,15 @@
-//! Handing in work in the browser: files are listed on the device, searched, asked about, and signed;
-//! then they are sent. Nothing is kept here before that.
+//! Submitting work in the browser: describe it, anonymize it, answer the questions, and sign. The service stores nothing before
+//! the signature.
 //!
-//! The whole form is one page, of which the address shows a part. Its scripts are beside this file.
+//! All steps are one page, whose URL fragment selects a step. Its scripts are beside this file; `page.js` is the first.
 
-mod ask;
-mod before;
+mod copies;
 mod draft;
+mod fields;
+mod messages;
 mod refusal;
-mod topics;
+
+use std::collections::BTreeMap;
 
 use askama::Template;
 use attestry_api::problem::Problem;
@@ -20,18 +22,13 @@ use attestry_http::{
     },
 };
 use attestry_platform::entropy::{OsEntropy, random_uuid};
-use attestry_proof::payload::{
-    StatementKind, redaction_check::ChannelResult, review::SendBackReason,
-};
+use attestry_proof::payload::{Payload, review::SendBackReason};
 use attestry_scrub::{Severity, report::Reason};
 use attestry_service::{
     ServiceError,
     intake::{drafts::ABANDONED_AFTER_S, scan::THRESHOLD},
     kernel::authorize::{Action, Thing},
-    registration::{
-        envelopes,
-        interview::{earlier, report::denies},
-    },
+    registration::interview::{earlier::Before, recall::replies_of, replies::Replies},
 };
 use attestry_store::{identity::sessions::SessionMethod, ledger::KeyRecord};
 use attestry_vault::{
@@ -45,66 +42,93 @@ use axum::{
     routing::post,
 };
 use serde::Serialize;
-use serde_json::json;
+use serde_json::{Value, json};
 use uuid::Uuid;
 
-use self::{
-    ask::Asking,
-    before::Before,
-    draft::draft,
-    topics::{Topic, topics},
-};
+use self::fields::Fields;
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
-    registration::sign::{self, Shown},
+    registration::sign,
 };
 
 const SEVERITIES: [Severity; 4] =
     [Severity::Low, Severity::Medium, Severity::High, Severity::Critical];
 const HARMLESS: [Reason; 2] = [Reason::Empty, Reason::Link];
+/// Most files of an earlier version that the page loads again.
+const EARLIER_FILES_MAX: usize = 200;
 
 #[derive(Template)]
 #[template(path = "submit/page.html")]
 struct SubmitPage<'a> {
     f: &'a Frame,
-    /// The submission that is handed in again; `None` for new work.
+    /// The submission that is amended; `None` for new work.
     again: Option<Uuid>,
     /// Why a reviewer sent it back.
-    reasons: &'a [SendBackReason],
-    /// What was said before, for scripts.
-    before: String,
-    /// Both sides of a submission, with what belongs there.
-    sides: [(&'static str, String); 2],
-    topics: Vec<Topic>,
+    comments: Vec<SendBackReason>,
+    /// What scripts start from, as JSON.
+    start: String,
+    messages: String,
+    fields: Fields,
+    signer: String,
     limits: Limits,
-    /// How severe a finding is that needs a reason to stay, in the words of a report.
-    severities: String,
-    /// Why something was not read that needs none.
-    harmless: String,
-    /// What says of a hidden place that nothing is in it.
-    denials: String,
     thumbprint: String,
     receipt_key: String,
-    /// None yet: the page puts them together.
-    statements: Vec<Shown>,
-    blank: Shown,
-    next: &'a str,
 }
 
-/// For whoever signed in without a key, and could send nothing in the end.
+/// For a contractor who signed in without a key, and so could upload nothing.
 #[derive(Template)]
 #[template(path = "submit/key.html")]
 struct KeyPage<'a> {
     f: &'a Frame,
 }
 
-/// The route whose body may take long and is whole in memory.
-pub(crate) fn patient() -> Router<AppState> {
-    Router::new().route("/submissions/new/statements", post(draft))
+/// The version that an amendment starts from.
+#[derive(Serialize)]
+struct Earlier {
+    submission: Uuid,
+    replies: Replies,
+    /// Why findings were kept, by their IDs.
+    reasons: BTreeMap<String, String>,
+    /// Empty if there are too many.
+    files: Vec<Value>,
+    #[serde(skip)]
+    comments: Vec<SendBackReason>,
 }
 
-/// Whether somebody may hand in work.
+impl Earlier {
+    fn of(submission: Uuid, before: Before) -> Self {
+        let mut replies = replies_of(&before.said);
+        replies.0.retain(|id, _| !id.starts_with("consent-"));
+        let accepted = before.said.iter().flat_map(|said| match said {
+            Payload::RedactionCheck(check) => check.body().accepted_findings.as_slice(),
+            _ => &[],
+        });
+        let reasons = accepted.map(|it| (it.finding.to_string(), it.reason.to_string())).collect();
+        let files = before.sides.iter().flat_map(|side| {
+            side.files().iter().map(move |file| {
+                json!({
+                    "role": side.role(), "path": file.path, "size": file.size,
+                    "type": file.media_type, "sha256": file.sha256.to_hex(),
+                })
+            })
+        });
+        let mut files: Vec<Value> = files.take(EARLIER_FILES_MAX + 1).collect();
+        if files.len() > EARLIER_FILES_MAX {
+            files.clear();
+        }
+        Self { submission, replies, reasons, files, comments: before.reasons }
+    }
+}
+
+/// The routes whose bodies may take long and are whole in memory.
+pub(crate) fn patient() -> Router<AppState> {
+    Router::new()
+        .route("/submissions/new/copies", post(copies::copies))
+        .route("/submissions/new/statements", post(draft::draft))
+}
+
+/// Whether this key may submit work.
 pub(crate) fn may_submit(app: &AppState, key: &KeyRecord) -> Result<(), ServiceError> {
     let new = Thing::OwnSubmission(random_uuid(&OsEntropy));
     app.service.authorize(Some(key), Action::Upload, new)
@@ -119,7 +143,7 @@ struct Limits {
     packed_files: usize,
     part: u64,
     parts: u32,
-    /// Seconds for which a browser keeps answers. What was sent is kept as long.
+    /// Seconds for which a browser keeps a draft. Uploaded files are kept as long.
     kept: i64,
 }
 
@@ -140,10 +164,10 @@ impl Limits {
 pub(crate) async fn page(State(app): App, f: Frame) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     may_submit(&app, &member.caller.key)?;
-    Ok(show(&app, &f, &member.caller, None))
+    show(&app, &f, &member.caller, None).await
 }
 
-/// `GET /submissions/{id}/amend`: the same for work that was handed in before, with what was said then.
+/// `GET /submissions/{id}/amend`: the same page, starting from the submission's latest version.
 pub(crate) async fn again(
     State(app): App,
     f: Frame,
@@ -151,132 +175,38 @@ pub(crate) async fn again(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let said = app.service.said_before(&member.caller.key, id).await?;
-    Ok(show(&app, &f, &member.caller, Some((id, &said))))
+    let earlier = Earlier::of(id, app.service.said_before(&member.caller.key, id).await?);
+    show(&app, &f, &member.caller, Some(earlier)).await
 }
 
-fn show(
+async fn show(
     app: &AppState,
     f: &Frame,
     caller: &Caller,
-    again: Option<(Uuid, &earlier::Before)>,
-) -> Response {
+    earlier: Option<Earlier>,
+) -> Result<Response, Problem> {
     let session = caller.session.as_ref();
     if session.is_some_and(|session| session.method == SessionMethod::Oidc) {
-        return f.show_as(StatusCode::FORBIDDEN, Kept::No, &KeyPage { f });
+        return Ok(f.show_as(StatusCode::FORBIDDEN, Kept::No, &KeyPage { f }));
     }
-    let policies = app.service.policies();
-    let say = |id: &str| f.say(id);
-    let asking = Asking { language: f.language(), say: &say };
-    let text =
-        |kind: StatementKind| envelopes::text(policies.clauses(), kind.as_str(), sign::LOCALE).ok();
-    let topics = topics(&asking, text);
-    let before = again
-        .map(|(id, said)| Before::of(id, said, &topics, policies.clauses()))
-        .unwrap_or_default();
-    f.show_with_worker(&SubmitPage {
+    let remembered = app.service.remembered(&caller.key).await?;
+    let signer = app.service.signer_name(&caller.key).await?;
+    let interview = app.service.interview(&caller.key)?;
+    let blocking: Vec<Severity> = SEVERITIES.into_iter().filter(|it| *it >= THRESHOLD).collect();
+    let start = json!({
+        "earlier": earlier, "remembered": remembered, "blocking": blocking, "harmless": HARMLESS,
+    });
+    let thumbprint = caller.key.key.thumbprint().to_string();
+    Ok(f.show_with_worker(&SubmitPage {
         f,
-        again: again.map(|(id, _)| id),
-        reasons: again.map_or(&[][..], |(_, said)| &said.reasons),
-        before: json!(before).to_string(),
-        sides: [
-            ("request", f.say("submit-request-hint")),
-            ("deliverable", f.say("submit-deliverable-hint")),
-        ],
-        topics,
+        again: earlier.as_ref().map(|it| it.submission),
+        comments: earlier.map(|it| it.comments).unwrap_or_default(),
+        start: start.to_string(),
+        messages: messages::for_scripts(f),
+        fields: Fields::new(f.language(), &interview, &remembered),
+        signer: signer.unwrap_or_else(|| f.with("submit-key-holder", "value", &thumbprint)),
         limits: Limits::KNOWN,
-        severities: words(SEVERITIES.into_iter().filter(|severity| *severity >= THRESHOLD)),
-        harmless: words(HARMLESS),
-        denials: words(ChannelResult::ALL.iter().filter(|result| denies(**result))),
-        thumbprint: caller.key.key.thumbprint().to_string(),
+        thumbprint,
         receipt_key: sign::receipt_key(app),
-        statements: Vec::new(),
-        blank: Shown::blank(),
-        next: "/submissions",
-    })
-}
-
-/// Words of closed sets, as reports write them.
-fn words(set: impl IntoIterator<Item = impl Serialize>) -> String {
-    let written = set.into_iter().filter_map(|word| serde_json::to_value(word).ok());
-    let words: Vec<String> = written.filter_map(|it| it.as_str().map(str::to_owned)).collect();
-    words.join(" ")
-}
-
-/// The clause texts that come with the program.
-#[cfg(test)]
-fn catalogue() -> attestry_policy::clauses::ClauseCatalogue {
-    let files = crate::tests::policies();
-    let files: Vec<_> = files.iter().map(|(path, bytes)| (path.as_str(), &bytes[..])).collect();
-    attestry_policy::clauses::ClauseCatalogue::parse(&files).unwrap()
-}
-
-/// Every message that the questions are put together from.
-#[cfg(test)]
-pub(crate) fn messages() -> std::collections::BTreeSet<String> {
-    use std::cell::RefCell;
-
-    use crate::words::Language;
-
-    let catalogue = catalogue();
-    let said = RefCell::new(std::collections::BTreeSet::new());
-    let say = |id: &str| {
-        said.borrow_mut().insert(id.to_owned());
-        String::new()
-    };
-    let asking = Asking { language: Language::English, say: &say };
-    topics(&asking, |kind| catalogue.current(kind.as_str(), sign::LOCALE));
-    said.into_inner()
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeMap;
-
-    use serde_json::Value;
-
-    use super::*;
-    use crate::words::Language;
-
-    #[test]
-    fn what_is_in_the_way_is_named_as_reports_do() {
-        assert_eq!(words(SEVERITIES), "low medium high critical");
-        assert_eq!(words(HARMLESS), "empty link");
-        assert!(HARMLESS.iter().all(|reason| !reason.hides_something()));
-    }
-
-    #[test]
-    fn earlier_answers_stand_in_their_fields_and_nobody_agrees_by_them() {
-        let answers = include_str!("../../../../../docs/samples/answers.example.toml");
-        let answers: Value = toml::from_str(answers).unwrap();
-        let (catalogue, say) = (catalogue(), |_: &str| String::new());
-        let asking = Asking { language: Language::English, say: &say };
-        let topics = topics(&asking, |kind| catalogue.current(kind.as_str(), sign::LOCALE));
-        let asked = topics.iter().flat_map(|topic| topic.asked.iter().chain(&topic.clauses));
-        let fields: BTreeMap<_, _> = asked.flat_map(|asked| asked.filled(&answers)).collect();
-        let field = |name: &str| fields.get(&format!("answers/{name}")).map(String::as_str);
-        for (name, text) in [
-            ("own-work/role", "Financial analyst"),
-            ("own-work/ownership/owner", "signer"),
-            ("nda-check/done_for/0", "self-employed"),
-            ("nda-check/agreements/contractor", "reviewed"),
-            ("nda-check/agreements/contractor/reviewed/dated", "2024-11-04"),
-            ("redaction-check/removed/1/places", "3"),
-            ("effort/minutes", "6.5"),
-            ("effort/occupation/code", "13-2051.00"),
-            ("clauses/effort/time-honest", "yes"),
-            ("clauses/redaction-check/hidden-channels", "exception"),
-        ] {
-            assert_eq!(field(name), Some(text), "{name}");
-        }
-        let differs = field("clauses/redaction-check/hidden-channels/text").unwrap();
-        assert!(differs.contains("no repository"), "{differs}");
-        for decided in [
-            "own-work/consent/training",
-            "clauses/own-work/consent-training",
-            "electronic-signature/ueta_intent",
-        ] {
-            assert_eq!(field(decided), None, "{decided}");
-        }
-    }
+    }))
 }

@@ -1,12 +1,13 @@
-//! Why no statements come of a form, in the words of the page, and where in the form that is.
-//!
-//! What errors say themselves is for programs and whoever writes answers into a file.
+//! Why a form gives no statements, in the reader's language, and which step can correct it.
 
 use attestry_proof::{
+    hash::Hash,
     manifest::OpeningsError,
     payload::{PayloadError, StatementKind},
 };
-use attestry_service::registration::interview::{AnswersError, report::ReportError};
+use attestry_service::registration::interview::{
+    AnswersError, questions::Interview, replies, report::ReportError,
+};
 use axum::{
     Json,
     http::{StatusCode, header},
@@ -14,21 +15,15 @@ use axum::{
 };
 use serde::Serialize;
 
-use crate::frame::Frame;
-
-/// The question about the search.
-const SEARCH: &str = "search";
+use crate::{frame::Frame, intake::wording::Wording};
 
 /// Why there are no statements.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Fault {
-    /// The answers make none.
     #[error(transparent)]
     Answers(#[from] AnswersError),
-    /// Nobody can sign by this report.
     #[error(transparent)]
     Report(#[from] ReportError),
-    /// A list of files is none.
     #[error(transparent)]
     Openings(#[from] OpeningsError),
 }
@@ -37,119 +32,56 @@ pub(super) enum Fault {
 #[derive(Serialize)]
 struct Refusal {
     detail: String,
-    /// The path of an answer, or the id of a question; empty for neither.
-    place: String,
+    /// The ID of a step; empty if no step can correct it.
+    step: &'static str,
+    /// IDs of questions, each with its message.
+    faults: Vec<(String, String)>,
 }
 
 impl Fault {
-    /// The answer to the page.
     pub fn refuse(&self, f: &Frame) -> Response {
-        let (message, place) = match self {
-            Self::Answers(error) => of_answers(error),
-            Self::Report(error) => of_report(error),
-            Self::Openings(_) => ("submit-fault-files", "files".to_owned()),
+        let (message, step) = match self {
+            Self::Openings(_) => ("submit-refused-names", "describe"),
+            Self::Report(ReportError::DenyList) => ("submit-report-words", "anonymize"),
+            Self::Report(ReportError::Open { .. }) => ("submit-fault-reason", "anonymize"),
+            Self::Report(ReportError::TooMany { .. })
+            | Self::Answers(AnswersError::Payload {
+                kind: StatementKind::RedactionCheck,
+                error: PayloadError::TooLarge { .. },
+            }) => ("submit-reasons-long", "anonymize"),
+            Self::Report(_) => ("submit-report-other", "anonymize"),
+            Self::Answers(error) => return refuse_form(f, &error.to_string()),
         };
-        refuse(f, message, place)
+        respond(f.say(message), step, Vec::new())
     }
 }
 
-/// Refuses answers that are not of the right form; `told` is what the reader of JSON says, with the path
-/// of what it could not read.
-pub(super) fn refuse_form(f: &Frame, told: &str) -> Response {
-    let named = |part: &&str| part.starts_with("answers.") || part.starts_with("reasons.");
-    let place = match told.split(": ").find(named) {
-        Some(path) if path.starts_with("reasons.") => SEARCH.to_owned(),
-        // A place in a list has no number on the page once others were removed.
-        Some(path) => path.split('[').next().unwrap_or_default().replace('.', "/"),
-        None => String::new(),
+/// Refuses what the page's own checks should have prevented; `detail` is in English.
+pub(super) fn refuse_form(f: &Frame, detail: &str) -> Response {
+    respond(f.with("submit-refused", "value", detail), "", Vec::new())
+}
+
+pub(super) fn refuse_answers(
+    f: &Frame,
+    interview: &Interview,
+    faults: &[replies::Fault],
+) -> Response {
+    let wording = Wording::new(f.language(), interview);
+    let message = |fault: &replies::Fault| {
+        let question = interview.questions().iter().find(|it| it.id == fault.question)?;
+        Some((question.id.clone(), wording.problem(question, fault.problem)))
     };
-    refuse(f, "submit-refused", place)
+    respond(f.say("fault-summary"), "", faults.iter().filter_map(message).collect())
 }
 
 /// Refuses a file that was erased in a takedown.
-pub(super) fn refuse_banned(f: &Frame, path: &str, sha256: attestry_proof::hash::Hash) -> Response {
+pub(super) fn refuse_banned(f: &Frame, path: &str, sha256: Hash) -> Response {
     let detail = format!("{} {path} (SHA-256 {sha256})", f.say("ban-refused"));
-    respond(Refusal { detail, place: "files".to_owned() })
+    respond(detail, "describe", Vec::new())
 }
 
-fn refuse(f: &Frame, message: &str, place: String) -> Response {
-    respond(Refusal { detail: f.say(message), place })
-}
-
-fn respond(refusal: Refusal) -> Response {
+fn respond(detail: String, step: &'static str, faults: Vec<(String, String)>) -> Response {
     let headers = [(header::CACHE_CONTROL, "private, no-store")];
-    (StatusCode::UNPROCESSABLE_ENTITY, headers, Json(refusal)).into_response()
-}
-
-fn of_answers(error: &AnswersError) -> (&'static str, String) {
-    match error {
-        AnswersError::Unanswered { section, key } => {
-            ("submit-refused-missing", format!("answers/{}/{key}", section.replace('.', "/")))
-        }
-        AnswersError::UnknownClause { kind, .. } => {
-            ("submit-refused", format!("answers/clauses/{kind}"))
-        }
-        AnswersError::Payload { kind, error } => of_payload(*kind, error),
-        AnswersError::Text(_) | AnswersError::Catalogue(_) | AnswersError::NoDeliverable => {
-            ("submit-refused", String::new())
-        }
-    }
-}
-
-fn of_payload(kind: StatementKind, error: &PayloadError) -> (&'static str, String) {
-    match error {
-        // Its longest texts say why findings stay.
-        PayloadError::TooLarge { .. } if kind == StatementKind::RedactionCheck => {
-            ("submit-refused-long", SEARCH.to_owned())
-        }
-        PayloadError::TooLarge { .. } => ("submit-refused-long", format!("answers/{kind}")),
-        PayloadError::Field { field, .. } => ("submit-refused", answer_of(kind, field)),
-        _ => ("submit-refused", format!("answers/{kind}")),
-    }
-}
-
-/// The path of the answer that a field of a payload was made of.
-fn answer_of(kind: StatementKind, field: &str) -> String {
-    match field.split_once('.') {
-        Some(("body", rest)) => format!("answers/{kind}/{}", rest.replace('.', "/")),
-        Some((_, rest)) if rest.starts_with("answers") => format!("answers/clauses/{kind}"),
-        Some((_, rest)) => {
-            let name = rest.split('.').next().unwrap_or_default();
-            format!("answers/{}", name.replace('_', "-"))
-        }
-        None => format!("answers/{kind}"),
-    }
-}
-
-fn of_report(error: &ReportError) -> (&'static str, String) {
-    let message = match error {
-        ReportError::Form(_) | ReportError::Unsearched { .. } => "submit-report-other",
-        ReportError::DenyList => "submit-report-words",
-        ReportError::Open { .. } => "submit-fault-reason",
-        ReportError::TooMany { .. } => "submit-search-many",
-        ReportError::Contradiction { channel, .. } => {
-            let place = format!("answers/redaction-check/hidden_channels/{channel}");
-            return ("submit-fault-found", place);
-        }
-    };
-    (message, SEARCH.to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use attestry_proof::payload::error::FieldProblem;
-
-    use super::*;
-
-    #[test]
-    fn what_is_refused_is_found_in_the_form() {
-        let kind = StatementKind::NdaCheck;
-        let of = |field| of_payload(kind, &PayloadError::field(field, FieldProblem::Repeated)).1;
-        assert_eq!(of("body.exclusions"), "answers/nda-check/exclusions");
-        assert_eq!(of("envelope.answers.text"), "answers/clauses/nda-check");
-        assert_eq!(of("envelope.work_period"), "answers/work-period");
-        let missing =
-            AnswersError::Unanswered { section: "nda-check.agreements".into(), key: "nda".into() };
-        assert_eq!(of_answers(&missing).1, "answers/nda-check/agreements/nda");
-    }
+    (StatusCode::UNPROCESSABLE_ENTITY, headers, Json(Refusal { detail, step, faults }))
+        .into_response()
 }

@@ -1,10 +1,12 @@
-// Requests of somebody who is signed in. They are made again while the connection is bad, and whoever
-// signs in anew in another tab goes on here.
+// Requests of a signed-in contractor. They are repeated while the connection is bad, and carry on in a new session.
+// This file ends the module that the other scripts of the submit page import.
 
 const ATTEMPTS = 5;
 const FIRST_PAUSE = 250;
 const TOO_LARGE = 413;
 let csrfToken = form.dataset.csrf;
+// The submission that requests are about, and the files that they send.
+const sending = { submission: "", files: /** @type {File[]} */ ([]) };
 
 // Each session has a token of its own.
 async function takeUpSession() {
@@ -14,12 +16,9 @@ async function takeUpSession() {
   require(session?.thumbprint === thumbprint, form.dataset.over);
   csrfToken = token;
   if (!wasEmptied) return;
-  // Whoever signed out is back: their answers are kept as before.
   isEmptied = false;
-  at("signed-out").hidden = true;
   takeUpKey();
-  keepFiles();
-  keepAnswers();
+  dispatchEvent(new Event("resumed"));
 }
 
 // Whoever reads and writes for long is still here.
@@ -35,14 +34,21 @@ function pause(attempt) {
 
 // Browsers send no file that was saved again since it was chosen, and fail as if the line were cut.
 async function requireUnchanged() {
-  for (const side of sides) {
-    for (const { file } of side.files.values()) {
-      await file.slice(0, 1).arrayBuffer().catch(() => fail(`${file.name}: ${side.chooser.dataset.gone}`));
-    }
+  for (const file of sending.files) {
+    await file.slice(0, 1).arrayBuffer().catch(() => fail(`${file.name}: ${form.dataset.gone}`));
   }
 }
 
+// Unlocking the key starts a new session.
+async function askForKey(error) {
+  require(error instanceof Fault, offline);
+  key = undefined;
+  await showKey();
+  throw error;
+}
+
 // The answer to a request that went well, or had one of these outcomes.
+/** @type {(path: string, request: {method?: string, headers?: object, body?: BodyInit, outcomes?: number[], attempts?: number}) => Promise<Response>} */
 async function ask(path, { method = "POST", headers = {}, body, outcomes = [], attempts = ATTEMPTS }) {
   let isRenewed = false;
   for (let attempt = 1; ; attempt++) {
@@ -52,12 +58,12 @@ async function ask(path, { method = "POST", headers = {}, body, outcomes = [], a
     if (answer === null && attempt === 1 && typeof body === "object") await requireUnchanged();
     if ([401, 403].includes(answer?.status) && !isRenewed) {
       isRenewed = true;
-      await takeUpSession();
+      await takeUpSession().catch(askForKey);
     } else if (isForLater(answer) && attempt < attempts) {
       await pause(attempt);
     } else {
       const said = await answer?.json().catch(() => null);
-      const told = { place: said?.place, type: said?.type, status: answer?.status, isForLater: isForLater(answer) };
+      const told = { type: said?.type, status: answer?.status, isForLater: isForLater(answer) };
       const words = problemText(said) ?? (told.status === TOO_LARGE ? form.dataset.tooLarge : offline);
       throw Object.assign(new Fault(words), told);
     }
@@ -71,5 +77,15 @@ function askJson(path, question, method = "POST") {
 
 // What belongs to this submission.
 function place(rest) {
-  return `/api/v1/submissions/${submission}/${rest}`;
+  return `/api/v1/submissions/${sending.submission}/${rest}`;
 }
+
+// Sets what happens between signing and logging, and after the last receipt (sign.js).
+function whenSigning(before, after) {
+  [beforeLog, afterLog] = [before, after];
+}
+
+export {
+  ask, askJson, base64url, clearCorrected, element, form, hex, inStore, isEmptied, passes, place, problems, sendFiles, sending,
+  sha256, thumbprint, typeset, whenSigning,
+};

@@ -43,6 +43,7 @@ use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     registration::sign,
+    titles::SubmissionNames,
     transparency::log::Before,
     typed::Typed,
     words::Time,
@@ -238,18 +239,19 @@ async fn found(
 struct HoldPage<'a> {
     f: &'a Frame,
     hold: &'a HoldTold,
-    covers: Covers<'a>,
+    covers: Covers,
     custodians: Vec<Custodian>,
     may_release: bool,
     may_acknowledge: bool,
 }
 
 /// What a hold is on.
-struct Covers<'a> {
+struct Covers {
     /// Message that says it.
     what: &'static str,
     which: String,
-    submissions: &'a [SubmissionId],
+    /// With their names.
+    submissions: Vec<(Uuid, String)>,
 }
 
 /// Somebody whom a hold names.
@@ -276,7 +278,12 @@ fn name_of(names: &Names, key: Thumbprint) -> String {
     names.get(&key).cloned().unwrap_or_else(|| key.to_string())
 }
 
-fn covers<'a>(hold: &'a HoldTold, names: &Names) -> Covers<'a> {
+async fn covers(
+    app: &AppState,
+    f: &Frame,
+    hold: &HoldTold,
+    names: &Names,
+) -> Result<Covers, Problem> {
     let (what, which) = match hold.said.as_ref().map(|said| &said.scope) {
         None => ("hold-covers-erased", String::new()),
         Some(HoldScope::Submissions(_)) => ("hold-covers-submissions", String::new()),
@@ -286,7 +293,9 @@ fn covers<'a>(hold: &'a HoldTold, names: &Names) -> Covers<'a> {
         Some(HoldScope::Release(name)) => ("hold-covers-release", name.to_string()),
     };
     let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
-    Covers { what, which, submissions }
+    let ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
+    let titles = SubmissionNames::load(app, f, &ids).await?;
+    Ok(Covers { what, which, submissions: ids.into_iter().map(|id| (id, titles.of(id))).collect() })
 }
 
 /// `GET /holds/{id}`.
@@ -304,6 +313,7 @@ pub(crate) async fn show(
     let is_in_place = hold.record.released.is_none();
     let is_officer = may_place(&app, key) && hold.record.program == key.program;
     let names = if is_officer { names_in(&app, key, &hold).await? } else { Names::new() };
+    let covers = covers(&app, &f, &hold, &names).await?;
     let custodian = |it: &CustodianTold| Custodian {
         name: name_of(&names, it.key),
         reached: it.reached.as_str(),
@@ -311,7 +321,7 @@ pub(crate) async fn show(
     };
     Ok(f.show(&HoldPage {
         f: &f,
-        covers: covers(&hold, &names),
+        covers,
         custodians: hold.custodians.iter().map(custodian).collect(),
         may_release: is_officer && is_in_place,
         may_acknowledge: is_in_place && hold.custodians.iter().any(is_asked),

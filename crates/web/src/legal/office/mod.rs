@@ -43,6 +43,7 @@ use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     registration::sign,
+    titles::{SubmissionNames, short_id},
     typed::Typed,
     words::Time,
 };
@@ -109,6 +110,10 @@ struct BoardPage<'a> {
 
 struct Row {
     id: String,
+    /// The start of the ID.
+    reference: String,
+    /// The first submission that it concerns, and whether there are others.
+    about: Option<(String, bool)>,
     ground: String,
     state: &'static str,
     received: Time,
@@ -199,9 +204,29 @@ pub(crate) async fn board(
         Some(last) if !app.service.cases(key, last).await?.is_empty() => Some(last.0),
         _ => None,
     };
+    let mut concerned = Vec::with_capacity(board.len());
+    for case in &board {
+        let mut first = Vec::new();
+        if is_own(&case.record.program, &key.program) {
+            let found = app.service.ledger().legal().concerned(case.record.id, None, 2).await;
+            first = found.map_err(ServiceError::from)?;
+        }
+        concerned.push(first.first().map(|it| (it.submission, first.len() > 1)));
+    }
+    let ids: Vec<Uuid> = concerned.iter().flatten().map(|(id, _)| *id).collect();
+    let names = SubmissionNames::load(&app, &f, &ids).await?;
     let titles = Titles::of(&app)?;
-    let rows = board.into_iter().map(|case| row(&f, &key.program, case, &titles)).collect();
+    let rows = board.into_iter().zip(concerned).map(|(case, about)| Row {
+        about: about.map(|(id, has_more)| (names.of(id), has_more)),
+        ..row(&f, &key.program, case, &titles)
+    });
+    let rows = rows.collect();
     Ok(f.show(&BoardPage { f: &f, program: &key.program, has_all, rows, older, rest }))
+}
+
+/// Whether an officer of the program `own` can open the cases of `program` that their board lists.
+fn is_own(program: &str, own: &str) -> bool {
+    program == own || program == OPERATIONS
 }
 
 fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
@@ -209,11 +234,13 @@ fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
     let next = clocks.into_iter().min_by_key(|clock| clock.due);
     Row {
         id: record.id.to_string(),
+        reference: short_id(record.id),
+        about: None,
         ground: titles.ground(&record.ground),
         state: record.state.as_str(),
         received: f.time(history.first().map_or(0, |(_, at)| *at)),
         next: next.map(|clock| clock_of(f, clock)),
-        elsewhere: Some(record.program).filter(|it| it != program && it != OPERATIONS),
+        elsewhere: Some(record.program).filter(|it| !is_own(it, program)),
     }
 }
 
@@ -247,8 +274,8 @@ struct CasePage<'a> {
     said: Vec<Said>,
     /// What the form asks for and nobody has said.
     missing: Vec<String>,
-    /// Submissions, each with the lines that say what of it is meant.
-    concerned: Vec<(Uuid, Vec<String>)>,
+    /// Submissions, each with its name and the lines that say what of it is meant.
+    concerned: Vec<(Uuid, String, Vec<String>)>,
     /// Those whose contractor cannot be e-mailed.
     without_address: Vec<Uuid>,
     /// Keys of contractors, each with the message that says what the case does to their name and address.
@@ -336,6 +363,8 @@ async fn show_case(
     let is_held = steps.iter().any(needs_no_hold) && any_held(app, &told).await?;
     let officers = app.service.told_in_case(key, id).await?;
     let contractors = app.service.contractors_in(&told.record).await?;
+    let ids: Vec<Uuid> = told.concerned.iter().map(|it| it.submission).collect();
+    let names = SubmissionNames::load(app, f, &ids).await?;
     let titles = Titles::of(app)?;
     let history = told.history.iter().rev();
     let own = key.key.thumbprint();
@@ -363,7 +392,11 @@ async fn show_case(
             .iter()
             .map(|it| (it.key.to_string(), message_of(it.identity)))
             .collect(),
-        concerned: told.concerned.iter().map(|it| (it.submission, it.lines())).collect(),
+        concerned: told
+            .concerned
+            .iter()
+            .map(|it| (it.submission, names.of(it.submission), it.lines()))
+            .collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
         duplicates: app.service.duplicates_in_case(key, id).await?,
         program: &key.program,

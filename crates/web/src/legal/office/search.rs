@@ -10,7 +10,7 @@ use attestry_proof::{
     payload::{access::AccessPurpose, fields::KeyId},
 };
 use attestry_service::{
-    identity::enroll::OPERATIONS,
+    identity::{directory::Filter, enroll::OPERATIONS},
     kernel::{
         access::Stated,
         authorize::{Action, Thing},
@@ -31,8 +31,12 @@ use super::{matter_id, step::names_concerned};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
+    titles::SubmissionNames,
     typed::{Typed, mend},
 };
+
+/// Members that an error suggests.
+const SUGGESTED: usize = 10;
 
 #[derive(Template)]
 #[template(path = "search.html")]
@@ -48,6 +52,7 @@ struct SearchPage<'a> {
     steps: Vec<&'static str>,
     /// What was chosen for such a step on earlier pages, or named by its number.
     ticked: Vec<Uuid>,
+    names: SubmissionNames,
     trouble: Option<Problem>,
 }
 
@@ -62,8 +67,22 @@ impl<'a> SearchPage<'a> {
             found: None,
             steps: Vec::new(),
             ticked: typed.all("concerned").filter_map(|id| id.parse().ok()).collect(),
+            names: SubmissionNames::default(),
             trouble: None,
         }
+    }
+
+    async fn load_names(&mut self, app: &AppState) -> Result<(), Problem> {
+        let mut ids = self.ticked.clone();
+        ids.extend(self.found.iter().flat_map(|found| &found.rows).map(|row| row.id));
+        ids.sort_unstable();
+        ids.dedup();
+        self.names = SubmissionNames::load(app, self.f, &ids).await?;
+        Ok(())
+    }
+
+    fn name(&self, id: &Uuid) -> String {
+        self.names.of(*id)
     }
 
     /// What can be chosen for a step, and whether it is.
@@ -143,6 +162,7 @@ pub(crate) async fn find(
         }
         page.ticked.retain(|known| *known != id);
         page.ticked.push(id);
+        page.load_names(&app).await?;
         return Ok(f.show(&page));
     }
     let can_mend = |problem: &Problem| match problem.status() {
@@ -159,6 +179,7 @@ pub(crate) async fn find(
         }
         Err(problem) => return Err(problem),
     }
+    page.load_names(&app).await?;
     Ok(f.show(&page))
 }
 
@@ -179,7 +200,7 @@ async fn search(
     Ok(app.service.search_sealed(&caller.key, &looked_for, &stated).await?)
 }
 
-/// Whom a field names: a person by name or address, or the holder of a key.
+/// Whom a field names: a person by name, address or external ID, or the holder of a key. It never guesses.
 pub(super) async fn whose(
     app: &AppState,
     officer: &KeyRecord,
@@ -189,15 +210,31 @@ pub(super) async fn whose(
         return Ok(key);
     }
     let keys = Vec::from_iter(app.service.keys_called(officer, who).await?);
-    match keys[..] {
-        [] => Err(mend(field, "mend-nobody")),
-        [key] => Ok(key),
-        _ => {
-            let numbers = keys.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-            let detail = format!("{who:?} has several keys; enter one of these key IDs: {numbers}");
-            Err(Problem::malformed(detail).in_field(field, None))
+    let detail = match keys[..] {
+        [key] => return Ok(key),
+        [] => {
+            let similar = app.service.find_people(officer, Filter::Matching(who)).await?;
+            let members = similar.iter().filter(|it| !it.keys.is_empty()).take(SUGGESTED);
+            let members: Vec<String> =
+                members.map(|it| format!("{} ({})", it.details.name, it.details.email)).collect();
+            if members.is_empty() {
+                return Err(mend(field, "mend-nobody"));
+            }
+            let members = members.join(", ");
+            format!(
+                "no member is called exactly {who:?}; enter the address of one of these: {members}"
+            )
         }
-    }
+        _ => {
+            let holders = app.service.holders(officer, keys.iter().copied().collect()).await?;
+            let holders = holders.iter().map(|(key, person)| format!("{} ({key})", person.email));
+            let holders = holders.collect::<Vec<_>>().join(", ");
+            format!(
+                "{who:?} matches several keys; enter one of these addresses or key IDs: {holders}"
+            )
+        }
+    };
+    Err(Problem::malformed(detail).in_field(field, None))
 }
 
 fn looked_for(typed: &Typed, case: Option<Uuid>) -> Result<LookedFor, Problem> {

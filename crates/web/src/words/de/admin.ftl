@@ -290,3 +290,135 @@ action-sendBack = Einreichung zurückschicken
 action-clear = Freigabe anfordern
 action-followCases = Fälle zu einer Einreichung ansehen
 action-counter = Gegendarstellung einreichen
+
+# Dashboard
+nav-dashboard = Übersicht
+start-dashboard = Übersicht öffnen
+start-dashboard-hint = Schließen Sie die Einrichtung ab, laden Sie Auftragnehmer ein und sehen Sie, wo es stockt.
+dashboard-unnamed = Namen sehen nur Administratoren und Rechtsbeauftragte dieses Programms.
+plain-number = { $number }
+setup-title = Einrichtung
+setup-complete = Die Einrichtung ist abgeschlossen: E-Mail, ein Administrator, zwei Rechtsbeauftragte, ein Prüfer und eine aktuelle Sicherung.
+setup-done = Erledigt
+setup-open = Offen
+setup-invite = Einladen
+setup-mail = E-Mail
+setup-mail-how = Ohne Mailserver werden weder Einladungen noch Benachrichtigungen gesendet. Bitten Sie den Betreiber, den Dienst mit --mail zu starten.
+setup-admin = Ein Administrator dieses Programms
+setup-admin-how = Administratoren sehen die Namen der Mitglieder und erstellen Releases. Sie können sich selbst einladen.
+setup-officers = Zwei Rechtsbeauftragte
+setup-officers-how = Zum Löschen von Inhalten sind zwei verschiedene Personen nötig. Sie zählen, sobald sie registriert sind.
+setup-reviewer = Ein Prüfer
+setup-reviewer-how = Ohne Prüfung wird keine Einreichung freigegeben.
+setup-backup = Eine Sicherung in den letzten sieben Tagen
+setup-backup-how = Bitten Sie den Betreiber, täglich „attestry backup“ auszuführen.
+setup-last-backup = Letzte Sicherung:
+funnel-title = Fortschritt
+funnel-stage = Stufe
+funnel-contractors = Auftragnehmer
+funnel-submissions = Einreichungen
+funnel-invited = Eingeladen
+funnel-enrolled = Registriert
+funnel-submitted = Eingereicht
+funnel-reviewed = Geprüft
+funnel-cleared = Freigegeben
+funnel-released = Ausgeliefert
+stuck-title = Handlungsbedarf
+stuck-none = Nichts stockt.
+stuck-what = Offen
+stuck-count = Gesamt
+stuck-long = Über { $days } Tage
+stuck-lost-key = Anträge auf Ersatz eines verlorenen Schlüssels
+stuck-lost-key-next = Identität prüfen und zustimmen
+stuck-undelivered = Nicht zugestellte Einladungen
+stuck-undelivered-next = Adressen prüfen
+stuck-expired = Abgelaufene Einladungen
+stuck-expired-next = Erneut senden oder widerrufen
+stuck-no-submission = Auftragnehmer ohne Einreichung
+stuck-no-submission-next = Sehen, wen Sie erinnern sollten
+stuck-incomplete = Unvollständige Einreichungen
+stuck-incomplete-next = Die Auftragnehmer schließen sie unter „Meine Einreichungen“ ab.
+stuck-unreviewed = Warten auf Prüfung
+stuck-unreviewed-next = Weitere Prüfer einladen
+stuck-sent-back = Zurückgeschickt
+stuck-sent-back-next = Die Auftragnehmer nehmen die verlangten Änderungen vor.
+stuck-uncleared = Angenommen, aber nicht freigegeben
+stuck-uncleared-next = Bitten Sie einen Rechtsbeauftragten, Warnhinweise und Legal Holds zu prüfen.
+stuck-quarantined = In Quarantäne
+stuck-quarantined-next = Ein Rechtsbeauftragter entscheidet den Fall.
+stuck-unreleased = Freigegeben, aber nicht ausgeliefert
+stuck-unreleased-next = Release erstellen
+
+# Inviting from a list
+import-title = Aus einer Tabelle einladen
+import-lead = Vor dem Versand sehen Sie eine Vorschau. Mitglieder und Personen mit offener Einladung werden übersprungen. Sie können dieselbe Liste also erneut hochladen.
+import-role = Rolle
+import-sheet-hint = Nur nötig, wenn mehrere Tabellenblätter eine Liste enthalten.
+import-file = CSV- oder Excel-Datei
+import-file-hint = Sie braucht die Spalten Name (oder Vorname und Nachname) und E-Mail. Externe ID ist optional. Bis zu 10.000 Zeilen.
+import-preview = Vorschau anzeigen
+import-not-a-table = Dies ist weder eine CSV-Datei noch eine Tabelle. Speichern Sie die Datei als CSV oder xlsx.
+import-unreadable = Die Datei ist beschädigt oder hat ein Passwort. Öffnen Sie sie und speichern Sie sie erneut als CSV oder xlsx.
+import-too-large = Die Datei ist zu groß. Teilen Sie sie in Dateien mit höchstens 8 MiB und 10.000 Zeilen auf.
+import-no-list = Die Datei enthält keine Personenliste. Ergänzen Sie eine Kopfzeile mit den Spalten Name und E-Mail.
+import-preview-title = Einladungen prüfen
+import-another = Andere Datei wählen
+import-nothing-sent = Es wurde noch nichts gesendet.
+import-columns = Verwendete Spalten
+import-links-next = Auf der nächsten Seite können Sie die Links herunterladen.
+import-go = { $count ->
+    [one] { $count } Person einladen
+   *[other] { $count } Personen einladen
+}
+import-update = Externe IDs speichern
+import-row = Zeile
+import-result = Ergebnis
+import-more = { $count ->
+    [one] Und { $count } weitere Zeile.
+   *[other] Und { $count } weitere Zeilen.
+}
+import-errors = Zeilen mit Fehlern
+import-errors-hint = Diese Zeilen werden übersprungen. Korrigieren Sie sie und laden Sie die Datei jetzt oder später erneut hoch.
+import-new = Einzuladen
+import-invited = Bereits eingeladen
+import-member = Bereits Mitglied
+import-former = Ehemaliges Mitglied, wird nicht erneut eingeladen
+import-duplicate = Wiederholt eine frühere Zeile
+import-no-address = Geben Sie eine E-Mail-Adresse ein.
+import-bad-address = Geben Sie genau eine E-Mail-Adresse ein, etwa name@example.com.
+import-no-name = Geben Sie einen Namen ein.
+import-too-long = Kürzen Sie Name, Adresse oder externe ID auf 254 Byte.
+import-bad-characters = Die Zeile enthält unlesbare Zeichen. Speichern Sie die Datei als CSV UTF-8 oder als xlsx.
+import-shared-address = Eine frühere Zeile hat diese Adresse mit anderem Namen oder anderer ID. Jede Person braucht eine eigene.
+import-id-taken = Diese externe ID gehört zu einer anderen Adresse. Korrigieren Sie sie, oder widerrufen Sie zuerst jene Einladung.
+import-id-rounded = Die Tabellenkalkulation hat die externe ID gerundet. Formatieren Sie die Spalte als Text.
+import-hidden = Die Zeile ist ausgeblendet oder herausgefiltert. Blenden Sie sie ein oder löschen Sie sie.
+invited-emailed = Der Link geht per E-Mail an
+invited-no-mail = Dieser Dienst hat keinen Mailserver und kann daher keine Einladungen senden.
+invited-many = { $count ->
+    [one] { $count } Einladung erstellt
+   *[other] { $count } Einladungen erstellt
+}
+invited-none = Niemand brauchte eine neue Einladung.
+invited-many-emailed = Die E-Mails sind unterwegs. Jeder Link gilt sieben Tage und ersetzt frühere. Die Übersicht zeigt, welche nicht zugestellt werden können.
+invited-many-links = Laden Sie die Links jetzt herunter, denn sie werden nur einmal angezeigt. Senden Sie jeden Link nur an die jeweilige Person.
+invited-download = Links herunterladen (CSV)
+resend = Erneut senden
+resend-expired = { $count ->
+    [one] { $count } abgelaufene Einladung erneut senden
+   *[other] { $count } abgelaufene Einladungen erneut senden
+}
+
+# Finding people
+people-title = Personen
+people-search = Person suchen
+people-query = Nach Name, E-Mail-Adresse oder externer ID suchen
+people-found = { $count ->
+    [one] { $count } Person
+   *[other] { $count } Personen
+}
+people-previous = Vorige Seite
+people-next = Nächste Seite
+people-undelivered = Nicht zugestellt
+people-expired = Abgelaufen
+member-external-id = Externe ID

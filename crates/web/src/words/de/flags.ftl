@@ -31,7 +31,6 @@ flags-hire-no = kein Auftragswerk
 flags-hire-unsure = möglicherweise ein Auftragswerk
 flags-warning = Bitte vor dem Signieren prüfen
 flags-warning-hint = Wegen dieser Antworten wird Ihre Arbeit nur freigegeben, wenn Sie eine irrtümliche Antwort berichtigen oder ein Rechtsbeauftragter eine Ausnahme erteilt. Treffen die Antworten zu, kann die Einreichung Ihre Pflichten verletzen. Ihre Dateien werden erst mit der Signatur gespeichert.
-flags-before-upload = Fahren Sie nicht fort, wenn eine Geheimhaltungsvereinbarung oder ein anderer Vertrag die Weitergabe verbietet, eine nötige Erlaubnis fehlt oder die Arbeit noch geheim ist. Solche Arbeit wird nicht freigegeben, und der Scan im nächsten Schritt lädt Ihre Dateien hoch.
 waiver-title = Ausnahme
 waiver-hint = Begründen Sie jede Ausnahme. Die einreichende Person und die Prüfung können die Begründung lesen. Die Arbeit muss weiterhin in der Prüfung angenommen werden.
 waiver-go = Ausnahme erteilen

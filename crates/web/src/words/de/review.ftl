@@ -25,7 +25,6 @@ review-scan-old = Dieser Scan ist veraltet. Ein neuer folgt.
 review-found-nothing = Der Scan hat nichts gefunden.
 review-no-report = Der Bericht kann jetzt nicht gezeigt werden: Er ist nicht mehr da, zu lang für eine Seite, oder der Dienst ist beschäftigt. Was gefunden wurde, ist oben gezählt.
 review-excuse = Begründung des Auftragnehmers:
-review-may-stay = Grund für die Annahme dieses Funds:
 review-more-findings = { $count ->
     [one] Und { $count } weiterer Fund.
    *[other] Und { $count } weitere Funde.
@@ -35,7 +34,6 @@ severity-high = Hoch
 severity-medium = Mittel
 severity-low = Gering
 severity-not-read = Nicht gescannt
-review-accept = Einreichung annehmen
 review-accept-hint = Sie zeichnen die Schwärzungsprüfung gegen. Die Freigaberichtlinie bestimmt dann, für welche Zwecke die Einreichung freigegeben wird.
 review-accept-go = Annehmen
 review-accept-there = Annehmen können Sie am Anfang der Listen: Dort steht, was eine Begründung braucht.
@@ -120,3 +118,31 @@ change-removed = Entfernt
 review-names = Weitere Namen, die das Namensmodell gefunden hat
 review-names-find = Weitere Namen mit dem Namensmodell suchen (dauert bis zu 20 Sekunden)
 review-names-none = Das Namensmodell hat keine weiteren Namen gefunden.
+
+# The queue and the decision
+review-next = Nächste Einreichung prüfen
+review-skip = Überspringen
+review-signed = Ihre Prüfung wurde signiert und protokolliert.
+review-exhausted = Keine weitere Einreichung wartet auf Sie.
+review-claimed = Eine andere Person prüft diese Einreichung. Sie ist reserviert bis
+review-claimed-tag = In Prüfung
+review-claim-lost = Eine andere Person hat diese Einreichung übernommen. Gehen Sie zur nächsten, oder übernehmen Sie sie.
+review-take = Übernehmen
+review-risk = Restrisiko:
+review-group-count = { $count ->
+    [one] { $count } Fund
+   *[other] { $count } Funde
+}
+review-group-open = { $count } ohne Begründung
+review-may-stay = { $count ->
+    [one] Begründung für die Annahme dieses Funds:
+   *[other] Begründung für die Annahme dieser Funde:
+}
+review-preview-cut = Dies ist nur der Anfang. Öffnen Sie die Datei, um alles zu sehen.
+review-shared = In jeder Erklärung
+review-decision = Entscheidung
+review-accept-next = Annehmen und weiter
+review-accept-blocked = Ein Warnhinweis verhindert die Freigabe. Die Annahme gibt diese Einreichung daher nicht frei.
+review-back-next = Zurückschicken und weiter
+untitled-submission = Einreichung vom { $date }
+case-and-others = und weitere

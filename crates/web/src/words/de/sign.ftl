@@ -2,19 +2,20 @@
 # Signing
 
 sign-title = Prüfen und signieren
-sign-lead = Genau diese Erklärungen signieren Sie. Danach stehen sie dauerhaft im Log.
+sign-lead = Sobald Sie signieren, steht dies dauerhaft im Log.
 sign-change = Etwas ändern
 sign-text = Klauseltext:
 sign-bytes = Die genauen Bytes
+sign-each = Jede Erklärung im Einzelnen
+sign-receipts = Quittungen
 sign-consumers = Was Datennutzer erhalten
 sign-consumers-get = Wird diese Arbeit freigegeben und in ein Release aufgenommen, erhalten Datennutzer beide Dateisätze mit den Dateinamen, Ihren öffentlichen Schlüssel mit den Zeitpunkten Ihrer Signaturen, den erlaubten Zweck und diese Angaben. Sie signieren auch diese Angaben.
 sign-consumers-never = Datennutzer erhalten weder Ihren Namen noch Ihre E-Mail-Adresse noch eine andere Antwort, also auch keinen Text, den Sie eingegeben haben.
 sign-go = Signieren
 sign-busy = Signiert und prüft die Quittungen …
-sign-other-key = Das ist ein anderer Schlüssel als der, mit dem Sie angemeldet sind. Wählen Sie jenen.
 sign-changed = Diese Seite wurde nach dem Laden verändert. Laden Sie sie neu.
 sign-done = Signiert
-sign-over = Ihre Sitzung ist abgelaufen. Wählen Sie zum Signieren Ihre Schlüsseldatei.
+sign-over = Ihre Sitzung ist abgelaufen. Entsperren Sie Ihren Schlüssel, um zu signieren.
 sign-done-hint = Ihr Browser hat jede Quittung bis zur Wurzel verfolgt, die das Log signiert hat.
 
 # Taking consent back

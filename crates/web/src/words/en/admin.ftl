@@ -290,3 +290,135 @@ action-sendBack = Send a submission back
 action-clear = Request clearance
 action-followCases = View cases about a submission
 action-counter = File a counter-notice
+
+# Dashboard
+nav-dashboard = Dashboard
+start-dashboard = Open the dashboard
+start-dashboard-hint = Finish the setup, invite contractors and see what is stuck.
+dashboard-unnamed = Only this program’s own administrators and legal officers can see names.
+plain-number = { $number }
+setup-title = Setup
+setup-complete = Setup is complete: e-mail, an administrator, two legal officers, a reviewer and a recent backup.
+setup-done = Done
+setup-open = To do
+setup-invite = Invite
+setup-mail = E-mail
+setup-mail-how = Without a mail server, invitations and notifications are not sent. Ask the operator to start the service with --mail.
+setup-admin = An administrator of this program
+setup-admin-how = They see members’ names and create releases. You can invite yourself.
+setup-officers = Two legal officers
+setup-officers-how = Erasing content takes two different people. They count once they have enrolled.
+setup-reviewer = A reviewer
+setup-reviewer-how = No submission is cleared without a review.
+setup-backup = A backup in the last seven days
+setup-backup-how = Ask the operator to run “attestry backup” every day.
+setup-last-backup = Last backup:
+funnel-title = Progress
+funnel-stage = Stage
+funnel-contractors = Contractors
+funnel-submissions = Submissions
+funnel-invited = Invited
+funnel-enrolled = Enrolled
+funnel-submitted = Submitted
+funnel-reviewed = Reviewed
+funnel-cleared = Cleared
+funnel-released = Released
+stuck-title = Needs attention
+stuck-none = Nothing is stuck.
+stuck-what = Waiting
+stuck-count = Total
+stuck-long = Over { $days } days
+stuck-lost-key = Requests to replace a lost key
+stuck-lost-key-next = Verify their identity and approve
+stuck-undelivered = Undelivered invitations
+stuck-undelivered-next = Check the addresses
+stuck-expired = Expired invitations
+stuck-expired-next = Resend or revoke them
+stuck-no-submission = Contractors without a submission
+stuck-no-submission-next = See whom to remind
+stuck-incomplete = Incomplete submissions
+stuck-incomplete-next = The contractor finishes them under “My submissions”.
+stuck-unreviewed = Awaiting review
+stuck-unreviewed-next = Invite more reviewers
+stuck-sent-back = Sent back
+stuck-sent-back-next = The contractor makes the requested changes.
+stuck-uncleared = Accepted but not cleared
+stuck-uncleared-next = Ask a legal officer to check their flags and legal holds.
+stuck-quarantined = Quarantined
+stuck-quarantined-next = A legal officer decides the case.
+stuck-unreleased = Cleared but not released
+stuck-unreleased-next = Create a release
+
+# Inviting from a list
+import-title = Invite from a spreadsheet
+import-lead = You will see a preview before anything is sent. Members and people with a pending invitation are skipped, so you can upload the same list again.
+import-role = Role
+import-sheet-hint = Needed only if several sheets have a list.
+import-file = CSV or Excel file
+import-file-hint = It needs the columns Name (or First name and Last name) and Email. External ID is optional. Up to 10,000 rows.
+import-preview = Preview
+import-not-a-table = This is not a CSV file or a spreadsheet. Save it as CSV or xlsx.
+import-unreadable = The file is damaged or has a password. Open it and save it again as CSV or xlsx.
+import-too-large = The file is too large. Split it into files of at most 8 MiB and 10,000 rows.
+import-no-list = The file has no list of people. Add a header row with the columns Name and Email.
+import-preview-title = Check the invitations
+import-another = Choose another file
+import-nothing-sent = Nothing has been sent yet.
+import-columns = Columns used
+import-links-next = You can download the links on the next page.
+import-go = { $count ->
+    [one] Invite { $count } person
+   *[other] Invite { $count } people
+}
+import-update = Save external IDs
+import-row = Row
+import-result = Result
+import-more = { $count ->
+    [one] And { $count } more row.
+   *[other] And { $count } more rows.
+}
+import-errors = Rows with errors
+import-errors-hint = These rows are skipped. Correct them and upload the file again, now or later.
+import-new = To be invited
+import-invited = Already invited
+import-member = Already a member
+import-former = Former member, not invited again
+import-duplicate = Repeats an earlier row
+import-no-address = Enter an e-mail address.
+import-bad-address = Enter one e-mail address, such as name@example.com.
+import-no-name = Enter a name.
+import-too-long = Shorten the name, address or external ID to 254 bytes.
+import-bad-characters = The row has unreadable characters. Save the file as CSV UTF-8 or as xlsx.
+import-shared-address = An earlier row has this address with another name or ID. Each person needs their own.
+import-id-taken = This external ID belongs to another address. Correct it, or revoke that invitation first.
+import-id-rounded = The spreadsheet rounded the external ID. Format that column as text.
+import-hidden = The row is hidden or filtered out. Show it or delete it.
+invited-emailed = The link is being e-mailed to
+invited-no-mail = This service has no mail server, so it cannot send invitations.
+invited-many = { $count ->
+    [one] { $count } invitation created
+   *[other] { $count } invitations created
+}
+invited-none = No one needed a new invitation.
+invited-many-emailed = The e-mails are on their way. Each link is valid for seven days and replaces earlier ones. The dashboard shows any that cannot be delivered.
+invited-many-links = Download the links now, because they are shown only once. Send each link only to its own person.
+invited-download = Download links (CSV)
+resend = Resend
+resend-expired = { $count ->
+    [one] Resend { $count } expired invitation
+   *[other] Resend { $count } expired invitations
+}
+
+# Finding people
+people-title = People
+people-search = Find a person
+people-query = Search by name, e-mail address or external ID
+people-found = { $count ->
+    [one] { $count } person
+   *[other] { $count } people
+}
+people-previous = Previous page
+people-next = Next page
+people-undelivered = Not delivered
+people-expired = Expired
+member-external-id = External ID

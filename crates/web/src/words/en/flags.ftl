@@ -31,7 +31,6 @@ flags-hire-no = not a work made for hire
 flags-hire-unsure = may be a work made for hire
 flags-warning = Stop and check before you sign
 flags-warning-hint = Because of these answers your work will not be cleared unless you correct a mistaken answer or a legal officer waives the flag. If the answers are true, submitting may breach your obligations. Your files are not stored until you sign.
-flags-before-upload = Do not continue if an NDA or another agreement forbids sharing this work, if you lack a permission that you need, or if the work is still secret. Such work is not cleared, and the scan in the next step uploads your files.
 waiver-title = Waiver
 waiver-hint = Give a reason for each flag that you waive. The contractor and reviewers can read it. The work still needs an accepting review.
 waiver-go = Waive flags

@@ -25,7 +25,6 @@ review-scan-old = This scan is out of date. A new scan will follow.
 review-found-nothing = The scan found nothing.
 review-no-report = The scan report cannot be displayed: it is missing or too large, or the service is busy. The totals are shown above.
 review-excuse = Contractor’s justification:
-review-may-stay = Reason for accepting this finding:
 review-more-findings = { $count ->
     [one] And { $count } more finding.
    *[other] And { $count } more findings.
@@ -35,7 +34,6 @@ severity-high = High
 severity-medium = Medium
 severity-low = Low
 severity-not-read = Not scanned
-review-accept = Accept the submission
 review-accept-hint = You countersign the redaction check. The clearance policy then decides which purposes the submission is cleared for.
 review-accept-go = Accept
 review-accept-there = Accept the submission from the first page, which lists the findings that need a reason.
@@ -120,3 +118,31 @@ change-removed = Removed
 review-names = More names, found by the name model
 review-names-find = Find more names with the name model (takes up to 20 seconds)
 review-names-none = The name model found no more names.
+
+# The queue and the decision
+review-next = Review next submission
+review-skip = Skip
+review-signed = Your review was signed and logged.
+review-exhausted = No other submission is waiting for you.
+review-claimed = Another reviewer is working on this submission. It is reserved until
+review-claimed-tag = In review
+review-claim-lost = Another reviewer has taken over this submission. Go to the next one, or take it over.
+review-take = Take over
+review-risk = Residual risk:
+review-group-count = { $count ->
+    [one] { $count } finding
+   *[other] { $count } findings
+}
+review-group-open = { $count } without a justification
+review-may-stay = { $count ->
+    [one] Reason for accepting this finding:
+   *[other] Reason for accepting these findings:
+}
+review-preview-cut = This is only the beginning. Open the file to see all of it.
+review-shared = In every attestation
+review-decision = Decision
+review-accept-next = Accept and next
+review-accept-blocked = A flag blocks clearance, so accepting will not clear this submission.
+review-back-next = Send back and next
+untitled-submission = Submission of { $date }
+case-and-others = and others

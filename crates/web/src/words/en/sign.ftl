@@ -2,19 +2,20 @@
 # Signing
 
 sign-title = Review and sign
-sign-lead = These are the exact statements that you will sign. Once signed, they are recorded permanently in the log.
+sign-lead = Once you sign, this is recorded permanently in the log.
 sign-change = Make changes
 sign-text = Clause text:
 sign-bytes = Exact bytes to be signed
+sign-each = Each statement in full
+sign-receipts = Receipts
 sign-consumers = What consumers receive
 sign-consumers-get = If this work is cleared and released, consumers receive both sets of files with their names, your public key with the times at which you signed, what the work is cleared for, and these facts. You sign the facts too.
 sign-consumers-never = Consumers do not receive your name, your e-mail address or any other answer, including everything that you typed.
 sign-go = Sign
 sign-busy = Signing and verifying receipts …
-sign-other-key = This is not the key that you signed in with. Choose that key file instead.
 sign-changed = This page was modified after it loaded. Reload it.
 sign-done = Signed
-sign-over = Your session has expired. Choose your key file to sign.
+sign-over = Your session has expired. Unlock your key to sign.
 sign-done-hint = Your browser verified each receipt against the log’s signed root.
 
 # Taking consent back

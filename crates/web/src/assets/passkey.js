@@ -1,0 +1,134 @@
+// Passkeys that wrap a signing key. The WebAuthn PRF extension gives a secret that only the passkey can reproduce, and
+// HKDF splits it in two: an AES-GCM key, which stays here, and the secret for which the service releases the ciphertext.
+// The service verifies no WebAuthn signature: the unwrapped key signs in as any other does.
+
+import { base64, bytesOfBase64, concat, hex, request, settings, utf8 } from "./key.js";
+
+/** @typedef {{ciphertext: string, passkey_secret?: string}} WrappedKey */
+
+// Changing any of these labels makes every stored key unreadable.
+const PRF = { eval: { first: utf8("attestry/passkey/v1") } };
+const [WRAP_LABEL, LOOKUP_LABEL] = ["attestry/passkey/wrap/v1", "attestry/passkey/lookup/v1"];
+const NONCE_BYTES = 12;
+/** COSE identifiers of ES256, EdDSA and RS256. */
+const ALGORITHMS = [-7, -8, -257];
+
+/** The authenticator has no PRF, so trying again will not help. */
+export class UnsupportedPasskey extends Error {}
+
+/** @param {number} length */
+const random = (length) => crypto.getRandomValues(new Uint8Array(length));
+
+/** WebAuthn needs a secure context and a host name that is not an IP address. */
+export function canUsePasskeys() {
+  return "PublicKeyCredential" in window && !/^\[|^[\d.]+$/.test(location.hostname);
+}
+
+/** @returns {URL | null} This page at `localhost`, where passkeys work, if it is open at a loopback IP address. */
+export function onLocalhost() {
+  const isLoopback = location.protocol === "http:" && ["127.0.0.1", "[::1]"].includes(location.hostname);
+  return isLoopback ? Object.assign(new URL(location.href), { hostname: "localhost" }) : null;
+}
+
+/** @param {BufferSource} output The PRF's output. */
+async function derive(output) {
+  const material = await crypto.subtle.importKey("raw", output, "HKDF", false, ["deriveKey", "deriveBits"]);
+  /** @param {string} label */
+  const hkdf = (label) => ({ name: "HKDF", hash: "SHA-256", salt: new Uint8Array(), info: utf8(label) });
+  const aes = { name: "AES-GCM", length: 256 };
+  return {
+    cipher: await crypto.subtle.deriveKey(hkdf(WRAP_LABEL), material, aes, false, ["encrypt", "decrypt"]),
+    secret: hex(new Uint8Array(await crypto.subtle.deriveBits(hkdf(LOOKUP_LABEL), material, 256))),
+  };
+}
+
+/**
+ * Browsers do not tell a cancellation from a timeout or a missing passkey.
+ * @param {Promise<Credential | null>} ceremony
+ * @returns {Promise<PublicKeyCredential>}
+ */
+async function completed(ceremony) {
+  const credential = await ceremony.catch(() => null);
+  if (credential === null) throw new Error(settings.passkeyCancelled);
+  return /** @type {PublicKeyCredential} */ (credential);
+}
+
+/**
+ * @param {PublicKeyCredential} credential
+ * @returns {BufferSource | undefined}
+ */
+function outputOf(credential) {
+  const output = credential.getClientExtensionResults().prf?.results?.first;
+  // Some password managers return a plain array.
+  return Array.isArray(output) ? Uint8Array.from(output) : output;
+}
+
+/**
+ * User verification is always required, because a security key's PRF differs without it.
+ * @param {PublicKeyCredentialDescriptor[]} allowCredentials Empty to let the member choose.
+ */
+async function evaluate(allowCredentials) {
+  return outputOf(await completed(navigator.credentials.get({
+    publicKey: { challenge: random(32), allowCredentials, userVerification: "required", extensions: { prf: PRF } },
+  })));
+}
+
+/**
+ * A passkey that was created but has not given its PRF output yet. The next attempt continues with it.
+ * @type {PublicKeyCredential | null}
+ */
+let unfinished = null;
+
+/**
+ * Creates a passkey and wraps a key with it.
+ * @param {Uint8Array<ArrayBuffer>} bytes The key, in PKCS #8.
+ * @param {string} name What the member's password manager shows.
+ * @returns {Promise<WrappedKey>}
+ */
+export async function wrapWithNewPasskey(bytes, name) {
+  unfinished ??= await completed(navigator.credentials.create({
+    publicKey: {
+      rp: { name: "Attestry" },
+      // A random handle, because a repeated one would overwrite a passkey that still wraps a key.
+      user: { id: random(16), name, displayName: name },
+      challenge: random(32),
+      pubKeyCredParams: ALGORITHMS.map((alg) => ({ type: "public-key", alg })),
+      authenticatorSelection: { residentKey: "required", requireResidentKey: true, userVerification: "required" },
+      extensions: { prf: PRF },
+    },
+  }));
+  const created = unfinished;
+  let output = outputOf(created);
+  // Many authenticators evaluate the PRF only in an assertion, and some do not announce it.
+  if (!output && created.getClientExtensionResults().prf?.enabled !== false) {
+    output = await evaluate([{ type: "public-key", id: created.rawId }]);
+  }
+  unfinished = null;
+  if (!output) {
+    // Asks the password manager to drop the useless passkey, where the browser can.
+    const signal = /** @type {any} */ (PublicKeyCredential).signalUnknownCredential;
+    signal?.call(PublicKeyCredential, { rpId: location.hostname, credentialId: created.id }).catch(() => {});
+    throw new UnsupportedPasskey(settings.passkeyUnsupported);
+  }
+  const { cipher, secret } = await derive(output);
+  const iv = random(NONCE_BYTES);
+  const sealed = new Uint8Array(await crypto.subtle.encrypt({ name: "AES-GCM", iv }, cipher, bytes));
+  return { ciphertext: base64(concat(iv, sealed)), passkey_secret: secret };
+}
+
+/**
+ * Lets the member choose a passkey, and unwraps the key that the service stores for it.
+ * @returns {Promise<{bytes: Uint8Array<ArrayBuffer>, method: string}>} The key, and the ID of its wrapped copy.
+ */
+export async function unwrapWithPasskey() {
+  const output = await evaluate([]);
+  if (!output) throw new UnsupportedPasskey(settings.passkeyUnsupported);
+  const { cipher, secret } = await derive(output);
+  const found = await request("POST", "/api/v1/wrapped-key-lookups", { json: { passkey_secret: secret } })
+    .catch((error) => Promise.reject(error.status === 404 ? new Error(settings.passkeyUnknown) : error));
+  if (found.awaits_approval) throw new Error(settings.awaitsApproval);
+  const stored = bytesOfBase64(found.wrapped_key.ciphertext);
+  const iv = stored.subarray(0, NONCE_BYTES);
+  const bytes = await crypto.subtle.decrypt({ name: "AES-GCM", iv }, cipher, stored.subarray(NONCE_BYTES));
+  return { bytes: new Uint8Array(bytes), method: found.wrapped_key.id };
+}

@@ -1,0 +1,74 @@
+// The sign-in page.
+
+import { at, attempt, input } from "./elements.js";
+import { bytesOfBase64, isAble, memberKey, request, settings, startSession } from "./key.js";
+import { onLocalhost } from "./passkey.js";
+import { offerFirstKey } from "./setup.js";
+import { offerUnlock, storedKeys } from "./unlock.js";
+
+const DEMONSTRATION = "demo.attestry.example/log";
+
+const page = at("sign-in").dataset;
+const fragment = new URLSearchParams(location.hash.slice(1));
+const goOn = () => location.assign(page.next ?? "/");
+
+/** @param {{bytes: Uint8Array}} unlocked */
+async function signIn({ bytes }) {
+  const key = await memberKey(bytes);
+  bytes.fill(0);
+  at("key-status").textContent = page.busy ?? "";
+  await startSession(key).catch((error) => {
+    at("key-status").textContent = "";
+    throw error;
+  });
+  goOn();
+}
+
+// The demo's links contain a key. Anywhere else, such a link could sign a victim in to the sender's account.
+function signInToDemo() {
+  const isLocal = ["127.0.0.1", "[::1]", "localhost"].includes(location.hostname);
+  const key = fragment.get("key");
+  if (settings.origin !== DEMONSTRATION || !isLocal || !key) return;
+  history.replaceState(null, "", location.pathname + location.search);
+  const body = key.replaceAll("-", "+").replaceAll("_", "/");
+  attempt("key-problem", () => signIn({ bytes: bytesOfBase64(body.padEnd(Math.ceil(body.length / 4) * 4, "=")) }));
+}
+
+// A passkey that was created on a loopback address belongs to localhost.
+function offerPasskeyOnLocalhost() {
+  const target = onLocalhost();
+  if (target === null) return;
+  at("use-passkey").hidden = false;
+  at("use-passkey").addEventListener("click", () => {
+    target.searchParams.set("next", page.next ?? "/");
+    target.hash = "passkey";
+    location.assign(target);
+  });
+}
+
+document.getElementById("by-email")?.addEventListener("submit", (event) => {
+  event.preventDefault();
+  attempt("email-problem", async () => {
+    at("email-sent").textContent = "";
+    await request("POST", "/api/v1/account-links", { json: { email: input("email").value } });
+    at("email-sent").textContent = page.sent ?? "";
+  });
+});
+// A link that is opened in this tab changes only the fragment.
+addEventListener("hashchange", () => {
+  if (location.hash.startsWith("#code=")) location.reload();
+});
+
+if (at("first-key") !== null) {
+  await offerFirstKey(goOn);
+} else if (await isAble()) {
+  const code = fragment.get("code") ?? undefined;
+  offerUnlock(signIn, page.signedIn === undefined ? null : await storedKeys(), code);
+  offerPasskeyOnLocalhost();
+  signInToDemo();
+  if (code) at("use-passphrase").click();
+  if (fragment.has("passkey")) at("use-passkey").click();
+} else {
+  at("key-problem").textContent = page.unable ?? "";
+}
+page.ready = "yes";

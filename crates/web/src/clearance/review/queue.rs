@@ -1,0 +1,130 @@
+//! The review queue, and the way from one submission to the next.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::App;
+use attestry_proof::size::LeafIndex;
+use attestry_service::ServiceError;
+use attestry_store::identity::people::WorkFilter;
+use axum::{
+    extract::{Query, State},
+    response::{IntoResponse as _, Redirect, Response},
+};
+use serde::Deserialize;
+use uuid::Uuid;
+
+use crate::{
+    frame::Frame, identity::session::to_sign_in, intake::submission::status,
+    titles::SubmissionNames, words::Time,
+};
+
+/// Submissions on one page.
+const SUBMISSIONS: u32 = 25;
+/// What the list can show, by its name in the URL.
+const FILTERS: [(&str, WorkFilter); 4] = [
+    ("waiting", WorkFilter::Waiting),
+    ("sent-back", WorkFilter::SentBack),
+    ("cleared", WorkFilter::Cleared),
+    ("all", WorkFilter::All),
+];
+
+#[derive(Template)]
+#[template(path = "review-list.html")]
+struct ListPage<'a> {
+    f: &'a Frame,
+    program: &'a str,
+    shown: &'static str,
+    filters: [&'static str; 4],
+    rows: Vec<Row>,
+    older: Option<u64>,
+    /// Whether the reader asked for the next submission, and there was none.
+    is_exhausted: bool,
+    has_signed: bool,
+}
+
+struct Row {
+    id: Uuid,
+    name: String,
+    state: &'static str,
+    opened: Time,
+    files: u64,
+    /// Whether another reviewer is working on it.
+    is_claimed: bool,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Which {
+    show: Option<String>,
+    before: Option<u64>,
+    exhausted: bool,
+    signed: bool,
+}
+
+/// `GET /review`.
+pub(crate) async fn list(
+    State(app): App,
+    f: Frame,
+    Query(which): Query<Which>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let asked = FILTERS.into_iter().find(|(word, _)| which.show.as_deref() == Some(*word));
+    let (shown, filter) = asked.unwrap_or(FILTERS[0]);
+    let before = LeafIndex(which.before.unwrap_or(u64::MAX));
+    let found = app.service.work_list(key, &key.program, filter, before, SUBMISSIONS + 1).await;
+    let mut records = found?;
+    let has_more = records.len() > SUBMISSIONS as usize;
+    records.truncate(SUBMISSIONS as usize);
+    let (ids, opened): (Vec<Uuid>, Vec<LeafIndex>) =
+        records.iter().map(|record| (record.id, record.opened)).unzip();
+    let names = SubmissionNames::load(&app, &f, &ids).await?;
+    let claimed = app.service.claimed_by_others(key).await?;
+    let ledger = app.service.ledger();
+    let times = ledger.committed_at(&opened).await.map_err(ServiceError::from)?;
+    let mut rows = Vec::with_capacity(records.len());
+    for (record, time) in records.iter().zip(times) {
+        let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
+        rows.push(Row {
+            id: record.id,
+            name: names.of(record.id),
+            state: status(record),
+            opened: f.time(time.unwrap_or(0).div_euclid(1000)),
+            files: manifests.iter().map(|manifest| manifest.files).sum(),
+            is_claimed: claimed.contains(&record.id) && record.current_review().is_none(),
+        });
+    }
+    Ok(f.show(&ListPage {
+        f: &f,
+        program: &key.program,
+        shown,
+        filters: FILTERS.map(|(word, _)| word),
+        rows,
+        older: opened.last().filter(|_| has_more).map(|last| last.0),
+        is_exhausted: which.exhausted,
+        has_signed: which.signed,
+    }))
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct After {
+    /// The submission that the reviewer has finished or skips.
+    after: Option<Uuid>,
+    signed: bool,
+}
+
+/// `GET /review/next`: claims the next submission and leads to it.
+pub(crate) async fn next(
+    State(app): App,
+    f: Frame,
+    Query(After { after, signed }): Query<After>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let place = match (app.service.claim_next_review(&member.caller.key, after).await?, signed) {
+        (Some(id), true) => format!("/review/{id}?signed=true"),
+        (Some(id), false) => format!("/review/{id}"),
+        (None, _) => format!("/review?exhausted=true&signed={signed}"),
+    };
+    Ok(Redirect::to(&place).into_response())
+}

@@ -1,0 +1,150 @@
+//! Setting up a key for an invitation or a recovery link, and managing the ways to unlock it. The page creates and
+//! wraps the key. A link's code is in its fragment, which a browser does not send.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState, open::Enrolls};
+use attestry_store::{identity::sessions::SessionMethod, ledger::Role};
+use axum::{
+    Form, Json, Router,
+    extract::State,
+    http::header,
+    response::{IntoResponse as _, Response},
+    routing::get,
+};
+use serde::{Deserialize, Serialize};
+
+use super::session::to_sign_in;
+use crate::frame::Frame;
+
+pub(crate) fn routes() -> Router<AppState> {
+    Router::new()
+        .route("/enroll", get(enroll).post(invitation))
+        .route("/replace", get(replace).post(recovery_link))
+        .route("/account", get(account))
+}
+
+#[derive(Template)]
+#[template(path = "enroll.html")]
+struct EnrollPage<'a> {
+    f: &'a Frame,
+}
+
+/// `GET /enroll`.
+async fn enroll(_: Enrolls, f: Frame) -> Response {
+    f.show(&EnrollPage { f: &f })
+}
+
+#[derive(Template)]
+#[template(path = "replace.html")]
+struct ReplacePage<'a> {
+    f: &'a Frame,
+    has_mail: bool,
+}
+
+/// `GET /replace`.
+async fn replace(State(app): App, _: Enrolls, f: Frame) -> Response {
+    f.show(&ReplacePage { f: &f, has_mail: app.service.can_send_mail() })
+}
+
+#[derive(Deserialize)]
+struct Code {
+    code: String,
+}
+
+/// The account that a link is for, in the reader's language.
+#[derive(Serialize)]
+struct Described {
+    /// Labels with their lines.
+    facts: Vec<(String, Vec<String>)>,
+    /// What password managers call it.
+    name: String,
+    /// Whether a key that a passphrase wraps could be released again. If not, the fallback is a key file.
+    stores_passphrase: bool,
+}
+
+impl Described {
+    fn new(app: &AppState, f: &Frame, program: &str, email: Option<String>) -> Self {
+        let name = account_name(program, email.as_deref());
+        let stores_passphrase = email.is_some() && app.service.can_send_mail();
+        let mut facts = vec![(f.say("account-program"), vec![program.to_owned()])];
+        facts.extend(email.map(|email| (f.say("account-email"), vec![email])));
+        Self { facts, name, stores_passphrase }
+    }
+
+    fn respond(self) -> Response {
+        ([(header::CACHE_CONTROL, "private, no-store")], Json(self)).into_response()
+    }
+}
+
+fn account_name(program: &str, email: Option<&str>) -> String {
+    email.map_or_else(|| program.to_owned(), |email| format!("{email} ({program})"))
+}
+
+/// `POST /enroll`: what the invitation is for. It gives the inviter's capacity, because members' names are not public.
+async fn invitation(
+    State(app): App,
+    _: Enrolls,
+    f: Frame,
+    Form(Code { code }): Form<Code>,
+) -> Result<Response, Problem> {
+    let invitation = app.service.require_invitation(&code).await?;
+    let by = match invitation.inviter {
+        Some(key) => {
+            let inviter = app.service.key(key).await?;
+            let is_of_program = inviter.program == invitation.program;
+            if is_of_program { "enroll-by-program" } else { "enroll-by-service" }
+        }
+        None if invitation.opens_the_log() => "enroll-by-operator",
+        None => "enroll-by-sign-in",
+    };
+    let email = app.service.address_of(invitation.person).await?;
+    let mut described = Described::new(&app, &f, &invitation.program, email);
+    described.stores_passphrase |= invitation.inviter.is_none() && !invitation.opens_the_log();
+    let role = |role: &Role| {
+        let word = role.as_str();
+        format!("{}: {}", f.word("member", word), f.word("member-may", word))
+    };
+    let roles = invitation.roles.as_slice().iter().map(role).collect();
+    described.facts.push((f.say("enroll-invited-as"), roles));
+    described.facts.push((f.say("enroll-invited-by"), vec![f.say(by)]));
+    Ok(described.respond())
+}
+
+/// `POST /replace`: whose account a recovery link is for. The link is not spent.
+async fn recovery_link(
+    State(app): App,
+    _: Enrolls,
+    f: Frame,
+    Form(Code { code }): Form<Code>,
+) -> Result<Response, Problem> {
+    let link = app.service.account_link(&code).await?;
+    let lost = app.service.key(link.thumbprint).await?;
+    let email = app.service.address_of(Some(link.person)).await?;
+    let mut described = Described::new(&app, &f, &lost.program, email);
+    // An officer's link is for members whom e-mail may not reach.
+    described.stores_passphrase &= link.by_email;
+    Ok(described.respond())
+}
+
+#[derive(Template)]
+#[template(path = "account.html")]
+struct AccountPage<'a> {
+    f: &'a Frame,
+    name: String,
+    stores_passphrase: bool,
+}
+
+/// `GET /account`.
+async fn account(State(app): App, f: Frame) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let key = &member.caller.key;
+    let stored = app.service.wrapped_keys(key).await?;
+    let email = app.service.address_of(key.person).await?;
+    let Described { name, stores_passphrase, .. } = Described::new(&app, &f, &key.program, email);
+    let is_single_sign_on =
+        member.caller.session.is_some_and(|it| it.method == SessionMethod::Oidc);
+    let stores_passphrase =
+        stores_passphrase || is_single_sign_on || stored.iter().any(|it| !it.is_passkey);
+    Ok(f.show(&AccountPage { f: &f, name, stores_passphrase }))
+}

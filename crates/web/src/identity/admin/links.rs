@@ -1,0 +1,96 @@
+//! Invitations that were just created or resent. Without a mail server, the administrator gets their links.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState, routes::identity::keys::enrolment_link};
+use attestry_proof::{custody::harmless, hash::Hash};
+use attestry_service::{
+    identity::{enroll::Invited, invitee::Invitee},
+    kernel::authorize::{Action, Thing},
+};
+use axum::{
+    extract::{Path, State},
+    http::header,
+    response::{IntoResponse as _, Response},
+};
+
+use crate::{act::Act, frame::Frame};
+
+/// Links that the page shows; the download has all of them.
+const SHOWN: usize = 20;
+
+/// Name, address, external ID and link.
+type Link = [String; 4];
+
+#[derive(Template)]
+#[template(path = "invited-many.html")]
+struct LinksPage<'a> {
+    f: &'a Frame,
+    program: &'a str,
+    count: usize,
+    is_emailed: bool,
+    /// The first addresses with their links.
+    shown: Vec<(String, String)>,
+    /// Every link as JSON, for the download: the service does not store them.
+    links: String,
+}
+
+pub(super) fn show(
+    app: &AppState,
+    f: &Frame,
+    program: &str,
+    invited: Vec<(Invitee, Invited)>,
+) -> Response {
+    let (count, is_emailed) = (invited.len(), app.service.can_send_mail());
+    let link = |(Invitee { name, email, external_id }, invited): (Invitee, Invited)| {
+        [name, email, external_id.unwrap_or_default(), enrolment_link(&app.base_url, &invited.code)]
+    };
+    let links: Vec<Link> = invited.into_iter().filter(|_| !is_emailed).map(link).collect();
+    let shown = links.iter().take(SHOWN).map(|[_, email, _, link]| (email.clone(), link.clone()));
+    let (shown, links) = (shown.collect(), serde_json::to_string(&links).unwrap_or_default());
+    f.show(&LinksPage { f, program, count, is_emailed, shown, links })
+}
+
+/// `POST /program/import/links`: the links of the form, as a file for a mail merge.
+pub(super) async fn download(State(app): App, act: Act) -> Result<Response, Problem> {
+    app.service.authorize(Some(&act.key), Action::Invite, Thing::Program(&act.key.program))?;
+    let links: Vec<Link> = serde_json::from_str(act.typed.get("links"))
+        .map_err(|_| Problem::malformed("the list of links is incomplete"))?;
+    // Excel needs the byte order mark to read UTF-8.
+    let mut csv = String::from("\u{feff}Name,Email,External ID,Link\r\n");
+    for link in links {
+        let cells = link.map(|cell| format!("\"{}\"", harmless(&cell).replace('"', "\"\"")));
+        csv += &(cells.join(",") + "\r\n");
+    }
+    let headers = [
+        (header::CONTENT_TYPE, "text/csv; charset=utf-8"),
+        (header::CONTENT_DISPOSITION, "attachment; filename=\"invitations.csv\""),
+        (header::CACHE_CONTROL, "private, no-store"),
+    ];
+    Ok((headers, csv).into_response())
+}
+
+/// `POST /program/invitations/{id}/resend`.
+pub(super) async fn resend(
+    State(app): App,
+    f: Frame,
+    Path(id): Path<String>,
+    act: Act,
+) -> Result<Response, Problem> {
+    let id =
+        Hash::from_hex(&id).ok_or_else(|| Problem::not_found("there is no such invitation"))?;
+    let program = act.typed.filled("program").unwrap_or(&act.key.program);
+    let resent = app.service.resend_invitation(&act.key, program, id).await?;
+    Ok(show(&app, &f, program, resent))
+}
+
+/// `POST /program/resend`: new links for everyone whose invitation has expired.
+pub(super) async fn resend_expired(
+    State(app): App,
+    f: Frame,
+    act: Act,
+) -> Result<Response, Problem> {
+    let program = act.typed.filled("program").unwrap_or(&act.key.program);
+    let resent = app.service.resend_expired(&act.key, program).await?;
+    Ok(show(&app, &f, program, resent))
+}

@@ -1,0 +1,136 @@
+//! "My submissions": each with its title, its status and what the contractor does next.
+
+use askama::Template;
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState};
+use attestry_policy::words::State as Status;
+use attestry_proof::size::LeafIndex;
+use attestry_service::ServiceError;
+use attestry_store::ledger::{KeyRecord, SubmissionRecord};
+use axum::{
+    extract::{Query, State},
+    response::{IntoResponse as _, Redirect, Response},
+};
+use uuid::Uuid;
+
+use super::{submission::status, submit::may_submit};
+use crate::{
+    frame::Frame,
+    identity::session::{other_work, to_sign_in},
+    transparency::log::Before,
+    words::Time,
+};
+
+/// Submissions on one page.
+const SUBMISSIONS: u32 = 25;
+
+#[derive(Template)]
+#[template(path = "submissions.html")]
+struct ListPage<'a> {
+    f: &'a Frame,
+    program: &'a str,
+    rows: Vec<Row>,
+    older: Option<u64>,
+    /// Whether the reader may submit work.
+    submits: bool,
+}
+
+impl ListPage<'_> {
+    fn offers_withdrawal(&self) -> bool {
+        self.older.is_some() || self.rows.iter().any(|row| row.may_withdraw)
+    }
+}
+
+struct Row {
+    id: Uuid,
+    title: Option<String>,
+    state: &'static str,
+    opened: Time,
+    files: u64,
+    purposes: Vec<&'static str>,
+    may_withdraw: bool,
+    /// The message that says what happens next.
+    next: &'static str,
+    /// The message of a button for it, and its path below the submission's.
+    action: Option<(&'static str, &'static str)>,
+}
+
+/// `GET /submissions`.
+pub(crate) async fn list(
+    State(app): App,
+    f: Frame,
+    Query(page): Query<Before>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    if let Some(place) = other_work(&f) {
+        return Ok(Redirect::to(place).into_response());
+    }
+    let key = &member.caller.key;
+    let before = LeafIndex(page.before.unwrap_or(u64::MAX));
+    let mut records = app.service.own_submissions(key, before, SUBMISSIONS + 1).await?;
+    let has_more = records.len() > SUBMISSIONS as usize;
+    records.truncate(SUBMISSIONS as usize);
+    let ids: Vec<Uuid> = records.iter().map(|record| record.id).collect();
+    let mut titles = app.service.submission_titles(key, &ids).await?;
+    let mut rows = Vec::with_capacity(records.len());
+    for record in &records {
+        rows.push(row(&app, &f, key, record, titles.remove(&record.id)).await?);
+    }
+    let older = records.last().filter(|_| has_more).map(|last| last.opened.0);
+    let submits = may_submit(&app, key).is_ok();
+    Ok(f.show(&ListPage { f: &f, program: &key.program, rows, older, submits }))
+}
+
+async fn row(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    record: &SubmissionRecord,
+    title: Option<String>,
+) -> Result<Row, Problem> {
+    let ledger = app.service.ledger();
+    let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
+    let times = ledger.committed_at(&[record.opened]).await.map_err(ServiceError::from)?;
+    let is_pending = !record.held && [Status::Attested, Status::Reviewed].contains(&record.state());
+    let is_blocked = is_pending
+        && match app.service.obstacles(key, record.id).await {
+            Err(ServiceError::Forbidden(_) | ServiceError::Busy) => false,
+            obstacles => obstacles?.blocks(),
+        };
+    let state = own_status(record, is_blocked);
+    let (next, action) = match state {
+        _ if is_blocked => ("next-blocked", Some(("next-see-why", "#flags"))),
+        "received" => ("next-finish", Some(("next-finish-go", "/amend"))),
+        "attested" => ("next-review", None),
+        "sent-back" => ("next-correct", Some(("next-correct-go", "/amend"))),
+        "reviewed" | "uncleared" => ("next-refused", Some(("next-see-why", ""))),
+        "quarantined" => ("next-case", Some(("next-case-go", "#cases"))),
+        "held" => ("next-preserve", None),
+        _ => ("next-nothing", None),
+    };
+    Ok(Row {
+        id: record.id,
+        title,
+        state,
+        opened: f.time(times.first().copied().flatten().unwrap_or(0).div_euclid(1000)),
+        files: manifests.iter().map(|manifest| manifest.files).sum(),
+        purposes: record.cleared.iter().map(|purpose| purpose.as_str()).collect(),
+        may_withdraw: may_withdraw(record),
+        next,
+        action,
+    })
+}
+
+/// The status that the contractor sees. Their withdrawal opens a case that quarantines the work, which is no claim against them.
+pub(super) fn own_status(record: &SubmissionRecord, has_blocking_flag: bool) -> &'static str {
+    match record.state() {
+        Status::Quarantined if record.withdrawn => "withdrawn",
+        Status::Attested | Status::Reviewed if has_blocking_flag && !record.held => "uncleared",
+        _ => status(record),
+    }
+}
+
+/// Whether there is consent left to withdraw.
+pub(crate) fn may_withdraw(record: &SubmissionRecord) -> bool {
+    !record.withdrawn && record.state() != Status::Erased
+}

@@ -1,0 +1,212 @@
+// The last step. The service drafts the statements; the page checks that they are about its own files, shows them, and uploads
+// the files once they are signed (sign.js).
+
+import { ready } from "./anonymize.js";
+import { refuse } from "./answers.js";
+import { all, appendSome, at, messageOf, say } from "./dom.js";
+import { draft, finish, isFinished, save } from "./draft.js";
+import { reasons } from "./findings.js";
+import { ask, askJson, element, hex, passes, place, problems, sendFiles, sending, sha256, typeset, whenSigning } from "./service.js";
+
+/** @typedef {import("./anonymize.js").Prepared} Prepared */
+/** @typedef {{title: string, content: string, is_notice: boolean}} Text */
+/**
+ * @typedef {{title: string, subject: string, sha256: string, bytes: string, facts: string, texts: Text[], warnings: string[],
+ *   fact_lines: [string, string[]][]}} Statement
+ */
+
+const REFUSED = 422;
+const TYPING_PAUSE_MS = 400;
+// The files of a draft that was left for too long are deleted, and its ID cannot be used again.
+const ABANDONED = "urn:attestry:problem:abandoned";
+
+/** @type {{asked: string, prepared: Prepared, reportDigest: string} | null} What the statements on the page were made of. */
+let drafted = null;
+let attempts = 0;
+
+export const isSigning = () => at("to-sign").dataset.signing !== undefined;
+
+/**
+ * @param {Prepared} prepared
+ * @returns {string}
+ */
+function requestFor(prepared) {
+  const { lists, report, removals, title } = prepared;
+  const openings = lists.map((list) => new TextDecoder().decode(list.openings));
+  const replies = { ...draft.replies, title: [title] };
+  return JSON.stringify({ submission: draft.submission, openings, report, reasons: reasons(prepared), removals, replies });
+}
+
+/**
+ * @param {Statement} statement
+ * @param {Prepared} prepared
+ * @param {string} reportDigest
+ * @returns {boolean} Whether it is about this submission, these files and this report.
+ */
+function isOurs({ bytes }, { lists }, reportDigest) {
+  const { envelope: { subject, manifests }, body } = JSON.parse(bytes);
+  const isListed = (/** @type {import("./hash.js").FileList} */ list) => manifests.some((/** @type {typeof list} */ named) => {
+    return named.role === list.role && named.commitment === list.commitment && named.count === list.count;
+  });
+  const isReported = (body.scan?.tool.report_sha256 ?? reportDigest) === reportDigest;
+  return subject === draft.submission && manifests.length === lists.length && lists.every(isListed) && isReported;
+}
+
+/**
+ * @param {string} label
+ * @param {string | HTMLElement} value
+ * @returns {HTMLElement}
+ */
+function row(label, value) {
+  return element("div", {}, element("dt", {}, label), element("dd", { dir: "auto" }, value));
+}
+
+/**
+ * @param {Text} text
+ * @returns {HTMLElement} The declaration in full, or a notice behind its title.
+ */
+function documentOf({ title, content, is_notice: isNotice }) {
+  const source = element("pre", { lang: "en" }, content);
+  const shown = isNotice ? element("details", { className: "more" }, element("summary", {}, title), source) : element("div", {}, source);
+  typeset(source);
+  return shown;
+}
+
+/**
+ * @param {{statements: Statement[], rows: [string, string, string][]}} answer
+ * @param {Prepared} prepared
+ */
+function render({ statements, rows }, { files }) {
+  for (const list of all(at("summary"), "[data-rows]")) {
+    const own = rows.filter(([step]) => step === list.dataset.rows).map(([, label, value]) => row(label, value));
+    for (const role of list.dataset.rows === "describe" ? ["deliverable", "request"] : []) {
+      const names = element("div", {});
+      appendSome(names, files.filter((file) => file.role === role), ({ path }) => element("div", {}, path));
+      own.splice(1, 0, row(say(`role-${role}`), names));
+    }
+    list.replaceChildren(...own);
+  }
+  const warnings = [...new Set(statements.flatMap((statement) => statement.warnings))];
+  all(at("warnings"), "ul")[0].replaceChildren(...warnings.map((warning) => element("li", {}, warning)));
+  at("warnings").hidden = warnings.length === 0;
+  const texts = statements.flatMap((statement) => statement.texts);
+  at("declaration").replaceChildren(...texts.filter((text) => !text.is_notice).map(documentOf));
+  at("notices").replaceChildren(...texts.filter((text) => text.is_notice).map(documentOf));
+  const facts = statements.flatMap((statement) => statement.fact_lines).flatMap(([label, parts]) => {
+    const value = parts.map((part, number) => (number % 2 === 1 ? element("code", {}, part) : part));
+    return [element("dt", {}, label), element("dd", {}, ...value)];
+  });
+  all(at("for-consumers"), "dl")[0].replaceChildren(...facts);
+  at("statements").replaceChildren(...statements.map(({ title, subject, sha256: digest, facts: signedFacts, bytes }) => {
+    const payload = element("pre", { className: "payload", lang: "en", tabIndex: 0 }, bytes);
+    const article = element("article", { className: "statement" }, element("h2", {}, title), payload);
+    Object.assign(article.dataset, { subject, sha256: digest, facts: signedFacts });
+    return article;
+  }));
+}
+
+/**
+ * Puts new statements on the page, unless they would say the same or a later attempt has begun.
+ * @param {Prepared} prepared
+ * @param {() => boolean} isLatest
+ */
+async function redraft(prepared, isLatest) {
+  const asked = requestFor(prepared);
+  // Statements that are already signed must stay, so that each is logged once.
+  if (asked === drafted?.asked) return;
+  const request = { headers: { "content-type": "application/json" }, body: asked, outcomes: [REFUSED] };
+  const response = await ask("/submissions/new/statements", request).catch((/** @type {any} */ error) => {
+    if (error.type !== ABANDONED) throw error;
+    sending.submission = draft.submission = crypto.randomUUID();
+  });
+  if (response === undefined) return redraft(prepared, isLatest);
+  const answer = await response.json();
+  const reportDigest = hex(await sha256(new TextEncoder().encode(prepared.report)));
+  if (!isLatest()) return;
+  if (response.status === REFUSED) throw Object.assign(new Error(answer.detail), { step: answer.step, faults: answer.faults });
+  /** @type {Statement[]} */
+  const statements = answer.statements;
+  const isWhole = statements.length > prepared.lists.length && statements.every((one) => isOurs(one, prepared, reportDigest));
+  if (!isWhole) throw new Error(say("submit-changed"));
+  render(answer, prepared);
+  drafted = { asked, prepared, reportDigest };
+}
+
+/** @param {unknown} error */
+function explain(error) {
+  const { step, faults = [] } = /** @type {{step?: string, faults?: [string, string][]}} */ (error);
+  for (const [question, message] of faults) refuse(question, message);
+  // page.js leads to the first step that has a problem.
+  if (faults.length > 0) return dispatchEvent(new Event("refused"));
+  const link = step ? element("a", { href: `#${step}` }, at(`${step}-title`).textContent) : "";
+  at("draft-problem").replaceChildren(`${messageOf(error)} `, link);
+  at("redraft").hidden = Boolean(step);
+}
+
+/** Shows what the current answers would sign. */
+export async function refresh() {
+  const prepared = ready();
+  if (prepared === null || isSigning() || isFinished) return;
+  const attempt = ++attempts;
+  const isLatest = () => attempt === attempts;
+  const show = (/** @type {boolean} */ isShown) => (at("summary").hidden = at("documents").hidden = !isShown);
+  at("redraft").hidden = true;
+  at("draft-problem").textContent = at("drafting").textContent = "";
+  // A dispute that is not complete gives no statements. Pressing the button says what is missing.
+  at("signature").disabled = problems(at("check")).length === 0;
+  if (!at("signature").disabled) return;
+  at("drafting").textContent = say("submit-drafting");
+  // The summary stays while a dispute is typed below it.
+  if (!at("disputes").contains(document.activeElement)) show(requestFor(prepared) === drafted?.asked);
+  try {
+    await redraft(prepared, isLatest);
+    if (!isLatest()) return;
+    show(true);
+    at("signature").disabled = false;
+  } catch (error) {
+    if (!isLatest()) return;
+    explain(error);
+  }
+  at("drafting").textContent = "";
+}
+
+async function upload() {
+  if (drafted === null) return;
+  const { prepared: { files, lists, report }, reportDigest } = drafted;
+  await save();
+  /** @type {Map<string, Blob>} */
+  const blobs = new Map(files.map(({ digest, file }) => [digest, file]));
+  for (const list of lists) blobs.set(list.sha256, new Blob([list.openings]));
+  blobs.set(reportDigest, new Blob([report]));
+  sending.files = files.map(({ file }) => file);
+  const total = [...blobs.values()].reduce((sum, { size }) => sum + size, 0);
+  let sent = 0;
+  await sendFiles(blobs, (/** @type {number} */ bytes) => {
+    at("sign-status").textContent = say("submit-sending", Math.floor((100 * (sent += bytes)) / total));
+  });
+  for (const list of lists) await askJson(place(`manifests/${list.commitment}`), { openings: list.sha256 }, "PUT");
+  draft.isSent = true;
+  await save();
+  at("sign-status").textContent = at("to-sign").dataset.busy ?? "";
+  at("next").setAttribute("href", `/submissions/${draft.submission}`);
+  at("signed-copy").setAttribute("href", `/submissions/${draft.submission}/declaration.pdf`);
+}
+
+whenSigning(upload, finish);
+// Only statements of the current answers are signed.
+at("signature").addEventListener("click", (event) => {
+  if (event.target !== at("sign")) return;
+  const prepared = ready();
+  if (passes(at("check")) && prepared !== null && requestFor(prepared) === drafted?.asked) return;
+  event.stopPropagation();
+  refresh();
+}, { capture: true });
+let typing = 0;
+at("disputes").addEventListener("input", () => {
+  clearTimeout(typing);
+  typing = setTimeout(refresh, TYPING_PAUSE_MS);
+});
+at("redraft").addEventListener("click", () => {
+  at("check").focus();
+  refresh();
+});

@@ -1,0 +1,173 @@
+// The draft: everything that was typed or chosen. It stays in this browser's database until the submission is in the log.
+
+import { at } from "./dom.js";
+import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
+
+/** @typedef {Record<string, string[]>} Replies Answers by question ID. */
+/** @typedef {{role: string, path: string, size: number, type: string, sha256: string}} EarlierFile */
+/**
+ * @typedef {object} Draft
+ * @property {string} id
+ * @property {string} thumbprint
+ * @property {string} page
+ * @property {string} submission
+ * @property {number} changed
+ * @property {boolean} isSent Whether the log may have some of its statements.
+ * @property {Replies} replies
+ * @property {string} request The pasted task request.
+ * @property {string} names Client names, as typed.
+ * @property {import("./entities.js").Row[]} rows The anonymization plan.
+ * @property {Record<string, string>} reasons Why findings are kept.
+ * @property {Record<string, string>} refused What to do with each file that could not be anonymized.
+ * @property {string[]} visited IDs of steps.
+ */
+/**
+ * @typedef {object} Stored The large part of a draft, which is written only when it changes.
+ * @property {Record<string, [string, File | null][]>} [parts] Chosen files by part; null for one that is too large to keep.
+ * @property {import("./anonymize.js").Prepared | null} [prepared]
+ */
+
+/**
+ * @type {{
+ *   earlier: {submission: string, replies: Replies, reasons: Record<string, string>, files: EarlierFile[]} | null,
+ *   remembered: {profile: Replies, employers: Replies[]}, blocking: string[], harmless: string[],
+ * }}
+ */
+export const start = JSON.parse(form.dataset.start);
+
+// A page that is being reloaded releases its lock within this time.
+const LOCK_WAIT_MS = 500;
+
+/**
+ * Locks a draft for as long as this page is open, so that two tabs never share one.
+ * @param {string} id
+ * @returns {Promise<boolean>}
+ */
+function claim(id) {
+  return new Promise((resolve) => {
+    const hold = () => new Promise(() => resolve(true));
+    navigator.locks.request(`draft ${id}`, { signal: AbortSignal.timeout(LOCK_WAIT_MS) }, hold).catch(() => resolve(false));
+  });
+}
+
+/**
+ * @param {string} store
+ * @param {(records: IDBObjectStore) => IDBRequest} action
+ * @returns {Promise<any>} Undefined if the browser refuses, as it may in private windows or on a full disk.
+ */
+function access(store, action) {
+  return inStore(store, "readwrite", action).catch(() => undefined);
+}
+
+/** @param {string} id */
+async function remove(id) {
+  for (const store of ["drafts", "chosen"]) await access(store, (records) => records.delete(id));
+}
+
+/**
+ * A draft that is partly in the log is finished as an amendment, where new files cannot replace it by accident.
+ * @param {Draft} found
+ * @returns {Promise<boolean>}
+ */
+async function belongsHere({ page, submission, isSent }) {
+  if (start.earlier !== null) return submission === start.earlier.submission;
+  if (page !== location.pathname) return false;
+  if (!isSent || (await fetch(`/api/v1/submissions/${submission}`).catch(() => null))?.status === 404) return true;
+  at("unfinished").hidden = false;
+  at("unfinished").querySelector("a")?.setAttribute("href", `/submissions/${submission}/amend`);
+  return false;
+}
+
+/** @returns {Promise<Draft | undefined>} */
+async function restore() {
+  /** @type {Draft[]} */
+  const drafts = (await access("drafts", (records) => records.getAll())) ?? [];
+  const oldest = Date.now() - 1000 * Number(form.dataset.keptSeconds);
+  const isUsable = (/** @type {Draft} */ found) => found.changed >= oldest && found.replies !== undefined;
+  for (const found of drafts) if (!isUsable(found)) await remove(found.id);
+  for (const found of drafts.filter(isUsable).sort((one, other) => other.changed - one.changed)) {
+    if (found.thumbprint === thumbprint && (await belongsHere(found)) && (await claim(found.id))) return found;
+  }
+}
+
+const restored = await restore();
+/** @type {Draft} */
+export const draft = restored ?? {
+  id: crypto.randomUUID(), thumbprint, page: location.pathname, submission: start.earlier?.submission ?? crypto.randomUUID(),
+  changed: 0, isSent: false, replies: { ...start.remembered.profile, ...start.earlier?.replies }, request: "", names: "",
+  rows: [], reasons: {}, refused: {}, visited: start.earlier ? ["check"] : [],
+};
+if (!restored) await claim(draft.id);
+/** @type {Stored} */
+export const stored = (await access("chosen", (records) => records.get(draft.id))) ?? {};
+sending.submission = draft.submission;
+
+export let isFinished = false;
+let isSaved = restored !== undefined;
+let areFilesSaved = true;
+let isDirty = false;
+/** @type {Promise<void> | null} */
+let writing = null;
+
+function showSaved() {
+  at("kept").hidden = !isSaved;
+}
+
+/** @returns {boolean} Whether leaving the page would lose something. */
+export function isAtRisk() {
+  return !isFinished && draft.changed > 0 && !(isSaved && areFilesSaved);
+}
+
+async function write() {
+  while (isDirty && !isEmptied && !isFinished) {
+    isDirty = false;
+    isSaved = (await access("drafts", (records) => records.put(draft))) !== undefined && !isEmptied;
+  }
+  showSaved();
+}
+
+/** @returns {Promise<void>} Resolves once the draft as it is now has been written. */
+export function save() {
+  [isDirty, draft.changed] = [true, Date.now()];
+  writing ??= write().finally(() => (writing = null));
+  return writing;
+}
+
+/** Writes `stored` too. Without room for the files, their names are kept. */
+export async function saveFiles() {
+  await save();
+  if (isEmptied || isFinished) return;
+  const put = (/** @type {Stored} */ record) => access("chosen", (records) => records.put({ ...record, id: draft.id }));
+  areFilesSaved = false;
+  const hasAll = Object.values(stored.parts ?? {}).every((files) => files.every(([, file]) => file !== null));
+  if (hasAll && (await put(stored)) !== undefined) {
+    areFilesSaved = true;
+    return;
+  }
+  const names = Object.entries(stored.parts ?? {}).map(([part, files]) => [part, files.map(([path]) => [path, null])]);
+  await put({ parts: Object.fromEntries(names) });
+}
+
+/** Deletes the draft, and saves nothing from here on. */
+export async function finish() {
+  isFinished = true;
+  await writing;
+  await remove(draft.id);
+}
+
+at("restored").hidden = restored === undefined;
+at("forget").addEventListener("click", async () => {
+  await finish();
+  location.replace(location.pathname);
+});
+// Signing out in another tab deletes the database. The draft is saved again once the same key has a session.
+addEventListener("emptied", () => {
+  isSaved = false;
+  showSaved();
+  at("signed-out").hidden = isFinished;
+});
+addEventListener("resumed", () => {
+  at("signed-out").hidden = true;
+  saveFiles();
+});
+showSaved();

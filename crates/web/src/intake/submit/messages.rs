@@ -1,0 +1,53 @@
+//! The messages that the page's scripts show.
+
+use attestry_proof::payload::redaction_check::HiddenChannel;
+use attestry_service::registration::interview::report::channels_of;
+use serde_json::{Map, Value, json};
+
+use crate::frame::Frame;
+
+/// Each has at most the blank `value`, which scripts get as `{}`.
+#[rustfmt::skip]
+const MESSAGES: &[&str] = &[
+    "submit-step", "question-of", "submit-remove", "submit-fault-files", "submit-fault-request",
+    "submit-fault-busy", "submit-fault-gone", "submit-fault-names", "submit-replaced",
+    "submit-no-longer-there", "submit-before", "submit-left-macos", "submit-left-windows",
+    "submit-left-linux", "submit-left-office", "submit-left-editor", "submit-left-ignored",
+    "submit-changed", "submit-drafting", "submit-sending", "submit-more", "submit-reason",
+    "submit-fault-reason", "submit-unread", "submit-unread-hint", "submit-report-other",
+    "submit-report-words", "submit-report-pasted", "role-request", "role-deliverable",
+    "submit-offline", "q-title", "answer-unchosen", "names-no-model", "names-partial",
+    "anonymize-busy", "anonymize-done", "anonymize-nothing", "anonymize-scanned",
+    "anonymize-large", "anonymize-title", "anonymize-empty", "anonymize-removed",
+    "anonymize-replace", "anonymize-replace-with", "anonymize-redact", "anonymize-keep",
+    "anonymize-omit", "anonymize-unchanged", "anonymize-before", "anonymize-after",
+    "anonymize-download", "file-cut", "file-no-text", "file-overlooked",
+    "entity-person", "entity-organization", "entity-term", "entity-address", "entity-domain",
+    "entity-email", "entity-phone", "entity-identifier", "entity-birth-date", "entity-secret",
+    "entity-place",
+    "place-sheet", "place-cell", "place-slide", "place-page", "place-paragraph", "place-line",
+    "place-file-name", "place-header-footer", "place-picture-text", "place-form", "place-other",
+    "place-tracked-changes", "place-comments", "place-hidden-content", "place-speaker-notes",
+    "place-document-properties", "place-embedded", "place-external-links", "place-image-metadata",
+    "place-pdf-revisions", "place-covered-text", "place-repository-history",
+    "place-notebook-outputs", "place-author",
+];
+
+/// A JSON object of the messages by ID. Each channel of the scanner that has no message of its own gets that of its group.
+pub(super) fn for_scripts(f: &Frame) -> String {
+    let mut messages = Map::new();
+    for id in MESSAGES {
+        let text = match *id {
+            "question-of" => f.with(id, "count", "{}"),
+            _ => f.with(id, "value", "{}"),
+        };
+        messages.insert((*id).to_owned(), text.into());
+    }
+    for group in HiddenChannel::ALL {
+        for channel in channels_of(*group) {
+            let id = format!("place-{}", json!(channel).as_str().unwrap_or_default());
+            messages.entry(id).or_insert_with(|| f.word("place", group).into());
+        }
+    }
+    Value::Object(messages).to_string()
+}

@@ -1,0 +1,108 @@
+//! `attestry invite --from`: lists as people save them.
+
+use std::{fs, path::Path, process::Command};
+
+use serde_json::{Value, json};
+
+use crate::{
+    mail::MailServer,
+    scene::Scene,
+    support::{DONE, REFUSED, USAGE, attestry, text},
+};
+
+/// A workbook with notes, a title, numeric and formatted IDs, a filtered row and a second list.
+const WORKBOOK: &str = r#"
+import openpyxl, sys
+book = openpyxl.Workbook()
+book.active.title = "Read me"
+book.active.append(["Ask hr@example.org about this list"])
+sheet = book.create_sheet("Current")
+for row in [
+    ["Contractors, spring"], [],
+    ["Worker ID", "Last name", "First name", "E-Mail"],
+    [123456789012, "Núñez", "María José", "mj@example.org"],
+    [7, "Berg", "Anna", "anna@example.org"], [],
+    [8, "Filtered", "Fay", "fay@example.org"],
+    [9, "Typo", "Tom", "tom at example.org"],
+]:
+    sheet.append(row)
+sheet["A5"].number_format = "0000"
+sheet["D4"].hyperlink = "mailto:mj@example.org"
+sheet.row_dimensions[7].hidden = True
+sheet.column_dimensions["A"].hidden = True
+former = book.create_sheet("Former")
+former.append(["Name", "Email"])
+former.append(["Otto", "otto@example.org"])
+book.save(sys.argv[1])
+"#;
+
+pub fn write_workbook(path: &Path) {
+    let python = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/.tools/venv/bin/python");
+    assert!(Command::new(python).args(["-c", WORKBOOK]).arg(path).status().unwrap().success());
+}
+
+fn rows(answer: &Value) -> Value {
+    let row = |it: &Value| json!([it["row"], it["name"], it["external_id"], it["status"]]);
+    answer["rows"].as_array().unwrap().iter().map(row).collect()
+}
+
+#[test]
+fn a_workbook_is_invited_once_and_invitations_are_resent() {
+    let folder = tempfile::tempdir().unwrap();
+    let settings = folder.path().join("mail.toml");
+    let mut post = MailServer::start(&settings);
+    let scene = Scene::with(&["--mail", text(&settings)]);
+    write_workbook(&scene.path("list.xlsx"));
+    let file = scene.at("list.xlsx");
+    let refused = scene.run("admin", &["invite", "--from", &file]).exits(USAGE).json();
+    assert!(refused["error"].as_str().unwrap().contains("Current, Former"), "{refused}");
+
+    let invite = ["invite", "--from", &file, "--sheet", "current"];
+    let run =
+        |more: &[&str]| scene.run("admin", &[&invite[..], more].concat()).exits(REFUSED).json();
+    let expected = |status: &str| {
+        json!([
+            [4, "María José Núñez", "123456789012", status],
+            [5, "Anna Berg", "0007", status],
+            [7, "Fay Filtered", "8", "error"],
+            [8, "Tom Typo", "9", "error"],
+        ])
+    };
+    assert_eq!(rows(&run(&["--dry-run"])), expected("new"));
+    let invited = run(&[]);
+    assert_eq!(rows(&invited), expected("invited"));
+    assert_eq!(rows(&run(&[])), expected("already-invited"));
+    let link = |answer: &Value, row: usize| {
+        answer["rows"][row]["invitation"]["link"].as_str().unwrap().to_owned()
+    };
+    for _ in 0..2 {
+        let mail = post.message();
+        let row = usize::from(mail["to"][0] == "anna@example.org");
+        assert!(mail["body"].as_str().unwrap().contains(&link(&invited, row)), "{mail}");
+    }
+    scene.enroll("maria", &link(&invited, 0));
+
+    let resend = ["invite", "--resend", "--email", "Anna@example.org"];
+    let resent = link(&scene.run("admin", &resend).exits(DONE).json(), 0);
+    assert!(post.message()["body"].as_str().unwrap().contains(&resent));
+    scene.enroll("anna", &resent);
+    assert_eq!(rows(&run(&[])), expected("already-member"));
+}
+
+#[test]
+fn without_a_mail_server_the_links_are_printed() {
+    let scene = Scene::new();
+    fs::write(scene.path("list.csv"), "Name;E-mail\nAnna;anna@example.org\n;ben@example.org\n")
+        .unwrap();
+    let (file, url, key) = (scene.at("list.csv"), scene.url(), scene.key("admin"));
+    let caller = ["invite", "--server", &url, "--key", &key];
+    let invite = |more: &[&str]| attestry(&[&caller[..], more].concat());
+    let run = invite(&["--from", &file]).exits(REFUSED).says("no mail server");
+    assert!(run.stdout.contains(&format!("anna@example.org  {url}/enroll#")), "{}", run.stdout);
+    assert!(run.stdout.contains("row 3 (ben@example.org): the name is missing"), "{}", run.stdout);
+
+    invite(&["--from", &scene.at("gone.csv")]).exits(USAGE).says("gone.csv");
+    invite(&["--resend"]).exits(USAGE).says("--email");
+    invite(&["--role", "legal", "--email", "a@example.org"]).exits(USAGE).says("--name");
+    scene.run("me", &["invite", "--from", &file]).exits(REFUSED);
+}
