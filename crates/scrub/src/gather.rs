@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::block::{Block, Place, Shape, column_name};
 use crate::finding::Channel;
 use crate::sheets::Cells;
+use crate::transcript::Transcript;
 
 /// Most columns of a table.
 const COLUMNS_MAX: usize = 50;
@@ -144,6 +145,8 @@ pub(crate) struct Gathering {
     cells: BTreeMap<(u32, u32), String>,
     /// Set to gather all cells of all sheets, and nothing else.
     sheets: Option<Cells>,
+    /// Set to gather all text at every depth, without its layout.
+    transcript: Option<Transcript>,
 }
 
 impl Gathering {
@@ -160,6 +163,7 @@ impl Gathering {
             grid: None,
             cells,
             sheets: None,
+            transcript: None,
         }
     }
 
@@ -171,9 +175,28 @@ impl Gathering {
         self.sheets
     }
 
+    pub(crate) fn of_transcript(bytes_max: usize) -> Self {
+        Self { transcript: Some(Transcript::default()), ..Self::new(bytes_max) }
+    }
+
+    pub(crate) const fn is_transcript(&self) -> bool {
+        self.transcript.is_some()
+    }
+
+    pub(crate) fn transcribe(&mut self, text: &str) {
+        if let Some(transcript) = &mut self.transcript {
+            transcript.write(text, self.bytes_max);
+        }
+    }
+
+    pub(crate) fn into_transcript(self) -> Option<Transcript> {
+        self.transcript
+    }
+
     /// An empty one for a scan that works beside this one.
     pub(crate) fn beside(&self) -> Self {
         match self.sheets {
+            None if self.is_transcript() => Self::of_transcript(self.bytes_max),
             Some(_) => Self::of_cells(self.bytes_max),
             None => Self::new(self.bytes_max),
         }
@@ -183,6 +206,9 @@ impl Gathering {
     pub(crate) fn add(&mut self, block: &Block) {
         if let Some(sheets) = &mut self.sheets {
             return sheets.add(block);
+        }
+        if let Some(transcript) = &mut self.transcript {
+            return transcript.add(block, self.bytes_max);
         }
         let is_sheet = block.sheet().is_some();
         // What has a name there is a setting, or the name of a sheet, and no cell.
@@ -212,6 +238,9 @@ impl Gathering {
     pub(crate) fn append(&mut self, more: Self) {
         if let (Some(sheets), Some(more)) = (&mut self.sheets, more.sheets) {
             return sheets.append(more);
+        }
+        if let (Some(transcript), Some(more)) = (&mut self.transcript, &more.transcript) {
+            return transcript.append(more, self.bytes_max);
         }
         let Shown { passages, overlooked, is_cut } = more.shown;
         if self.bytes < self.bytes_max {

@@ -59,6 +59,7 @@ mod show;
 mod skim;
 mod stream;
 mod text;
+mod transcript;
 mod window;
 
 pub use anonymize::Plan;
@@ -80,3 +81,4 @@ pub use scan::Scanner;
 #[doc(hidden)]
 pub use sheets::{Sheet, SheetRow, SheetsError};
 pub use show::pixels_of;
+pub use transcript::Transcript;

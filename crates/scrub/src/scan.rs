@@ -276,6 +276,12 @@ impl<'s> Scan<'s> {
         })
     }
 
+    /// Whether anything at any depth may have text that was not read.
+    pub(crate) fn has_unread(&self) -> bool {
+        let hides = |reason: Reason| reason.hides_something() && reason != Reason::TooManyFindings;
+        self.missing.iter().any(|entry| hides(entry.reason))
+    }
+
     fn finish(self, inputs: Vec<Input>) -> (Partial, Values) {
         let Self { read, mut missing, mut findings, named, values, binding, .. } = self;
         findings.extend(named);
@@ -524,7 +530,8 @@ impl<'s> Scan<'s> {
 
     /// Notes what was found in the text of a part.
     pub(crate) fn block_hits(&mut self, site: &Site, block: &Block, hits: &[Hit]) {
-        if let Some(shown) = self.shown.as_mut().filter(|_| site.depth == 1) {
+        if let Some(shown) = self.shown.as_mut().filter(|it| site.depth == 1 || it.is_transcript())
+        {
             shown.add(block);
         }
         let has_prose = self.scanner.recognizer.is_some()
@@ -552,6 +559,8 @@ impl<'s> Scan<'s> {
 
     /// Searches a text that is a whole file.
     pub(crate) fn plain(&mut self, site: &Site, text: &str, encoding: Encoding, channel: Channel) {
+        self.transcribe(text);
+        self.transcribe("\n");
         // Matches come in order, so lines and offsets are counted from the last one.
         let (mut seen, mut line, mut offset) = (0, 1, 0);
         self.search(text, |start, end| {

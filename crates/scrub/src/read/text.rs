@@ -122,6 +122,12 @@ impl Pass {
         let seen = in_parallel(&all, look, meanwhile);
         for (window, seen) in all.iter().zip(seen) {
             self.take(scan, site, *window, seen);
+            // The reader of pages adds their text without the markup.
+            if scan.is_transcribing() && !self.is_page {
+                let Window { from, start, end, to } = *window;
+                let piece = Piece::new(&bytes[from..to], start - from..end - from, self.guess);
+                scan.transcribe(&piece.text[piece.core.clone()]);
+            }
         }
         all.last().map_or(start, |window| window.end)
     }
@@ -149,6 +155,7 @@ impl Pass {
     }
 
     fn finish(self, scan: &mut Scan<'_>, site: &Site, kind: Kind, length: u64) {
+        scan.transcribe("\n");
         scan.was_read_to(site, kind, length, Some(self.found));
         if matches!(self.found, Encoding::Latin1 | Encoding::Mixed | Encoding::Legacy(_)) {
             let location = scan.at(site, Notice::Encoding);

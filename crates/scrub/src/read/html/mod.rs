@@ -158,6 +158,10 @@ impl Source<'_> {
 
     /// Reads the files of a page, and says what was not followed.
     fn finish(&self, scan: &mut Scan<'_>, page: &Page) {
+        for part in [&page.shown, &page.hidden, &page.unseen] {
+            scan.transcribe(&part.text);
+            scan.transcribe("\n");
+        }
         if page.is_too_deep {
             scan.not_read(self.site, self.part, Kind::Html, Reason::TooDeep);
         }

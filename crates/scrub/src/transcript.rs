@@ -1,0 +1,77 @@
+//! All the text that a scan reads in a file, for callers that index it.
+
+use crate::block::Block;
+use crate::finding::Channel;
+use crate::gather::{Gathering, is_read};
+use crate::scan::{Scan, Scanner, Site};
+
+/// The text of a file and of the files in it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Transcript {
+    /// What was written to be read, hidden or not, in its order.
+    pub body: String,
+    /// Properties, authors, links, and the names of the files in it.
+    pub rest: String,
+    /// Whether a part could not be read, or there was no room for it.
+    pub is_partial: bool,
+}
+
+impl Transcript {
+    /// Adds to the body, as far as there is room.
+    pub(crate) fn write(&mut self, text: &str, bytes_max: usize) {
+        self.is_partial |= !push(&mut self.body, text, bytes_max);
+    }
+
+    pub(crate) fn add(&mut self, block: &Block, bytes_max: usize) {
+        for (place, text) in block.each() {
+            let is_setting = block.sheet().is_some() && place.field > 0;
+            let part = match place.channel {
+                Channel::OtherPart | Channel::RevisionId => continue,
+                Channel::PictureText => &mut self.body,
+                channel if is_read(channel) && !is_setting => &mut self.body,
+                _ => &mut self.rest,
+            };
+            self.is_partial |= !(push(part, text, bytes_max) && push(part, "\n", bytes_max));
+        }
+    }
+
+    pub(crate) fn append(&mut self, more: &Self, bytes_max: usize) {
+        self.write(&more.body, bytes_max);
+        self.is_partial |= !push(&mut self.rest, &more.rest, bytes_max) || more.is_partial;
+    }
+}
+
+/// Returns whether all of the text had room.
+fn push(to: &mut String, text: &str, bytes_max: usize) -> bool {
+    let end = text.floor_char_boundary(bytes_max.saturating_sub(to.len()));
+    to.push_str(&text[..end]);
+    end == text.len()
+}
+
+impl Scanner {
+    /// The text of a file, with at most `bytes_max` in each part.
+    #[must_use]
+    pub fn transcribe(&self, name: &str, bytes: &[u8], bytes_max: usize) -> Transcript {
+        let mut scan = Scan::new(self);
+        scan.shown = Some(Gathering::of_transcript(bytes_max));
+        scan.file(&Site::outermost(name), bytes);
+        let has_unread = scan.has_unread();
+        let mut transcript = scan.shown.and_then(Gathering::into_transcript).unwrap_or_default();
+        transcript.is_partial |= has_unread;
+        transcript
+    }
+}
+
+impl Scan<'_> {
+    pub(crate) fn is_transcribing(&self) -> bool {
+        self.shown.as_ref().is_some_and(Gathering::is_transcript)
+    }
+
+    /// Adds text that is in no block to the transcript, if one is made.
+    pub(crate) fn transcribe(&mut self, text: &str) {
+        if let Some(shown) = &mut self.shown {
+            shown.transcribe(text);
+        }
+    }
+}
