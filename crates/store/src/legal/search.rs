@@ -63,4 +63,85 @@ pub trait Search: Send + Sync {
 
     /// Deletes everything.
     fn begin_again(&self) -> BoxFuture<'_, Result<(), StoreError>>;
+
+    /// The index of the text in files, if there is one. [`Self::find`] and [`Self::forget`] cover it.
+    fn texts(&self) -> Option<&dyn Texts> {
+        None
+    }
+}
+
+/// A submission whose files are still to be read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DueText {
+    /// The submission.
+    pub submission: Uuid,
+    /// Grows with every change to its files.
+    pub version: i64,
+}
+
+/// What was read in the files of a submission.
+#[derive(Clone, Debug, Default)]
+pub struct TextTerms {
+    /// Every word.
+    pub words: Vec<Term>,
+    /// The marks of each file that is long enough to have a sketch.
+    pub sketches: Vec<Vec<Term>>,
+    /// How many files could not be read in full.
+    pub unread: u32,
+    /// The submission's program; needed only if there are such files.
+    pub program: Option<String>,
+}
+
+/// Submissions with files that could not be read in full.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct UnreadTexts {
+    /// How many there are.
+    pub total: u64,
+    /// The newest of them, each with the number of such files.
+    pub newest: Vec<(Uuid, u32)>,
+}
+
+/// What the database must do so that submissions are found by the text in their files.
+pub trait Texts: Send + Sync {
+    /// Notes that a submission has new files.
+    fn note_due(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>>;
+
+    /// The newest submission whose files are still to be read.
+    fn next_due(&self) -> BoxFuture<'_, Result<Option<DueText>, StoreError>>;
+
+    /// How many submissions have files that are still to be read.
+    fn count_due(&self) -> BoxFuture<'_, Result<u64, StoreError>>;
+
+    /// Keeps what was read, unless files were added or erased since it was due.
+    fn keep_text<'a>(
+        &'a self,
+        due: DueText,
+        text: &'a TextTerms,
+    ) -> BoxFuture<'a, Result<(), StoreError>>;
+
+    /// Deletes and overwrites what was read in these submissions, and makes them due again.
+    fn reread<'a>(&'a self, submissions: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>>;
+
+    /// As [`Search::find`], with the submissions of `also` in their places among the results.
+    fn find_with<'a>(
+        &'a self,
+        terms: &'a [Term],
+        also: &'a [Uuid],
+        after: Option<Uuid>,
+        limit: u32,
+    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>>;
+
+    /// Submissions with a file that has at least `shared` of these marks.
+    fn similar<'a>(
+        &'a self,
+        marks: &'a [Term],
+        shared: u32,
+    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>>;
+
+    /// What could not be read in one program or in all, with at most `limit` submissions listed.
+    fn unread<'a>(
+        &'a self,
+        program: Option<&'a str>,
+        limit: u32,
+    ) -> BoxFuture<'a, Result<UnreadTexts, StoreError>>;
 }

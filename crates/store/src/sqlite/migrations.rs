@@ -67,7 +67,7 @@ pub(crate) fn tokens() -> Migrator {
 
 /// Steps of `search.db`.
 pub(crate) fn search() -> Migrator {
-    steps!("search": "0001_search", "0002_numbers", "0003_blocks")
+    steps!("search": "0001_search", "0002_numbers", "0003_blocks", "0004_texts")
 }
 
 /// A step has the number of its file.

@@ -1,5 +1,7 @@
 //! By which words submissions are found, in a SQLite file of its own that no backup needs.
 
+mod texts;
+
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
     path::Path,
@@ -12,7 +14,7 @@ use uuid::Uuid;
 use crate::{
     db::{self, Connection, Pool, Row},
     ledger::StoreError,
-    legal::search::{Progress, Search, Term},
+    legal::search::{Progress, Search, Term, Texts},
     sql::{
         append::{placeholders, upsert_rows},
         read::{corrupt, index_of, number},
@@ -94,6 +96,30 @@ impl SearchTerms {
         counted.dedup();
         Ok(counted.into_iter().map(|(_, term)| term).collect())
     }
+
+    /// Submissions that have every term in what was stated, at most `limit` after `after`.
+    async fn stating(
+        &self,
+        terms: &[Term],
+        after: Number,
+        limit: u32,
+    ) -> Result<Vec<Number>, StoreError> {
+        let terms = self.rarest_first(terms).await?;
+        let Some((rarest, others)) = terms.split_first() else { return Ok(Vec::new()) };
+        // One more, since all members of the first block may have been listed before.
+        let query = db::query(sqlx::AssertSqlSafe(having(others.len())));
+        let query =
+            others.iter().chain([rarest]).fold(query, |query, term| query.bind(term.as_slice()));
+        let query = query.bind(after.block().as_slice()).bind(limit.saturating_add(1));
+        let mut numbers = Vec::new();
+        for row in query.fetch_all(&self.readers).await? {
+            let block = row.try_get::<&[u8], _>(0)?.try_into();
+            let block = block.map_err(|_| corrupt("block of a search term", 0))?;
+            let found = Number::all_in(block, row.try_get(1)?).filter(|it| *it > after);
+            numbers.extend(found.take(limit as usize - numbers.len()));
+        }
+        Ok(numbers)
+    }
 }
 
 /// The numbers of those of these submissions that have one.
@@ -120,6 +146,15 @@ async fn ids_of(connection: &mut Connection, numbers: &[i64]) -> Result<Vec<Uuid
     const IDS: &str = "SELECT id FROM submissions WHERE number IN (SELECT value FROM json_each(?)) ORDER BY number";
     let query = db::query(IDS).bind(serde_json::Value::from(numbers).to_string());
     query.fetch_all(connection).await?.iter().map(id_in).collect()
+}
+
+/// The members that these submissions are of each block.
+fn by_block(numbers: &[Number]) -> BTreeMap<Block, i64> {
+    let mut blocks: BTreeMap<Block, i64> = BTreeMap::new();
+    for number in numbers {
+        *blocks.entry(number.block()).or_default() |= number.bit();
+    }
+    blocks
 }
 
 fn id_in(row: &Row) -> Result<Uuid, StoreError> {
@@ -210,29 +245,7 @@ impl Search for SearchTerms {
         after: Option<Uuid>,
         limit: u32,
     ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>> {
-        async move {
-            let terms = self.rarest_first(terms).await?;
-            let Some((rarest, others)) = terms.split_first() else { return Ok(Vec::new()) };
-            let mut connection = self.readers.acquire().await?;
-            let after = numbers_of(&mut connection, after.as_slice()).await?;
-            let after = after.into_values().next().unwrap_or_default();
-            // One more, since all members of the first block may have been listed before.
-            let query = db::query(sqlx::AssertSqlSafe(having(others.len())));
-            let query = others
-                .iter()
-                .chain([rarest])
-                .fold(query, |query, term| query.bind(term.as_slice()));
-            let query = query.bind(after.block().as_slice()).bind(limit.saturating_add(1));
-            let mut numbers = Vec::new();
-            for row in query.fetch_all(&mut *connection).await? {
-                let block = row.try_get::<&[u8], _>(0)?.try_into();
-                let block = block.map_err(|_| corrupt("block of a search term", 0))?;
-                let found = Number::all_in(block, row.try_get(1)?).filter(|it| *it > after);
-                numbers.extend(found.map(|it| it.0).take(limit as usize - numbers.len()));
-            }
-            ids_of(&mut connection, &numbers).await
-        }
-        .boxed()
+        self.find_with(terms, &[], after, limit)
     }
 
     fn having_any<'a>(
@@ -271,11 +284,10 @@ impl Search for SearchTerms {
     fn forget<'a>(&'a self, submissions: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin().await?;
-            let mut blocks: BTreeMap<Block, i64> = BTreeMap::new();
-            for number in numbers_of(&mut transaction, submissions).await?.into_values() {
-                *blocks.entry(number.block()).or_default() |= number.bit();
-            }
-            for (block, members) in blocks {
+            let numbers = numbers_of(&mut transaction, submissions).await?;
+            let numbers = Vec::from_iter(numbers.into_values());
+            texts::forget(&mut transaction, &numbers).await?;
+            for (block, members) in by_block(&numbers) {
                 for sql in [
                     "DELETE FROM terms WHERE block = ?1 AND members & ~?2 = 0",
                     "UPDATE terms SET members = members & ~?2 WHERE block = ?1 AND members & ?2 <> 0",
@@ -293,13 +305,18 @@ impl Search for SearchTerms {
     fn begin_again(&self) -> BoxFuture<'_, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin().await?;
-            for sql in ["DELETE FROM progress", "DELETE FROM terms", "DELETE FROM submissions"] {
+            for table in ["progress", "terms", "words", "marks", "texts", "submissions"] {
+                let sql = sqlx::AssertSqlSafe(format!("DELETE FROM {table}"));
                 db::query(sql).execute(&mut *transaction).await?;
             }
             transaction.commit().await?;
             pool::settle(&self.writer).await
         }
         .boxed()
+    }
+
+    fn texts(&self) -> Option<&dyn Texts> {
+        Some(self)
     }
 }
 
