@@ -15,7 +15,7 @@ use crate::report::Report;
 /// Verify statements, payloads, proofs, audit packs and releases offline.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Arguments {
-    /// Files, directories and audit packs. Their type is detected from their content.
+    /// Files, directories, audit packs and PDFs with a proof attached. Their type is detected from their content.
     #[arg(required = true, value_name = "PATH")]
     pub paths: Vec<PathBuf>,
     /// Trust policy (C2SP tlog-policy) with the log's key, witnesses and quorum. It is the only
@@ -42,8 +42,8 @@ pub struct Arguments {
     /// which the release was created].
     #[arg(long, value_name = "SIZE")]
     pub as_of: Option<u64>,
-    /// For releases: the state file from `attestry sync`. Members are checked against every status
-    /// up to that point, and --as-of requires the state to reach that size.
+    /// The state file or export from `attestry sync`. Audit packs are checked for omitted entries,
+    /// and members of releases against every status. --as-of requires the state to reach that size.
     #[arg(long, value_name = "FILE")]
     pub status: Option<PathBuf>,
     /// For releases: read the files of only this many members, chosen at random.

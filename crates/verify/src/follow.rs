@@ -4,6 +4,9 @@
 //! Whoever calls fetches; nothing here opens a socket. What was learnt counts only once [`Follower::settle`]
 //! found the root of a trusted checkpoint.
 
+#[doc(hidden)]
+pub mod export;
+mod subjects;
 mod word;
 
 use std::borrow::Cow;
@@ -23,10 +26,12 @@ use attestry_proof::payload::recall::{Disposition, Recall};
 use attestry_proof::payload::succession::{Lineage, Succession};
 use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::size::{LeafIndex, TreeSize};
-use serde::de::{Deserializer, MapAccess, Visitor};
+use serde::de::{DeserializeOwned, Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+pub(crate) use self::subjects::Listed;
+use self::subjects::Subjects;
 pub use self::word::Word;
 
 /// Entries of a full bundle.
@@ -128,12 +133,14 @@ pub struct Follower {
     /// Keys that ended, and where; `None` if entries were read by a version that did not look for them.
     key_ends: Option<Vec<(KeyId, u64)>>,
     lineage: Lineage,
+    /// `None` if entries were read without listing them.
+    subjects: Option<Subjects>,
 }
 
 /// The same as it is kept.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Kept<'a> {
+struct Kept<'a, S> {
     origin: String,
     size: u64,
     root: Digest,
@@ -148,6 +155,8 @@ struct Kept<'a> {
     key_ends: Option<Vec<(KeyId, u64)>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     successions: Vec<Succession>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    subjects: Option<S>,
 }
 
 /// Reads all words before the map is made: one by one, they would leave half of it empty.
@@ -204,7 +213,31 @@ impl Follower {
             checkpoint: None,
             key_ends: Some(Vec::new()),
             lineage: Lineage::default(),
+            subjects: Some(Subjects::new()),
         }
+    }
+
+    /// Stops listing each subject's entries, which only audit packs need.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_subjects(self) -> Self {
+        Self { subjects: None, ..self }
+    }
+
+    /// Whether each subject's entries are listed. Earlier versions did not list them.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn lists_subjects(&self) -> bool {
+        self.subjects.is_some()
+    }
+
+    /// Every entry about a subject, in log order; `None` if entries are not listed.
+    pub(crate) fn entries_about(&self, subject: Uuid) -> Option<&[Listed]> {
+        Some(self.subjects.as_ref()?.get(&subject).map(Vec::as_slice).unwrap_or_default())
+    }
+
+    pub(crate) const fn lineage(&self) -> &Lineage {
+        &self.lineage
     }
 
     /// Follows the log into its successors. If entries were read that a restore lost, it begins again with nothing.
@@ -222,8 +255,20 @@ impl Follower {
     /// # Errors
     /// [`FollowError::State`] or [`FollowError::Unreadable`].
     pub fn read(from: impl io::Read) -> Result<Self, FollowError> {
+        Self::read_with::<Subjects>(from, Some)
+    }
+
+    /// As [`Follower::read`], but skips the subjects' entries, which take most of the memory.
+    pub(crate) fn read_without_subjects(from: impl io::Read) -> Result<Self, FollowError> {
+        Self::read_with::<IgnoredAny>(from, |_| None)
+    }
+
+    fn read_with<S: DeserializeOwned>(
+        from: impl io::Read,
+        keep: fn(S) -> Option<Subjects>,
+    ) -> Result<Self, FollowError> {
         let kept = serde_json::from_reader(BufReader::new(Tokens { from, run: 0 }));
-        let kept: Kept<'static> = kept.map_err(|error| match error.is_io() {
+        let kept: Kept<'static, S> = kept.map_err(|error| match error.is_io() {
             true => FollowError::Unreadable { reason: error.to_string() },
             false => FollowError::State,
         })?;
@@ -235,6 +280,7 @@ impl Follower {
         if edge.root() != kept.root.0 || (kept.size > 0) != service_key.is_some() {
             return Err(FollowError::State);
         }
+        let subjects = kept.subjects.and_then(keep);
         let Kept { origin, words, recalls, releases, checkpoint, key_ends, successions, .. } = kept;
         let (words, lineage) = (words.into_owned(), Lineage::from_iter(successions));
         Ok(Self {
@@ -247,6 +293,7 @@ impl Follower {
             checkpoint,
             key_ends,
             lineage,
+            subjects,
         })
     }
 
@@ -272,6 +319,7 @@ impl Follower {
             checkpoint: self.checkpoint.clone(),
             key_ends: self.key_ends.clone(),
             successions: self.lineage.successions().to_vec(),
+            subjects: self.subjects.as_ref(),
         };
         let mut to = BufWriter::new(to);
         serde_json::to_writer(&mut to, &kept)?;
@@ -394,9 +442,15 @@ impl Follower {
             let index = LeafIndex(first + place as u64);
             let statement =
                 SignedStatement::parse_entry(entry).map_err(|_| FollowError::Entry { index })?;
-            leaves.push(statement.leaf_hash());
+            let leaf = statement.leaf_hash();
+            leaves.push(leaf);
+            if let (Some(subjects), Subject::Submission(id)) =
+                (&mut self.subjects, statement.header().subject)
+            {
+                subjects.entry(id).or_default().push(Listed::new(index.0, leaf));
+            }
             if statement.header().content_type == ContentType::Release {
-                self.releases.insert(index.0, Digest(statement.leaf_hash()));
+                self.releases.insert(index.0, Digest(leaf));
             }
             if HEARD.contains(&statement.header().content_type) {
                 published.push(Published { index, statement });

@@ -13,6 +13,7 @@
 
 mod arguments;
 mod checkpoints;
+mod completeness;
 mod consistency;
 pub mod digest;
 mod entitlement;

@@ -392,7 +392,7 @@ fn is_entitled(verdict: &StatementVerdict) -> bool {
 }
 
 impl PackReport {
-    fn refuse(&mut self, verdict: Verdict, code: &'static str, fault: String) {
+    pub(crate) fn refuse(&mut self, verdict: Verdict, code: &'static str, fault: String) {
         (self.verdict, self.code, self.fault) = (verdict, Some(code), Some(fault));
     }
 

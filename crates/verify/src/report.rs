@@ -12,6 +12,7 @@ use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::{Serialize, Serializer};
 
 use crate::checkpoints::Judged;
+use crate::completeness::Completeness;
 use crate::files::Comparison;
 use crate::history::{ForkedEntries, Unlinked};
 use crate::input::OpeningsFile;
@@ -71,6 +72,15 @@ pub struct Report {
     pub unmatched: Vec<Unmatched>,
     /// Files that are not evidence, and were not looked into.
     pub ignored: Vec<String>,
+    /// For each pack that verified: how far it is known to be complete.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) completeness: Vec<Completeness>,
+    /// PDFs whose attached statements were judged. Their pages were not.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) pdfs: Vec<String>,
+    /// Whether `--status` was given without a pack or release.
+    #[serde(skip)]
+    pub(crate) is_status_unused: bool,
     #[serde(skip)]
     pub(crate) list_all: bool,
 }
@@ -243,6 +253,9 @@ impl Report {
             files: Vec::new(),
             unmatched: Vec::new(),
             ignored: Vec::new(),
+            completeness: Vec::new(),
+            pdfs: Vec::new(),
+            is_status_unused: false,
             list_all: false,
         }
     }

@@ -17,6 +17,7 @@ use attestry_timestamp::{Certificate, PINS_BYTES_MAX};
 
 use crate::arguments::{Arguments, InputError};
 use crate::checkpoints::Judged;
+use crate::completeness;
 use crate::consistency::ConsistencyProofs;
 use crate::evidence::Evidence;
 use crate::follow::Follower;
@@ -95,6 +96,9 @@ pub fn run_showing(arguments: &Arguments, progress: &Progress) -> Result<Report,
         report.releases.push(release);
         report.release_facts.extend(facts);
     }
+    let judge = |pack: &mut PackReport| completeness::judge(pack, followed.as_ref(), &verifier);
+    report.completeness = report.packs.iter_mut().filter_map(judge).collect();
+    report.is_status_unused = followed.is_some() && folders.is_empty() && report.packs.is_empty();
     report.unmatched.extend(releases_not_read(&arguments.paths, &folders, named()));
     report.decide();
     if let (Some(path), Some(memory)) = (&arguments.cache, memory) {
@@ -184,6 +188,7 @@ pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
         ..Report::new(verifier.policy())
     };
     (report.unindexed, report.ignored) = (inputs.unindexed, inputs.ignored);
+    report.pdfs = inputs.pdfs;
     report.sum_up(settled.events);
     let names = inputs.statements.into_iter().map(|item| item.name);
     Ok(Examined { verifier, statements: names.zip(verdicts).collect(), folders, report })
@@ -397,7 +402,8 @@ pub(crate) fn read_followed(arguments: &Arguments) -> Result<Option<Follower>, I
     let policy = read_policy(&arguments.trust)?;
     let file = File::open(path);
     let file = file.map_err(|source| InputError::Read { path: path.clone(), source })?;
-    let followed = read_status(file, &policy, arguments.as_of);
+    let may_have_packs = arguments.paths.iter().any(|path| ReleaseFolder::at(path).is_none());
+    let followed = read_status(file, &policy, arguments.as_of, may_have_packs);
     followed.map(Some).map_err(|source| unusable_status(arguments, source))
 }
 

@@ -37,7 +37,12 @@ impl Report {
         text.counts(self);
         text.log(self);
         text.all_openings(&self.openings);
-        self.packs.iter().for_each(|pack| text.pack(pack));
+        for pack in &self.packs {
+            text.pack(pack);
+            if let Some(found) = self.completeness.iter().find(|it| it.file == pack.file) {
+                text.detail(&found.summary);
+            }
+        }
         for release in &self.releases {
             let facts = self.release_facts.iter().find(|it| it.directory == release.directory);
             text.release(release, facts);
@@ -52,8 +57,34 @@ impl Report {
         let (outcome, style) =
             if self.verified { ("VERIFIED", GREEN) } else { ("NOT VERIFIED", RED) };
         let outcome = text.paint(outcome, style);
-        text.line(&format!("\n{outcome}"));
+        text.line(&format!("\n{outcome}{}", self.scope()));
         text.out
+    }
+
+    /// What the verdict line adds to VERIFIED.
+    fn scope(&self) -> String {
+        let mut notes: Vec<String> = Vec::new();
+        let unchecked = self.completeness.iter().filter(|it| it.complete_up_to.is_none()).count();
+        match self.completeness.as_slice() {
+            [] => {}
+            [pack] => notes.push(pack.summary.clone()),
+            _ if unchecked > 0 => {
+                notes.push(format!("completeness was not checked for {unchecked} packs"));
+            }
+            _ => notes.push("each pack is complete up to the entry named above".to_owned()),
+        }
+        if !self.pdfs.is_empty() {
+            let note =
+                "the attached statements were checked, not the pages; compare them with --all";
+            notes.push(note.to_owned());
+        }
+        if self.is_status_unused {
+            notes.push("completeness was not checked: --status takes a pack or release".to_owned());
+        }
+        match self.verified && !notes.is_empty() {
+            true => format!(": {}", notes.join("; ")),
+            false => String::new(),
+        }
     }
 
     /// One JSON object.
@@ -145,7 +176,10 @@ impl Text {
 
     fn events(&mut self, report: &Report) {
         let summary = report.summary;
-        let not_proven = "the absence of others is not proven; that requires an index proof";
+        let not_proven = match report.completeness.iter().any(|it| it.complete_up_to.is_some()) {
+            true => "see below for how far the pack is complete",
+            false => "the absence of others is not proven; that requires an index proof",
+        };
         let mut revocations = format!("{} found", summary.revocations);
         if summary.rotations > 0 {
             let _ = write!(revocations, ", {} by key replacement", summary.rotations);

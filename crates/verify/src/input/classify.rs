@@ -18,6 +18,7 @@ use attestry_proof::pack::{INDEX, PackIndex};
 use attestry_proof::size::TreeSize;
 use serde::Deserialize;
 
+use super::pdf;
 use super::walk::Found;
 use crate::arguments::InputError;
 
@@ -53,6 +54,8 @@ pub(super) enum Content {
     Statement(Vec<u8>),
     /// Several in a row (RFC 8742).
     Statements(Vec<Vec<u8>>),
+    /// Those attached to a PDF.
+    Attached(Vec<Vec<u8>>),
     Receipt(Vec<u8>),
     Keys(Vec<PublicKey>),
     Payload(Vec<u8>),
@@ -78,7 +81,7 @@ impl Content {
             | Self::Payload(bytes)
             | Self::LogProof(bytes)
             | Self::Checkpoint(bytes) => bytes.len(),
-            Self::Statements(all) => all.iter().map(Vec::len).sum(),
+            Self::Statements(all) | Self::Attached(all) => all.iter().map(Vec::len).sum(),
             Self::Openings(manifest) => manifest.files().len() * size_of::<Hash>() * 8,
             _ => 0,
         }
@@ -91,6 +94,11 @@ pub(super) fn read(found: &Found) -> Result<Content, InputError> {
     let mut file = File::open(&found.path).map_err(error)?;
     let mut bytes = Vec::new();
     file.by_ref().take(PROOF_HEADER.len() as u64).read_to_end(&mut bytes).map_err(error)?;
+    // A PDF in a directory is someone's work, not evidence.
+    if found.explicit && bytes.starts_with(pdf::MAGIC) {
+        file.take(pdf::BYTES_MAX).read_to_end(&mut bytes).map_err(error)?;
+        return Ok(pdf::attached_statements(&bytes).map_or(Content::Unknown, Content::Attached));
+    }
     let Some(limit) = size_limit(&bytes) else {
         return Ok(Content::Pack);
     };
@@ -235,6 +243,7 @@ mod tests {
             Content::Pack => "pack",
             Content::PackIndex => "index",
             Content::Malformed => "malformed",
+            Content::Attached(_) => "attached",
             Content::Unknown => "unknown",
         }
     }

@@ -2,6 +2,7 @@
 
 mod classify;
 mod pack;
+mod pdf;
 mod walk;
 
 use std::num::NonZeroUsize;
@@ -63,6 +64,8 @@ pub(crate) struct Inputs {
     pub(crate) openings: Vec<OpeningsFile>,
     /// Packs with an index.
     pub(crate) packs: Vec<Arc<GivenPack>>,
+    /// PDFs with statements attached.
+    pub(crate) pdfs: Vec<String>,
     /// Indexes of packs that were unpacked.
     pub(crate) unpacked: Vec<String>,
     /// Archives without one.
@@ -131,6 +134,10 @@ impl Inputs {
             Content::Statements(all) => {
                 let item = |(number, bytes)| Item { name: format!("{name}/{number}"), bytes };
                 self.statements.extend((1..).zip(all).map(item));
+            }
+            Content::Attached(all) => {
+                self.pdfs.push(name.clone());
+                self.add(name, Content::Statements(all), None);
             }
             Content::Receipt(bytes) => self.receipts.push(Item { name, bytes }),
             Content::LogProof(bytes) => self.proofs.push(Item { name, bytes }),

@@ -1,15 +1,15 @@
 //! What is known of a log that was followed (`attestry sync`), for judging members as of then.
 
-use std::io;
+use std::io::{self, BufReader, Read as _};
 
 use attestry_proof::hash::Hash;
 use attestry_proof::log::trust::TrustPolicy;
 use attestry_proof::size::{LeafIndex, TreeSize};
 
-use crate::follow::{FollowError, Follower};
+use crate::follow::{FollowError, Follower, export};
 
-/// Most bytes of such a file: a few hundred for each submission that something was published about.
-const MAX_STATUS_BYTES: u64 = 2 << 30;
+/// Most bytes of a state file: about a thousand for each submission.
+const MAX_STATUS_BYTES: u64 = 8 << 30;
 
 /// Why members cannot be judged by what was followed of a log.
 #[derive(Debug, thiserror::Error)]
@@ -38,13 +38,25 @@ pub enum StatusError {
     },
 }
 
-/// Reads what was kept; the checkpoint that it leads to has to meet the policy, and to be that far.
+/// Reads a state file or an export of the log's entries. Its checkpoint must meet the policy and reach `as_of`.
 pub(crate) fn read_status(
-    from: impl io::Read,
+    mut from: impl io::Read,
     policy: &TrustPolicy,
     as_of: Option<u64>,
+    needs_subjects: bool,
 ) -> Result<Follower, StatusError> {
-    let followed = Follower::read(from.take(MAX_STATUS_BYTES))?;
+    let mut start = Vec::new();
+    let read = from.by_ref().take(export::HEADER.len() as u64).read_to_end(&mut start);
+    read.map_err(|error| FollowError::Unreadable { reason: error.to_string() })?;
+    let followed = if start == export::HEADER {
+        export::read(BufReader::new(from), policy)?
+    } else {
+        let state = start.as_slice().chain(from).take(MAX_STATUS_BYTES);
+        match needs_subjects {
+            true => Follower::read(state)?,
+            false => Follower::read_without_subjects(state)?,
+        }
+    };
     let found = followed.proven(policy)?.checkpoint().size();
     match as_of.map(TreeSize).filter(|required| *required > found) {
         Some(required) => Err(StatusError::Older { found, required }),
