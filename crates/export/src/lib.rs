@@ -12,11 +12,15 @@ pub mod croissant;
 pub mod declaration;
 #[doc(hidden)]
 pub mod diff;
+#[doc(hidden)]
+pub mod erasure;
 pub mod lineage;
 #[doc(hidden)]
 pub mod names;
 pub mod page;
 mod pdf;
+#[doc(hidden)]
+pub mod people;
 pub mod provenance;
 mod readers;
 mod readme;
@@ -131,6 +135,18 @@ impl Dossier {
     /// # Errors
     /// [`TypesetError`].
     pub fn files(&self) -> Result<BTreeMap<String, Vec<u8>>, TypesetError> {
+        self.files_naming(&people::People::default())
+    }
+
+    /// As [`Self::files`], with names and recipients in the report.
+    ///
+    /// # Errors
+    /// [`TypesetError`].
+    #[doc(hidden)]
+    pub fn files_naming(
+        &self,
+        people: &people::People,
+    ) -> Result<BTreeMap<String, Vec<u8>>, TypesetError> {
         let mut files = BTreeMap::new();
         let mut add = |path: String, bytes: Vec<u8>| drop(files.insert(path, bytes));
         let [newest, first] = &self.checkpoints;
@@ -163,7 +179,7 @@ impl Dossier {
         for (path, bytes) in &self.policies {
             add(format!("{}{path}", pack::POLICIES), bytes.clone());
         }
-        add(pack::REPORT.into(), report::report(self)?);
+        add(pack::REPORT.into(), report::report(self, people)?);
         add(pack::CERTIFICATE.into(), certificate::certificate(self)?);
         Ok(files)
     }

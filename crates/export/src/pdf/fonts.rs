@@ -54,6 +54,8 @@ pub struct Letter {
     pub glyph: u16,
     /// Its width, in parts of the size.
     pub advance: f32,
+    /// If no face has it, the bitmap that is drawn in place of the glyph.
+    pub bitmap: Option<&'static unifont::Glyph>,
 }
 
 /// The faces, read.
@@ -87,12 +89,22 @@ impl Fonts {
                 let glyph = read.glyph_index(wanted).filter(|glyph| glyph.0 != 0)?;
                 let advance = f32::from(read.glyph_hor_advance(glyph).unwrap_or_default());
                 let advance = advance / f32::from(read.units_per_em());
-                Some(Letter { face, glyph: glyph.0, advance })
+                Some(Letter { face, glyph: glyph.0, advance, bitmap: None })
             })
         };
         // Every face has the stand-in; without it a letter takes no room.
-        let nothing = Letter { face, glyph: 0, advance: 0.0 };
-        find(letter).or_else(|| find(STAND_IN)).unwrap_or(nothing)
+        let nothing = Letter { face, glyph: 0, advance: 0.0, bitmap: None };
+        find(letter).unwrap_or_else(|| {
+            let stand_in = find(STAND_IN).unwrap_or(nothing);
+            match unifont::get_glyph(letter) {
+                Some(bitmap) => {
+                    // A wider letter than its glyph would read as a word of its own in the extracted text.
+                    let advance = stand_in.advance * if bitmap.is_fullwidth() { 1.0 } else { 0.5 };
+                    Letter { advance, bitmap: Some(bitmap), ..stand_in }
+                }
+                None => stand_in,
+            }
+        })
     }
 }
 

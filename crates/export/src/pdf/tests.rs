@@ -70,9 +70,15 @@ fn a_word_that_fits_no_line_is_broken() {
 #[test]
 fn what_would_be_invisible_is_spelt_out() {
     assert_eq!(texts("a\u{202e}b\u{0}", 500.0), ["a‹U+202E›b‹U+0000›"]);
-    let lacking = set("漢", 500.0);
-    assert_eq!(lacking[0].text, "漢");
-    assert!(lacking[0].letters[0].letter.glyph != 0);
+}
+
+#[test]
+fn chinese_japanese_and_korean_letters_are_drawn_and_stay_text() {
+    let line = &set("汉漢かカ한", 500.0)[0];
+    assert_eq!(line.text, "汉漢かカ한");
+    let bitmaps: Vec<_> = line.letters.iter().map(|it| it.letter.bitmap.unwrap()).collect();
+    assert!(bitmaps.windows(2).all(|pair| pair[0] != pair[1] && pair[0].is_fullwidth()));
+    assert!(line.letters.iter().all(|it| it.letter.glyph != 0));
 }
 
 #[test]

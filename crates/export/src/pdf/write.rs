@@ -9,6 +9,7 @@ use krilla::{
     error::KrillaError,
     geom::{Path, PathBuilder, Point, Rect},
     metadata::{DateTime, Metadata},
+    num::NormalizedF32,
     outline::{Outline, OutlineNode},
     page::PageSettings,
     paint::{Fill, Stroke},
@@ -70,7 +71,8 @@ impl Document {
             association_kind: AssociationKind::Source,
             data: proof.into(),
             modification_date: as_of.map(date_time),
-            compress: Some(true),
+            // The offline verifier finds it by its first bytes.
+            compress: Some(false),
             location: None,
         }))
     }
@@ -249,15 +251,44 @@ fn outline_of(shape: Shape, (x, y): (f32, f32), radius: f32) -> Option<Path> {
 }
 
 fn draw_words(surface: &mut Surface<'_>, fonts: &Fonts, (mut x, y): (f32, f32), line: &Line) {
-    let alike = |a: &Placed, b: &Placed| a.letter.face == b.letter.face && a.style == b.style;
-    for run in line.letters.chunk_by(alike) {
-        let (face, style) = (run[0].letter.face, run[0].style);
+    let look = |it: &Placed| (it.letter.face, it.style, it.letter.bitmap.is_some());
+    for run in line.letters.chunk_by(|a, b| look(a) == look(b)) {
+        let (face, style, has_bitmaps) = look(&run[0]);
         let glyphs: Vec<KrillaGlyph> = run.iter().map(glyph).collect();
-        surface.set_fill(Some(Fill { paint: rgb(style.color).into(), ..Fill::default() }));
+        // Behind a bitmap, an invisible glyph keeps the text searchable.
+        let opacity = if has_bitmaps { NormalizedF32::ZERO } else { NormalizedF32::ONE };
+        surface.set_fill(Some(Fill { paint: rgb(style.color).into(), opacity, ..Fill::default() }));
         let (start, font) = (Point::from_xy(x, y), fonts.font(face));
         surface.draw_glyphs(start, &glyphs, font, &line.text, style.size, false);
+        if has_bitmaps {
+            paint(surface, pixels(run, (x, y)), Some(style.color), None);
+        }
         x += run.iter().map(Placed::width).sum::<f32>();
     }
+}
+
+/// The bitmaps of letters that start at this point of the baseline, as a rectangle for each horizontal stretch of pixels.
+fn pixels(letters: &[Placed], (mut x, baseline): (f32, f32)) -> Option<Path> {
+    const SIDE: usize = 16;
+    const ASCENT: f32 = 14.0;
+    let mut path = PathBuilder::new();
+    for placed in letters {
+        let bitmap = placed.letter.bitmap?;
+        let pixel = placed.width() / bitmap.get_width() as f32;
+        for row in 0..SIDE {
+            let inked: [bool; SIDE] = std::array::from_fn(|column| bitmap.get_pixel(column, row));
+            let (mut left, top) = (x, baseline + (row as f32 - ASCENT) * pixel);
+            for stretch in inked.chunk_by(|a, b| a == b) {
+                let right = left + stretch.len() as f32 * pixel;
+                if stretch[0] {
+                    path.push_rect(Rect::from_ltrb(left, top, right, top + pixel)?);
+                }
+                left = right;
+            }
+        }
+        x += placed.width();
+    }
+    path.finish()
 }
 
 fn glyph(placed: &Placed) -> KrillaGlyph {

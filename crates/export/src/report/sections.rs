@@ -19,7 +19,7 @@ const fn column(name: &'static str, share: f32) -> Column {
 
 /// What the report is of.
 pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
-    document.section("Summary");
+    document.section("Appendix: the record and its hashes");
     let index = &dossier.index;
     let count = |state| dossier.custody.events.iter().filter(|it| it.payload == state).count();
     let (withheld, erased) = (count(PayloadState::Withheld), count(PayloadState::Erased));
@@ -195,11 +195,7 @@ pub fn matters(document: &mut Document, dossier: &Dossier) {
 }
 
 fn matter(event: &CustodyEvent) -> [Cell; 3] {
-    let mut says = Cell::text(said(event).join("\n"));
-    says = says.and_faint(format!("about {}", event.subject));
-    for by in event.disposal.iter().flat_map(|disposal| &disposal.authorised_by) {
-        says = says.and_digest("authorized by", by.to_string());
-    }
+    let says = Cell::text(said(event).join("\n")).and_faint(format!("about {}", event.subject));
     let when = Cell::strong(event_name(event).to_owned()).and_faint(utc(event.logged_at));
     [Cell::text(event.index.to_string()), when, says]
 }
@@ -325,6 +321,9 @@ pub fn digests(document: &mut Document, dossier: &Dossier) {
         }
         for content in event.before.iter().chain(&event.after) {
             cell = cell.and_digest(&content.what, content.sha256.to_string());
+        }
+        for by in event.disposal.iter().flat_map(|disposal| &disposal.authorised_by) {
+            cell = cell.and_digest("authorized by", by.to_string());
         }
         cell = cell.and_digest("signed by", event.signed_by.key.clone());
         if let Some(received) = &event.received_by {

@@ -5,6 +5,10 @@ use attestry_proof::pack::Reader;
 use super::*;
 use crate::{certificate::certificate, samples};
 
+fn report(dossier: &Dossier) -> Result<Vec<u8>, TypesetError> {
+    super::report(dossier, &People::default())
+}
+
 #[test]
 fn the_same_dossier_is_the_same_file_and_another_position_another_one() {
     let dossier = || samples::dossier(samples::short_story(), 3);

@@ -11,11 +11,12 @@ use super::facts::{Facts, missing, said, short, utc};
 use crate::{
     Dossier,
     pdf::{Color, Document, Drawing, Shape, Track, TrackRow},
+    people::People,
     timeline::{event_name, role_name},
 };
 
 /// Draws the timeline.
-pub fn timeline(document: &mut Document, dossier: &Dossier, facts: &Facts) {
+pub fn timeline(document: &mut Document, dossier: &Dossier, facts: &Facts, people: &People) {
     // Heading, legend and the first events belong together.
     document.keep_together(230.0);
     document.section("Timeline");
@@ -39,14 +40,21 @@ pub fn timeline(document: &mut Document, dossier: &Dossier, facts: &Facts) {
             };
             let speaker = facts.speaker(event);
             let lane = speakers.iter().position(|found| *found == speaker).unwrap_or_default();
-            row(event, facts, lane, chain)
+            row(event, (facts, people), lane, chain)
         })
         .collect();
     document.track(Track { lanes, rows, columns: ["Logged", "Event", "Signed by"] });
 }
 
-fn row(event: &CustodyEvent, facts: &Facts, lane: usize, chain: usize) -> TrackRow {
+fn row(
+    event: &CustodyEvent,
+    (facts, people): (&Facts, &People),
+    lane: usize,
+    chain: usize,
+) -> TrackRow {
     let mut lines = said(event);
+    let recipient = event.received_by.as_ref().and_then(|by| people.name(&by.key));
+    lines.extend(recipient.map(|name| format!("Shown to: {name}")));
     lines.extend(missing(event.payload).map(|missing| format!("payload {missing}")));
     if event.subject != facts.own {
         lines.push(format!("about {}", facts.about(event)));
@@ -65,7 +73,10 @@ fn row(event: &CustodyEvent, facts: &Facts, lane: usize, chain: usize) -> TrackR
         place: format!("entry {}", event.index),
         what: event_name(event).to_owned(),
         lines,
-        who: role_name(role).to_owned(),
+        who: match people.name(&by.key) {
+            Some(name) => format!("{name}, {}", role_name(role)),
+            None => role_name(role).to_owned(),
+        },
         key: format!("key {}", short(&by.key)),
     }
 }

@@ -60,7 +60,7 @@ passed-files = Jede von { $count } Dateien hat Größe und SHA-256 wie im Verzei
 passed-files-natives = Jede von { $count } Dateien hat Größe und SHA-256 wie im Verzeichnis, darunter { $natives } Dateien der Einreichung
 passed-statements = Jede von { $count } Erklärungen ist mit dem Schlüssel signiert, den sie nennt, und steht an ihrem Platz im Log
 passed-index = Das Verzeichnis ist vom Dienst des Logs signiert
-passed-custody = Die Beweiskette ist lückenlos: Jedes Ereignis verweist auf das vorige, und keine Erklärung fehlt
+passed-custody = Die Beweiskette ist lückenlos: Jedes Ereignis verweist auf das vorige. Ob das Paket Einträge des Logs auslässt, wurde nicht geprüft
 passed-lists = Die Dateilisten sind die, die die Erklärungen festhalten
 passed-rules = Richtlinien und Klauseln sind die Fassungen, die galten und angezeigt wurden
 

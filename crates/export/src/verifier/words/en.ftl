@@ -60,7 +60,7 @@ passed-files = All { $count } files match the size and SHA-256 hash in the index
 passed-files-natives = All { $count } files match the size and SHA-256 hash in the index, including { $natives } native files of the submission
 passed-statements = All { $count } statements were signed by the keys that they name and are in the log at their stated positions
 passed-index = The index is signed by the log’s service
-passed-custody = The chain of custody is unbroken: each event references the previous one, and no statement is omitted
+passed-custody = The chain of custody is unbroken: each event references the previous one. Whether the pack omits entries of the log was not checked
 passed-lists = The manifests match the commitments in the statements
 passed-rules = The policies and clause texts are the versions that were in force and shown to the signers
 
