@@ -18,6 +18,7 @@ mod accounts;
 mod administration;
 mod agreements;
 mod bulk;
+mod certificates;
 mod clearance;
 mod clock;
 mod description;

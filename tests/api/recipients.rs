@@ -25,7 +25,7 @@ pub struct Taken {
     pub officers: takedown::Scene,
     pub lab: Member,
     pub works: [Work; 2],
-    release: Value,
+    pub release: Value,
 }
 
 impl Taken {

@@ -7,7 +7,7 @@ use attestry_api::{
         notices::{NoticeAnswer, NoticeRequest},
         parties::{AnswerRequest, FollowedCaseInfo, OwnCaseInfo},
         recipients::{EscalateRequest, RecipientInfo, RemovalInfo},
-        searches::{SearchAnswer, SearchRequest},
+        searches::{ContentSearchAnswer, ContentSearchRequest, SearchAnswer, SearchRequest},
     },
     notifications::messages::MessageInfo,
     releases::uses::UseInfo,
@@ -222,6 +222,18 @@ impl Client {
     #[doc(hidden)]
     pub async fn search(&self, request: &SearchRequest) -> Result<SearchAnswer, Failure> {
         let path = format!("/api/v1/searches{}", self.stated_purpose('?'));
+        self.send_json(reqwest::Method::POST, &path, request).await
+    }
+
+    /// One page of a search, with snippets.
+    ///
+    /// # Errors
+    /// A [`Failure`] unless the caller is a legal officer.
+    pub async fn search_content(
+        &self,
+        request: &ContentSearchRequest,
+    ) -> Result<ContentSearchAnswer, Failure> {
+        let path = format!("/api/v1/searches/content{}", self.stated_purpose('?'));
         self.send_json(reqwest::Method::POST, &path, request).await
     }
 }

@@ -119,7 +119,8 @@ impl Service {
         );
         let legal =
             LegalService::new(&kernel, &identity, &notifications, &intake, &clearance, &releases);
-        let audit = AuditService::new(&kernel, &transparency, &intake, &releases, &legal);
+        let audit =
+            AuditService::new(&kernel, &transparency, &identity, &intake, &releases, &legal);
         let registration =
             RegistrationService::new(&kernel, &intake, &clearance, &releases, &legal);
         let mut sweeper = Runner::new(Tick::default());

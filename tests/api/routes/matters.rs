@@ -32,6 +32,12 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
                 serde_json::json!({ "case": world.matter(target).case, "words": "kestrel" });
             server.post("/api/v1/searches?purpose=case").json(&looked_for)
         }
+        "POST /api/v1/searches/content" => {
+            let search =
+                serde_json::json!({ "case": world.matter(target).case, "words": "kestrel" });
+            let request = serde_json::json!({ "search": search });
+            server.post("/api/v1/searches/content?purpose=case").json(&request)
+        }
         "GET /api/v1/cases/{id}" => {
             server.get(format!("/api/v1/cases/{}", world.matter(target).case))
         }

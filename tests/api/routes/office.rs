@@ -10,7 +10,7 @@ const ROOMS: [&str; 3] = ["/review/", "/holds/", "/cases/{id}/"];
 
 pub fn has(path: &str) -> bool {
     (ROOMS.iter().any(|room| path.starts_with(room)) && path != "/review/next")
-        || path == "/submissions/{id}/cases/{case}"
+        || path.starts_with("/submissions/{id}/cases/{case}")
 }
 
 /// The path with everything that there is; `None` where the caller has no such thing.
@@ -25,9 +25,9 @@ pub async fn path(world: &World, path: &str, target: &str, caller: &Caller) -> O
         return Some(path.replace("{page}", "1.png"));
     }
     Some(match path {
-        "/submissions/{id}/cases/{case}" => {
+        path if path.starts_with("/submissions/{id}/cases/{case}") => {
             let (id, case) = (world.work(caller, target)?.1.id, world.matters[0].case);
-            format!("/submissions/{id}/cases/{case}")
+            path.replace("{id}", &id.to_string()).replace("{case}", &case.to_string())
         }
         "/holds/{id}" => {
             let id = placed(server, world.matter(target), World::program(target)).await;

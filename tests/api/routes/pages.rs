@@ -45,6 +45,7 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         "/notices/{secret}" => page_of_case().await,
         "/notices/{secret}/files" => format!("{}/files", page_of_case().await),
         "/notices/{secret}/received" => format!("{}/received", page_of_case().await),
+        "/notices/{secret}/erasure.pdf" => format!("{}/erasure.pdf", page_of_case().await),
         "/cases/new/{ground}" => "/cases/new/dsa-notice".to_owned(),
         "/cases/{id}" => format!("/cases/{}", world.matter(target).case),
         path if office::has(path) => office::path(world, path, target, caller).await?,

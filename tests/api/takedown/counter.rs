@@ -97,8 +97,11 @@ async fn a_counter_notice_brings_content_back_when_its_time_is_over() {
     );
     assert_eq!(work.public_word(server, &owner).await.unwrap().0, "quarantined");
     let told = own_cases(server, &owner, &work).await;
-    assert_eq!((&told[0]["locked"], &told[0]["form"]), (&json!(true), &Value::Null), "{told}");
-    server.send(&objects(&desk, &owner, &work, case), &owner).await.refused(CASE_STEP);
+    assert_eq!(
+        (&told[0]["locked"], &told[0]["form"]["id"]),
+        (&json!(true), &json!(FORM)),
+        "{told}"
+    );
     desk.upholds(case).await;
     let told = own_cases(server, &owner, &work).await;
     assert_eq!(told[0]["reasons"][0]["statement"], REASONS, "{told}");
@@ -134,6 +137,31 @@ async fn a_counter_notice_brings_content_back_when_its_time_is_over() {
     server.step(officer, case, &Step::new("reopened", "court-ruling")).await;
     desk.catches_up().await;
     assert_ne!(work.public_word(server, &owner).await.unwrap().0, "cleared", "a case is open");
+    desk.fsck().await;
+}
+
+#[tokio::test]
+async fn a_counter_notice_counts_from_the_quarantine_on_and_each_has_its_own_clock() {
+    let desk = Desk::new().await;
+    let Desk { server, officer, .. } = &desk;
+    let ada = server.person(&["contractor"], "ada@example.org").await;
+    let bob = server.person(&["contractor"], "bob@example.org").await;
+    let (hers, his) = (Work::attested(server, &ada).await, Work::attested(server, &bob).await);
+    let (case, _) = desk.noticed_on("dmca-notice", &[]).await;
+    desk.locks(case, &[&hers, &his]).await;
+    server.send(&objects(&desk, &ada, &hers, case), &ada).await.status(201);
+    wait(server, 25 * DAY);
+    server.send(&objects(&desk, &bob, &his, case), &bob).await.status(201);
+    let key = server.service.key(officer.thumbprint()).await.unwrap();
+    let clocks = server.service.case(&key, case).await.unwrap().clocks;
+    let restore: Vec<_> = clocks.iter().filter(|clock| clock.name == "restore").collect();
+    assert_eq!(restore.iter().map(|clock| clock.overdue).collect::<Vec<_>>(), [true, false]);
+
+    let actions = server.service.case_actions(&key, case).await.unwrap();
+    let blocked = actions.iter().find(|it| it.step.to.as_str() == "restored").unwrap();
+    assert_eq!((blocked.unmet.len(), blocked.earliest), (1, restore[1].due_earliest));
+    wait(server, 25 * DAY);
+    server.step(officer, case, &Step::new("restored", "counter-notice-unanswered")).await;
     desk.fsck().await;
 }
 
@@ -287,8 +315,9 @@ async fn whoever_submitted_is_written_to_at_every_turn() {
     server.send(&approval, second).await.status(201);
     server.step(officer, case, &Step::new("remediating", "erasure-approved")).await;
     desk.catches_up().await;
-    let told = letters(&desk, &mut post, 2).await;
-    assert!(subject(&told[0].1).contains("erased"), "{told:?}");
-    assert!(subject(&told[1].1).contains("closed"), "{told:?}");
+    let told = letters(&desk, &mut post, 3).await;
+    for ((_, letter), word) in told.iter().zip(["erased", "erased", "closed"]) {
+        assert!(subject(letter).contains(word), "{told:?}");
+    }
     post.stop().await;
 }

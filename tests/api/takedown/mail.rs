@@ -114,15 +114,24 @@ async fn whoever_sent_a_notice_is_told_what_becomes_of_it() {
     assert!(body.contains(REASONS) && body.contains(&link), "{body}");
     let shown = server.case(second, case).await;
     server.send(&case_approval(server, second, &shown), second).await.status(201);
+    let certificate = format!("/notices/{}/erasure.pdf", link.rsplit('/').next().unwrap());
+    server.get(&certificate).send().await.status(404);
     server.step(officer, case, &Step::new("remediating", "erasure-approved")).await;
     server.service.catch_up().await.unwrap();
     server.service.catch_up().await.unwrap();
+    let body = written("erased").await;
+    assert!(body.contains("certificate of erasure") && body.contains(&link), "{body}");
+    let page = server.get(certificate.replace("/erasure.pdf", "")).send().await.status(200);
+    assert!(String::from_utf8(page.body).unwrap().contains(&certificate));
+    let pdf = server.get(&certificate).send().await.status(200).body;
+    let text = crate::certificates::verified_text(server, &pdf).await;
+    assert!(text.contains("No recipient had downloaded") && !text.contains("Zephyrine"), "{text}");
     let body = written("closed").await;
     assert!(body.contains(&link), "{body}");
 
     let told = desk.messages(case).await;
     let occasions: Vec<&str> = told.iter().map(|it| it["occasion"].as_str().unwrap()).collect();
-    assert_eq!(occasions, ["acknowledged", "needs-info", "upheld", "closed"]);
+    assert_eq!(occasions, ["acknowledged", "needs-info", "upheld", "erased", "closed"]);
     assert!(told.iter().all(|it| it["state"] == "sent" && it["problem"] == Value::Null));
     for letter in &letters {
         assert_eq!(letter["headers"]["to"], format!("\"Zephyrine Q.\" <{address}>"), "{letter}");

@@ -3,6 +3,7 @@
 mod answers;
 mod attached;
 mod cases;
+mod content;
 mod counter;
 mod custodians;
 mod custody;

@@ -85,7 +85,7 @@ async fn what_an_objection_is_about_is_found_and_the_search_is_on_record() {
     let by_file = search(&scene, &scene.second, json!({ "case": case, "file": file })).await;
     assert_eq!(ids(&by_file), [wanted.id]);
     // Both were stated in the same words; a word that neither has finds none.
-    let both = search(&scene, &scene.first, json!({ "words": "hours OR employer" })).await;
+    let both = search(&scene, &scene.first, json!({ "words": "contractor zeppelin" })).await;
     assert!(ids(&both).is_empty(), "{both}");
     let both = search(&scene, &scene.first, json!({ "words": "Contractor" })).await;
     // Their order depends on which of them the index read together.
@@ -200,6 +200,8 @@ async fn nobody_else_searches_and_nothing_is_looked_for_everywhere() {
         json!({}),
         json!({ "words": "-- !" }),
         json!({ "words": "-- !", "excerpt": "the unpublished rates" }),
+        json!({ "words": "hours OR employer" }),
+        json!({ "words": "contract*" }),
         json!({ "excerpt": "short" }),
         json!({ "file": "AB" }),
         json!({ "words": "contractor", "after": "yesterday" }),

@@ -14,7 +14,8 @@ pub struct SearchRequest {
     pub case: Option<Uuid>,
     /// The program.
     pub program: Option<String>,
-    /// Keywords that must all appear in attestation answers or file names.
+    /// Keywords that must all appear in attestation answers, file names or file contents, or that
+    /// name the contractor.
     pub words: Option<String>,
     /// SHA-256 hash of one of its files, in hex.
     pub file: Option<String>,
@@ -53,12 +54,66 @@ pub struct SearchAnswer {
     pub found: Vec<FoundInfo>,
     /// How many submissions had their files read for the excerpt.
     pub read: u64,
-    /// How many of those could not be read, and so may also match.
+    /// How many submissions could not be read in full, and so may also match.
     pub unread: u64,
     /// The cursor for the next page, if there may be more.
     pub next: Option<String>,
-    /// Log entries that are too recent to be in the search index.
+    /// Log entries, and submissions' files, that are not in the search index yet.
     pub unsearched: u64,
     /// In a case: the list of matches, for a step to refer to.
     pub list: Option<ListInfo>,
+}
+
+/// A search whose results come with snippets.
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ContentSearchRequest {
+    /// The criteria.
+    pub search: SearchRequest,
+    /// The similarity sketch of the file that `search.file` names, at most 256 numbers. With it, edited
+    /// and converted copies are found too.
+    pub example: Option<Vec<u64>>,
+}
+
+impl ContentSearchRequest {
+    /// A search by these criteria, and optionally by example.
+    #[must_use]
+    pub const fn new(search: SearchRequest, example: Option<Vec<u64>>) -> Self {
+        Self { search, example }
+    }
+}
+
+/// Where a submission matches.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct SnippetInfo {
+    /// The submission.
+    pub submission: Uuid,
+    /// The file's path.
+    pub path: String,
+    /// The text around the match, or the beginning of a file that resembles the example.
+    pub text: String,
+}
+
+/// A submission with files that could not be read in full.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct UnreadInfo {
+    /// The submission.
+    pub submission: Uuid,
+    /// How many such files it has.
+    pub files: u32,
+}
+
+/// One page of search results, with snippets.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct ContentSearchAnswer {
+    /// The results.
+    pub search: SearchAnswer,
+    /// For results that match in a file which the caller may read.
+    pub snippets: Vec<SnippetInfo>,
+    /// On the last page: the newest 50 of the submissions that `search.unread` counts.
+    pub unread: Vec<UnreadInfo>,
 }

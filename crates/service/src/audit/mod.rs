@@ -12,6 +12,7 @@ use std::sync::Arc;
 use attestry_platform::disk::Disk;
 
 use crate::{
+    identity::IdentityService,
     intake::IntakeService,
     kernel::{Kernel, sync::Slot},
     legal::LegalService,
@@ -23,6 +24,7 @@ use crate::{
 pub(crate) struct AuditService {
     kernel: Arc<Kernel>,
     transparency: Arc<TransparencyService>,
+    identity: Arc<IdentityService>,
     intake: Arc<IntakeService>,
     releases: Arc<ReleasesService>,
     legal: Arc<LegalService>,
@@ -34,6 +36,7 @@ impl AuditService {
     pub(crate) fn new(
         kernel: &Arc<Kernel>,
         transparency: &Arc<TransparencyService>,
+        identity: &Arc<IdentityService>,
         intake: &Arc<IntakeService>,
         releases: &Arc<ReleasesService>,
         legal: &Arc<LegalService>,
@@ -41,6 +44,7 @@ impl AuditService {
         Arc::new(Self {
             kernel: Arc::clone(kernel),
             transparency: Arc::clone(transparency),
+            identity: Arc::clone(identity),
             intake: Arc::clone(intake),
             releases: Arc::clone(releases),
             legal: Arc::clone(legal),

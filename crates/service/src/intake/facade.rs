@@ -12,6 +12,7 @@ use super::{
     beforehand::{Busy, Turn},
     drafts::Swept,
     names::Names,
+    sketch::Sketch,
 };
 use crate::{Service, ServiceError, kernel::authorize::Action};
 
@@ -32,6 +33,10 @@ delegate! {
         turn: Turn,
         originals: Originals,
     ) -> Result<Anonymized, ServiceError>;
+    #[doc(hidden)]
+    async fn read_texts(&'a self) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
+    async fn sketch_of(&'a self, name: String, bytes: Vec<u8>) -> Result<Sketch, ServiceError>;
     async fn scan_turn(&'a self, key: Thumbprint) -> Result<Turn, Busy>;
     async fn search_beforehand(
         &'a self,

@@ -33,7 +33,7 @@ const TERMS_AT_ONCE: usize = 32_768;
 /// Lines of a summary that are random numbers: their parts are no words, and each would be a row of its own.
 const RANDOM: [&str; 2] = ["Submission", "Salt"];
 /// Whose key the terms are made with: that of an id nobody has.
-const TERMS: Uuid = own_id(*b"attestry-termsv1");
+pub(super) const TERMS: Uuid = own_id(*b"attestry-termsv1");
 
 /// The state of the index in this process.
 #[derive(Default)]
@@ -213,6 +213,9 @@ impl IntakeService {
         let Some(record) = self.kernel.ledger.manifest(submission, commitment).await? else {
             return Ok(());
         };
+        if let Some(texts) = self.texts() {
+            texts.note_due(submission).await?;
+        }
         let manifest = self.stored_manifest(submission, record.openings).await?;
         for file in manifest.files() {
             collected.add_words(submission, file.path.clone());
@@ -266,7 +269,7 @@ fn made_with(key: &SubmissionKey) -> Hash {
     key.fingerprint("attestry/search/v1", "")
 }
 
-fn word_term(key: &SubmissionKey, word: &str) -> Term {
+pub(super) fn word_term(key: &SubmissionKey, word: &str) -> Term {
     short(key.fingerprint("attestry/search-word/v1", word))
 }
 
@@ -275,7 +278,7 @@ fn file_term(key: &SubmissionKey, file: &Hash) -> Term {
 }
 
 /// Half of a fingerprint is more than enough to tell terms apart, and halves the table.
-fn short(fingerprint: Hash) -> Term {
+pub(super) fn short(fingerprint: Hash) -> Term {
     let mut term = Term::default();
     term.copy_from_slice(&fingerprint.0[..16]);
     term

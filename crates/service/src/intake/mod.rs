@@ -15,7 +15,10 @@ pub mod names;
 #[doc(hidden)]
 pub mod removals;
 pub mod scan;
-mod words;
+#[doc(hidden)]
+pub mod sketch;
+pub(crate) mod texts;
+pub(crate) mod words;
 
 use std::sync::{Arc, atomic::AtomicBool};
 
@@ -35,6 +38,8 @@ pub(crate) struct IntakeService {
     pub(crate) lists: manifests::ListBudget,
     scan_queue: beforehand::ScanQueue,
     index: index::Index,
+    /// Held while the files of a submission are read for the index.
+    reading: tokio::sync::Mutex<()>,
 }
 
 impl IntakeService {
@@ -47,6 +52,7 @@ impl IntakeService {
             lists: manifests::ListBudget::new(),
             scan_queue: beforehand::ScanQueue::new(),
             index: index::Index::default(),
+            reading: tokio::sync::Mutex::new(()),
         })
     }
 }

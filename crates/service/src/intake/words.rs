@@ -7,28 +7,33 @@ const LETTERS: std::ops::RangeInclusive<usize> = 2..=40;
 
 /// Words of a text without case, accents and punctuation. Where a script writes no spaces, each pair of
 /// letters that stand together is one.
-pub(super) fn words(text: &str) -> Vec<String> {
+pub(crate) fn words(text: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    each_word(text, |word| words.push(word));
+    words.sort_unstable();
+    words.dedup();
+    words
+}
+
+/// Visits the same words in the order of the text.
+pub(super) fn each_word(text: &str, mut visit: impl FnMut(String)) {
     let plain: String = text
         .nfkd()
         .filter(|letter| !is_combining_mark(*letter))
         .flat_map(char::to_lowercase)
         .collect();
-    let mut words = Vec::new();
     for run in plain.split(|letter: char| !letter.is_alphanumeric()) {
         let letters: Vec<char> = run.chars().collect();
         for part in letters.chunk_by(|a, b| is_unspaced(*a) == is_unspaced(*b)) {
             match part {
                 [first, _, _, ..] if is_unspaced(*first) => {
-                    words.extend(part.windows(2).map(|pair| pair.iter().collect::<String>()));
+                    part.windows(2).for_each(|pair| visit(pair.iter().collect()));
                 }
-                _ if LETTERS.contains(&part.len()) => words.push(part.iter().collect()),
+                _ if LETTERS.contains(&part.len()) => visit(part.iter().collect()),
                 _ => {}
             }
         }
     }
-    words.sort_unstable();
-    words.dedup();
-    words
 }
 
 /// Letters of scripts that write words without spaces between them.

@@ -108,7 +108,7 @@ impl Task<Service> for Index {
         Box::pin(async {
             let (started, size) = (Instant::now(), service.log().head().size);
             let is_idle = self.size.replace(size) == Some(size);
-            let more = service.follow_log().await?;
+            let more = service.follow_log().await? || service.read_texts().await?;
             Ok(if more && is_idle { Next::After(started.elapsed()) } else { Next::Tick })
         })
     }

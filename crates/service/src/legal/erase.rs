@@ -340,6 +340,9 @@ impl LegalService {
         }
         // Without a key nothing is read that would make them findable again.
         self.intake.forget_terms(&whole).await?;
+        let partly = targets.iter().filter(|target| target.files.is_some());
+        let partly: Vec<Uuid> = partly.map(|target| target.submission).collect();
+        self.intake.forget_texts(&partly).await?;
         for some in whole.chunks(STATEMENTS_AT_ONCE) {
             self.kernel.ledger.legal().forget_content(some).await?;
         }

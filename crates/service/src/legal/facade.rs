@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use attestry_export::erasure::Certificate;
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
@@ -23,14 +24,14 @@ use uuid::Uuid;
 
 use super::{
     cases::{
-        Answer, Arrival, AttachedFile, CaseOnBoard, CaseTold, FieldFault, FollowedCase, FormField,
-        NextStep, Notice, NoticeForm, NoticeReceived, OwnCase, PublicCase, StepTold, YearOfCases,
-        requester::Contractor,
+        Answer, Arrival, AttachedFile, CaseAction, CaseOnBoard, CaseTold, FieldFault, FollowedCase,
+        FormField, NextStep, Notice, NoticeForm, NoticeReceived, OwnCase, PublicCase, StepTold,
+        YearOfCases, requester::Contractor,
     },
     holds::{HoldTold, Holds},
     recipients::{RecipientTold, Removal, SeenTo},
     retention::RetentionTold,
-    search::{LookedFor, Searched},
+    search::{ContentSearched, LookedFor, Searched},
 };
 use crate::{
     Service, ServiceError, clearance::duplicates::CaseDuplicate, kernel::access::Stated,
@@ -59,6 +60,21 @@ delegate! {
         sha256: Hash,
     ) -> Result<AttachedFile, ServiceError>;
     async fn case_by_link(&'a self, secret: &'a str) -> Result<FollowedCase, ServiceError>;
+    #[doc(hidden)]
+    async fn certificate_by_link(&'a self, secret: &'a str) -> Result<Certificate, ServiceError>;
+    #[doc(hidden)]
+    async fn certificate_of_case(
+        &'a self,
+        caller: &'a KeyRecord,
+        case: Uuid,
+    ) -> Result<Certificate, ServiceError>;
+    #[doc(hidden)]
+    async fn certificate_of_submission(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        case: Uuid,
+    ) -> Result<Certificate, ServiceError>;
     async fn require_link(&'a self, secret: &'a str) -> Result<(), ServiceError>;
     async fn answer_by_link(
         &'a self,
@@ -82,6 +98,12 @@ delegate! {
         caller: &'a KeyRecord,
         case: Uuid,
     ) -> Result<Vec<StepTold>, ServiceError>;
+    #[doc(hidden)]
+    async fn case_actions(
+        &'a self,
+        caller: &'a KeyRecord,
+        case: Uuid,
+    ) -> Result<Vec<CaseAction>, ServiceError>;
     async fn next_steps(
         &'a self,
         caller: &'a KeyRecord,
@@ -229,6 +251,14 @@ delegate! {
         looked_for: &'a LookedFor,
         stated: &'a Stated,
     ) -> Result<Searched, ServiceError>;
+    #[doc(hidden)]
+    async fn search_content(
+        &'a self,
+        officer: &'a KeyRecord,
+        looked_for: &'a LookedFor,
+        example: Option<&'a crate::intake::sketch::Sketch>,
+        stated: &'a Stated,
+    ) -> Result<ContentSearched, ServiceError>;
     async fn follow_log(&'a self) -> Result<bool, ServiceError>;
 }
 

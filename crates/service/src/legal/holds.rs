@@ -38,6 +38,8 @@ use crate::{
 
 /// Most holds of one answer.
 const HOLDS_MAX: u32 = 50;
+/// Matches of a hold's keywords in one query.
+const MATCHES_PAGE: u32 = 1_000;
 
 /// A hold, with what was said when it was placed.
 #[derive(Clone, Debug)]
@@ -143,6 +145,9 @@ impl LegalService {
         if looked_for.kept_by.is_none() {
             // However long it takes: a hold may miss nothing.
             self.intake.follow_log_within(Duration::MAX).await?;
+            if looked_for.words.is_some() {
+                self.intake.read_all_texts().await?;
+            }
         }
         let mut found = BTreeSet::new();
         loop {
@@ -165,6 +170,51 @@ impl LegalService {
         }
         let submissions = found.into_iter().map(SubmissionId).collect();
         Ok(HoldScope::Query(HeldByQuery { query, submissions }))
+    }
+
+    /// Whether the keywords of a hold in place match one of these submissions of `program` now. Such a hold names
+    /// only what it found when it was placed; this keeps later arrivals from being erased.
+    pub(super) async fn is_held_by_search(
+        &self,
+        program: &str,
+        submissions: &BTreeSet<Uuid>,
+    ) -> Result<bool, ServiceError> {
+        let mut before = LeafIndex(u64::MAX);
+        loop {
+            let holds = self.kernel.ledger.legal().holds_in(program, before, HOLDS_MAX).await?;
+            let Some(last) = holds.last() else { return Ok(false) };
+            before = last.placed;
+            for hold in holds.iter().filter(|hold| hold.released.is_none()) {
+                if let Some(HoldScope::Query(held)) = self.said_of(hold).await?.map(|it| it.scope)
+                    && self.any_has_words(submissions, held.query.as_str()).await?
+                {
+                    return Ok(true);
+                }
+            }
+        }
+    }
+
+    async fn any_has_words(
+        &self,
+        submissions: &BTreeSet<Uuid>,
+        words: &str,
+    ) -> Result<bool, ServiceError> {
+        self.intake.follow_log_within(Duration::MAX).await?;
+        self.intake.read_all_texts().await?;
+        // An older hold may have an operator, which was taken as a word.
+        let words = super::search::keywords(words).unwrap_or_else(|_| words.to_owned());
+        let terms = self.intake.terms_of(Some(&words), None).await?;
+        if terms.is_empty() {
+            return Ok(false);
+        }
+        let mut after = None;
+        loop {
+            let page = self.kernel.ledger.search().find(&terms, after, MATCHES_PAGE).await?;
+            if page.is_empty() || page.iter().any(|id| submissions.contains(id)) {
+                return Ok(!page.is_empty());
+            }
+            after = page.last().copied();
+        }
     }
 
     /// Letters to everybody whom a hold names. They are sealed under a key of the hold, which is made for

@@ -9,6 +9,20 @@ use crate::ServiceError;
 /// Pending orders in one query.
 const PAGE: u32 = 10_000;
 
+/// Submissions that are erased whole, and those of which single files are.
+#[derive(Default)]
+struct Erased {
+    whole: Vec<Uuid>,
+    partly: Vec<Uuid>,
+}
+
+impl Erased {
+    fn add(&mut self, submission: Uuid, is_whole: bool) {
+        let list = if is_whole { &mut self.whole } else { &mut self.partly };
+        list.push(submission);
+    }
+}
+
 impl LegalService {
     /// Drops cached keys, converted documents and search terms if an erasure is waiting for that.
     pub(crate) async fn purge(&self, nodes: &Nodes) -> Result<(), ServiceError> {
@@ -17,23 +31,28 @@ impl LegalService {
         self.clearance.forget_documents();
         // Erasures did not wait for this node while it was away.
         let erased = if is_first { self.ever_erased()? } else { self.being_erased().await? };
-        self.intake.forget_terms(&erased).await?;
+        self.intake.forget_terms(&erased.whole).await?;
+        self.intake.forget_texts(&erased.partly).await?;
         Ok(nodes.note_purged(due).await?)
     }
 
-    fn ever_erased(&self) -> Result<Vec<Uuid>, ServiceError> {
-        let records = self.kernel.log.journal().records()?.into_iter();
-        Ok(records.filter(|it| it.files.is_none()).map(|it| it.submission).collect())
+    fn ever_erased(&self) -> Result<Erased, ServiceError> {
+        let mut erased = Erased::default();
+        for record in self.kernel.log.journal().records()? {
+            erased.add(record.submission, record.files.is_none());
+        }
+        Ok(erased)
     }
 
-    async fn being_erased(&self) -> Result<Vec<Uuid>, ServiceError> {
-        let (mut erased, mut after) = (Vec::new(), None);
+    async fn being_erased(&self) -> Result<Erased, ServiceError> {
+        let (mut erased, mut after) = (Erased::default(), None);
         loop {
             let orders = self.kernel.ledger.legal().erasures_pending(after, PAGE).await?;
             let Some(last) = orders.last() else { return Ok(erased) };
             after = Some(last.ordered);
-            let whole = orders.iter().filter(|it| it.journalled && it.target.files.is_none());
-            erased.extend(whole.map(|it| it.target.submission));
+            for order in orders.iter().filter(|it| it.journalled) {
+                erased.add(order.target.submission, order.target.files.is_none());
+            }
         }
     }
 }

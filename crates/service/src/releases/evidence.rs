@@ -207,6 +207,14 @@ impl ReleasesService {
         Ok((sequence, positions.into_iter().map(|(_, issuer)| issuer).collect()))
     }
 
+    /// A checkpoint that covers an entry: a cosigned one if there is one, else the newest.
+    pub(crate) async fn snapshot_with(&self, index: LeafIndex) -> Result<Snapshot, ServiceError> {
+        match self.transparency.cosigned_with(index).await? {
+            Some(cosigned) => Ok(cosigned),
+            None => self.kernel.position(None).await,
+        }
+    }
+
     /// How a key came into the log and left it, and the keys before it.
     pub(crate) async fn key_evidence(
         &self,

@@ -1,13 +1,19 @@
 //! Conversions between the service's records and API types: searches.
 
 use attestry_proof::{hash::Hash, payload::fields::KeyId};
-use attestry_service::legal::search::{Found, LookedFor, Searched, findable_states};
+use attestry_service::{
+    intake::sketch::{EXAMPLE_MARKS_MAX, Sketch},
+    legal::search::{ContentSearched, Found, LookedFor, Searched, Snippet, findable_states},
+};
 use chrono::{NaiveDate, NaiveTime};
 
 use crate::{
     legal::{
         cases::ListInfo,
-        searches::{FoundInfo, SearchAnswer, SearchRequest},
+        searches::{
+            ContentSearchAnswer, ContentSearchRequest, FoundInfo, SearchAnswer, SearchRequest,
+            SnippetInfo, UnreadInfo,
+        },
     },
     problem::Problem,
 };
@@ -33,6 +39,40 @@ impl From<Searched> for SearchAnswer {
                 .list
                 .map(|list| ListInfo { count: list.count, sha256: list.sha256.0.to_hex() }),
         }
+    }
+}
+
+impl From<ContentSearched> for ContentSearchAnswer {
+    fn from(searched: ContentSearched) -> Self {
+        let snippets = searched.snippets.into_iter();
+        let unread = searched.unread.into_iter();
+        Self {
+            search: searched.searched.into(),
+            snippets: snippets
+                .map(|(submission, Snippet { path, text, .. })| SnippetInfo {
+                    submission,
+                    path,
+                    text,
+                })
+                .collect(),
+            unread: unread.map(|(submission, files)| UnreadInfo { submission, files }).collect(),
+        }
+    }
+}
+
+impl ContentSearchRequest {
+    /// Reads the criteria and the example.
+    ///
+    /// # Errors
+    /// A [`Problem`] that says what cannot be read.
+    #[doc(hidden)]
+    pub fn looked_for(self) -> Result<(LookedFor, Option<Sketch>), Problem> {
+        let sketch = |marks: Vec<u64>| {
+            Sketch::from_marks(marks).ok_or_else(|| {
+                Problem::malformed(format!("an example has at most {EXAMPLE_MARKS_MAX} numbers"))
+            })
+        };
+        Ok((self.search.looked_for()?, self.example.map(sketch).transpose()?))
     }
 }
 

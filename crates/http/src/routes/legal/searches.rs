@@ -1,7 +1,7 @@
 //! Finding submissions by what is sealed, for legal officers.
 
 use attestry_api::{
-    legal::searches::{SearchAnswer, SearchRequest},
+    legal::searches::{ContentSearchAnswer, ContentSearchRequest, SearchAnswer, SearchRequest},
     problem::Problem,
 };
 use axum::{
@@ -16,10 +16,10 @@ use crate::{
 };
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(search))
+    OpenApiRouter::new().routes(routes!(search)).routes(routes!(search_content))
 }
 
-/// Search submissions by attestation keywords, file name, file hash, excerpt, recipient, status or
+/// Search submissions by keywords, file hash, excerpt, recipient, status or
 /// submission date. An access record is logged for each result.
 #[utoipa::path(
     post, path = "/api/v1/searches", operation_id = "search_sealed", tag = "Takedown",
@@ -42,4 +42,29 @@ async fn search(
     let looked_for = json_body::<SearchRequest>(&body.bytes)?.looked_for()?;
     let searched = app.service.search_sealed(&body.key, &looked_for, &stated).await?;
     Ok(Json(searched.into()))
+}
+
+/// Search as `POST /api/v1/searches` does, or by example, with snippets and a list of what could not
+/// be read. Each snippet is logged as a view of its file.
+#[utoipa::path(
+    post, path = "/api/v1/searches/content", operation_id = "search_content", tag = "Takedown",
+    params(PurposeQuery), request_body = ContentSearchRequest,
+    responses(
+        (status = 200, body = ContentSearchAnswer, description = "The search results"),
+        (status = 400, body = Problem, description = "No search criteria, or no purpose"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "No such case or program"),
+    ),
+    security(("request-token" = []))
+)]
+async fn search_content(
+    State(app): App,
+    Query(purpose): Query<PurposeQuery>,
+    body: SignedBody,
+) -> Result<Json<ContentSearchAnswer>, Problem> {
+    let stated = purpose.stated_in(body.session.as_ref())?;
+    let (looked_for, example) = json_body::<ContentSearchRequest>(&body.bytes)?.looked_for()?;
+    let searched = app.service.search_content(&body.key, &looked_for, example.as_ref(), &stated);
+    Ok(Json(searched.await?.into()))
 }

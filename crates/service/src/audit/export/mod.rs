@@ -2,6 +2,7 @@
 
 mod gather;
 mod own;
+mod people;
 mod stream;
 
 use attestry_export::Dossier;

@@ -27,10 +27,7 @@ impl AuditService {
                 id: submission.to_string(),
             });
         }
-        let snapshot = match self.transparency.cosigned_with(record.said).await? {
-            Some(cosigned) => cosigned,
-            None => self.kernel.position(None).await?,
-        };
+        let snapshot = self.releases.snapshot_with(record.said).await?;
         let (mut sequence, keys) =
             self.releases.attestations(submission, AttestationKind::ALL, (&snapshot, true)).await?;
         for key in keys {

@@ -38,7 +38,8 @@ impl AuditService {
         runtime: &Handle,
     ) -> io::Result<()> {
         let mut pack = PackWriter::new(sink);
-        for (path, bytes) in dossier.files().map_err(io::Error::other)? {
+        let people = runtime.block_on(self.people_of(&dossier)).map_err(io::Error::other)?;
+        for (path, bytes) in dossier.files_naming(&people).map_err(io::Error::other)? {
             pack.add(&path, &bytes)?;
         }
         let mut md5 = BTreeMap::new();

@@ -2,8 +2,8 @@
 //! own. The service checks the form, and moves the case on because of it.
 //!
 //! Where a case concerns the work of several, each objects for their own. The first objection moves the
-//! case; later ones are added to it, and the times that then have to pass begin again with each, so that
-//! whoever sent the notice has all of it for every one.
+//! case; later ones are added to it, each with a clock of its own. Content is restored together, once the
+//! waiting period of the last has ended.
 
 use std::collections::{BTreeMap, BTreeSet};
 

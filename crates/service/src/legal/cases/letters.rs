@@ -85,10 +85,32 @@ impl LegalService {
             let told = Told { statement: statement.unwrap_or_default(), due: "" };
             effects.extend(self.letter_to_claimant(record, occasion, told).await?);
         }
+        if (record.state, to) == (CaseState::Remediating, CaseState::Propagating) {
+            effects.extend(self.letter_of_erasure(record).await?);
+        }
         if to == CaseState::Closed {
             effects.push(Effect::Outbox(OutboxChange::ForgetLink(record.id)));
         }
         Ok(effects)
+    }
+
+    /// Tells the claimant of the erasure. The text is built in, so that older policy folders send it too.
+    async fn letter_of_erasure(&self, record: &CaseRecord) -> Result<Option<Effect>, ServiceError> {
+        let (_, erased) = self.kernel.ledger.legal().erasures_of(record.id).await?;
+        if erased == 0 || self.kernel.policies().letters().is_none() {
+            return Ok(None);
+        }
+        let Some(addressee) = self.claimant(record).await? else { return Ok(None) };
+        let (case, ground) = (record.id, self.ground_of_case(record));
+        let link = self.kept_link(case).await?.unwrap_or_else(|| YOUR_LINK.to_owned());
+        let subject = format!("Content has been erased: {case}");
+        let body = format!(
+            "Content in case {case} ({ground}) has been erased. Download the certificate of erasure, \
+             which says what was destroyed and what remains:\n\n{link}\n"
+        );
+        let to = Recipient::outsider(addressee);
+        let message = self.notifications.message_of(case, "erased", to, (subject, body)).await?;
+        Ok(Some(Effect::Outbox(OutboxChange::Queue(Box::new(message)))))
     }
 
     /// A letter to whoever sent the notice; `None` if they gave no address, or get too many.

@@ -6,6 +6,7 @@
 mod alert;
 mod approve;
 mod attach;
+mod certificate;
 mod claimant;
 mod counter;
 mod extend;
@@ -47,7 +48,7 @@ pub use self::{
 };
 
 #[doc(hidden)]
-pub use self::requester::Identity;
+pub use self::{next::CaseAction, requester::Identity};
 pub(crate) use self::{
     step::{DUPLICATE, ids_in},
     years::Counted,

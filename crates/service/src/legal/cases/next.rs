@@ -2,11 +2,17 @@
 
 use attestry_policy::takedown::Need;
 use attestry_proof::payload::case::CaseState;
-use attestry_store::ledger::KeyRecord;
+use attestry_store::{ledger::KeyRecord, legal::CaseRecord};
+use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
 use super::{rules_of, said::StepTold, state_of, step::roles, unruled};
 use crate::{ServiceError, legal::LegalService};
+
+/// Steps that decide nothing, in the order in which a case takes them.
+const ROUTINE: [CaseState; 3] = [CaseState::Triaged, CaseState::Quarantined, CaseState::Reviewing];
+/// Steps that are offered together with the routine steps before them.
+const COMBINED: [CaseState; 2] = [CaseState::Quarantined, CaseState::Upheld];
 
 /// A step, as the takedown rules have it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,6 +23,28 @@ pub struct NextStep {
     pub reasons: Vec<(String, String)>,
     /// What must be there.
     pub needs: Vec<Need>,
+}
+
+impl NextStep {
+    /// Whether the rules leave the officer nothing to choose or write.
+    fn is_routine(&self) -> bool {
+        let given = [Need::ReasonCode, Need::Ground, Need::Notice, Need::Concerned, Need::Locked];
+        self.reasons.len() == 1 && self.needs.iter().all(|need| given.contains(need))
+    }
+}
+
+/// What an officer can do in a case with one confirmation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CaseAction {
+    /// Steps that are signed before it, each with a single reason.
+    pub routine: Vec<NextStep>,
+    /// The step itself.
+    pub step: NextStep,
+    /// What it waits for; the officer cannot supply any of this in a form.
+    pub unmet: Vec<Need>,
+    /// When its waiting period ends, if it is still running.
+    pub earliest: Option<DateTime<Utc>>,
 }
 
 impl LegalService {
@@ -45,11 +73,57 @@ impl LegalService {
         case: Uuid,
     ) -> Result<Vec<NextStep>, ServiceError> {
         let record = self.case_for(caller, case).await?;
+        self.steps_from(caller, &record, record.state)
+    }
+
+    /// The next steps, each with what blocks it; then those that only routine steps separate from the case.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`] or a failing store.
+    pub(in crate::legal) async fn case_actions(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+    ) -> Result<Vec<CaseAction>, ServiceError> {
+        let record = self.case_for(caller, case).await?;
+        let mut steps = self.steps_from(caller, &record, record.state)?;
+        let mut actions = Vec::new();
+        for step in &steps {
+            let (unmet, earliest) = self.blocks(&record, step).await?;
+            actions.push(CaseAction { routine: Vec::new(), step: step.clone(), unmet, earliest });
+        }
+        // Returning to review is a decision of its own.
+        if record.state == CaseState::Countered {
+            return Ok(actions);
+        }
+        let mut routine = Vec::new();
+        for state in ROUTINE {
+            let Some(step) = steps.iter().find(|it| it.to == state && it.is_routine()) else {
+                continue;
+            };
+            routine.push(step.clone());
+            steps = self.steps_from(caller, &record, state)?;
+            for step in steps.iter().filter(|it| COMBINED.contains(&it.to)) {
+                if !actions.iter().any(|known| known.step.to == step.to) {
+                    let (routine, step) = (routine.clone(), step.clone());
+                    actions.push(CaseAction { routine, step, unmet: Vec::new(), earliest: None });
+                }
+            }
+        }
+        Ok(actions)
+    }
+
+    fn steps_from(
+        &self,
+        caller: &KeyRecord,
+        record: &CaseRecord,
+        from: CaseState,
+    ) -> Result<Vec<NextStep>, ServiceError> {
         let policies = self.kernel.policies();
         let rules = rules_of(&policies)?;
         let ground = rules.ground(&record.ground).ok_or_else(|| unruled(&record.ground))?;
         let roles = roles(caller);
-        let from = Some(state_of(record.state)?);
+        let from = Some(state_of(from)?);
         let own = rules.next(from, ground).filter(|transition| transition.is_for(roles, ground));
         own.map(|transition| {
             let reasons = rules.reasons_for(transition, ground);

@@ -1,6 +1,6 @@
 //! A legal officer moves a case on.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_policy::{
     takedown::{ActorFacts, Ground, Need, Rules, State, Step},
@@ -17,20 +17,27 @@ use attestry_store::{
 use chrono::{DateTime, Utc};
 use uuid::{Uuid, fmt::Hyphenated};
 
-use super::{CONCERNED_PAGE, rules_of, state_of, submitter::Outcome, unruled};
+use super::{CONCERNED_PAGE, NextStep, rules_of, state_of, submitter::Outcome, unruled};
 use crate::{ServiceError, kernel::judgement::Judgement, legal::LegalService};
 
 /// Reason of a step that names another case.
 pub(crate) const DUPLICATE: &str = "duplicate";
 /// Reason of a step for which nothing came by the case link.
 const NO_ANSWER: &str = "no-answer";
+/// What a step may have to wait for.
+const AWAITED: [Need; 5] = [
+    Need::SecondOfficer,
+    Need::NoHold,
+    Need::WaitingTimeOver,
+    Need::RecipientsSettled,
+    Need::ContentKept,
+];
 
-/// States and times in the words of the rules, with the last objection of the other side.
+/// States and times in the words of the rules. With `countered`, as they count for a counter-notice of that time.
 pub(super) fn times_of(
     mut history: Vec<(CaseState, i64)>,
     countered: Option<i64>,
 ) -> Result<Vec<(State, DateTime<Utc>)>, ServiceError> {
-    // Each objection gives them the whole time again.
     if let Some((CaseState::Countered, at)) = history.last_mut() {
         *at = countered.map_or(*at, |last| last.max(*at));
     }
@@ -218,13 +225,10 @@ impl LegalService {
         said: &CaseStep,
         facts: &StepFacts<'_>,
     ) -> Result<BTreeSet<Need>, ServiceError> {
-        let StepFacts { record, concerned, ever, rules, ground, to } = facts;
+        let mut given = self.found(facts, said.concerned.is_none()).await?;
         // The officer who signs states the ground, and the step itself locks what it needs locked. A
         // notice was complete when it was taken; where the ground has no form there is none.
-        let mut given = BTreeSet::from([Need::Ground, Need::Notice, Need::Locked]);
-        if self.recipients_settled(record.id).await? {
-            given.insert(Need::RecipientsSettled);
-        }
+        given.extend([Need::Ground, Need::Notice, Need::Locked]);
         if said.statement.is_some() {
             given.extend([Need::StatementOfReasons, Need::Question, Need::Answer]);
         }
@@ -234,11 +238,54 @@ impl LegalService {
         if said.statement.is_some() && !said.evidence.is_empty() {
             given.insert(Need::CounterNotice);
         }
-        if !concerned.is_empty() {
+        if !facts.concerned.is_empty() {
             given.insert(Need::Concerned);
         }
-        let held = self.first_held(concerned).await?;
-        if held.is_none() {
+        Ok(given)
+    }
+
+    /// What a step waits for, and when its waiting period ends if it is one of these.
+    pub(super) async fn blocks(
+        &self,
+        record: &CaseRecord,
+        step: &NextStep,
+    ) -> Result<(Vec<Need>, Option<DateTime<Utc>>), ServiceError> {
+        let mut unmet: Vec<Need> =
+            AWAITED.into_iter().filter(|need| step.needs.contains(need)).collect();
+        if unmet.is_empty() {
+            return Ok((unmet, None));
+        }
+        let policies = self.kernel.policies();
+        let rules = rules_of(&policies)?;
+        let ground = rules.ground(&record.ground).ok_or_else(|| unruled(&record.ground))?;
+        let (concerned, to) = (self.concerned_by(record.id).await?, state_of(step.to)?);
+        let facts =
+            StepFacts { record, concerned: &concerned, ever: &concerned, rules, ground, to };
+        let found = self.found(&facts, true).await?;
+        unmet.retain(|need| !found.contains(need));
+        if !unmet.contains(&Need::WaitingTimeOver) {
+            return Ok((unmet, None));
+        }
+        let running = self.clocks_of(record).await?.into_iter().filter(|it| it.met.is_none());
+        Ok((unmet, running.filter_map(|clock| clock.due_earliest).max()))
+    }
+
+    /// Which of [`AWAITED`] is there.
+    async fn found(
+        &self,
+        facts: &StepFacts<'_>,
+        same_list: bool,
+    ) -> Result<BTreeSet<Need>, ServiceError> {
+        let StepFacts { record, concerned, ever, rules, ground, to } = facts;
+        let mut given = BTreeSet::new();
+        if self.recipients_settled(record.id).await? {
+            given.insert(Need::RecipientsSettled);
+        }
+        // Asked only where it counts, because it may have to wait for the search index.
+        let counts = rules
+            .next(Some(state_of(record.state)?), ground)
+            .any(|step| step.to == *to && step.needs.contains(&Need::NoHold));
+        if counts && !self.any_held(concerned).await? {
             given.insert(Need::NoHold);
         }
         if self.kernel.ledger.legal().erasures_of(record.id).await?.0 == 0
@@ -246,7 +293,7 @@ impl LegalService {
         {
             given.insert(Need::ContentKept);
         }
-        if self.second_officer(record, said.concerned.is_none()).await? {
+        if self.second_officer(record, same_list).await? {
             given.insert(Need::SecondOfficer);
         }
         let history = self.history(record).await?;
@@ -257,6 +304,7 @@ impl LegalService {
         Ok(given)
     }
 
+    /// The history that waiting periods count by: the claimant has the whole time for the last counter-notice, too.
     pub(super) async fn history(
         &self,
         record: &CaseRecord,
@@ -271,17 +319,23 @@ impl LegalService {
         times_of(history, countered)
     }
 
-    async fn first_held(
-        &self,
-        concerned: &[ConcernedSubmission],
-    ) -> Result<Option<uuid::Uuid>, ServiceError> {
+    async fn any_held(&self, concerned: &[ConcernedSubmission]) -> Result<bool, ServiceError> {
+        let mut by_program: BTreeMap<String, BTreeSet<Uuid>> = BTreeMap::new();
         for it in concerned {
-            let record = self.kernel.ledger.submission(it.submission).await?;
-            if record.is_some_and(|record| record.held) {
-                return Ok(Some(it.submission));
+            let Some(record) = self.kernel.ledger.submission(it.submission).await? else {
+                continue;
+            };
+            if record.held {
+                return Ok(true);
+            }
+            by_program.entry(record.program).or_default().insert(record.id);
+        }
+        for (program, submissions) in &by_program {
+            if self.is_held_by_search(program, submissions).await? {
+                return Ok(true);
             }
         }
-        Ok(None)
+        Ok(false)
     }
 
     async fn any_ordered(&self, concerned: &[ConcernedSubmission]) -> Result<bool, ServiceError> {

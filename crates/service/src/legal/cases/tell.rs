@@ -276,8 +276,7 @@ impl LegalService {
     ) -> Result<Vec<CaseOnBoard>, ServiceError> {
         let mut board = Vec::with_capacity(open.len());
         for OpenCase { record, history, countered, extensions } in open {
-            let clocks = times_of(history.clone(), countered)
-                .and_then(|times| self.clocks(&record, &times, &extensions));
+            let clocks = self.all_clocks(&record, &history, countered.as_slice(), &extensions);
             board.push(CaseOnBoard { record, history, clocks: running(clocks)? });
         }
         Ok(board)
@@ -339,9 +338,31 @@ impl LegalService {
         &self,
         record: &CaseRecord,
     ) -> Result<Vec<CaseClock>, ServiceError> {
-        let history = self.history(record).await?;
+        let history = self.kernel.ledger.legal().case_history(record.id).await?;
         let extensions = self.kernel.ledger.parties().extensions(record.id).await?;
-        self.clocks(record, &history, &extensions)
+        let counters = match record.state {
+            CaseState::Countered => self.kernel.ledger.parties().counters(record.id).await?,
+            _ => Vec::new(),
+        };
+        let arrivals: Vec<i64> = counters.iter().map(|counter| counter.at).collect();
+        self.all_clocks(record, &history, &arrivals, &extensions)
+    }
+
+    /// The clocks of a case, and one more for each counter-notice that arrived after the one that moved it.
+    fn all_clocks(
+        &self,
+        record: &CaseRecord,
+        history: &[(CaseState, i64)],
+        arrivals: &[i64],
+        extensions: &[ExtensionRecord],
+    ) -> Result<Vec<CaseClock>, ServiceError> {
+        let mut clocks = self.clocks(record, &times_of(history.to_vec(), None)?, extensions)?;
+        let Some(&(CaseState::Countered, first)) = history.last() else { return Ok(clocks) };
+        for &at in arrivals.iter().filter(|at| **at > first) {
+            let own = self.clocks(record, &times_of(history.to_vec(), Some(at))?, extensions)?;
+            clocks.extend(own.into_iter().filter(|clock| clock.started.timestamp() == at));
+        }
+        Ok(clocks)
     }
 
     fn clocks(

@@ -18,14 +18,18 @@ use attestry_proof::{
 };
 use attestry_store::{
     ledger::{KeyRecord, SubmissionRecord},
-    legal::{ConcernedSubmission, search::Term},
+    legal::{
+        ConcernedSubmission,
+        search::{Term, UnreadTexts},
+    },
 };
 use futures_util::future::join_all;
 use uuid::Uuid;
 
-use super::excerpt::Excerpt;
+use super::{excerpt::Excerpt, query::keywords};
 use crate::{
     ServiceError,
+    intake::sketch::Sketch,
     kernel::{
         access::Stated,
         authorize::{Action, Thing},
@@ -41,6 +45,8 @@ const FOUND_MAX: usize = 20;
 const PAGE: u32 = 32;
 /// Most submissions looked at for one answer: words are shared by all programs.
 const LOOKED_AT_MAX: usize = 5_000;
+/// Submissions with unreadable files that an answer names.
+const UNREAD_LISTED: u32 = 50;
 /// Most submissions, and bytes of them, whose files are read for one answer.
 const READ_MAX: (u64, u64) = (20, 256 << 20);
 
@@ -51,7 +57,7 @@ pub struct LookedFor {
     pub case: Option<Uuid>,
     /// In which program; `None` for that of the officer, or for officers of `operations` in every one.
     pub program: Option<String>,
-    /// Words that are all in what was stated, or in names of files.
+    /// Words that are all in what was stated, in files or in their names; or that name its contractor.
     pub words: Option<String>,
     /// SHA-256 of a file that is part of it.
     pub file: Option<Hash>,
@@ -125,7 +131,7 @@ pub struct Searched {
     pub found: Vec<Found>,
     /// How many submissions had their files read.
     pub read: u64,
-    /// How many of them could not be read in full.
+    /// How many submissions could not be read in full.
     pub unread: u64,
     /// Where to go on; `None` at the end.
     pub next: Option<Place>,
@@ -141,6 +147,8 @@ pub struct Searched {
 struct Search {
     program: Option<String>,
     terms: Vec<Term>,
+    /// What matches without the terms: by its contractor, or by resembling an example.
+    also: Vec<Uuid>,
     kept_by: Option<Thumbprint>,
     excerpt: Option<Excerpt>,
     state: Option<State>,
@@ -164,11 +172,27 @@ impl LegalService {
         looked_for: &LookedFor,
         stated: &Stated,
     ) -> Result<Searched, ServiceError> {
+        Ok(Box::pin(self.search_like(officer, looked_for, None, stated)).await?.0)
+    }
+
+    /// The same, and what resembles an example counts as a copy of the file. The last answer of a search in the
+    /// text of files comes with the submissions that could not be read in full.
+    pub(super) async fn search_like(
+        &self,
+        officer: &KeyRecord,
+        looked_for: &LookedFor,
+        example: Option<&Sketch>,
+        stated: &Stated,
+    ) -> Result<(Searched, Vec<(Uuid, u32)>), ServiceError> {
         stated.purpose.ok_or(ServiceError::PurposeMissing)?;
         let malformed =
             |reason: &str| ServiceError::Malformed { what: "search", reason: reason.into() };
         let program = self.program_to_search(officer, looked_for).await?;
-        let terms = self.intake.terms_of(looked_for.words.as_deref(), looked_for.file).await?;
+        let words = looked_for.words.as_deref().map(keywords).transpose()?;
+        if example.is_some() && (words.is_some() || looked_for.file.is_none()) {
+            return Err(malformed("an example goes with its SHA-256 hash, and without keywords"));
+        }
+        let terms = self.intake.terms_of(words.as_deref(), looked_for.file).await?;
         let excerpt = looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?;
         let is_narrowed = looked_for.is_narrowed();
         if terms.is_empty() && (looked_for.words.is_some() || excerpt.is_none() && !is_narrowed) {
@@ -197,8 +221,19 @@ impl LegalService {
             },
             program,
             terms,
+            also: Vec::new(),
             excerpt,
         };
+        let is_in_text = words.is_some() || example.is_some();
+        if is_in_text {
+            search.answer.unsearched += self.intake.read_newest_texts().await?;
+        }
+        if let Some(example) = example {
+            search.also = self.intake.similar_to(example).await?;
+        }
+        if let (Some(words), Some(program), None) = (&words, &search.program, looked_for.file) {
+            search.also = self.work_of_people(officer, program, words).await?;
+        }
         let is_listed = !search.terms.is_empty() || search.kept_by.is_some();
         match (&search.program, is_listed) {
             (_, true) => self.search_listed(&mut search, looked_for.after).await?,
@@ -211,6 +246,13 @@ impl LegalService {
             }
         }
         let mut answer = search.answer;
+        let unread = match self.intake.texts() {
+            Some(texts) if is_in_text && answer.next.is_none() => {
+                texts.unread(answer.program.as_deref(), UNREAD_LISTED).await?
+            }
+            _ => UnreadTexts::default(),
+        };
+        answer.unread += unread.total;
         // Together, so that they share a commit.
         let opened = (AccessAct::View, AccessObject::Record);
         let found = answer.found.iter();
@@ -222,7 +264,7 @@ impl LegalService {
         if let Some(case) = looked_for.case {
             answer.list = self.record_search(officer, case, looked_for, &answer).await?;
         }
-        Ok(answer)
+        Ok((answer, unread.newest))
     }
 
     /// The program whose submissions are searched, if the rules let the officer.
@@ -278,11 +320,16 @@ impl LegalService {
             _ => None,
         };
         loop {
-            let page = match search.kept_by {
-                Some(holder) => {
+            let page = match (search.kept_by, self.intake.texts()) {
+                (Some(holder), _) => {
                     self.kernel.ledger.custodians().kept_by(holder, after, PAGE).await?
                 }
-                None => self.kernel.ledger.search().find(&search.terms, after, PAGE).await?,
+                (None, Some(texts)) => {
+                    texts.find_with(&search.terms, &search.also, after, PAGE).await?
+                }
+                (None, None) => {
+                    self.kernel.ledger.search().find(&search.terms, after, PAGE).await?
+                }
             };
             for record in self.kernel.ledger.people().submissions_among(&page).await? {
                 if search.is_full() {

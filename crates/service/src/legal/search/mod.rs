@@ -1,14 +1,19 @@
 //! Finding submissions by what is sealed: words of what was stated, names of files, files themselves, and
 //! words in files.
 //!
-//! Words and digests are found in the index that `intake` makes from the log, a little after it, and
-//! can make again at any time. Words in files are looked for when somebody asks. Whoever is shown that
+//! Words, digests and sketches are found in the index that `intake` makes from the log and the files, a little
+//! after them, and can make again at any time. Excerpts are looked for when somebody asks. Whoever is shown that
 //! a submission has something in it has been shown something sealed: that is logged.
 
+mod content;
 mod excerpt;
 mod find;
+mod query;
 
+#[doc(hidden)]
+pub use self::content::{ContentSearched, Snippet};
 pub use self::find::{Found, LookedFor, Place, Searched, findable_states};
+pub(super) use self::query::keywords;
 use super::LegalService;
 use crate::ServiceError;
 

@@ -1,0 +1,120 @@
+//! Names and recipients for the report of a pack. A legal officer gets all names, and a contractor their own; others get none.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use attestry_export::{
+    Dossier,
+    people::{Holder, People, Released},
+};
+use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+use attestry_proof::{
+    cose::Subject,
+    key::Thumbprint,
+    pack::Reader,
+    payload::{
+        Payload,
+        access::{AccessAct, AccessObject},
+        fields::Timestamp,
+    },
+    size::LeafIndex,
+};
+use uuid::Uuid;
+
+use crate::{ServiceError, audit::AuditService, kernel::statements::EVENTS_PER_QUESTION};
+
+/// Most releases that a report names.
+const RELEASES_MAX: u32 = 1000;
+
+impl AuditService {
+    pub(super) async fn people_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
+        let (submission, reader) = (dossier.index.subject.0, dossier.index.reader);
+        let mut people = People::default();
+        let mut keys = BTreeSet::new();
+        if matches!(reader, Reader::Legal | Reader::Auditor) {
+            let uses = self.kernel.ledger.uses();
+            let mut listed = uses.releases_with(submission, RELEASES_MAX).await?;
+            listed.retain(|release| release.index.0 < dossier.index.size);
+            listed.sort_by_key(|release| release.index);
+            let mut releases = Vec::new();
+            for release in listed {
+                let downloads = self.first_downloads(release.id, dossier.index.size).await?;
+                keys.extend(downloads.iter().map(|(key, _)| *key));
+                let downloads = downloads.into_iter().map(|(key, at)| (key.to_string(), at));
+                releases.push(Released {
+                    version: release.version,
+                    purpose: release.purpose.to_string(),
+                    downloads: downloads.collect(),
+                });
+            }
+            people.releases = Some(releases);
+        }
+        let evidence = &dossier.evidence;
+        match reader {
+            Reader::Legal => {
+                keys.extend(evidence.statements.values().map(|it| it.header().issuer));
+                keys.extend(evidence.payloads.values().filter_map(|payload| match payload {
+                    Payload::Access(said) => Some(said.body().by.0),
+                    _ => None,
+                }));
+            }
+            Reader::Contractor => {
+                let own = evidence.payloads.iter().filter(|(_, it)| it.envelope().is_some());
+                let own = own.filter_map(|(index, _)| evidence.statements.get(index));
+                keys.extend(own.map(|statement| statement.header().issuer));
+            }
+            _ => keys.clear(),
+        }
+        keys.remove(&self.kernel.log.signers().service.public_key().thumbprint());
+        people.holders = self.holders(keys).await?;
+        Ok(people)
+    }
+
+    async fn holders(
+        &self,
+        keys: BTreeSet<Thumbprint>,
+    ) -> Result<BTreeMap<String, Holder>, ServiceError> {
+        let mut holders = BTreeMap::new();
+        for key in keys {
+            let Some(record) = self.kernel.ledger.key(key).await? else { continue };
+            let holder = match record.person {
+                None => Holder::Unidentified,
+                Some(person) => match self.identity.profile(person).await? {
+                    Some(profile) => Holder::Named { name: profile.name, email: profile.email },
+                    None => Holder::Erased,
+                },
+            };
+            holders.insert(key.to_string(), holder);
+        }
+        Ok(holders)
+    }
+
+    /// Each key that downloaded a release within the first `size` entries, with the time of its first download.
+    async fn first_downloads(
+        &self,
+        release: Uuid,
+        size: u64,
+    ) -> Result<Vec<(Thumbprint, Timestamp)>, ServiceError> {
+        let (mut downloads, mut seen, mut from) = (Vec::new(), BTreeSet::new(), LeafIndex(0));
+        loop {
+            let subject = Subject::Submission(release);
+            let entries =
+                self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            let indices = entries.iter().map(|entry| entry.index).filter(|index| index.0 < size);
+            let indices: Vec<LeafIndex> = indices.collect();
+            let Some(last) = indices.last() else { return Ok(downloads) };
+            from = LeafIndex(last.0 + 1);
+            for page in indices.chunks(EVENTS_PER_QUESTION) {
+                let payloads = self.kernel.payloads_of(release, page).await?;
+                for (bytes, sealed) in payloads.into_iter().flatten() {
+                    let Payload::Access(said) = Payload::parse(&bytes, sealed)? else { continue };
+                    let said = said.body();
+                    let is_download = said.act == AccessAct::Download
+                        && matches!(said.object, AccessObject::Release(_));
+                    if is_download && seen.insert(said.by.0) {
+                        downloads.push((said.by.0, said.accessed_at));
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,264 @@
+//! The certificate of erasure, for the claimant, the contractor and the officers of a case.
+//!
+//! Its proof has no statement or key of the contractor, and no text that anyone wrote in the case.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use attestry_export::erasure::{Answer, Approval, Certificate, Erasure, Recipient};
+use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+use attestry_proof::{
+    cose::{SignedStatement, Subject},
+    hash::Hash,
+    key::Thumbprint,
+    payload::{
+        Payload,
+        fields::{SubmissionId, Timestamp},
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    ledger::{EntryRecord, KeyRecord},
+    legal::{CaseRecord, recipients::RecipientState},
+};
+use chrono::DateTime;
+use uuid::Uuid;
+
+use super::super::recipients::RECIPIENTS_MAX;
+use crate::{
+    ServiceError,
+    kernel::{genesis::timestamp, statements::EVENTS_PER_QUESTION},
+    legal::LegalService,
+};
+
+/// Most submissions in one certificate.
+const SUBMISSIONS_MAX: usize = 1_000;
+
+/// The entries of the proof by position, each with its payload if that is disclosed.
+type Proof = BTreeMap<LeafIndex, Option<Vec<u8>>>;
+
+impl LegalService {
+    /// The certificate for whoever has the case link.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`], also if nothing was erased, or a failing store or vault.
+    pub(in crate::legal) async fn certificate_by_link(
+        &self,
+        secret: &str,
+    ) -> Result<Certificate, ServiceError> {
+        self.certificate(&self.linked(secret).await?, None).await
+    }
+
+    /// The claimant's certificate, for an officer of the case to pass on.
+    ///
+    /// # Errors
+    /// As [`Self::certificate_by_link`].
+    pub(in crate::legal) async fn certificate_of_case(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+    ) -> Result<Certificate, ServiceError> {
+        self.certificate(&self.case_for(caller, case).await?, None).await
+    }
+
+    /// The certificate for one of the caller's own submissions.
+    ///
+    /// # Errors
+    /// As [`Self::certificate_by_link`], or [`ServiceError::Forbidden`].
+    pub(in crate::legal) async fn certificate_of_submission(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        case: Uuid,
+    ) -> Result<Certificate, ServiceError> {
+        // This leaves out cases on a silent ground.
+        let cases = self.cases_about(caller, submission).await?;
+        if cases.iter().all(|own| own.id != case) {
+            return Err(nothing_erased(case));
+        }
+        self.certificate(&self.kernel.case_record(case).await?, Some(submission)).await
+    }
+
+    async fn certificate(
+        &self,
+        record: &CaseRecord,
+        only: Option<Uuid>,
+    ) -> Result<Certificate, ServiceError> {
+        let case = record.id;
+        let (_, erased_in_case) = self.kernel.ledger.legal().erasures_of(case).await?;
+        if erased_in_case == 0 {
+            return Err(nothing_erased(case));
+        }
+        let submissions: Vec<Uuid> = match only {
+            Some(submission) => vec![submission],
+            None => self.concerned_by(case).await?.iter().map(|it| it.submission).collect(),
+        };
+        let (mut proof, mut signed) = (Proof::new(), HashMap::new());
+        let (mut erasures, mut not_erased) = (Vec::new(), 0);
+        for submission in submissions.iter().take(SUBMISSIONS_MAX) {
+            let found = self.erasures_in(case, *submission, &mut proof, &mut signed).await?;
+            not_erased += usize::from(found.is_empty());
+            erasures.extend(found);
+        }
+        if erasures.is_empty() {
+            return Err(nothing_erased(case));
+        }
+        // A reopened case may no longer list what it erased before.
+        let is_partial = only.is_none() && (erasures.len() as u64) < erased_in_case;
+        let approvals = self.approvals_among(case, &signed).await?;
+        proof.extend(approvals.iter().map(|approval| (LeafIndex(approval.index), None)));
+        let (recipients, has_more) = self.recipients_certified(case, only).await?;
+        proof.extend(recipients.iter().filter_map(|it| Some((LeafIndex(it.index?), None))));
+        let (proof, checkpoint) = self.prove(proof).await?;
+        Ok(Certificate {
+            case: SubmissionId(case),
+            ground: self.ground_of_case(record),
+            origin: self.kernel.log.origin().to_owned(),
+            checkpoint,
+            issued_at: timestamp(self.kernel.clock.now())?,
+            erasures,
+            not_erased,
+            is_shortened: is_partial || has_more || submissions.len() > SUBMISSIONS_MAX,
+            approvals,
+            recipients,
+            proof,
+        })
+    }
+
+    /// What a case erased of one submission. `signed` gets the leaf hashes that the orders rest on, each with
+    /// whether it is the decision.
+    async fn erasures_in(
+        &self,
+        case: Uuid,
+        submission: Uuid,
+        proof: &mut Proof,
+        signed: &mut HashMap<Hash, bool>,
+    ) -> Result<Vec<Erasure>, ServiceError> {
+        let (mut orders, mut erasures) = (HashMap::new(), Vec::new());
+        let entries = self.all_entries_about(submission).await?;
+        for page in entries.chunks(EVENTS_PER_QUESTION) {
+            let indices: Vec<LeafIndex> = page.iter().map(|entry| entry.index).collect();
+            let payloads = self.kernel.payloads_of(submission, &indices).await?;
+            for (entry, payload) in page.iter().zip(payloads) {
+                let Some((bytes, sealed)) = payload else { continue };
+                match Payload::parse(&bytes, sealed)? {
+                    Payload::ErasureOrdered(order) if order.body().case.0 == case => {
+                        orders.insert(entry.leaf_hash, (entry.index, bytes, order.body().clone()));
+                    }
+                    Payload::Erased(erased) => {
+                        let erased = erased.body().clone();
+                        let Some((at, text, order)) = orders.remove(&erased.order.0) else {
+                            continue;
+                        };
+                        proof.extend([(at, Some(text)), (entry.index, Some(bytes))]);
+                        signed.extend([(order.decision.0, true), (order.approval.0, false)]);
+                        erasures.push(Erasure { scope: order.scope, erased, index: entry.index.0 });
+                    }
+                    _ => {}
+                }
+            }
+        }
+        Ok(erasures)
+    }
+
+    async fn approvals_among(
+        &self,
+        case: Uuid,
+        signed: &HashMap<Hash, bool>,
+    ) -> Result<Vec<Approval>, ServiceError> {
+        let mut approvals = Vec::new();
+        for entry in self.all_entries_about(case).await? {
+            let Some(is_decision) = signed.get(&entry.leaf_hash).copied() else { continue };
+            let key = issuer(&entry)?;
+            let name = match self.kernel.key(key).await?.person {
+                Some(person) => self.identity.profile(person).await?.map(|profile| profile.name),
+                None => None,
+            };
+            let times = self.kernel.ledger.committed_at(&[entry.index]).await?;
+            let at = time(times.first().copied().flatten().unwrap_or_default() / 1000)?;
+            approvals.push(Approval { is_decision, name, key, at, index: entry.index.0 });
+        }
+        Ok(approvals)
+    }
+
+    /// The recipients of the case or of one submission, and whether there may be more.
+    async fn recipients_certified(
+        &self,
+        case: Uuid,
+        only: Option<Uuid>,
+    ) -> Result<(Vec<Recipient>, bool), ServiceError> {
+        let store = self.kernel.ledger.recipients();
+        let records = store.of_case(case, RECIPIENTS_MAX).await?;
+        let has_more = records.len() == RECIPIENTS_MAX as usize;
+        let mut releases: BTreeSet<Uuid> = records.iter().map(|it| it.release.id).collect();
+        if let Some(submission) = only {
+            for release in releases.clone() {
+                if !store.concerned_in(case, release, u32::MAX).await?.contains(&submission) {
+                    releases.remove(&release);
+                }
+            }
+        }
+        let mut recipients = Vec::new();
+        for record in records.iter().filter(|record| releases.contains(&record.release.id)) {
+            let (answer, index) = match (record.state, record.remains) {
+                (RecipientState::PurgeConfirmed, _) => (Answer::Confirmed, record.confirmed),
+                (_, Some(declared)) => (Answer::Remains, Some(declared)),
+                _ => (Answer::Outstanding, None),
+            };
+            recipients.push(Recipient {
+                key: record.recipient,
+                release: format!("{} {}", record.release.program, record.release.version),
+                answer,
+                since: time(record.changed_at)?,
+                index: index.map(|index| index.0),
+            });
+        }
+        Ok((recipients, has_more))
+    }
+
+    /// The entries as transparent statements, then their signers' enrollments and genesis; and the checkpoint.
+    async fn prove(&self, proof: Proof) -> Result<(Vec<u8>, (u64, Hash)), ServiceError> {
+        let last = proof.keys().next_back().copied().unwrap_or(LeafIndex(0));
+        let snapshot = self.releases.snapshot_with(last).await?;
+        let (mut sequence, mut signers) = (Vec::new(), BTreeSet::new());
+        for (index, payload) in proof {
+            let entry = self.kernel.entry(index).await?;
+            signers.insert(issuer(&entry)?);
+            sequence
+                .extend(self.releases.transparent_entry(&entry, &snapshot, payload, true).await?);
+        }
+        signers.remove(&self.kernel.log.signers().service.public_key().thumbprint());
+        let mut public = BTreeSet::new();
+        for key in signers {
+            let history = self.releases.key_evidence(key, &snapshot).await?;
+            public.extend(history.into_iter().map(|proven| proven.bytes));
+        }
+        for index in self.kernel.introductions(snapshot.head.size) {
+            public.insert(self.releases.public_statement(index, &snapshot).await?.bytes);
+        }
+        sequence.extend(public.into_iter().flatten());
+        Ok((sequence, (snapshot.head.size.0, snapshot.head.root)))
+    }
+
+    async fn all_entries_about(&self, id: Uuid) -> Result<Vec<EntryRecord>, ServiceError> {
+        let (mut all, mut from) = (Vec::new(), LeafIndex(0));
+        loop {
+            let subject = Subject::Submission(id);
+            let page = self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            let Some(last) = page.last() else { return Ok(all) };
+            from = LeafIndex(last.index.0 + 1);
+            all.extend(page);
+        }
+    }
+}
+
+fn issuer(entry: &EntryRecord) -> Result<Thumbprint, ServiceError> {
+    Ok(SignedStatement::parse_entry(&entry.entry)?.header().issuer)
+}
+
+fn time(seconds: i64) -> Result<Timestamp, ServiceError> {
+    timestamp(DateTime::from_timestamp(seconds, 0).unwrap_or_default())
+}
+
+fn nothing_erased(case: Uuid) -> ServiceError {
+    ServiceError::NotFound { what: "erasure", id: format!("in case {case}") }
+}

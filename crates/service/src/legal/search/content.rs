@@ -1,0 +1,210 @@
+//! A search with snippets. The index holds no text, so they are read from the files of each result.
+
+use std::{
+    collections::BTreeMap,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use attestry_proof::{
+    hash::Hash,
+    payload::{
+        access::{AccessAct, AccessObject},
+        fields::Digest,
+    },
+};
+use attestry_scrub::{Scanner, Transcript};
+use attestry_store::ledger::KeyRecord;
+use futures_util::future::join_all;
+use uuid::Uuid;
+
+use super::{LookedFor, Searched, query::keywords};
+use crate::{
+    ServiceError,
+    intake::{sketch::Sketch, words::words},
+    kernel::{access::Stated, authorize::Action},
+    legal::LegalService,
+};
+
+/// Characters of a snippet.
+const SNIPPET_CHARS: usize = 160;
+/// A larger file gives no snippet.
+const FILE_BYTES_MAX: u64 = 16 << 20;
+/// Time after which no other file is opened for the snippets of one answer.
+const SNIPPETS_WITHIN: Duration = Duration::from_secs(3);
+/// Submissions whose files are read at the same time.
+const AT_ONCE: usize = 4;
+
+/// Where a submission matches.
+#[derive(Clone, Debug)]
+pub struct Snippet {
+    /// The file's path.
+    pub path: String,
+    /// Its SHA-256.
+    pub sha256: Hash,
+    /// The text around the match, or the beginning of a file that resembles an example.
+    pub text: String,
+}
+
+/// One answer, with snippets.
+#[derive(Clone, Debug)]
+pub struct ContentSearched {
+    /// The answer.
+    pub searched: Searched,
+    /// For results that match in a file which the officer may read.
+    pub snippets: BTreeMap<Uuid, Snippet>,
+    /// The newest submissions with files that could not be read in full, each with how many.
+    pub unread: Vec<(Uuid, u32)>,
+}
+
+/// What a snippet is to show.
+enum Sought {
+    Words(Vec<String>),
+    Like(Sketch),
+}
+
+impl Sought {
+    /// The score that cannot be beaten.
+    fn full_score(&self) -> usize {
+        match self {
+            Self::Words(words) => words.len(),
+            Self::Like(_) => 1,
+        }
+    }
+
+    /// The best passage of a file, with its score.
+    fn passage(&self, transcript: &Transcript) -> Option<(usize, String)> {
+        match self {
+            Self::Words(words) => best_passage(words, [&transcript.body, &transcript.rest]),
+            Self::Like(example) => example.finds(&Sketch::of(&transcript.body)).then(|| {
+                let beginning: String = transcript.body.chars().take(SNIPPET_CHARS).collect();
+                (1, format!("{} \u{2026}", tidy(&beginning)))
+            }),
+        }
+    }
+}
+
+/// The first part of a line that has the most of these words, with how many.
+fn best_passage(sought: &[String], texts: [&String; 2]) -> Option<(usize, String)> {
+    let mut best: Option<(usize, String)> = None;
+    for line in texts.iter().flat_map(|text| text.lines()) {
+        let mut rest = line;
+        loop {
+            let at = |chars: usize| rest.char_indices().nth(chars).map_or(rest.len(), |it| it.0);
+            let (half, end) = (at(SNIPPET_CHARS / 2), at(SNIPPET_CHARS));
+            let found = words(&rest[..end]);
+            let score = sought.iter().filter(|word| found.binary_search(word).is_ok()).count();
+            if score > best.as_ref().map_or(0, |it| it.0) {
+                let before = if rest.len() < line.len() { "\u{2026} " } else { "" };
+                let after = if end < rest.len() { " \u{2026}" } else { "" };
+                best = Some((score, format!("{before}{}{after}", tidy(&rest[..end]))));
+                if score == sought.len() {
+                    return best;
+                }
+            }
+            if end == rest.len() {
+                break;
+            }
+            rest = &rest[half..];
+        }
+    }
+    best
+}
+
+/// One line with single spaces and no control characters.
+fn tidy(text: &str) -> String {
+    let parts = text.split(|it: char| it.is_whitespace() || it.is_control());
+    parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ")
+}
+
+impl LegalService {
+    /// As [`Self::search_sealed`], with snippets and with what could not be read. What resembles `example` counts as
+    /// a copy of the file that is looked for. Each snippet is logged as a view of its file.
+    ///
+    /// # Errors
+    /// Those of [`Self::search_sealed`].
+    pub(in crate::legal) async fn search_content(
+        &self,
+        officer: &KeyRecord,
+        looked_for: &LookedFor,
+        example: Option<&Sketch>,
+        stated: &Stated,
+    ) -> Result<ContentSearched, ServiceError> {
+        let (searched, unread) =
+            Box::pin(self.search_like(officer, looked_for, example, stated)).await?;
+        let mut answer = ContentSearched { searched, snippets: BTreeMap::new(), unread };
+        let ids: Vec<Uuid> = answer.searched.found.iter().map(|found| found.0.id).collect();
+        let sought = Arc::new(match (example, &looked_for.words) {
+            _ if ids.is_empty() => return Ok(answer),
+            (Some(example), _) => Sought::Like(example.clone()),
+            (None, Some(query)) => Sought::Words(words(&keywords(query)?)),
+            (None, None) => return Ok(answer),
+        });
+        let (scanner, until) = (self.intake.transcriber(false)?, Instant::now() + SNIPPETS_WITHIN);
+        for some in ids.chunks(AT_ONCE) {
+            let mut reading = Vec::new();
+            for id in some {
+                reading.push(Box::pin(self.snippet(officer, *id, &sought, &scanner, until)));
+            }
+            let read = join_all(reading).await;
+            for (id, snippet) in some.iter().zip(read) {
+                // A result stands without its snippet, as for an officer who may not read its files.
+                answer.snippets.extend(snippet.ok().flatten().map(|snippet| (*id, snippet)));
+            }
+        }
+        let mut noting = Vec::new();
+        for (id, snippet) in &answer.snippets {
+            let opened = (AccessAct::View, AccessObject::File(Digest(snippet.sha256)));
+            noting.push(self.kernel.note_access(officer, *id, opened, stated));
+        }
+        for noted in join_all(noting).await {
+            noted?;
+        }
+        Ok(answer)
+    }
+
+    async fn snippet(
+        &self,
+        officer: &KeyRecord,
+        submission: Uuid,
+        sought: &Arc<Sought>,
+        scanner: &Arc<Scanner>,
+        until: Instant,
+    ) -> Result<Option<Snippet>, ServiceError> {
+        self.kernel.submission_for(officer, Action::ReadContent, submission).await?;
+        let (mut best, mut best_score) = (None, 0);
+        for file in self.intake.listed_files(submission).await? {
+            if best_score == sought.full_score() || Instant::now() > until {
+                break;
+            }
+            if file.size > FILE_BYTES_MAX {
+                continue;
+            }
+            let sought = Arc::clone(sought);
+            let passage = move |transcript: Transcript| sought.passage(&transcript);
+            let passage = self.intake.with_transcript(submission, &file, scanner, passage).await?;
+            if let Some((score, text)) = passage.filter(|(score, _)| *score > best_score) {
+                best_score = score;
+                best = Some(Snippet { path: file.path, sha256: file.sha256, text });
+            }
+        }
+        Ok(best)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_snippet_is_the_passage_with_the_most_words() {
+        let filler = "and so on ".repeat(40);
+        let text = format!("Acme alone\n{filler}ACMÉ\u{1b}\trates {filler}");
+        let texts = [&text, &String::new()];
+        let (score, passage) = best_passage(&words("rates acme"), texts).unwrap();
+        assert!(score == 2 && passage.contains("ACMÉ rates"), "{passage}");
+        assert!(passage.starts_with('\u{2026}') && passage.ends_with('\u{2026}'), "{passage}");
+        assert_eq!(best_passage(&words("acme"), texts), Some((1, "Acme alone".into())));
+        assert_eq!(best_passage(&words("apex"), texts), None);
+    }
+}

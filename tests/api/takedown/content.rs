@@ -1,0 +1,97 @@
+//! Officers find submissions by the text in their files, by their contractor, and by example.
+
+use attestry_proof::hash::Hash;
+use attestry_service::intake::sketch::Sketch;
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+use super::Scene;
+use crate::support::{Member, Work};
+
+const SHEET: &[u8] = include_bytes!("../../../crates/scrub/tests/files/cases/hidden-rates.xlsx");
+/// The head of a program, for which there is no reader.
+const OPAQUE: &[u8] = b"\x7fELF\x02\x01\x01\0\0\0\0\0\0\0\0\0\x02\0\x3e\0\x01\0\0\0";
+
+async fn work(scene: &Scene, owner: &Member, files: &[(&str, &[u8])]) -> Work {
+    let request = [("request.txt", b"Please do it.".as_slice())];
+    let work = Work::with_files(&scene.server, owner, [request.as_slice(), files]).await;
+    let Ok(work) = work else { panic!("the files were refused") };
+    work.attest(&scene.server, owner).await;
+    work
+}
+
+/// Searches once everything is indexed, however long that takes.
+async fn search(scene: &Scene, by: &Member, request: Value) -> Value {
+    let service = &scene.server.service;
+    while service.follow_log().await.unwrap() || service.read_texts().await.unwrap() {}
+    let call = scene.server.post("/api/v1/searches/content?purpose=legal").json(&request).by(by);
+    call.send().await.status(200).json()
+}
+
+async fn by_words(scene: &Scene, words: &str) -> Value {
+    search(scene, &scene.first, json!({ "search": { "words": words } })).await
+}
+
+fn ids(answer: &Value) -> Vec<Uuid> {
+    let found = answer["search"]["found"].as_array().unwrap().iter();
+    found.map(|it| it["submission"].as_str().unwrap().parse().unwrap()).collect()
+}
+
+#[tokio::test]
+async fn words_in_files_are_found_with_a_snippet_and_what_is_unreadable_is_named() {
+    let scene = Scene::new().await;
+    let kai = scene.server.person(&["contractor"], "kai@example.org").await;
+    let memo = "Agenda\nThe rates of Zürchner QX are confidential.\n".as_bytes();
+    let memo = work(&scene, &scene.owner, &[("memo.txt", memo)]).await;
+    let sheet = work(&scene, &kai, &[("model.xlsx", SHEET), ("blob.bin", OPAQUE)]).await;
+    for query in ["zurchner", "QX", "\"Zürchner QX\"", "agenda AND zurchner contractor"] {
+        let answer = by_words(&scene, query).await;
+        assert_eq!(ids(&answer), [memo.id], "{query}: {answer}");
+        assert_eq!(answer["snippets"][0]["path"], "memo.txt", "{query}: {answer}");
+    }
+    let answer = by_words(&scene, "zurchner").await;
+    assert_eq!(answer["snippets"][0]["text"], "The rates of Zürchner QX are confidential.");
+    assert_eq!(answer["unread"], json!([{ "submission": sheet.id, "files": 1 }]));
+    assert_eq!(answer["search"]["unread"], 1);
+    assert_eq!(ids(&by_words(&scene, "net gross").await), [sheet.id]);
+    assert_eq!(ids(&by_words(&scene, "KAI@example.org").await), [sheet.id]);
+    assert!(ids(&by_words(&scene, "zurchner gross").await).is_empty());
+
+    // Outside a case, an officer of all programs learns where it is, and reads nothing.
+    let everywhere = scene.server.person_in("operations", &["legal"], "op@example.org").await;
+    let answer = search(&scene, &everywhere, json!({ "search": { "words": "zurchner" } })).await;
+    assert_eq!((ids(&answer), &answer["snippets"]), (vec![memo.id], &json!([])));
+    let elsewhere = scene.server.person_in("main", &["legal"], "other@example.org").await;
+    let answer = search(&scene, &elsewhere, json!({ "search": { "words": "zurchner" } })).await;
+    assert_eq!((ids(&answer), &answer["unread"]), (Vec::<Uuid>::new(), &json!([])));
+    crate::support::fsck(scene.server).await;
+}
+
+#[tokio::test]
+async fn an_example_finds_its_edited_copy_until_that_is_erased() {
+    let scene = Scene::new().await;
+    let words = |from: u32| (from..from + 600).map(|it| format!("word{it}"));
+    let original = words(0).collect::<Vec<_>>().join(" ");
+    let kept = words(0).enumerate().filter(|(at, _)| at % 10 != 0).map(|(_, word)| word);
+    let page = format!(
+        "<!DOCTYPE html><html><body><p>{}</p></body></html>",
+        kept.collect::<Vec<_>>().join(" ")
+    );
+    let files = [("copy.html", page.as_bytes()), ("notes.txt", b"Heronsgate".as_slice())];
+    let copy = work(&scene, &scene.owner, &files).await;
+    let other = words(1_000).collect::<Vec<_>>().join(" ");
+    work(&scene, &scene.owner, &[("other.txt", other.as_bytes())]).await;
+    let (file, sketch) = (Hash::of(original.as_bytes()).to_hex(), Sketch::of(&original));
+    let like = json!({ "search": { "file": file }, "example": sketch.marks() });
+    let answer = search(&scene, &scene.first, like.clone()).await;
+    assert_eq!(ids(&answer), [copy.id], "{answer}");
+    assert_eq!(answer["snippets"][0]["path"], "copy.html");
+    assert_eq!(ids(&by_words(&scene, "word123").await), [copy.id]);
+
+    let line = format!("{} {}", copy.id, Hash::of(page.as_bytes()));
+    let case = scene.objected_to(&[line]).await;
+    scene.reaches(case, "closed").await;
+    assert!(ids(&search(&scene, &scene.first, like).await).is_empty());
+    assert!(ids(&by_words(&scene, "word123").await).is_empty());
+    assert_eq!(ids(&by_words(&scene, "heronsgate").await), [copy.id], "the other file stays");
+}
