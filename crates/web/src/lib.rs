@@ -87,6 +87,9 @@ fn pages() -> Router<AppState> {
             get(legal::notice::case::follow).post(legal::notice::case::answer).layer(form),
         )
         .route("/notices/{secret}/received", get(legal::notice::case::received))
+        .route("/notices/{secret}/erasure.pdf", get(legal::erasure::for_claimant))
+        .route("/cases/{id}/erasure.pdf", get(legal::erasure::for_officer))
+        .route("/submissions/{id}/cases/{case}/erasure.pdf", get(legal::erasure::for_contractor))
         .route("/sign-in", get(identity::session::sign_in))
         .route("/sign-out", post(identity::session::sign_out))
         .route("/cases", get(legal::office::board))

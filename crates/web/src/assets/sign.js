@@ -51,15 +51,21 @@ addEventListener("emptied", () => {
   showKey();
 });
 
+// A statement that was signed is sent again as it is, so that it is in the log once.
+const statements = new Map();
+
 async function signed(shown) {
-  const payload = utf8(shown.querySelector(".payload").textContent);
-  const digest = hex(await sha256(payload));
-  require(digest === shown.dataset.sha256, toSign.dataset.changed);
+  let text = shown.querySelector(".payload").textContent;
+  require(hex(await sha256(utf8(text))) === shown.dataset.sha256, toSign.dataset.changed);
+  if (shown.dataset.follows !== undefined) {
+    // A step names the previous step's leaf hash, which exists only once that is signed.
+    const { leaf } = await parseStatement(statements.get(shown.previousElementSibling), "the statement");
+    text = text.replace(/(?<="after": ?")0{64}(?=")/u, hex(leaf));
+  }
+  const payload = utf8(text);
   return signStatement(key, { subject: shown.dataset.subject, audience, payload, facts: shown.dataset.facts });
 }
 
-// A statement that was signed is sent again as it is, so that it is in the log once.
-const statements = new Map();
 const TOO_OLD = "urn:attestry:problem:stale-iat";
 
 // What was signed too long ago is not in the log, or it would have been found there: it is signed anew.
@@ -80,11 +86,12 @@ async function signAll() {
   require(key !== undefined, toSign.dataset.over);
   const all = [...toSign.querySelectorAll(".statement")];
   for (const shown of all) {
-    if (!statements.has(shown)) statements.set(shown, await signed(shown));
+    if (!statements.has(shown) && shown.dataset.follows === undefined) statements.set(shown, await signed(shown));
   }
   await beforeLog();
   for (const shown of all) {
     if (shown.dataset.entry !== undefined) continue;
+    if (!statements.has(shown)) statements.set(shown, await signed(shown));
     const index = await registered(shown);
     shown.dataset.entry = index;
     const item = document.createElement("li");

@@ -11,7 +11,7 @@ use attestry_proof::{
     custody::PayloadState,
     hash::Hash,
     manifest::{FileRecord, Manifest},
-    payload::{Speaker, StatementKind, access::AccessPurpose},
+    payload::{Speaker, StatementKind, access::AccessPurpose, case::CaseState},
     size::LeafIndex,
 };
 use attestry_service::{
@@ -135,6 +135,8 @@ struct Case {
     is_locked: bool,
     /// Whether the reader can object to it now.
     is_open: bool,
+    /// Whether it erased some of the submission.
+    has_erased: bool,
 }
 
 #[derive(Template)]
@@ -294,6 +296,10 @@ fn case_of(f: &Frame, case: &OwnCase) -> Case {
         since: f.time(case.history.last().map_or(0, |(_, at)| *at)),
         is_locked: case.is_locked,
         is_open: case.form.is_some(),
+        has_erased: case.is_concerned
+            && case.history.windows(2).any(|pair| {
+                (pair[0].0, pair[1].0) == (CaseState::Remediating, CaseState::Propagating)
+            }),
     }
 }
 

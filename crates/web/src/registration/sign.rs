@@ -13,7 +13,7 @@ use attestry_proof::{
     payload::{
         Payload,
         envelope::{ClauseReference, Tool},
-        fields::{Salt, Timestamp},
+        fields::{Digest, Salt, Timestamp},
         key_event::MemberRole,
         office::OfficialEnvelope,
         text::Passage,
@@ -53,10 +53,13 @@ struct SignPage<'a> {
 /// Labels of a summary that say how a statement is made, not what it says. They are shown with the exact bytes.
 #[rustfmt::skip]
 const TECHNICAL: [&str; 14] = [
-    "Statement", "Stated at", "Signer's capacity", "Manifest", "Based on the statement", "Supersedes",
+    "Stated at", "Signer's capacity", "Manifest", "Based on the statement", "Supersedes",
     "Clauses shown", "ESIGN disclosures shown", "ESIGN disclosures", "Intent to sign (UETA)",
-    "eIDAS level", "Signed with", "Salt", "Schema",
+    "eIDAS level", "Signed with", "Salt", "Schema", "After the statement",
 ];
+
+/// Stands for the leaf hash of the previous statement on the page, which the browser knows once it has signed that.
+pub(crate) const PREVIOUS: Digest = Digest(Hash([0; 32]));
 
 /// What many statements of one kind have in common.
 struct Together {
@@ -70,6 +73,9 @@ struct Together {
 pub(crate) struct Shown {
     pub title: String,
     pub subject: String,
+    /// Whether its `after` is [`PREVIOUS`].
+    #[serde(skip)]
+    pub follows: bool,
     pub texts: Vec<Text>,
     #[serde(skip)]
     pub lines: Vec<(&'static str, Marked)>,
@@ -161,6 +167,24 @@ pub(crate) fn ask_together(
     page(app, f, (statements, Some(Together { title, lines, texts })), places, false)
 }
 
+/// As [`ask`], for consecutive steps in a case, each with a name. What an earlier step said is not repeated.
+pub(crate) fn ask_in_sequence(
+    app: &AppState,
+    f: &Frame,
+    payloads: &[Payload],
+    names: &[String],
+    places: (&str, &str),
+) -> Result<Response, Problem> {
+    let mut statements = shown(f, payloads, &app.service.policies())?;
+    let mut seen = Vec::new();
+    for (statement, name) in statements.iter_mut().zip(names) {
+        statement.title.clone_from(name);
+        statement.lines.retain(|line| !seen.contains(line));
+        seen.extend(statement.lines.iter().cloned());
+    }
+    page(app, f, (statements, None), places, false)
+}
+
 /// The key that receipts are signed by, as pages check them.
 pub(crate) fn receipt_key(app: &AppState) -> String {
     URL_SAFE_NO_PAD.encode(app.service.log().signers().receipt.public_key().as_bytes())
@@ -199,7 +223,9 @@ fn shown_one(
     let (technical, lines): (Vec<_>, Vec<_>) =
         payload.summary().into_iter().partition(|(label, value)| {
             let is_agreed = value.split_once(": ").is_some_and(|(_, answer)| answer == "yes");
-            TECHNICAL.contains(label) || *label == "Clause" && is_agreed
+            // An officer's statement of reasons has the same label as the kind.
+            let is_kind = *label == "Statement" && value == payload.kind().as_str();
+            TECHNICAL.contains(label) || is_kind || *label == "Clause" && is_agreed
         });
     let (bytes, facts) = (payload.to_bytes(), Facts::of(payload));
     Ok(Shown {
@@ -217,6 +243,7 @@ fn shown_one(
             .map(|it| f.word("flag", it))
             .collect(),
         subject: payload.subject().map(|subject| subject.uri()).unwrap_or_default(),
+        follows: matches!(payload, Payload::CaseStep(step) if step.body().after == PREVIOUS),
         texts,
         lines: lines.into_iter().map(stated).collect(),
         technical: technical.into_iter().map(stated).collect(),

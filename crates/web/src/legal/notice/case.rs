@@ -63,6 +63,8 @@ pub(super) struct CasePage<'a> {
     decisions: Vec<Decision>,
     said: Vec<(String, Time)>,
     counters: Vec<Counter>,
+    /// Whether the case erased something.
+    has_erased: bool,
     may_attach: bool,
     may_withdraw: bool,
     may_file: bool,
@@ -209,6 +211,7 @@ pub(super) fn page<'a>(
         decisions: case.reasons.into_iter().rev().map(|step| decision(f, step)).collect(),
         said: case.answers.iter().rev().map(told).collect(),
         counters: counters.collect(),
+        has_erased: public.erased > 0,
         may_attach: case.may_attach,
         may_withdraw,
         may_file,

@@ -16,7 +16,6 @@ use std::{any::Any, collections::BTreeMap, fmt::Display, str::FromStr};
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, routes::legal::attached::to_be_saved};
-use attestry_policy::takedown::Need;
 use attestry_proof::{
     hash::Hash,
     payload::{Official, OfficialBody, Payload, case::AnswerSays, text::ValueError},
@@ -25,9 +24,7 @@ use attestry_proof::{
 use attestry_service::{
     ServiceError,
     identity::enroll::OPERATIONS,
-    legal::cases::{
-        Answer, CaseClock, CaseOnBoard, CaseTold, Identity, NextStep, Notice, StepTold,
-    },
+    legal::cases::{Answer, CaseClock, CaseOnBoard, CaseTold, Identity, Notice, StepTold},
 };
 use attestry_store::{ledger::KeyRecord, legal::CaseApprovalRecord};
 use axum::{
@@ -58,6 +55,16 @@ pub(crate) async fn official<B: OfficialBody>(
 where
     Payload: From<Official<B>>,
 {
+    let payload = drafted(app, reader, body)?;
+    app.service.would_take(reader, &payload).await?;
+    Ok(payload)
+}
+
+/// As [`official`], without asking the service: for a statement that follows another that is not yet signed.
+fn drafted<B: OfficialBody>(app: &AppState, reader: &KeyRecord, body: B) -> Result<Payload, Problem>
+where
+    Payload: From<Official<B>>,
+{
     let mut roles = B::KIND.speaker().roles().iter().copied();
     let role = roles.find(|role| reader.roles.contains(*role)).ok_or_else(|| {
         let detail = format!("your key has no role in which a {} can be signed", B::KIND.as_str());
@@ -65,9 +72,7 @@ where
     })?;
     let envelope = sign::office(app, B::KIND.as_str(), role, &[])?;
     let payload = Official::new(sign::salt(), envelope, body);
-    let payload = payload.map_err(|error| Problem::malformed(error.to_string()))?.into();
-    app.service.would_take(reader, &payload).await?;
-    Ok(payload)
+    Ok(payload.map_err(|error| Problem::malformed(error.to_string()))?.into())
 }
 
 /// Reads what was typed in a field, or says what is wrong with it.
@@ -264,8 +269,7 @@ struct CasePage<'a> {
     state: &'static str,
     /// The statement that brought the case to where the reader sees it.
     after: String,
-    /// The next steps, each with whether a legal hold blocks it.
-    next: Vec<(&'static str, bool)>,
+    next: Vec<step::Offer>,
     clocks: Vec<Clock>,
     /// Whether whoever objects is written to, or the reader has to tell them.
     has_address: bool,
@@ -287,6 +291,8 @@ struct CasePage<'a> {
     program: &'a str,
     approvals: usize,
     has_agreed: bool,
+    /// Whether the case erased something.
+    has_erased: bool,
     /// The decision that the reader can agree to as a second officer.
     approvable: Option<String>,
     history: Vec<(&'static str, Time)>,
@@ -359,8 +365,7 @@ async fn show_case(
     (id, refused): (Uuid, Option<Refused>),
 ) -> Result<Response, Problem> {
     let told = app.service.case(key, id).await?;
-    let steps = app.service.next_steps(key, id).await?;
-    let is_held = steps.iter().any(needs_no_hold) && any_held(app, &told).await?;
+    let actions = app.service.case_actions(key, id).await?;
     let officers = app.service.told_in_case(key, id).await?;
     let contractors = app.service.contractors_in(&told.record).await?;
     let ids: Vec<Uuid> = told.concerned.iter().map(|it| it.submission).collect();
@@ -381,6 +386,7 @@ async fn show_case(
         after: told.record.step_leaf.to_hex(),
         history: history.map(|(state, at)| (state.as_str(), f.time(*at))).collect(),
         has_address: enter::has_address(&told),
+        has_erased: told.erasures.1 > 0,
         came: Came::of(app, key, &told).await?,
         said: said(f, &told, officers, &titles),
         missing: enter::missing(app, &told, &titles)?,
@@ -403,7 +409,7 @@ async fn show_case(
         approvals: others.len(),
         has_agreed: !mine.is_empty(),
         approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },
-        next: steps.iter().map(|step| (step.to.as_str(), is_held && needs_no_hold(step))).collect(),
+        next: actions.iter().map(|action| step::Offer::of(f, action)).collect(),
         clocks: told
             .clocks
             .into_iter()
@@ -412,21 +418,6 @@ async fn show_case(
             .collect(),
     };
     Ok(f.show_as(status, Kept::No, &page))
-}
-
-fn needs_no_hold(step: &NextStep) -> bool {
-    step.needs.contains(&Need::NoHold)
-}
-
-/// Whether a submission that the case concerns is on legal hold.
-async fn any_held(app: &AppState, told: &CaseTold) -> Result<bool, ServiceError> {
-    for concerned in &told.concerned {
-        let record = app.service.ledger().submission(concerned.submission).await?;
-        if record.is_some_and(|record| record.held) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }
 
 const fn message_of(identity: Identity) -> &'static str {

@@ -2,26 +2,34 @@
 //! follows from where they come from, and stands in the record of everything that is found.
 
 use askama::Template;
-use attestry_api::{legal::searches::SearchRequest, problem::Problem};
+use attestry_api::{
+    legal::searches::{ContentSearchRequest, SearchRequest},
+    problem::Problem,
+};
 use attestry_http::{App, AppState, auth::Caller, purpose::session_method, session::acts};
 use attestry_policy::words::State as Standing;
 use attestry_proof::{
+    hash::Hash,
     key::Thumbprint,
     payload::{access::AccessPurpose, fields::KeyId},
 };
 use attestry_service::{
     identity::{directory::Filter, enroll::OPERATIONS},
+    intake::sketch::Sketch,
     kernel::{
         access::Stated,
         authorize::{Action, Thing},
     },
-    legal::search::{Found, LookedFor, Searched, findable_states},
+    legal::search::{ContentSearched, Found, LookedFor, Snippet, findable_states},
 };
 use attestry_store::ledger::KeyRecord;
 use axum::{
     Form,
-    extract::{Query, State},
-    http::{HeaderMap, StatusCode},
+    extract::{
+        DefaultBodyLimit, FromRequest as _, Multipart, Query, Request, State,
+        multipart::MultipartError,
+    },
+    http::{HeaderMap, StatusCode, header},
     response::{IntoResponse as _, Redirect, Response},
 };
 use serde::Deserialize;
@@ -37,6 +45,8 @@ use crate::{
 
 /// Members that an error suggests.
 const SUGGESTED: usize = 10;
+/// The form with an example: 32 MiB, and room for its other fields.
+const EXAMPLE_FORM_BYTES_MAX: usize = 33 << 20;
 
 #[derive(Template)]
 #[template(path = "search.html")]
@@ -58,6 +68,7 @@ struct SearchPage<'a> {
 
 impl<'a> SearchPage<'a> {
     fn new(f: &'a Frame, typed: &'a Typed, case: Option<Uuid>) -> Self {
+        let chosen = if typed.is("all", "yes") { "listed" } else { "concerned" };
         Self {
             f,
             typed,
@@ -66,7 +77,7 @@ impl<'a> SearchPage<'a> {
             states: findable_states().collect(),
             found: None,
             steps: Vec::new(),
-            ticked: typed.all("concerned").filter_map(|id| id.parse().ok()).collect(),
+            ticked: typed.all(chosen).filter_map(|id| id.parse().ok()).collect(),
             names: SubmissionNames::default(),
             trouble: None,
         }
@@ -75,6 +86,7 @@ impl<'a> SearchPage<'a> {
     async fn load_names(&mut self, app: &AppState) -> Result<(), Problem> {
         let mut ids = self.ticked.clone();
         ids.extend(self.found.iter().flat_map(|found| &found.rows).map(|row| row.id));
+        ids.extend(self.found.iter().flat_map(|found| &found.unreadable).map(|it| it.id));
         ids.sort_unstable();
         ids.dedup();
         self.names = SubmissionNames::load(app, self.f, &ids).await?;
@@ -85,12 +97,17 @@ impl<'a> SearchPage<'a> {
         self.names.of(*id)
     }
 
-    /// What can be chosen for a step, and whether it is.
+    /// What can be selected for a step or a hold, and whether it is.
     fn choices(&self) -> Vec<(Uuid, bool)> {
         let found = self.found.iter().flat_map(|found| &found.rows).map(|row| row.id);
         let found = found.filter(|id| !self.ticked.contains(id)).map(|id| (id, false));
         let all = self.ticked.iter().map(|id| (*id, true)).chain(found);
-        all.filter(|_| !self.steps.is_empty()).collect()
+        all.filter(|_| self.case.is_some() || !self.is_for_any).collect()
+    }
+
+    /// Whether the example has too little text for more than exact copies to be found.
+    fn is_exact_only(&self) -> bool {
+        self.typed.filled("example_name").is_some() && self.typed.filled("example").is_none()
     }
 
     /// Where the search goes on.
@@ -105,6 +122,8 @@ struct Results {
     /// The one program that was searched.
     program: Option<String>,
     unread: u64,
+    /// The newest of the submissions that `unread` counts.
+    unreadable: Vec<Unreadable>,
     unsearched: u64,
     next: Option<String>,
 }
@@ -113,6 +132,12 @@ struct Row {
     id: Uuid,
     program: String,
     state: &'static str,
+    snippet: Option<Snippet>,
+}
+
+struct Unreadable {
+    id: Uuid,
+    files: u32,
 }
 
 /// The case in which somebody looks for something.
@@ -138,16 +163,47 @@ pub(crate) async fn find(
     State(app): App,
     f: Frame,
     headers: HeaderMap,
-    Form(pairs): Form<Vec<(String, String)>>,
+    request: Request,
 ) -> Result<Response, Problem> {
-    let typed = Typed::new(pairs);
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let kind = headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
+    let (mut pairs, mut upload) = (Vec::new(), None);
+    if kind.is_some_and(|kind| kind.starts_with("multipart/form-data")) {
+        let key = &member.caller.key;
+        app.service.authorize(Some(key), Action::HandleCases, Thing::Program(&key.program))?;
+        upload = Some(receive(request, &mut pairs).await);
+    } else {
+        match Form::<Vec<(String, String)>>::from_request(request, &()).await {
+            Ok(Form(sent)) => pairs = sent,
+            Err(rejection) => return Ok(rejection.into_response()),
+        }
+    }
+    let typed = Typed::new(pairs.clone());
     let caller = acts(&app, &headers, typed.get("csrf_token")).await?;
     let Some(caller) = caller else { return Ok(to_sign_in(&f)) };
+    let typed = match upload {
+        None => typed,
+        Some(Ok((name, bytes))) => {
+            pairs.extend(example_fields(&app, name, bytes).await?);
+            Typed::new(pairs)
+        }
+        Some(Err(problem)) => {
+            let case = typed.filled("case").map(matter_id).transpose()?;
+            let status = problem.status();
+            let page = SearchPage { trouble: Some(problem), ..SearchPage::new(&f, &typed, case) };
+            return Ok(f.show_as(status, Kept::No, &page));
+        }
+    };
     let case = typed.filled("case").map(matter_id).transpose()?;
     let mut page = SearchPage::new(&f, &typed, case);
+    if typed.is("to", "hold") {
+        let named: Vec<String> = page.ticked.iter().map(Uuid::to_string).collect();
+        let hold = format!("/holds/new?submissions={}", named.join("%0A"));
+        return Ok(Redirect::to(&hold).into_response());
+    }
     if let Some(case) = case {
-        let steps = app.service.next_steps(&caller.key, case).await?.into_iter();
-        page.steps = steps.filter(names_concerned).map(|step| step.to.as_str()).collect();
+        let actions = app.service.case_actions(&caller.key, case).await?.into_iter();
+        page.steps = actions.filter(names_concerned).map(|it| it.step.to.as_str()).collect();
         if let Some(to) = page.steps.iter().find(|to| typed.is("to", to)) {
             let named: Vec<String> =
                 page.ticked.iter().map(|id| format!("concerned={id}")).collect();
@@ -183,12 +239,48 @@ pub(crate) async fn find(
     Ok(f.show(&page))
 }
 
+/// The name and content of an uploaded example. The other fields come before it in the form.
+async fn receive(
+    mut request: Request,
+    pairs: &mut Vec<(String, String)>,
+) -> Result<(String, Vec<u8>), Problem> {
+    let broken = |error: MultipartError| match error.status() {
+        StatusCode::PAYLOAD_TOO_LARGE => mend("like", "search-like-large"),
+        _ => mend("like", "mend-file-cut"),
+    };
+    DefaultBodyLimit::max(EXAMPLE_FORM_BYTES_MAX).apply(&mut request);
+    let form = Multipart::from_request(request, &()).await;
+    let mut form = form.map_err(|_| mend("like", "mend-file-cut"))?;
+    while let Some(field) = form.next_field().await.map_err(broken)? {
+        let name = field.name().unwrap_or_default().to_owned();
+        let file_name = field.file_name().unwrap_or_default().to_owned();
+        if name != "like" {
+            pairs.push((name, field.text().await.map_err(broken)?));
+        } else if !file_name.is_empty() {
+            return Ok((file_name, field.bytes().await.map_err(broken)?.into()));
+        }
+    }
+    Err(mend("like", "mend-file"))
+}
+
+/// The fields that stand for an example, on further pages too: the file itself is not kept.
+async fn example_fields(
+    app: &AppState,
+    name: String,
+    bytes: Vec<u8>,
+) -> Result<[(String, String); 3], Problem> {
+    let file = Hash::of(&bytes).to_hex();
+    let sketch = app.service.sketch_of(name.clone(), bytes).await?;
+    let marks: Vec<String> = sketch.marks().iter().map(u64::to_string).collect();
+    Ok([("example_name".into(), name), ("file".into(), file), ("example".into(), marks.join(" "))])
+}
+
 async fn search(
     app: &AppState,
     caller: &Caller,
     typed: &Typed,
     case: Option<Uuid>,
-) -> Result<Searched, Problem> {
+) -> Result<ContentSearched, Problem> {
     let purpose = if case.is_some() { AccessPurpose::Case } else { AccessPurpose::Legal };
     let session = session_method(caller.session.as_ref());
     let stated = Stated { purpose: Some(purpose), note: None, session };
@@ -196,8 +288,9 @@ async fn search(
         Some(who) => Some(whose(app, &caller.key, ("who", who)).await?),
         None => None,
     };
-    let looked_for = LookedFor { kept_by, ..looked_for(typed, case)? };
-    Ok(app.service.search_sealed(&caller.key, &looked_for, &stated).await?)
+    let (looked_for, example) = looked_for(typed, case)?;
+    let looked_for = LookedFor { kept_by, ..looked_for };
+    Ok(app.service.search_content(&caller.key, &looked_for, example.as_ref(), &stated).await?)
 }
 
 /// Whom a field names: a person by name, address or external ID, or the holder of a key. It never guesses.
@@ -237,7 +330,7 @@ pub(super) async fn whose(
     Err(Problem::malformed(detail).in_field(field, None))
 }
 
-fn looked_for(typed: &Typed, case: Option<Uuid>) -> Result<LookedFor, Problem> {
+fn looked_for(typed: &Typed, case: Option<Uuid>) -> Result<(LookedFor, Option<Sketch>), Problem> {
     let text = |name: &str| typed.filled(name).map(str::to_owned);
     let request = SearchRequest {
         case,
@@ -251,11 +344,15 @@ fn looked_for(typed: &Typed, case: Option<Uuid>) -> Result<LookedFor, Problem> {
         until: text("until"),
         after: text("after"),
     };
-    request.looked_for()
+    let marks = typed.get("example").split_whitespace().filter_map(|mark| mark.parse().ok());
+    let example = typed.filled("example_name").map(|_| marks.collect::<Vec<u64>>());
+    ContentSearchRequest::new(request, example).looked_for()
 }
 
-fn results(searched: Searched) -> Results {
+fn results(answer: ContentSearched) -> Results {
+    let ContentSearched { searched, mut snippets, unread } = answer;
     let row = |Found(record): Found| Row {
+        snippet: snippets.remove(&record.id),
         id: record.id,
         state: crate::intake::submission::status(&record),
         program: record.program,
@@ -264,6 +361,7 @@ fn results(searched: Searched) -> Results {
         rows: searched.found.into_iter().map(row).collect(),
         program: searched.program,
         unread: searched.unread,
+        unreadable: unread.into_iter().map(|(id, files)| Unreadable { id, files }).collect(),
         unsearched: searched.unsearched,
         next: searched.next.map(|place| place.to_string()),
     }
@@ -275,7 +373,7 @@ mod tests {
 
     fn read_from(pairs: &[(&str, &str)]) -> Result<LookedFor, Problem> {
         let pairs = pairs.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned()));
-        looked_for(&Typed::new(pairs.collect()), None)
+        looked_for(&Typed::new(pairs.collect()), None).map(|(looked_for, _)| looked_for)
     }
 
     #[test]

@@ -13,7 +13,7 @@ use attestry_proof::payload::{
     fields::{Digest, SubmissionId},
     text::Passage,
 };
-use attestry_service::legal::cases::{CaseTold, NextStep};
+use attestry_service::legal::cases::{CaseAction, CaseTold, NextStep};
 use attestry_store::{ledger::KeyRecord, legal::ConcernedSubmission};
 use axum::{
     Form,
@@ -23,7 +23,7 @@ use axum::{
 };
 use uuid::Uuid;
 
-use super::{Refused, Titles, matter_id, official, read, show_case};
+use super::{Refused, Titles, drafted, matter_id, official, read, show_case};
 use crate::{
     fault::STEP_GONE,
     frame::{Frame, Kept},
@@ -48,6 +48,33 @@ const FOUND_OUT: [(Need, &str); 4] = [
     (Need::RecipientsSettled, "step-recipients"),
 ];
 
+/// An action, as pages offer it.
+pub(super) struct Offer {
+    pub to: &'static str,
+    /// Names of the steps that are signed with it.
+    pub routine: String,
+    /// Why it is blocked.
+    pub unmet: Vec<String>,
+    /// When its waiting period ends.
+    pub earliest: Option<Time>,
+}
+
+impl Offer {
+    pub fn of(f: &Frame, action: &CaseAction) -> Self {
+        let routine: Vec<String> = action.routine.iter().map(|step| name_of(f, step)).collect();
+        Self {
+            to: action.step.to.as_str(),
+            routine: routine.join(", "),
+            unmet: action.unmet.iter().map(|need| f.word("unmet", need.as_str())).collect(),
+            earliest: action.earliest.map(|at| f.time(at.timestamp())),
+        }
+    }
+}
+
+fn name_of(f: &Frame, step: &NextStep) -> String {
+    f.word("step-to", step.to.as_str())
+}
+
 #[derive(Template)]
 #[template(path = "office-step.html")]
 struct StepPage<'a> {
@@ -69,28 +96,31 @@ struct StepPage<'a> {
     must_prove: bool,
     evidence: &'a str,
     conditions: Vec<&'static str>,
-    /// When the waiting period ends, if the step has one.
-    earliest: Option<Time>,
+    offer: Offer,
     trouble: Option<Problem>,
 }
 
 /// A case, and the step of it that an address names.
 struct Asked {
     told: CaseTold,
-    step: NextStep,
+    action: CaseAction,
 }
 
 impl Asked {
     async fn of(app: &AppState, key: &KeyRecord, id: Uuid, to: &str) -> Result<Self, Problem> {
         let told = app.service.case(key, id).await?;
-        let steps = app.service.next_steps(key, id).await?;
-        let step = steps.into_iter().find(|step| step.to.as_str() == to);
-        let step = step.ok_or_else(|| Problem::not_found(STEP_GONE))?;
-        Ok(Self { told, step })
+        let actions = app.service.case_actions(key, id).await?;
+        let action = actions.into_iter().find(|action| action.step.to.as_str() == to);
+        let action = action.ok_or_else(|| Problem::not_found(STEP_GONE))?;
+        Ok(Self { told, action })
     }
 
     fn needs(&self, need: Need) -> bool {
-        self.step.needs.contains(&need)
+        self.action.step.needs.contains(&need)
+    }
+
+    fn steps(&self) -> impl Iterator<Item = &NextStep> {
+        self.action.routine.iter().chain([&self.action.step])
     }
 
     fn page<'a>(&'a self, f: &'a Frame, typed: &'a Typed, titles: &Titles) -> StepPage<'a> {
@@ -98,9 +128,6 @@ impl Asked {
         let known = self.told.concerned.iter().flat_map(ConcernedSubmission::lines);
         let proofs = [Need::Evidence, Need::Acknowledgement, Need::CounterNotice];
         let writes = WRITTEN.iter().find(|(need, _)| self.needs(*need));
-        let running = self.told.clocks.iter().filter(|clock| clock.met.is_none());
-        let earliest = running.filter_map(|clock| clock.due_earliest).max();
-        let earliest = earliest.filter(|_| self.needs(Need::WaitingTimeOver));
         // A search adds lines; the form itself has all of them.
         let mut lines: Vec<String> =
             typed.all("concerned").flat_map(str::lines).map(str::to_owned).collect();
@@ -113,14 +140,14 @@ impl Asked {
             f,
             id: record.id,
             ground: titles.ground(&record.ground),
-            to: self.step.to.as_str(),
+            to: self.action.step.to.as_str(),
             after: record.step_leaf.to_hex(),
-            reasons: &self.step.reasons,
+            reasons: &self.action.step.reasons,
             reason: typed.get("reason"),
             writes: writes.map_or("step-note", |(_, message)| message),
             must_write: writes.is_some(),
             text: typed.get("text"),
-            concerned: names_concerned(&self.step).then(|| lines.join("\n")),
+            concerned: names_concerned(&self.action).then(|| lines.join("\n")),
             must_prove: proofs.into_iter().any(|need| self.needs(need)),
             evidence: typed.get("evidence"),
             conditions: FOUND_OUT
@@ -128,35 +155,66 @@ impl Asked {
                 .filter(|(need, _)| self.needs(*need))
                 .map(|(_, message)| *message)
                 .collect(),
-            earliest: earliest.map(|at| f.time(at.timestamp())),
+            offer: Offer::of(f, &self.action),
             trouble: None,
         }
     }
 
-    /// The statement that comes of the answers.
-    async fn statement(
+    /// The statements that come of the answers: the first has the list, the last what the officer wrote.
+    async fn statements(
         &self,
         app: &AppState,
         key: &KeyRecord,
         typed: &Typed,
-    ) -> Result<Payload, Problem> {
+    ) -> Result<Vec<Payload>, Problem> {
         let record = &self.told.record;
         let evidence = typed.digests("evidence");
-        let body = CaseStep {
+        let mut last = CaseStep {
             case: SubmissionId(record.id),
             after: read("where the case is", typed.get("after"))?,
             from: record.state,
-            to: self.step.to,
+            to: self.action.step.to,
             ground: read("ground", &record.ground)?,
             reason: read("reason", typed.get("reason"))?,
-            concerned: match names_concerned(&self.step) {
+            concerned: match names_concerned(&self.action) {
                 true => self.list(app, key, typed).await?,
                 false => None,
             },
             evidence: evidence.iter().map(|hex| read("evidence", hex)).collect::<Result<_, _>>()?,
             statement: typed.filled("text").map(|text| read("text", text)).transpose()?,
         };
-        official(app, key, body).await
+        let mut payloads = Vec::new();
+        for step in &self.action.routine {
+            let reason =
+                read("reason", step.reasons.first().map_or("", |(code, _)| code.as_str()))?;
+            let (evidence, statement) = (Vec::new(), None);
+            let body = CaseStep { to: step.to, reason, evidence, statement, ..last.clone() };
+            payloads.push(match payloads.is_empty() {
+                true => official(app, key, body).await?,
+                false => drafted(app, key, body)?,
+            });
+            (last.after, last.from, last.concerned) = (sign::PREVIOUS, step.to, None);
+        }
+        if payloads.is_empty() {
+            return Ok(vec![official(app, key, last).await?]);
+        }
+        self.require_complete(&last)?;
+        payloads.push(drafted(app, key, last)?);
+        Ok(payloads)
+    }
+
+    /// The service can judge only the first of several steps beforehand, so the last one's form is checked here.
+    fn require_complete(&self, last: &CaseStep) -> Result<(), Problem> {
+        if !self.action.step.reasons.iter().any(|(code, _)| code == last.reason.as_str()) {
+            return Err(mend("reason", "unmet-reason-code"));
+        }
+        if self.needs(Need::StatementOfReasons) && last.statement.is_none() {
+            return Err(mend("text", "unmet-statement-of-reasons"));
+        }
+        if self.needs(Need::Evidence) && last.evidence.is_empty() {
+            return Err(mend("evidence", "unmet-evidence"));
+        }
+        Ok(())
     }
 
     /// Keeps the list of what the case concerns from now on; `None` if that is as it was.
@@ -185,7 +243,8 @@ impl Asked {
 }
 
 /// Whether a step says what its case concerns. Once a second officer agreed to a list it stays.
-pub(super) fn names_concerned(step: &NextStep) -> bool {
+pub(super) fn names_concerned(action: &CaseAction) -> bool {
+    let step = action.routine.first().unwrap_or(&action.step);
     step.needs.contains(&Need::Concerned) && !step.needs.contains(&Need::SecondOfficer)
 }
 
@@ -221,10 +280,11 @@ pub(crate) async fn draft(
         }
         asked => asked?,
     };
-    match asked.statement(&app, &key, &typed).await {
-        Ok(payload) => {
+    match asked.statements(&app, &key, &typed).await {
+        Ok(payloads) => {
             let place = format!("/cases/{id}");
-            sign::ask(&app, &f, &[payload], (&place, f.path()))
+            let names: Vec<String> = asked.steps().map(|step| name_of(&f, step)).collect();
+            sign::ask_in_sequence(&app, &f, &payloads, &names, (&place, f.path()))
         }
         Err(problem) if problem.status().is_client_error() => {
             let mut page = asked.page(&f, &typed, &Titles::of(&app)?);

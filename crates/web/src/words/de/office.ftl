@@ -26,6 +26,7 @@ step-conditions = Dieser Schritt setzt voraus, dass:
 step-second-officer = ein zweiter Rechtsbeauftragter ihn genehmigt hat
 step-no-hold = keiner der Inhalte unter Legal Hold steht
 step-waiting-time = die Wartefrist abgelaufen ist
+step-includes = Eine Bestätigung signiert auch diese vorangehenden Schritte:
 step-earliest = Die Wartefrist endet am
 step-recipients = jeder Empfänger die Löschung bestätigt hat oder eskaliert wurde
 step-reason = Grund
@@ -169,8 +170,8 @@ search-rest = Bisher wurde nur ein Teil durchsucht. Drücken Sie „Weitersuchen
 search-elsewhere = Andere Programme als { $program }.
 search-erased = Was gelöscht ist oder gleich gelöscht wird.
 search-unread = { $count ->
-    [one] Die Dateien von { $count } Einreichung waren nicht zu lesen. Es kann trotzdem darin stehen.
-   *[other] Die Dateien von { $count } Einreichungen waren nicht zu lesen. Es kann trotzdem darin stehen.
+    [one] { $count } Einreichung enthält Dateien, die nicht vollständig lesbar waren. Es kann trotzdem darin stehen.
+   *[other] { $count } Einreichungen enthalten Dateien, die nicht vollständig lesbar waren. Es kann trotzdem darin stehen.
 }
 search-unsearched = { $count ->
     [one] { $count } neuer Eintrag ist noch nicht durchsucht. Versuchen Sie es gleich noch einmal.
@@ -179,11 +180,23 @@ search-unsearched = { $count ->
 search-submission = Einreichung
 search-program = Programm
 search-program-hint = Lassen Sie das Feld leer, um alle Programme zu durchsuchen. Für die Suche in Dateiinhalten oder nur nach Datum oder Status ist ein Programm erforderlich.
+search-take-all = Alle diese
 search-take = Wählen Sie die betroffenen Einreichungen und dann den nächsten Schritt:
 search-more = Weitersuchen
 search-again = Neu suchen
 search-words = Suchbegriffe
-search-words-hint = Durchsucht die Antworten in Erklärungen und die Dateinamen, nicht die Dateiinhalte. Sie können auch eine Einreichungs-ID eingeben.
+search-words-hint = Durchsucht Antworten in Erklärungen, Namen von Auftragnehmern, Dateinamen und Dateiinhalte nach ganzen Wörtern. Alle müssen vorkommen, in beliebiger Reihenfolge, auch mit Anführungszeichen. Sie können auch eine Einreichungs-ID eingeben.
+search-like = Mit einem Beispiel suchen
+search-like-file = Die Originaldatei
+search-like-hint = Findet Kopien auch dann, wenn sie anonymisiert, bearbeitet oder in ein anderes Format umgewandelt wurden. Die Datei wird nicht gespeichert.
+search-like-go = Kopien finden
+search-like-large = Wählen Sie eine Datei mit höchstens 32 MB, oder verwenden Sie „attestry search --like“.
+search-like-short = Bearbeitete Kopien. Die Datei enthält zu wenig lesbaren Text, daher wurde nur nach exakten Kopien gesucht.
+search-unread-list = Die neuesten anzeigen
+search-unread-files = { $count ->
+    [one] { $count } Datei
+   *[other] { $count } Dateien
+}
 search-file = Datei-Hash
 search-file-hint = Ein SHA-256-Hash (64 Hexadezimalzeichen). Findet exakte Kopien.
 search-excerpt = Text in einer Datei
@@ -216,7 +229,7 @@ hold-covers-contractor = Alle jetzigen und künftigen Einreichungen eines Auftra
 hold-covers-release = Alle Einreichungen eines Release
 hold-covers-found = Alle aktuellen Treffer einer Suche
 hold-words = Suchbegriffe
-hold-words-hint = Alle müssen in den Erklärungen oder in Dateinamen vorkommen. Was später kommt, ist nicht betroffen. Dass Sie gesucht haben, wird festgehalten.
+hold-words-hint = Alle müssen in den Erklärungen oder in Dateinamen vorkommen. Auch spätere passende Einreichungen können nicht gelöscht werden. Dass Sie gesucht haben, wird festgehalten.
 hold-covers-kept = Alles, was ein Verwahrer derzeit besitzt
 hold-keeper = Verwahrer
 hold-keeper-hint = Erfasst seine Einreichungen und die heruntergeladenen Releases, aber nichts Späteres. Wählen Sie ihn auch unten als Verwahrer, damit er benachrichtigt wird.

@@ -6,6 +6,7 @@ sign-lead = Sobald Sie signieren, steht dies dauerhaft im Log.
 sign-change = Etwas ändern
 sign-text = Klauseltext:
 sign-bytes = Die genauen Bytes
+sign-follows = Beim Signieren ersetzt Ihr Browser die Nullen in „after“ durch den Hash des vorigen Schritts.
 sign-each = Jede Erklärung im Einzelnen
 sign-receipts = Quittungen
 sign-consumers = Was Datennutzer erhalten

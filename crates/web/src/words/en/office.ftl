@@ -26,6 +26,7 @@ step-conditions = This step requires that:
 step-second-officer = a second legal officer has approved it
 step-no-hold = none of the content is under legal hold
 step-waiting-time = the waiting period has ended
+step-includes = One confirmation also signs these earlier steps:
 step-earliest = The waiting period ends on
 step-recipients = every recipient has confirmed deletion or been escalated
 step-reason = Reason
@@ -169,8 +170,8 @@ search-rest = The search is not complete. Select “Continue search” to search
 search-elsewhere = Programs other than { $program }.
 search-erased = Content that has been erased or is being erased.
 search-unread = { $count ->
-    [one] The files of { $count } submission could not be read. It may still contain a match.
-   *[other] The files of { $count } submissions could not be read. They may still contain a match.
+    [one] { $count } submission has files that could not be read in full. It may still contain a match.
+   *[other] { $count } submissions have files that could not be read in full. They may still contain a match.
 }
 search-unsearched = { $count ->
     [one] { $count } new entry has not been indexed yet. Try again in a moment.
@@ -178,12 +179,24 @@ search-unsearched = { $count ->
 }
 search-submission = Submission
 search-program = Program
-search-program-hint = Leave this empty to search all programs. A program is required to search file contents, or to search only by date or status.
+search-program-hint = Leave this empty to search all programs. A program is required to search only by phrase, date or status.
+search-take-all = All of these
 search-take = Select the affected submissions, then the next step:
 search-more = Continue search
 search-again = New search
 search-words = Keywords
-search-words-hint = Searches attestation answers and file names, but not file contents. You can also enter a submission ID.
+search-words-hint = Searches attestation answers, contractors’ names, file names and file contents for whole words. All must appear, in any order, even if you use quotes. You can also enter a submission ID.
+search-like = Find by example
+search-like-file = The original file
+search-like-hint = Finds copies even if they were anonymized, edited or converted to another format. The file is not stored.
+search-like-go = Find copies
+search-like-large = Choose a file of at most 32 MB, or use “attestry search --like”.
+search-like-short = Edited copies. The file has too little readable text, so only exact copies were searched for.
+search-unread-list = Show the most recent
+search-unread-files = { $count ->
+    [one] { $count } file
+   *[other] { $count } files
+}
 search-file = File hash
 search-file-hint = A SHA-256 hash (64 hexadecimal characters). Finds exact copies.
 search-excerpt = Text in a file
@@ -216,7 +229,7 @@ hold-covers-contractor = All current and future submissions of one contractor
 hold-covers-release = All submissions in one release
 hold-covers-found = All current results of a search
 hold-words = Keywords
-hold-words-hint = Every keyword must appear in the attestation answers or file names. Later submissions are not covered. The search is logged.
+hold-words-hint = Every keyword must appear in the attestation answers or file names. Later submissions that match cannot be erased either. The search is logged.
 hold-covers-kept = Everything that one custodian currently holds
 hold-keeper = Custodian
 hold-keeper-hint = Covers their submissions and the releases that they downloaded, but nothing added later. To notify them, also select them as a custodian below.

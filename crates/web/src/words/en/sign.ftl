@@ -6,6 +6,7 @@ sign-lead = Once you sign, this is recorded permanently in the log.
 sign-change = Make changes
 sign-text = Clause text:
 sign-bytes = Exact bytes to be signed
+sign-follows = When you sign, your browser replaces the zeros in “after” with the hash of the previous step.
 sign-each = Each statement in full
 sign-receipts = Receipts
 sign-consumers = What consumers receive
