@@ -6,7 +6,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs::File,
-    io,
+    io::{self, BufWriter, Write as _},
     path::{Path, PathBuf},
     process::ExitCode,
 };
@@ -17,7 +17,7 @@ use attestry_proof::{
     log::{tile::parse_bundle, trust::TrustedCheckpoint},
     payload::{fields::Timestamp, recall::Disposition, withdrawal::Purpose},
 };
-use attestry_verify::follow::{FollowError, Follower, Published, Word};
+use attestry_verify::follow::{FollowError, Follower, Published, Word, export};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use uuid::Uuid;
 
@@ -34,8 +34,12 @@ const REQUESTS_AT_ONCE: usize = 8;
 #[derive(clap::Args)]
 pub struct Arguments {
     /// State file. It is created on the first run and updated on later ones.
-    #[arg(long, value_name = "FILE")]
-    state: PathBuf,
+    #[arg(long, value_name = "FILE", required_unless_present = "export")]
+    state: Option<PathBuf>,
+    /// Write all of the log's entries to a new file, for an outside party's `verify --status`. It
+    /// has hashes, key IDs, times and public statuses, but no content or names.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["state", "purpose"])]
+    export: Option<PathBuf>,
     /// Count submissions that are not cleared for this purpose: training, evaluation or
     /// redistribution. Default: those not cleared for any purpose.
     #[arg(long, value_parser = purpose)]
@@ -45,14 +49,52 @@ pub struct Arguments {
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    match (&arguments.state, &arguments.export) {
+        (Some(state), _) => update(state, arguments, output),
+        (None, Some(out)) => export_entries(out, &arguments.caller, output),
+        (None, None) => Err(Failure::usage("give --state or --export")),
+    }
+}
+
+fn export_entries(out: &Path, caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
+    let unusable = |error: io::Error| Failure::usage(format!("{}: {error}", out.display()));
+    if out.exists() {
+        return Err(unusable(io::Error::other("it already exists and will not be overwritten")));
+    }
+    let folder = out.parent().filter(|parent| !parent.as_os_str().is_empty());
+    let folder = folder.unwrap_or_else(|| Path::new("."));
+    let fresh = tempfile::Builder::new().prefix(".attestry-").tempfile_in(folder);
+    let fresh = fresh.map_err(unusable)?;
+    let size = block_on(async {
+        let client = caller.connect().await?;
+        let (pin, mut file) = (client.pin()?, BufWriter::new(fresh.as_file()));
+        let lineage = pin.policy().lineage();
+        let nothing = Follower::new(pin.origin()).continued_in(lineage).without_subjects();
+        let (note, trusted) = newest(&client, &nothing).await?;
+        export::write_start(&mut file, lineage, &note).map_err(unusable)?;
+        let copy = |bytes: &[u8]| export::write_frame(&mut file, bytes).map_err(unusable);
+        let known = read_to(&client, nothing, (&note, &trusted), copy).await?;
+        file.flush().map_err(unusable)?;
+        Ok(known.size().0)
+    })?;
+    fresh.as_file().sync_all().map_err(unusable)?;
+    fresh.persist_noclobber(out).map_err(|error| unusable(error.error))?;
+    output.good(format_args!("{}: {size} entries and their checkpoint", out.display()));
+    output.line("  check an audit pack with: attestry verify PACK --trust FILE --status FILE");
+    output.json(&serde_json::json!({ "export": out, "size": size }));
+    Ok(ExitCode::SUCCESS)
+}
+
+fn update(state: &Path, arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let (from, now, trusted) = block_on(async {
         let client = arguments.caller.connect().await?;
-        let before = read(&arguments.state, &client)?;
+        let before = read(state, &client)?;
         let from = before.size();
-        let (now, trusted) = follow(&client, before).await?;
+        let is_full = |known: &Follower| known.key_ends().is_some() && known.lists_subjects();
+        let (now, trusted) = follow_until(&client, before, is_full).await?;
         Ok((from, now, trusted))
     })?;
-    keep(&arguments.state, &now)?;
+    keep(state, &now)?;
     let is_new = |(_, word): &(&Uuid, &Word)| word.index >= from.0;
     let changed: BTreeMap<&Uuid, &Word> = now.words().iter().filter(is_new).collect();
     let disposed = |disposition| -> Vec<&Uuid> {
@@ -180,25 +222,45 @@ pub(super) async fn follow(
     client: &Client,
     known: Follower,
 ) -> Result<(Follower, TrustedCheckpoint), Failure> {
-    let policy = client.pin()?.policy();
-    let known = known.continued_in(policy.lineage());
-    let note = client.checkpoint_for(policy, known.size()).await?;
-    let trusted = policy.evaluate(&note);
-    let trusted = trusted.map_err(|error| Failure::refused(format!("the checkpoint: {error}")))?;
-    let mut known = read_to(client, known, (&note, &trusted)).await?;
-    // An earlier version kept no ends of keys: the log is read once more, from its beginning to the same place.
-    if known.key_ends().is_none() {
-        let nothing = Follower::new(known.origin()).continued_in(policy.lineage());
-        known = read_to(client, nothing, (&note, &trusted)).await?;
+    follow_until(client, known, |known| known.key_ends().is_some()).await
+}
+
+/// As [`follow`]. A state from an earlier version that lacks something is rebuilt from entry 0.
+async fn follow_until(
+    client: &Client,
+    known: Follower,
+    is_full: fn(&Follower) -> bool,
+) -> Result<(Follower, TrustedCheckpoint), Failure> {
+    let lineage = client.pin()?.policy().lineage();
+    let known = known.continued_in(lineage);
+    let (note, trusted) = newest(client, &known).await?;
+    let mut known = read_to(client, known, (&note, &trusted), |_| Ok(())).await?;
+    if !is_full(&known) {
+        let nothing = Follower::new(known.origin()).continued_in(lineage);
+        known = read_to(client, nothing, (&note, &trusted), |_| Ok(())).await?;
     }
     Ok((known, trusted))
 }
 
-/// Reads everything from what is known up to a checkpoint, and holds it against that.
+/// The newest checkpoint that meets the trust policy, with its signed note.
+async fn newest(
+    client: &Client,
+    known: &Follower,
+) -> Result<(Vec<u8>, TrustedCheckpoint), Failure> {
+    let policy = client.pin()?.policy();
+    let note = client.checkpoint_for(policy, known.size()).await?;
+    let trusted = policy.evaluate(&note);
+    let trusted = trusted.map_err(|error| Failure::refused(format!("the checkpoint: {error}")))?;
+    Ok((note, trusted))
+}
+
+/// Reads everything from what is known up to a checkpoint, and checks it against that. `copy` gets each bundle
+/// and payload in order.
 async fn read_to(
     client: &Client,
     mut known: Follower,
     (note, trusted): (&[u8], &TrustedCheckpoint),
+    mut copy: impl FnMut(&[u8]) -> Result<(), Failure>,
 ) -> Result<Follower, Failure> {
     let refused = |error: FollowError| Failure::refused(error.to_string());
     let bundles = known.bundles_to(trusted).map_err(refused)?;
@@ -206,6 +268,7 @@ async fn read_to(
         .map(|id| async move { Ok::<_, Failure>((id, client.entry_bundle(id).await?)) })
         .buffered(REQUESTS_AT_ONCE);
     while let Some((id, bytes)) = bundles.try_next().await? {
+        copy(&bytes)?;
         let entries = parse_bundle(&bytes, id.width).map_err(Failure::refused)?;
         let published = known.take(id, &entries).map_err(refused)?;
         let payloads =
@@ -214,6 +277,7 @@ async fn read_to(
             stream::iter(payloads).buffered(REQUESTS_AT_ONCE).try_collect().await?;
         for (said, payload) in published.iter().zip(&payloads) {
             known.hear(said, payload).map_err(refused)?;
+            copy(payload)?;
         }
     }
     known.settle(note, client.pin()?.policy()).map_err(refused)?;

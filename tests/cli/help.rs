@@ -50,7 +50,13 @@ const GROUPS: [(&str, &[&str]); 12] = [
     ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
     ("program", &["open", "list", "members", "forget", "retention", "agreement", "work"]),
     ("policy", &["check", "explain", "replay"]),
-    ("bench", &["append", "pack", "search", "takedown", "erase", "release", "verify"]),
+    (
+        "bench",
+        &[
+            "append", "pack", "search", "content", "similar", "takedown", "erase", "release",
+            "verify",
+        ],
+    ),
     ("notice", &["send", "follow", "answer", "attach"]),
     (
         "case",
@@ -194,6 +200,11 @@ fn a_measurement_is_one_object() {
     for name in ["entries_per_second", "latency_ms_p50", "latency_ms_p99", "bytes_per_entry"] {
         assert!(report[name].as_f64().is_some_and(|number| number > 0.0), "{name}: {report}");
     }
+    let run = attestry(&["--json", "bench", "content", "--documents", "3", "--queries", "2"]);
+    assert!(run.exits(DONE).json()["index_bytes"].as_u64().is_some_and(|bytes| bytes > 0));
+    let documents = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/people");
+    let run = attestry(&["--json", "bench", "similar", documents]);
+    assert!(run.exits(DONE).json()["recall"].as_f64().is_some_and(|recall| recall > 0.0));
     let run = attestry(&["--json", "bench", "release", "--members", "3", "--rounds", "1"]);
     assert_eq!(run.exits(DONE).json()["members"], 3);
     let run = attestry(&["--json", "bench", "verify", "--entries", "40"]);

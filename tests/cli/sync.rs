@@ -200,7 +200,9 @@ fn an_officer_finds_work_by_its_files() {
     };
     let copy = scene.at("work/src/main.rs");
     assert_eq!(found(&["--file", &copy]), id.as_str());
+    assert_eq!(found(&["--like", &copy]), id.as_str());
     assert_eq!(found(&["large"]), id.as_str());
+    assert_eq!(found(&["please", "write", "memo"]), id.as_str());
     assert_eq!(found(&["--excerpt", "please write the memo"]), id.as_str());
     assert_eq!(found(&["--state", "attested", "--from", "2026-01-01"]), id.as_str());
     scene.run("cara", &["search", "large"]).exits(REFUSED);

@@ -290,3 +290,23 @@ fn whoever_submitted_sees_the_case_and_objects_in_a_statement() {
     assert_eq!(found["verdict"], "verified", "{found}");
     crate::page::judged(&pack, &trust).shows("counter-notice");
 }
+
+#[test]
+fn a_hold_by_search_keeps_a_later_arrival_from_being_erased() {
+    let (scene, _) = office_with_work();
+    let place = ["hold", "place", "--program", "pilot", "--found-by", "mail.txt", "--yes"];
+    let matter = ["--matter", "A v. B", "--authority", "A letter."];
+    let placed = scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json();
+    scene.join("pilot", "contractor", "cleo");
+    let later = scene.submission_of("cleo");
+    scene.run("cleo", &["withdraw", &later, "--erase", "--yes"]).exits(DONE);
+    let case = case_of(&scene, &later);
+    upheld(&scene, &case);
+    scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
+    let erase = ["case", "step", &case, "remediating", "--reason", "erasure-approved", "--yes"];
+    let held = scene.run("lena", &erase).exits(REFUSED).json();
+    assert!(held["error"].as_str().unwrap().contains("no-hold"), "{held}");
+    let hold = placed["hold"].as_str().unwrap();
+    scene.run("lena", &["hold", "release", hold, "--reason", "Settled.", "--yes"]).exits(DONE);
+    scene.run("lena", &erase).exits(DONE);
+}

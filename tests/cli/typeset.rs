@@ -131,3 +131,35 @@ fn the_documents_of_a_pack_are_tagged_for_those_who_do_not_see_them() {
         assert!(info.contains("Tagged:          yes"), "{info}");
     }
 }
+
+#[test]
+fn the_report_names_people_for_a_legal_officer_and_shows_each_answer_and_clause() {
+    let (scene, id) = cleared();
+    let hold = ["hold", "place", "--program", "pilot", "--submission", &id, "--yes"];
+    let why = ["--matter", "株式会社 v. 한국", "--authority", "Letter of 2 February"];
+    scene.run("lena", &[&hold[..], &why].concat()).exits(DONE);
+    let read = |reader: &str| {
+        let inside =
+            files(&export(&scene, &id, &format!("{reader}.zip"), &["--redact-for", reader]));
+        let report = scene.at(&format!("{reader}.pdf"));
+        fs::write(&report, &inside["report.pdf"]).unwrap();
+        if let Some(folder) = std::env::var_os("ATTESTRY_PICTURES") {
+            fs::copy(&report, Path::new(&folder).join(format!("report-{reader}.pdf"))).unwrap();
+        }
+        let text = printed("pdftotext", &["-layout", &report, "-"]);
+        let (first, _) = text.split_once('\u{c}').unwrap();
+        [first, &text].map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "))
+    };
+    let [first, all] = read("legal");
+    for words in ["Attested by cara, on", "cara@example.org", "Accepted by rosa", "in no release"] {
+        assert!(first.contains(words), "{words} is not in {first}");
+    }
+    for words in ["Logistics manager", "The submission breaks none of them", "Agreed", "株式会社"]
+    {
+        assert!(all.contains(words), "{words} is not in {all}");
+    }
+    let [_, own] = read("contractor");
+    assert!(own.contains("cara") && !own.contains("rosa"), "{own}");
+    let [_, audited] = read("auditor");
+    assert!(!audited.contains("cara") && !audited.contains("rosa"), "{audited}");
+}

@@ -5,6 +5,7 @@
 
 mod append;
 mod child;
+mod content;
 mod erase;
 mod fill;
 mod invented;
@@ -17,6 +18,7 @@ mod pack;
 mod receipts;
 mod release;
 mod search;
+mod similar;
 mod statements;
 mod takedown;
 mod verify;
@@ -34,6 +36,10 @@ pub enum Command {
     Pack(pack::Arguments),
     /// Search a large log, as legal officers and reviewers do.
     Search(search::Arguments),
+    /// Search the contents of many documents, and measure the size of the index.
+    Content(content::Arguments),
+    /// Find edited copies of documents by example, and count what is missed or wrongly matched.
+    Similar(similar::Arguments),
     /// Query the chain of custody in a large log, and erase many submissions in one case.
     Takedown(takedown::Arguments),
     /// Erase one submission in a small log and in a large one, and compare the times.
@@ -50,6 +56,8 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Append(arguments) => append::run(&arguments, output),
         Command::Pack(arguments) => pack::run(&arguments, output),
         Command::Search(arguments) => search::run(&arguments, output),
+        Command::Content(arguments) => content::run(&arguments, output),
+        Command::Similar(arguments) => similar::run(&arguments, output),
         Command::Takedown(arguments) => takedown::run(&arguments, output),
         Command::Erase(arguments) => erase::run(&arguments, output),
         Command::Release(arguments) => release::run(&arguments, output),

@@ -169,7 +169,16 @@ pub async fn submit_all(
         let text = hex::encode(random_bytes::<512>(&OsEntropy));
         write(&work.join(format!("{:03}/{number}.txt", number / 100)), text.as_bytes())?;
     }
-    let request = directory.join("request.txt");
+    submit_work(statements, client, directory).await
+}
+
+/// The same for the files that are in the folder `work` of the directory.
+pub(super) async fn submit_work(
+    statements: u32,
+    client: &Client,
+    directory: &Path,
+) -> Result<uuid::Uuid, Failure> {
+    let (request, work) = (directory.join("request.txt"), directory.join("work"));
     write(&request, REQUEST)?;
     let samples = assets::samples();
     let answers = samples.iter().find(|(path, _)| path == ANSWERS);

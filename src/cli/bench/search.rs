@@ -62,11 +62,11 @@ struct Report {
 
 /// One kind of search.
 #[derive(Debug, Serialize)]
-struct Searched {
-    by: &'static str,
+pub(super) struct Searched {
+    pub by: &'static str,
     queries: usize,
-    latency_ms_p50: f64,
-    latency_ms_p99: f64,
+    pub latency_ms_p50: f64,
+    pub latency_ms_p99: f64,
     latency_ms_max: f64,
 }
 
@@ -183,7 +183,7 @@ pub(super) async fn unsearched(officer: &Client, within: Duration) -> Result<u64
 }
 
 /// Times searches one after the other. Each answers with how much it found, which may not be nothing.
-async fn time(
+pub(super) async fn time(
     by: &'static str,
     queries: u32,
     mut search: impl AsyncFnMut(usize) -> Result<usize, Failure>,

@@ -171,7 +171,7 @@ async fn follow(
 ) -> Result<Follower, Failure> {
     let before = match state {
         Some(path) => sync::read(path, client)?,
-        None => Follower::new(client.pin()?.origin()),
+        None => Follower::new(client.pin()?.origin()).without_subjects(),
     };
     let (mut known, mut trusted) = sync::follow(client, before).await?;
     // A download has its checkpoint at once, everybody else within a second.

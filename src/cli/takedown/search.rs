@@ -1,10 +1,17 @@
 //! `attestry search`: find submissions by what is sealed (legal officers).
 
-use std::{path::PathBuf, process::ExitCode};
+use std::{
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
 
-use attestry_api::legal::searches::{FoundInfo, SearchRequest};
+use attestry_api::legal::searches::{
+    ContentSearchAnswer, ContentSearchRequest, FoundInfo, SearchRequest,
+};
 use attestry_client::Client;
 use attestry_proof::hash::Hash;
+use attestry_scrub::Scanner;
+use attestry_service::intake::sketch::Sketch;
 use uuid::Uuid;
 
 use super::{
@@ -12,6 +19,8 @@ use super::{
         block_on,
         output::{Failure, Output},
         pin::Caller,
+        scrub::search::{rules, with_pictures},
+        selection::printable,
     },
     notice::sha256_of,
 };
@@ -19,8 +28,13 @@ use super::{
 /// What is looked for; whatever is given has to fit.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Keywords that must all appear in attestation answers or file names.
+    /// Keywords that must all appear in attestation answers, file names or file contents; or a
+    /// contractor's name.
     words: Vec<String>,
+    /// Find copies of this file, even if they were anonymized, edited or converted. Only its hash
+    /// and a sketch of its text are sent.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["words", "file", "kept_by"])]
+    like: Option<PathBuf>,
     /// A copy of one of the submission's files, or its SHA-256 hash. Only the hash is sent.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
@@ -62,6 +76,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         Some(text) if Hash::from_hex(text).is_some() => Ok(text.to_owned()),
         _ => sha256_of(file),
     });
+    let file = file.or_else(|| arguments.like.as_deref().map(sha256_of));
+    let example = arguments.like.as_deref().map(sketch_of).transpose()?;
+    let is_exact_only = example.as_ref().is_some_and(Vec::is_empty);
     let words = arguments.words.join(" ");
     let request = SearchRequest {
         case: arguments.case,
@@ -75,18 +92,76 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         until: arguments.until.clone(),
         after: None,
     };
-    let (found, _) = block_on(async {
+    let request = ContentSearchRequest::new(request, example);
+    let all = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
-        find(&client, request, output).await
+        all_pages(&client, request).await
     })?;
-    if found.is_empty() {
+    show(&all, output);
+    if is_exact_only {
+        output
+            .line("the example has too little readable text; only exact copies were searched for");
+    }
+    output.json(&serde_json::json!({
+        "found": all.search.found,
+        "snippets": all.snippets,
+        "unread": all.unread,
+        "unread_total": all.search.unread,
+        "unsearched": all.search.unsearched,
+        "exact_only": is_exact_only,
+    }));
+    Ok(ExitCode::SUCCESS)
+}
+
+fn sketch_of(file: &Path) -> Result<Vec<u64>, Failure> {
+    let bytes = std::fs::read(file)
+        .map_err(|error| Failure::usage(format!("{}: {error}", file.display())))?;
+    let scanner = with_pictures(Scanner::new(rules(None)?));
+    Ok(Sketch::of_file(&scanner, &file.to_string_lossy(), &bytes).marks().to_vec())
+}
+
+/// Every page of a search, as one.
+async fn all_pages(
+    client: &Client,
+    mut request: ContentSearchRequest,
+) -> Result<ContentSearchAnswer, Failure> {
+    let mut all = client.search_content(&request).await?;
+    // A service that does not go on is not asked for ever.
+    while all.search.next.is_some() && all.search.next != request.search.after {
+        request.search.after = all.search.next.take();
+        let page = client.search_content(&request).await?;
+        all.search.found.extend(page.search.found);
+        all.search.unread += page.search.unread;
+        all.search.unsearched = all.search.unsearched.max(page.search.unsearched);
+        all.search.next = page.search.next;
+        all.snippets.extend(page.snippets);
+        all.unread.extend(page.unread);
+    }
+    Ok(all)
+}
+
+fn show(all: &ContentSearchAnswer, output: &Output) {
+    if all.search.found.is_empty() {
         output.line("nothing was found");
     }
-    for FoundInfo { submission, program, state, .. } in &found {
+    for FoundInfo { submission, program, state, .. } in &all.search.found {
         output.line(format_args!("{submission}  {state:<11}  in {program}"));
+        for snippet in all.snippets.iter().filter(|it| it.submission == *submission) {
+            let (path, text) = (printable(&snippet.path), printable(&snippet.text));
+            output.line(format_args!("  {path}: {text}"));
+        }
     }
-    output.json(&serde_json::json!({ "found": found }));
-    Ok(ExitCode::SUCCESS)
+    if all.search.unread > 0 {
+        let count = all.search.unread;
+        output.line(format_args!("submissions with files that could not be read in full: {count}"));
+    }
+    for unread in &all.unread {
+        output.line(format_args!("  {}  files: {}", unread.submission, unread.files));
+    }
+    if all.search.unsearched > 0 {
+        let count = all.search.unsearched;
+        output.line(format_args!("entries that are not indexed yet: {count}"));
+    }
 }
 
 /// Everything that a search finds, page after page, and how many entries are not searched yet.

@@ -5,6 +5,7 @@ mod crowd;
 mod detours;
 mod flags;
 mod keyboard;
+mod matter;
 mod members;
 mod mishaps;
 mod notice;

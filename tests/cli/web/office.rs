@@ -376,6 +376,24 @@ fn it_is_found_by_person_file_and_number(site: &Site, id: &str) {
     site.press("main form button", "State your purpose of access");
 }
 
+/// By words in a file, and by an uploaded example.
+fn it_is_found_by_content(site: &Site, scene: &Scene, id: &str) {
+    let browser = &site.browser;
+    site.go("/search");
+    browser.write("#words", "please write memo");
+    browser.click("main form button");
+    browser.wait("return document.getElementById('found') !== null");
+    assert!(site.words().contains("Please write the memo."), "{}", site.words());
+    let example = scene.path("example.txt");
+    std::fs::write(&example, "Please write the memo.\n").unwrap();
+    site.go("/search");
+    browser.choose("#like", &example);
+    browser.click("main section form button");
+    browser.wait("return document.getElementById('found') !== null");
+    let words = site.words();
+    assert!(words.contains(id) && words.contains("only exact copies"), "{words}");
+}
+
 /// From the record to the files and back, without a list that is for reviewers.
 fn its_files_are_looked_at(site: &Site, id: &str) {
     site.press(&format!("main a[href='/review/{id}']"), "Review");
@@ -386,9 +404,14 @@ fn its_files_are_looked_at(site: &Site, id: &str) {
 /// Whoever needs the record elsewhere takes a pack along, and a certificate with what only they can say.
 fn is_taken_along(site: &Site, scene: &Scene) {
     let browser = &site.browser;
+    assert_eq!(browser.run("return document.forms.export.checkValidity()"), false);
+    browser.click("#for-public");
+    let redacted = "const form = document.forms.export;\
+                    return fetch(`${form.action}?${new URLSearchParams(new FormData(form))}`)\
+                    .then(it => it.text()).then(it => it.includes('\"reader\": \"public\"'))";
+    assert_eq!(browser.run(redacted), true);
     let pack = "return fetch(document.querySelector('a[download][href*=\"/pack?\"]').href)\
                 .then(it => [it.status, it.headers.get('content-type')])";
-    assert_eq!(browser.run(pack), json!([200, "application/zip"]));
     site.press("main a[href$='/certificate']", "Certificate of records");
     assert_eq!(browser.run(pack), json!([200, "application/zip"]));
     let blanks =
@@ -438,6 +461,7 @@ fn what_is_found_is_opened_for_a_purpose_taken_along_and_held() {
         browser.wait("return document.getElementById('found') !== null");
         site.words().contains(&id).then_some(())
     });
+    it_is_found_by_content(&site, &scene, &id);
     it_is_found_by_person_file_and_number(&site, &id);
     it_is_found_by_state_and_day(&site, &id);
     site.press(&format!("a[href='/submissions/{id}']"), "State your purpose of access");

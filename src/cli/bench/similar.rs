@@ -1,0 +1,108 @@
+//! `attestry bench similar`: how well an example finds its edited copy, and nothing else.
+
+use std::{fs, path::PathBuf, process::ExitCode};
+
+use attestry_scrub::Scanner;
+use attestry_service::intake::sketch::Sketch;
+use serde::Serialize;
+use walkdir::WalkDir;
+
+use super::content::Draws;
+use crate::cli::{
+    output::{Failure, Output},
+    scrub::search::rules,
+};
+
+/// Text of one document that is read.
+const TEXT_BYTES_MAX: usize = 16 << 20;
+/// The share of words that is edited.
+const EDITED: f64 = 0.1;
+
+/// What is compared.
+#[derive(clap::Args)]
+pub struct Arguments {
+    /// A folder of unrelated documents, in any format that the scanner reads.
+    folder: PathBuf,
+}
+
+#[derive(Debug, Serialize)]
+struct Report {
+    documents: usize,
+    /// Documents with too little text for a sketch, which are not counted among the others.
+    too_short: usize,
+    /// The share of originals that find their copy.
+    recall: f64,
+    /// The share of originals that find the copy of another document.
+    with_unrelated_match: f64,
+    /// The share of all pairs of an original and another's copy that match.
+    unrelated_pairs: f64,
+}
+
+/// Measures and prints.
+///
+/// # Errors
+/// A folder that cannot be read, or that has fewer than two documents.
+pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let scanner = Scanner::new(rules(None)?);
+    let (mut pairs, mut too_short, mut draws) = (Vec::new(), 0, Draws(1));
+    for entry in WalkDir::new(&arguments.folder).sort_by_file_name() {
+        let entry = entry.map_err(Failure::usage)?;
+        if !entry.file_type().is_file() {
+            continue;
+        }
+        let bytes = fs::read(entry.path()).map_err(Failure::usage)?;
+        let name = entry.file_name().to_string_lossy();
+        let text = scanner.transcribe(&name, &bytes, TEXT_BYTES_MAX).body;
+        let original = Sketch::of(&text);
+        if original.marks().is_empty() {
+            too_short += 1;
+        } else {
+            pairs.push((original, Sketch::of(&derived(&text, &mut draws))));
+        }
+    }
+    let documents = pairs.len();
+    if documents < 2 {
+        return Err(Failure::usage("the folder needs at least two documents with text"));
+    }
+    let (mut found, mut misled, mut unrelated) = (0, 0, 0);
+    for (original, copy) in &pairs {
+        let own = usize::from(original.finds(copy));
+        let others = pairs.iter().filter(|(_, other)| original.finds(other)).count() - own;
+        found += own;
+        misled += usize::from(others > 0);
+        unrelated += others;
+    }
+    let share = |part: usize, all: usize| part as f64 / all as f64;
+    let report = Report {
+        documents,
+        too_short,
+        recall: share(found, documents),
+        with_unrelated_match: share(misled, documents),
+        unrelated_pairs: share(unrelated, documents * (documents - 1)),
+    };
+    output.heading(format_args!("{documents} documents; {too_short} more are too short"));
+    output.row("recall", report.recall, 4);
+    output.row("examples with an unrelated match", report.with_unrelated_match, 4);
+    output.row("unrelated pairs that match", report.unrelated_pairs, 6);
+    output.json(&report);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Stands in for anonymizing by replacing addresses, numbers and capitalized words within sentences; then deletes,
+/// replaces or inserts a tenth of the words.
+fn derived(text: &str, draws: &mut Draws) -> String {
+    let (mut words, mut begins_sentence) = (Vec::new(), true);
+    for word in text.split_whitespace() {
+        let is_name = !begins_sentence && word.starts_with(char::is_uppercase);
+        let is_private = is_name || word.contains(|it: char| it == '@' || it.is_ascii_digit());
+        begins_sentence = word.ends_with(['.', '!', '?', ':']);
+        let word = if is_private { "[redacted]" } else { word };
+        match (draws.unit() / EDITED * 3.0) as u32 {
+            0 => {}
+            1 => words.push("replaced"),
+            2 => words.extend(["inserted", word]),
+            _ => words.push(word),
+        }
+    }
+    words.join(" ")
+}
