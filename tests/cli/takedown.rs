@@ -246,9 +246,11 @@ fn whoever_submitted_sees_the_case_and_objects_in_a_statement() {
     assert_eq!(scene.run("cara", &about).exits(DONE).json()["cases"], json!([]));
     step(&scene, case, "triaged", "content-identified", &["--concerns", &id]);
     step(&scene, case, "quarantined", "content-locked", &[]);
+    // The form is open from the quarantine on, so only its fields are asked for.
     let object = ["case", "object", case, "--submission", &id, "--yes"];
-    let early = scene.run("cara", &object).exits(REFUSED).json();
-    assert!(early["error"].as_str().unwrap().contains("quarantined"), "{early}");
+    let empty = scene.run("cara", &object).exits(REFUSED).json();
+    let error = empty["error"].as_str().unwrap();
+    assert!(error.contains("missing") && error.contains("jurisdiction"), "{error}");
     step(&scene, case, "reviewing", "review-begun", &[]);
     let because = ["--because", "It was licensed to one client alone."];
     step(&scene, case, "upheld", "infringement-shown", &because);

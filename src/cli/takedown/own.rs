@@ -110,6 +110,14 @@ pub fn object(arguments: &ObjectArguments, output: &Output) -> Result<ExitCode, 
                 super::names::case(&shown.state)
             ))
         })?;
+        if fields.is_empty() {
+            let required = form.fields.iter().filter(|field| field.required);
+            let names: Vec<&str> = required.map(|field| field.name.as_str()).collect();
+            return Err(Failure::refused(format!(
+                "the form's fields are missing; give each as --field NAME=TEXT: {}",
+                names.join(", ")
+            )));
+        }
         let body = CounterNotice {
             subject: SubmissionId(submission),
             case: SubmissionId(case),
