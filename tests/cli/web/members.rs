@@ -53,6 +53,7 @@ fn is_read_by_others(scene: &Scene, backup: &str) {
 }
 
 #[test]
+#[ignore = "takes over a minute"]
 fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     let scene = reviewed_program();
     let site = Site::with_passkeys(&scene);

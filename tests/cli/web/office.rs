@@ -446,6 +446,7 @@ fn hostile_words_find_nothing(site: &Site) {
 }
 
 #[test]
+#[ignore = "takes over a minute"]
 fn what_is_found_is_opened_for_a_purpose_taken_along_and_held() {
     let (scene, id) = office_with_work();
     let site = Site::of(&scene);

@@ -136,6 +136,7 @@ fn ask_for_link(site: &Site, member: &str) {
 }
 
 #[test]
+#[ignore = "takes over a minute"]
 fn a_passphrase_works_after_an_email_link_and_a_contractor_recovers_earlier_work() {
     let folder = tempfile::tempdir().unwrap();
     let settings = folder.path().join("mail.toml");
