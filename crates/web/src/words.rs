@@ -448,7 +448,6 @@ mod tests {
         add("clauses", vec!["waiver", "declaration", "e-sign", "dtsa-notice"]);
         add("submit-step", vec!["profile", "employer", "work"]);
         add("submit-summary", vec!["describe", "anonymize", "profile", "employer", "work"]);
-        ids.extend(crate::intake::wording::messages());
         ids.extend((1..=12).map(|month| format!("month-{month}")));
         ids
     }

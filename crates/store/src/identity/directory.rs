@@ -90,6 +90,15 @@ pub struct Backlog {
     pub idle: u32,
 }
 
+/// The invitation with which a key was enrolled.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct UsedInvitation {
+    /// Who issued it; `None` for single sign-on, and for the first administrator.
+    pub inviter: Option<Thumbprint>,
+    /// When the mail server accepted its e-mail, in Unix seconds.
+    pub emailed_at: Option<i64>,
+}
+
 /// What the database must do for the directory. Slices hold a few hundred items at most.
 pub trait Directory: Send + Sync {
     /// Every key of a program, in order of enrollment.
@@ -97,6 +106,13 @@ pub trait Directory: Send + Sync {
 
     /// Every unused invitation to a program, the earliest to expire first.
     fn unused_invitations<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<UnusedInvitation>>;
+
+    /// The invitation that enrolled a key. Giving the key's holder speeds up the lookup.
+    fn used_invitation(
+        &self,
+        key: Thumbprint,
+        holder: Option<Uuid>,
+    ) -> Answer<'_, Option<UsedInvitation>>;
 
     /// Everyone with such a key or invitation whose details are not erased.
     fn persons<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<SealedPerson>>;

@@ -1,124 +1,45 @@
 //! The questions of an interview, their answers and their faults in the reader's language.
 
-use attestry_proof::payload::{
-    codes::{Country, ListedOccupation},
-    text::{MAX_LINE_CHARS, MAX_PASSAGE_CHARS},
-};
+use std::ops::Deref;
+
+use attestry_proof::payload::text::{MAX_LINE_CHARS, MAX_PASSAGE_CHARS};
+pub use attestry_service::registration::interview::wording::Row;
 use attestry_service::registration::interview::{
-    questions::{Input, Interview, Question, Section},
-    replies::{Problem, Replies},
+    questions::{Input, Interview, Question},
+    replies::Problem,
+    wording::Wording as Questions,
 };
 
 use crate::words::Language;
 
-/// Puts an interview into words.
+/// The service's wording of an interview, with the messages for errors in answers.
 #[derive(Clone, Copy)]
 pub struct Wording<'a> {
     language: Language,
-    interview: &'a Interview,
+    questions: Questions<'a>,
 }
 
-/// One answer in a summary.
-#[derive(Clone, Debug)]
-pub struct Row {
-    /// Where it was asked.
-    pub section: Section,
-    /// ID of the question.
-    pub question: String,
-    /// The question in a few words.
-    pub label: String,
-    /// The answer.
-    pub value: String,
-}
+impl<'a> Deref for Wording<'a> {
+    type Target = Questions<'a>;
 
-/// What a question is about, where several questions share their words.
-enum About<'q> {
-    Itself(&'q str),
-    Agreement(&'q str),
-    Clause(&'q str),
-}
-
-impl<'q> About<'q> {
-    fn of(question: &'q Question) -> Self {
-        let id = question.id.as_str();
-        match (id.strip_prefix("agreement-"), id.split_once(':')) {
-            (Some(kind), _) => Self::Agreement(kind),
-            (_, Some(("clause", clause))) => Self::Clause(clause),
-            (_, Some((shared, _))) => Self::Itself(shared),
-            (_, None) => Self::Itself(id),
-        }
-    }
-
-    /// The group of messages that name its options.
-    fn options(&self) -> &'q str {
-        match self {
-            Self::Agreement(_) => "agreement",
-            Self::Clause(_) => "clause",
-            Self::Itself(id) if id.starts_with("consent-") => "consent",
-            Self::Itself(id) => id,
-        }
+    fn deref(&self) -> &Questions<'a> {
+        &self.questions
     }
 }
 
 impl<'a> Wording<'a> {
-    pub(crate) const fn new(language: Language, interview: &'a Interview) -> Self {
-        Self { language, interview }
+    pub(crate) fn new(language: Language, interview: &'a Interview) -> Self {
+        let questions = match language {
+            Language::English => Questions::english(interview),
+            Language::German => Questions::german(interview),
+        };
+        Self { language, questions }
     }
 
     /// In English.
     #[must_use]
-    pub const fn english(interview: &'a Interview) -> Self {
+    pub fn english(interview: &'a Interview) -> Self {
         Self::new(Language::English, interview)
-    }
-
-    /// The question.
-    #[must_use]
-    pub fn label(&self, question: &Question) -> String {
-        match About::of(question) {
-            About::Itself(id) => self.language.say(&format!("q-{id}")),
-            About::Agreement(_) => {
-                self.language.say_with("q-agreement", "name", self.short_label(question))
-            }
-            About::Clause(clause) => self.clause_title(clause),
-        }
-    }
-
-    fn short_label(&self, question: &Question) -> String {
-        match About::of(question) {
-            About::Itself(id) => self.language.say(&format!("q-{id}-short")),
-            About::Agreement(kind) => self.language.say(&format!("a-agreements-{kind}")),
-            About::Clause(clause) => self.clause_title(clause),
-        }
-    }
-
-    /// Help with the question, if it needs any.
-    #[must_use]
-    pub fn hint(&self, question: &Question) -> Option<String> {
-        self.language.find("q", &format!("{}-hint", question.id))
-    }
-
-    /// An option, or any other value of an answer.
-    #[must_use]
-    pub fn value(&self, question: &Question, value: &str) -> String {
-        let name = match question.input {
-            Input::Any if question.section == Section::Declaration => {
-                Some(self.clause_title(value))
-            }
-            Input::One | Input::Any => {
-                self.language.find(&format!("a-{}", About::of(question).options()), value)
-            }
-            Input::Country => Country::find(value).map(|it| self.country(it).to_owned()),
-            Input::Occupation => ListedOccupation::find(value).map(|it| it.title.to_owned()),
-            _ => None,
-        };
-        name.unwrap_or_else(|| value.to_owned())
-    }
-
-    pub(crate) const fn country(&self, country: Country) -> &'static str {
-        match self.language {
-            Language::English => country.english,
-            Language::German => country.german,
-        }
     }
 
     /// How to correct an answer.
@@ -141,52 +62,4 @@ impl<'a> Wording<'a> {
             (_, Input::Occupation) => "answer-occupation",
         })
     }
-
-    /// The answers to the questions that apply. A list of agreements or clauses is left out, since each has a row of its own.
-    #[must_use]
-    pub fn rows(&self, replies: &Replies) -> Vec<Row> {
-        let row = |question: &Question| {
-            let values = replies.all(&question.id);
-            let is_list = ["agreements", "disputed"].contains(&question.id.as_str());
-            let is_repeated = is_list && values.iter().any(|value| value != "none");
-            let values: Vec<String> = values.iter().map(|it| self.value(question, it)).collect();
-            (!values.is_empty() && !is_repeated).then(|| Row {
-                section: question.section,
-                question: question.id.clone(),
-                label: self.short_label(question),
-                value: values.join("; "),
-            })
-        };
-        self.interview.applying(replies).into_iter().filter_map(row).collect()
-    }
-
-    /// The heading of a clause without its number.
-    fn clause_title(&self, clause: &str) -> String {
-        let end = format!(" {{#{clause}}}");
-        let mut lines = self.interview.texts().iter().flat_map(|text| text.content().lines());
-        let title = lines.find_map(|line| Some(line.strip_suffix(&end)?.split_once(". ")?.1));
-        title.unwrap_or(clause).to_owned()
-    }
-}
-
-/// The messages whose IDs are put together from those of questions and options.
-#[cfg(test)]
-pub(crate) fn messages() -> std::collections::BTreeSet<String> {
-    use attestry_policy::{clauses::ClauseCatalogue, questions::Further};
-
-    let files = crate::tests::policies();
-    let files: Vec<_> = files.iter().map(|(path, bytes)| (path.as_str(), &bytes[..])).collect();
-    let catalogue = ClauseCatalogue::parse(&files).unwrap();
-    let interview = Interview::new(&catalogue, "en", &Further::ALL.into()).unwrap();
-    let mut ids = std::collections::BTreeSet::new();
-    for question in interview.questions() {
-        let about = About::of(question);
-        if let About::Itself(id) = about {
-            ids.extend([format!("q-{id}"), format!("q-{id}-short")]);
-            ids.extend(Wording::english(&interview).hint(question).map(|_| format!("q-{id}-hint")));
-        }
-        let options = question.options.iter().filter(|_| question.id != "disputed");
-        ids.extend(options.map(|option| format!("a-{}-{option}", about.options())));
-    }
-    ids
 }

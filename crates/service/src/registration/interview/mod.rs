@@ -19,6 +19,8 @@ pub mod replies;
 pub mod report;
 #[cfg(test)]
 mod short_tests;
+#[doc(hidden)]
+pub mod wording;
 
 use std::{collections::BTreeMap, fmt};
 

@@ -10,7 +10,9 @@ use crate::{
     confidential::{Answer, Claim},
     db::{self, Connection, Pool, Query},
     identity::{
-        directory::{Backlog, Directory, ListedKey, SealedPerson, Stages, UnusedInvitation},
+        directory::{
+            Backlog, Directory, ListedKey, SealedPerson, Stages, UnusedInvitation, UsedInvitation,
+        },
         people::PersonRecord,
     },
     ledger::{Invitation, Roles, StoreError},
@@ -154,6 +156,29 @@ async fn not_invitable(
     rows.iter().map(|row| person_of(row.try_get(0)?)).collect()
 }
 
+async fn used_invitation(
+    readers: &Pool,
+    key: Thumbprint,
+    holder: Option<Uuid>,
+) -> Result<Option<UsedInvitation>, StoreError> {
+    const SELECT: &str = "SELECT inviter,
+        (SELECT settled_at FROM outbox WHERE id = substr(code_digest, 1, 16) AND state = 'sent')
+        FROM invitations WHERE used_by = ?";
+    let mut row: Option<(Option<Vec<u8>>, Option<i64>)> = None;
+    if let Some(person) = holder {
+        let query = db::query_as(AssertSqlSafe(format!("{SELECT} AND person = ?")));
+        let query = query.bind(key.0.0.to_vec()).bind(person.as_bytes().to_vec());
+        row = query.fetch_optional(readers).await?;
+    }
+    // Erasing a person unlinks their invitations.
+    if row.is_none() {
+        row = db::query_as(SELECT).bind(key.0.0.to_vec()).fetch_optional(readers).await?;
+    }
+    let Some((inviter, emailed_at)) = row else { return Ok(None) };
+    let inviter = inviter.map(|bytes| thumbprint_of(&bytes)).transpose()?;
+    Ok(Some(UsedInvitation { inviter, emailed_at }))
+}
+
 async fn invite_all(
     writer: &Pool,
     program: &str,
@@ -239,6 +264,14 @@ impl Directory for SqlLedger {
 
     fn unused_invitations<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<UnusedInvitation>> {
         unused_invitations(&self.readers, program).boxed()
+    }
+
+    fn used_invitation(
+        &self,
+        key: Thumbprint,
+        holder: Option<Uuid>,
+    ) -> Answer<'_, Option<UsedInvitation>> {
+        used_invitation(&self.readers, key, holder).boxed()
     }
 
     fn persons<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<SealedPerson>> {
