@@ -73,6 +73,8 @@ pub struct Approval {
 /// A recipient of a release that contained the content.
 #[derive(Debug)]
 pub struct Recipient {
+    /// Their name, if it is known and may be shown.
+    pub name: Option<String>,
     /// Their key.
     pub key: Thumbprint,
     /// Program and version of the release.
@@ -121,7 +123,8 @@ impl Certificate {
         document.paragraph(&format!(
             "The proof is the attached file *{PROOF}*; these pages summarize it. Get the log's \
              trust policy from a source that you trust, then run, offline: \
-             *attestry verify certificate.pdf --trust log.policy --all*"
+             *attestry verify certificate.pdf --trust log.policy --all*. Or open *verify.html* in a \
+             browser and choose both files; the service offers that page for download."
         ));
         document.paragraph(
             "The proof contains the service's signed orders and records of erasure, and the \
@@ -149,7 +152,7 @@ impl Certificate {
         };
         let confirmed = self.recipients.iter().filter(|it| it.answer == Answer::Confirmed).count();
         let recipients = match self.recipients.len() {
-            0 => "None had downloaded it".to_owned(),
+            0 => "No one had downloaded the content".to_owned(),
             all => format!("{confirmed} of {all} confirmed deletion"),
         };
         let facts = [
@@ -226,20 +229,22 @@ impl Certificate {
             });
             let entry = recipient.index.map(|at| format!(", entry {at}")).unwrap_or_default();
             [
-                Cell::digest(recipient.key.to_string()),
+                Cell::text(recipient.name.as_deref().unwrap_or("Name not available"))
+                    .and_digest("Key", recipient.key.to_string()),
                 Cell::text(recipient.release.clone()),
                 answer.and_faint(format!("{}{entry}", utc(recipient.since))),
             ]
         });
-        let columns = columns([("Recipient's key", 40.0), ("Release", 20.0), ("Answer", 40.0)]);
+        let columns = columns([("Recipient", 44.0), ("Release", 20.0), ("Answer", 36.0)]);
         document.table(Table { summary: "The recipients", columns, rows: rows.collect() });
     }
 
     fn remains(&self, document: &mut Document) {
         document.section("What remains");
         let mut items = vec![
-            "*Backups* of the encryption keys could restore the content until the date above. The \
-             operator must delete them by then; the service cannot check that.",
+            "*Backups* of the encryption keys could restore the content until they expire, on the \
+             date in the summary. The operator must delete them by then; the service cannot check \
+             that.",
             "*Log entries* cannot be removed. They hold IDs, hashes, signatures and times, but no \
              content.",
             "*The case record*, including the notice and its attachments, and the records of \

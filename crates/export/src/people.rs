@@ -2,7 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use attestry_proof::payload::fields::Timestamp;
+use attestry_proof::{
+    cose::Subject,
+    custody::CustodyEvent,
+    pack::KeyChange,
+    payload::{Payload, StatementKind, fields::Timestamp},
+};
+
+use crate::Dossier;
 
 /// The people behind the keys of a pack, as far as its reader may know them.
 #[derive(Clone, Debug, Default)]
@@ -11,6 +18,36 @@ pub struct People {
     pub holders: BTreeMap<String, Holder>,
     /// The releases that list the submission; `None` if this reader may not know them.
     pub releases: Option<Vec<Released>>,
+    /// How the keys of [`attesting_keys`] were enrolled, by key ID.
+    pub enrollments: BTreeMap<String, Enrollment>,
+    /// The questions that the newest attestations answer, in the order of the form.
+    pub questions: Vec<Asked>,
+}
+
+/// How a key's holder was identified. Other people appear by key ID.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Enrollment {
+    /// This administrator issued an invitation, and the service e-mailed it.
+    Emailed(String),
+    /// This administrator issued an invitation, and the service did not e-mail it.
+    ByAdministrator(String),
+    /// An identity provider authenticated the holder.
+    SingleSignOn,
+    /// These officers approved the key in place of a lost one.
+    Recovered(Vec<String>),
+}
+
+/// A question of the submission form, with its answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Asked {
+    /// The question.
+    pub question: String,
+    /// The help text shown with it.
+    pub hint: Option<String>,
+    /// The answer: what was typed, or each selected option.
+    pub answer: Vec<String>,
+    /// The options of a checklist that were not selected.
+    pub unselected: Vec<String>,
 }
 
 /// The holder of a key.
@@ -38,6 +75,50 @@ pub struct Released {
     pub purpose: String,
     /// Each key that downloaded it, with the time of its first download.
     pub downloads: Vec<(String, Timestamp)>,
+}
+
+/// The newest readable attestation of each kind and side, in the order of the log.
+#[must_use]
+pub fn attestations(dossier: &Dossier) -> Vec<(&CustodyEvent, &Payload)> {
+    let topic = |payload: &Payload| match payload {
+        Payload::Manifest(said) => (payload.kind(), Some(said.body().role)),
+        _ => (payload.kind(), None),
+    };
+    let mut newest: Vec<(&CustodyEvent, &Payload)> = Vec::new();
+    for (event, payload) in readable(dossier) {
+        if payload.envelope().is_some() && payload.kind() != StatementKind::Withdrawal {
+            newest.retain(|(_, earlier)| topic(earlier) != topic(payload));
+            newest.push((event, payload));
+        }
+    }
+    newest
+}
+
+/// The events whose payloads are in the pack.
+pub(crate) fn readable(dossier: &Dossier) -> impl Iterator<Item = (&CustodyEvent, &Payload)> {
+    let events = dossier.custody.events.iter();
+    events.filter_map(|event| Some((event, dossier.evidence.payloads.get(&event.index)?)))
+}
+
+/// The newest readable attestation or, if there is none, the first statement about the submission.
+pub(crate) fn signature(dossier: &Dossier) -> Option<&CustodyEvent> {
+    let own = Subject::Submission(dossier.index.subject.0).uri();
+    let first = || dossier.custody.events.iter().find(|event| event.subject == own);
+    attestations(dossier).last().map(|(event, _)| *event).or_else(first)
+}
+
+/// How the attesting key entered the log, then each earlier key of its holder.
+#[must_use]
+pub fn attesting_keys(dossier: &Dossier) -> Vec<KeyChange> {
+    let mut wanted = signature(dossier).map(|event| event.signed_by.key.clone());
+    let mut chain = Vec::new();
+    for change in dossier.evidence.key_history().changes.into_iter().rev() {
+        if wanted.is_some() && change.key.map(|key| key.to_string()) == wanted {
+            wanted = change.ended.or(change.replaces).map(|key| key.to_string());
+            chain.push(change);
+        }
+    }
+    chain
 }
 
 impl People {

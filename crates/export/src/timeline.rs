@@ -26,15 +26,27 @@ pub fn is_waiver(event: &CustodyEvent) -> bool {
         && event.note.as_deref().is_some_and(|note| note.starts_with("waived"))
 }
 
+/// Whether the event is the service's record that the submission matched a legal hold's keywords, which is a statement of the
+/// kind `access` by its own key.
+#[doc(hidden)]
+pub fn is_hold_match(event: &CustodyEvent) -> bool {
+    event.received_by.as_ref().is_some_and(|by| by.key == event.signed_by.key)
+}
+
 /// The display name of an event, as on the pages.
 #[doc(hidden)]
 pub fn event_name(event: &CustodyEvent) -> &str {
-    if is_waiver(event) { "Waiver" } else { crate::verifier::kind_name(&event.event) }
+    match event {
+        _ if is_waiver(event) => "Waiver",
+        _ if is_hold_match(event) => "Placed on legal hold",
+        _ => crate::verifier::kind_name(&event.event),
+    }
 }
 
 /// The note of an event, with display names in place of wire values.
 pub(crate) fn event_note(event: &CustodyEvent) -> Option<String> {
-    event.note.as_deref().map(|note| crate::names::note(&event.event, note))
+    let kind = if is_hold_match(event) { "hold-match" } else { event.event.as_str() };
+    event.note.as_deref().map(|note| crate::names::note(kind, note))
 }
 
 /// The label of an event's `authority`, whose meaning depends on the statement type.
@@ -159,7 +171,7 @@ fn details(event: &CustodyEvent) -> String {
     let mut words = format!("entry {}", event.index);
     let role = event.signed_by.role.as_deref().map_or("key", role_name);
     let _ = write!(words, " · {role} {key}…");
-    if let Some(received) = &event.received_by {
+    if let Some(received) = event.received_by.as_ref().filter(|_| !is_hold_match(event)) {
         let key: String = received.key.chars().take(12).collect();
         let _ = write!(words, " · to {key}… by {}", received.authentication);
     }

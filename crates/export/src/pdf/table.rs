@@ -46,6 +46,13 @@ impl Cell {
         Self(vec![Span::new(text, DIGEST)])
     }
 
+    /// The same with text on a line of its own.
+    #[must_use]
+    pub fn and_text(mut self, text: impl Into<String>) -> Self {
+        self.0.push(Span::new(format!("\n{}", text.into()), CELL));
+        self
+    }
+
     /// The same with text that stands back on a line of its own.
     #[must_use]
     pub fn and_faint(mut self, text: impl Into<String>) -> Self {

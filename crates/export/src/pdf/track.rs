@@ -36,7 +36,7 @@ pub struct TrackRow {
     pub lines: Vec<String>,
     /// Who.
     pub who: String,
-    /// By which key.
+    /// Their role, or their key.
     pub key: String,
 }
 

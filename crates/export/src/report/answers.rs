@@ -8,10 +8,11 @@ use attestry_proof::{
     },
 };
 
-use super::{facts::utc, overview::attestations};
+use super::facts::utc;
 use crate::{
     Dossier,
     pdf::{Cell, Column, Document, Table},
+    people::{Asked, People, attestations},
     verifier::kind_name,
 };
 
@@ -34,16 +35,68 @@ const TECHNICAL: [&str; 15] = [
     "Side of the submission",
 ];
 
-pub(super) fn answers(document: &mut Document, dossier: &Dossier) {
+/// The questions with their answers, then the clauses.
+pub(super) fn answers(document: &mut Document, dossier: &Dossier, people: &People) {
     let attested = attestations(dossier);
-    if attested.is_empty() {
+    let (Some((first, _)), Some((last, _))) = (attested.first(), attested.last()) else { return };
+    document.section("What the contractor attested");
+    let (first, last) = (first.index, last.index);
+    let mut note = format!(
+        "These are the contractor's newest attestations, in entries {first} to {last}. Any earlier \
+         ones are in the timeline."
+    );
+    if !people.questions.is_empty() {
+        // Only the form gives a submission a title.
+        note += match attested.iter().any(|(_, payload)| payload.title().is_some()) {
+            true => {
+                " The questions and options appear in the English wording of the submission form. \
+                 The signature covers the answers and the exact text of the clauses."
+            }
+            false => {
+                " *The contractor supplied the answers in a file and did not use the form.* They \
+                 appear here under the form's matching questions; the signed statements may hold \
+                 further details."
+            }
+        };
+    }
+    document.paragraph(&note);
+    questions(document, &people.questions);
+    let mut shown: Vec<&Envelope> = Vec::new();
+    for envelope in attested.iter().filter_map(|(_, payload)| payload.envelope()) {
+        if !shown.iter().any(|it| it.clauses == envelope.clauses && it.answers == envelope.answers)
+        {
+            clauses(document, dossier, envelope);
+            shown.push(envelope);
+        }
+    }
+}
+
+fn questions(document: &mut Document, questions: &[Asked]) {
+    if questions.is_empty() {
         return;
     }
-    document.section("What the contractor attested");
-    document.note(
-        "The newest attestation of each kind. Earlier ones are in the timeline, and the signed text \
-         of all of them is in the payloads directory.",
-    );
+    document.subsection("Questions and answers");
+    let row = |asked: &Asked| {
+        let question = asked.hint.iter().fold(Cell::text(&asked.question), Cell::and_faint);
+        let answer = Cell::strong(asked.answer.join("\n"));
+        match asked.unselected.as_slice() {
+            [] => [question, answer],
+            rest => [question, answer.and_faint(format!("Not selected: {}", rest.join("; ")))],
+        }
+    };
+    let columns = ["Question", "Answer"].map(|name| Column { name, share: 50.0 });
+    let rows = questions.iter().map(row).collect();
+    document.table(Table { summary: "Questions and the contractor's answers", columns, rows });
+}
+
+/// Every field of the newest attestations, including those that the scan filled in.
+pub(super) fn fields(document: &mut Document, dossier: &Dossier) {
+    let attested = attestations(dossier);
+    document.section("Appendix A: the attestations, field by field");
+    if attested.is_empty() {
+        return document.paragraph("No attestation is readable in this pack.");
+    }
+    document.note("The exact signed bytes are in the payloads directory of the pack.");
     let summaries: Vec<Lines> = attested.iter().map(|(_, payload)| payload.summary()).collect();
     let mut common = summaries.first().cloned().unwrap_or_default();
     common.retain(|line| summaries.iter().all(|lines| lines.contains(line)));
@@ -61,14 +114,6 @@ pub(super) fn answers(document: &mut Document, dossier: &Dossier) {
     }
     document.subsection("In every attestation");
     table(document, common);
-    let mut shown: Vec<&Envelope> = Vec::new();
-    for envelope in attested.iter().filter_map(|(_, payload)| payload.envelope()) {
-        if !shown.iter().any(|it| it.clauses == envelope.clauses && it.answers == envelope.answers)
-        {
-            clauses(document, dossier, envelope);
-            shown.push(envelope);
-        }
-    }
 }
 
 fn table(document: &mut Document, lines: Lines) {
@@ -84,7 +129,7 @@ fn table(document: &mut Document, lines: Lines) {
     let rows: Vec<[Cell; 2]> = rows.collect();
     if !rows.is_empty() {
         let columns = [32.0, 68.0].map(|share| Column { name: "", share });
-        document.table(Table { summary: "Questions and answers", columns, rows });
+        document.table(Table { summary: "Fields and their values", columns, rows });
     }
 }
 
@@ -104,18 +149,23 @@ fn clauses(document: &mut Document, dossier: &Dossier, envelope: &Envelope) {
         dossier.policies.iter().find(is_named).map(|(_, bytes)| String::from_utf8_lossy(bytes));
     let text = text.unwrap_or_default();
     let title = text.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or(named.set.as_str());
-    document.subsection(&format!("Clauses: {title} (version {})", named.version));
+    document.subsection(&format!("{title} (version {})", named.version));
+    let body = text.split_once(&format!("# {title}\n")).map_or("", |(_, body)| body);
+    let preamble = prose(body.split("\n## ").next().unwrap_or_default());
+    if !preamble.is_empty() {
+        document.paragraph(&preamble);
+    }
     let row = |said: &ClauseAnswer| {
         let clause = match wording(&text, said.clause.as_str()) {
-            Some((heading, words)) => Cell::strong(heading).and_faint(words),
+            Some((heading, words)) => Cell::strong(heading).and_text(words),
             None => Cell::strong(said.clause.to_string()),
         };
         let answer = Cell::strong(match said.answer {
             Answer::Yes => "Agreed",
-            Answer::No => "Refused",
-            Answer::Exception => "Agreed, except",
+            Answer::No => "Not agreed",
+            Answer::Exception => "Agreed, except:",
         });
-        [clause, said.text.iter().fold(answer, |cell, text| cell.and_faint(text.to_string()))]
+        [clause, said.text.iter().fold(answer, |cell, text| cell.and_text(text.to_string()))]
     };
     let columns = [("Clause", 76.0), ("Answer", 24.0)].map(|(name, share)| Column { name, share });
     let rows = envelope.answers.iter().map(row).collect();
@@ -126,27 +176,14 @@ fn clauses(document: &mut Document, dossier: &Dossier, envelope: &Envelope) {
 fn wording(text: &str, clause: &str) -> Option<(String, String)> {
     let (before, rest) = text.split_once(&format!(" {{#{clause}}}"))?;
     let heading = before.rsplit('\n').next()?.trim_start_matches(['#', ' ']);
-    let words = rest.split("\n## ").next()?.split_whitespace().collect::<Vec<_>>().join(" ");
-    Some((heading.to_owned(), words))
+    Some((heading.to_owned(), prose(rest.split("\n## ").next()?)))
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_clause_is_found_with_its_heading_and_all_its_words() {
-        let text = "# Title\n\n## 1. One {#one}\n\nFirst\nline.\n\nMore.\n\n## 2. Two {#one-two}\n\nLast.\n";
-        assert_eq!(wording(text, "one"), Some(("1. One".into(), "First line. More.".into())));
-        assert_eq!(wording(text, "one-two"), Some(("2. Two".into(), "Last.".into())));
-        assert_eq!(wording(text, "three"), None);
-    }
-
-    #[test]
-    fn only_fixed_words_lose_their_hyphens() {
-        assert_eq!(plain("ip-assignment: not-reviewed"), "ip assignment: not reviewed");
-        for typed in ["Coca-Cola", "US-CA", "2026-01-02", "a well-known firm"] {
-            assert_eq!(plain(typed), typed);
-        }
-    }
+/// Markdown on one line, without the marks for emphasis.
+fn prose(markdown: &str) -> String {
+    let word = |word: &str| {
+        let is_emphasized = word.starts_with('_') || word.ends_with('_');
+        if is_emphasized { word.replace('_', "") } else { word.replace("**", "") }
+    };
+    markdown.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
 }

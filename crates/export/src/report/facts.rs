@@ -11,7 +11,7 @@ use attestry_proof::{
 
 use crate::{
     Dossier,
-    timeline::{authority_label, event_note},
+    people::{Holder, People},
 };
 
 /// Letters of a digest or key where it is not written out.
@@ -45,6 +45,33 @@ pub fn short(digest: &str) -> String {
 /// A time with a space in it, so that it breaks well.
 pub fn utc(time: impl ToString) -> String {
     time.to_string().replace('T', " ").replace('Z', " UTC")
+}
+
+/// When an event was logged, and where.
+pub fn when(event: &CustodyEvent) -> String {
+    format!("{} (entry {})", utc(event.logged_at), event.index)
+}
+
+/// The name of a key's holder, or else the key.
+pub fn who(people: &People, key: &str) -> String {
+    let why = match people.holders.get(key) {
+        Some(Holder::Named { name, .. }) => return name.clone(),
+        Some(Holder::Erased) => " (name erased)",
+        Some(Holder::Unidentified) => " (no name on record)",
+        None => "",
+    };
+    format!("the holder of key {}{why}", short(key))
+}
+
+/// Who signed an event, and when.
+pub fn signed(people: &People, event: &CustodyEvent) -> String {
+    format!("{}, on {}", who(people, &event.signed_by.key), when(event))
+}
+
+/// A text that begins with a capital letter.
+pub fn sentence(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 /// A number of bytes, in a unit that can be read.
@@ -100,14 +127,6 @@ impl Facts {
             dossier.custody.events.iter().map(|event| self.speaker(event).as_str()).collect();
         all.into_iter().filter(|speaker| found.contains(speaker.as_str())).collect()
     }
-
-    /// What an event is about, in a few words.
-    pub fn about(&self, event: &CustodyEvent) -> String {
-        match event.subject == self.own {
-            true => "the submission".to_owned(),
-            false => event.subject.trim_start_matches("urn:uuid:").to_owned(),
-        }
-    }
 }
 
 fn holder(roles: &[MemberRole]) -> Speaker {
@@ -120,22 +139,4 @@ fn holder(roles: &[MemberRole]) -> Speaker {
         _ if has(MemberRole::Consumer) => Speaker::Consumer,
         _ => Speaker::Legal,
     }
-}
-
-/// What an event says, line by line; empty if it cannot be read.
-pub fn said(event: &CustodyEvent) -> Vec<String> {
-    let mut said: Vec<String> = event_note(event).into_iter().collect();
-    let mut add = |what: &str, text: Option<&str>| {
-        said.extend(text.map(|text| format!("{what}: {text}")));
-    };
-    add("Purpose", event.purpose.as_deref());
-    add(authority_label(event), event.authority.as_deref());
-    let received = event.received_by.as_ref();
-    let received = received.map(|by| format!("{} ({})", short(&by.key), by.authentication));
-    add("Received by key", received.as_deref());
-    let holds = event.holds.join(", ");
-    add("Legal hold", Some(holds.as_str()).filter(|holds| !holds.is_empty()));
-    let disposal = event.disposal.as_ref();
-    add("Disposal", disposal.map(|disposal| disposal.method.as_str()));
-    said
 }

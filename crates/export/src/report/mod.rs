@@ -2,6 +2,8 @@
 
 mod answers;
 mod facts;
+mod identification;
+mod matters;
 mod overview;
 mod sections;
 #[cfg(test)]
@@ -9,7 +11,10 @@ mod tests;
 mod timeline;
 
 use self::facts::Facts;
-pub(super) use self::facts::{bytes, utc};
+pub(super) use self::{
+    facts::{bytes, utc},
+    overview::{Row, row},
+};
 use super::{
     Dossier,
     pdf::{Color, Document, Imprint, TypesetError},
@@ -31,11 +36,11 @@ pub(super) fn report(dossier: &Dossier, people: &People) -> Result<Vec<u8>, Type
         id: format!("report {subject} {} {}", dossier.index.root, dossier.index.reader.as_str()),
     })?;
     let facts = Facts::of(dossier);
-    let title = dossier.evidence.payloads.values().rev().find_map(|payload| payload.title());
+    let title = overview::title(dossier);
     let about = title.map_or_else(|| format!("Submission {subject}"), str::to_owned);
     document.title("AUDIT PACK", "Custody report", &about);
-    overview::overview(&mut document, dossier, &facts, people);
-    sections::standing(&mut document, dossier, &facts);
+    overview::overview(&mut document, dossier, people);
+    overview::standing(&mut document, dossier);
     document.skip(10.0);
     document.framed(
         Color::ACCENT,
@@ -44,18 +49,30 @@ pub(super) fn report(dossier: &Dossier, people: &People) -> Result<Vec<u8>, Type
              offline. They prove that the holder of a key made a statement, not that it is true. \
              Names, recipients and times are asserted by the service."],
     );
-    answers::answers(&mut document, dossier);
-    timeline::timeline(&mut document, dossier, &facts, people);
-    sections::matters(&mut document, dossier);
-    sections::existence(&mut document, dossier);
+    details(&mut document, dossier, &facts, people);
     document.new_page();
+    answers::fields(&mut document, dossier);
     sections::record(&mut document, dossier, &facts);
+    sections::existence(&mut document, dossier);
     sections::files(&mut document, dossier);
     sections::left_out(&mut document, dossier);
     sections::keys(&mut document, dossier, &facts);
     sections::digests(&mut document, dossier);
     sections::verify(&mut document);
     document.finish()
+}
+
+/// What the report says about one submission, without title and appendices.
+pub(super) fn body(document: &mut Document, dossier: &Dossier, people: &People) {
+    overview::overview(document, dossier, people);
+    overview::standing(document, dossier);
+    details(document, dossier, &Facts::of(dossier), people);
+}
+
+fn details(document: &mut Document, dossier: &Dossier, facts: &Facts, people: &People) {
+    answers::answers(document, dossier, people);
+    matters::matters(document, dossier, people);
+    timeline::timeline(document, dossier, facts, people);
 }
 
 /// Of which log and position a document is, for the foot of its pages.

@@ -1,61 +1,80 @@
-//! The first page: who attested what and when, how they were identified, who reviewed it and who received it.
+//! The first page: who attested what and when, how they were identified, who reviewed it, who received it, and its status.
 
 use attestry_proof::{
     custody::{CustodyEvent, PayloadState},
     manifest::Role,
-    payload::{Payload, StatementKind, fields::KeyId, nda_check::Party, review::ReviewVerdict},
+    payload::{Payload, StatementKind, nda_check::Party, review::ReviewVerdict},
 };
 
-use super::facts::{Facts, short, utc};
+use super::{
+    facts::{sentence, signed, utc, when, who},
+    identification::identification,
+    matters,
+};
 use crate::{
     Dossier,
     pdf::{Cell, Column, Document, Table},
-    people::{Holder, People},
+    people::{People, attestations, readable, signature},
+    timeline::event_note,
 };
 
 /// Most items in one row of the page.
 const ITEMS_MAX: usize = 6;
+const WITHHELD: &str = "Withheld from this reader";
 
-/// The newest readable attestation of each kind and side, in the order of the log.
-pub(super) fn attestations(dossier: &Dossier) -> Vec<(&CustodyEvent, &Payload)> {
-    let topic = |payload: &Payload| match payload {
-        Payload::Manifest(said) => (payload.kind(), Some(said.body().role)),
-        _ => (payload.kind(), None),
-    };
-    let mut newest: Vec<(&CustodyEvent, &Payload)> = Vec::new();
-    for (event, payload) in readable(dossier) {
-        if payload.envelope().is_some() && payload.kind() != StatementKind::Withdrawal {
-            newest.retain(|(_, earlier)| topic(earlier) != topic(payload));
-            newest.push((event, payload));
+/// One submission in a table of many.
+pub(crate) struct Row {
+    /// Empty if it has none, or if this reader may not see it.
+    pub title: String,
+    pub attested_by: String,
+    pub attested_at: String,
+    /// The last review, or why there is none.
+    pub review: String,
+    pub received_by: String,
+    pub status: String,
+}
+
+/// The first page in one row.
+pub(crate) fn row(dossier: &Dossier, people: &People) -> Row {
+    let signature = signature(dossier);
+    let mut keys: Vec<&String> = Vec::new();
+    for (key, _) in people.releases.iter().flatten().flat_map(|release| &release.downloads) {
+        if !keys.contains(&key) {
+            keys.push(key);
         }
     }
-    newest
+    let received_by = match &people.releases {
+        None => WITHHELD.to_owned(),
+        Some(_) if keys.is_empty() => "No one".to_owned(),
+        Some(_) => keys.iter().map(|key| who(people, key)).collect::<Vec<_>>().join("; "),
+    };
+    Row {
+        title: title(dossier).unwrap_or_default().to_owned(),
+        attested_by: signature.map(|it| who(people, &it.signed_by.key)).unwrap_or_default(),
+        attested_at: signature.map(|it| utc(it.logged_at)).unwrap_or_default(),
+        review: reviews(dossier, people).swap_remove(0),
+        received_by,
+        status: status(dossier).0,
+    }
 }
 
-fn readable(dossier: &Dossier) -> impl Iterator<Item = (&CustodyEvent, &Payload)> {
-    let events = dossier.custody.events.iter();
-    events.filter_map(|event| Some((event, dossier.evidence.payloads.get(&event.index)?)))
+pub(super) fn title(dossier: &Dossier) -> Option<&str> {
+    dossier.evidence.payloads.values().rev().find_map(Payload::title)
 }
 
-pub(super) fn overview(document: &mut Document, dossier: &Dossier, facts: &Facts, people: &People) {
+pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &People) {
     let attested = attestations(dossier);
-    let first = dossier.custody.events.iter().find(|event| event.subject == facts.own);
-    let signature = attested.last().map(|(event, _)| *event).or(first);
-    let absent = match first.map(|event| event.payload) {
-        Some(PayloadState::Erased) => "erased",
-        Some(PayloadState::Withheld) => "withheld from this reader",
-        _ => "none visible to this reader",
+    let signature = signature(dossier);
+    let absent = match signature.map(|event| event.payload) {
+        Some(PayloadState::Erased) => "Erased",
+        _ if dossier.index.reader.is_shown_all() => "Not attested",
+        Some(PayloadState::Withheld) => WITHHELD,
+        _ => "None visible to this reader",
     };
-    let who = |key: &str| match people.name(key) {
-        Some(name) => name.to_owned(),
-        None => format!("the holder of key {}", short(key)),
-    };
-    let when = |event: &CustodyEvent| format!("{} (entry {})", utc(event.logged_at), event.index);
     let mut rows: Vec<(&str, Vec<String>)> = Vec::new();
     if let Some(event) = signature {
-        let key = &event.signed_by.key;
-        rows.push(("Attested by", vec![format!("{}, on {}", who(key), when(event))]));
-        rows.push(("Identified by", vec![identification(key, facts, people)]));
+        rows.push(("Attested by", vec![signed(people, event)]));
+        rows.push(("Identified by", identification(dossier, people)));
     }
     let payloads = || attested.iter().map(|(_, payload)| *payload);
     for (label, role) in [("Task request", Role::Request), ("Deliverable", Role::Deliverable)] {
@@ -70,31 +89,50 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, facts: &Facts
     let mut flags: Vec<_> = payloads().flat_map(Payload::flags).collect();
     flags.sort_unstable();
     flags.dedup();
-    let mut disclosed: Vec<String> = flags.iter().map(|flag| flag.meaning().to_owned()).collect();
+    let mut disclosed: Vec<String> = flags.iter().map(|flag| sentence(flag.meaning())).collect();
     if disclosed.is_empty() && payloads().any(|it| it.kind() == StatementKind::NdaCheck) {
-        disclosed.push("none".to_owned());
+        disclosed.push("None".to_owned());
     }
     rows.push(("Adverse answers", disclosed));
-    let mut acts: Vec<String> = Vec::new();
-    for (event, payload) in readable(dossier) {
-        let act = match payload {
-            Payload::Review(_) if payload.waiver().is_some() => "Flags waived",
-            Payload::Review(it) if it.body().verdict == ReviewVerdict::Accepted => "Accepted",
-            Payload::Review(_) => "Sent back",
-            Payload::Withdrawal(_) => "Consent withdrawn",
-            _ => continue,
-        };
-        let line = format!("{act} by {}, on {}", who(&event.signed_by.key), when(event));
-        match payload {
-            Payload::Withdrawal(_) => rows.push(("Withdrawal", vec![line])),
-            _ => acts.insert(0, line),
-        }
-    }
-    rows.push(("Review", acts));
-    rows.push(("Received by", recipients(people, &who)));
-    let rows = rows.into_iter().map(|(label, items)| [Cell::strong(label), cell(&items, absent)]);
+    let withdrawals = readable(dossier).filter(|(_, it)| it.kind() == StatementKind::Withdrawal);
+    rows.extend(withdrawals.map(|(event, _)| {
+        let purposes = event.purpose.as_deref().unwrap_or_default();
+        let line = format!("Consent for {purposes} withdrawn by {}", signed(people, event));
+        ("Withdrawal", vec![line])
+    }));
+    rows.push(("Review", reviews(dossier, people)));
+    rows.push(("Received by", recipients(people)));
+    let rows = rows.into_iter().map(|(label, items)| (label, cell(&items, absent)));
+    pairs(document, "Who attested, reviewed and received the submission", rows);
+}
+
+/// The status, legal holds, cases and erasures at the pack's position.
+pub(super) fn standing(document: &mut Document, dossier: &Dossier) {
+    document.section(&format!("Status as of {}", utc(dossier.as_of)));
+    let (status, event) = status(dossier);
+    let since = event.map(|event| format!("since {}", when(event)));
+    let none = match dossier.index.reader.is_shown_all() {
+        true => "None",
+        false => "None visible to this reader",
+    };
+    let mut rows = vec![
+        ("Status", since.into_iter().fold(Cell::strong(status), Cell::and_faint)),
+        ("Active legal holds", cell(&matters::active_holds(dossier), none)),
+        ("Cases", cell(&matters::case_states(dossier), none)),
+    ];
+    let erasures = matters::erasures(dossier);
+    rows.extend((!erasures.is_empty()).then(|| ("Erasure", cell(&erasures, none))));
+    pairs(document, "Status, legal holds, cases and erasures", rows);
+}
+
+/// A table of labels and values.
+pub(super) fn pairs<'a>(
+    document: &mut Document,
+    summary: &str,
+    rows: impl IntoIterator<Item = (&'a str, Cell)>,
+) {
+    let rows = rows.into_iter().map(|(label, value)| [Cell::strong(label), value]);
     let columns = [22.0, 78.0].map(|share| Column { name: "", share });
-    let summary = "Who attested, reviewed and received the submission";
     document.table(Table { summary, columns, rows: rows.collect() });
 }
 
@@ -109,28 +147,38 @@ fn cell(items: &[String], absent: &str) -> Cell {
     }
 }
 
-fn identification(key: &str, facts: &Facts, people: &People) -> String {
-    let is_it = |known: &Option<KeyId>| known.is_some_and(|it| it.to_string() == key);
-    let how = match facts.keys.changes.iter().find(|change| is_it(&change.key)) {
-        Some(change) if change.replaces.is_some() => {
-            format!(
-                "The key replaced a lost one with an officer's approval (entry {}).",
-                change.index
-            )
-        }
-        Some(change) if change.ended.is_some() => {
-            format!("The key succeeded the holder's earlier key (entry {}).", change.index)
-        }
-        Some(change) => format!(
-            "The key was enrolled with a single-use invitation, from an administrator or from single sign-on (entry {}).",
-            change.index
-        ),
-        None => "The enrollment of the key is not in this pack.".to_owned(),
+/// The last public status, and the event that published it.
+fn status(dossier: &Dossier) -> (String, Option<&CustodyEvent>) {
+    let mut events = dossier.custody.events.iter();
+    let Some(event) = events.rfind(|it| it.event == StatementKind::Status.as_str()) else {
+        return ("No status has been published yet".to_owned(), None);
     };
-    match people.holders.get(key) {
-        Some(Holder::Named { email, .. }) => format!("{how} The address on record is {email}."),
-        _ => how,
+    let purposes = event.purpose.as_ref().map(|it| format!(" for {it}")).unwrap_or_default();
+    (sentence(&(event_note(event).unwrap_or_default() + &purposes)), Some(event))
+}
+
+/// Reviews and waivers, newest first, or why there is none. Never empty.
+fn reviews(dossier: &Dossier, people: &People) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for (event, payload) in readable(dossier) {
+        let act = match payload {
+            Payload::Review(_) if payload.waiver().is_some() => "Flags waived",
+            Payload::Review(it) if it.body().verdict == ReviewVerdict::Accepted => "Accepted",
+            Payload::Review(_) => "Sent back",
+            _ => continue,
+        };
+        lines.insert(0, format!("{act} by {}", signed(people, event)));
     }
+    if lines.is_empty() {
+        let is_erased = dossier.custody.events.iter().any(|it| it.payload == PayloadState::Erased);
+        let why = match crate::shows(dossier.index.reader, StatementKind::Review) {
+            false => WITHHELD,
+            true if is_erased => "No readable review",
+            true => "Not reviewed",
+        };
+        lines.push(why.to_owned());
+    }
+    lines
 }
 
 fn parties(payload: &Payload) -> Vec<String> {
@@ -138,7 +186,7 @@ fn parties(payload: &Payload) -> Vec<String> {
     let party = |party: &Party| match party {
         Party::Employer(name) => format!("{name} (employer)"),
         Party::Client(name) => format!("{name} (client)"),
-        Party::SelfEmployed => "the contractor's own account".to_owned(),
+        Party::SelfEmployed => "No employer or client".to_owned(),
     };
     said.body().done_for.iter().map(party).collect()
 }
@@ -147,26 +195,24 @@ fn consent(payload: &Payload) -> Option<String> {
     let Payload::OwnWork(said) = payload else { return None };
     let granted: Vec<&str> = said.body().consent.granted().map(|it| it.as_str()).collect();
     Some(match granted.as_slice() {
-        [] => "given for no purpose".to_owned(),
-        purposes => format!("given for {}", purposes.join(", ")),
+        [] => "Not given for any purpose".to_owned(),
+        purposes => format!("Given for {}", purposes.join(", ")),
     })
 }
 
-fn recipients(people: &People, who: &dyn Fn(&str) -> String) -> Vec<String> {
-    let Some(releases) = &people.releases else {
-        return vec!["withheld from this reader".to_owned()];
-    };
+fn recipients(people: &People) -> Vec<String> {
+    let Some(releases) = &people.releases else { return vec![WITHHELD.to_owned()] };
     if releases.is_empty() {
-        return vec!["no one: it is in no release".to_owned()];
+        return vec!["No one: it is in no release".to_owned()];
     }
     let mut lines = Vec::new();
     for release in releases {
-        let name = format!("release {} for {}", release.version, release.purpose);
+        let name = format!("release {} for {}, which lists it", release.version, release.purpose);
         if release.downloads.is_empty() {
-            lines.push(format!("no one has downloaded {name}"));
+            lines.push(format!("No one has downloaded {name}"));
         }
         for (key, at) in &release.downloads {
-            lines.push(format!("{} downloaded {name}, which lists it, on {}", who(key), utc(at)));
+            lines.push(format!("{} downloaded {name}, on {}", who(people, key), utc(at)));
         }
     }
     lines

@@ -1,15 +1,17 @@
-//! The sections of the report beside its timeline.
+//! The report's appendix: timestamps, files, keys and hashes.
 
 use attestry_proof::{
-    custody::{CustodyEvent, PayloadState},
-    pack::{self, KeyChange, Reader},
+    custody::PayloadState,
+    manifest::Role,
+    pack::{self, KeyChange},
 };
 
-use super::facts::{Facts, bytes, missing, said, utc};
+use super::facts::{Facts, bytes, missing, utc};
 use crate::{
     Dossier, TimeStamp,
+    names::term,
     pdf::{Cell, Column, Document, Table},
-    timeline::{event_name, event_note, role_name},
+    timeline::{event_name, role_name},
     verifier::kind_name,
 };
 
@@ -19,7 +21,7 @@ const fn column(name: &'static str, share: f32) -> Column {
 
 /// What the report is of.
 pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
-    document.section("Appendix: the record and its hashes");
+    document.section("Appendix B: the record and its hashes");
     let index = &dossier.index;
     let count = |state| dossier.custody.events.iter().filter(|it| it.payload == state).count();
     let (withheld, erased) = (count(PayloadState::Withheld), count(PayloadState::Erased));
@@ -28,12 +30,8 @@ pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
         dossier.custody.events.len(),
         count(PayloadState::Readable),
     );
-    let made_for = match index.reader {
-        Reader::Legal | Reader::Auditor => {
-            format!("{}: nothing was withheld", role_name(index.reader.as_str()))
-        }
-        reader => format!("{}: restricted content was withheld", reader.as_str()),
-    };
+    let omitted = if index.reader.is_shown_all() { "nothing" } else { "restricted content" };
+    let made_for = format!("{}: {omitted} was withheld", term("reader", index.reader.as_str()));
     let gaps = dossier.custody.gaps();
     let links = match gaps.as_slice() {
         [] => "Unbroken: each event references the previous one on its subject.".to_owned(),
@@ -87,119 +85,6 @@ pub fn existence(document: &mut Document, dossier: &Dossier) {
     );
 }
 
-/// Where the submission stands.
-pub fn standing(document: &mut Document, dossier: &Dossier, facts: &Facts) {
-    document.section("Status at this checkpoint");
-    let events = &dossier.custody.events;
-    let status = events.iter().rfind(|event| event.event == "status");
-    let status = match status {
-        Some(event) => {
-            let note = event_note(event).unwrap_or_default();
-            let purposes = event.purpose.as_ref();
-            let purposes = purposes.map(|it| format!(", for {it}")).unwrap_or_default();
-            let (index, since) = (event.index, utc(event.logged_at));
-            Cell::strong(format!("{note}{purposes}")).and_faint(format!("entry {index}, {since}"))
-        }
-        None => Cell::text("no status published yet"),
-    };
-    let holds = holds_in_force(events);
-    let holds = match (holds.as_slice(), hidden(dossier)) {
-        ([], false) => Cell::text("none active"),
-        ([], true) => Cell::text("none visible to this reader"),
-        (holds, _) => Cell::strong(holds.join("\n")),
-    };
-    let mut rows =
-        vec![[Cell::strong("Public status"), status], [Cell::strong("Legal holds"), holds]];
-    let cases = cases(dossier, facts);
-    if cases.is_empty() {
-        let none = match hidden(dossier) {
-            true => "none visible to this reader",
-            false => "none",
-        };
-        rows.push([Cell::strong("Cases"), Cell::text(none)]);
-    }
-    for (case, event) in cases {
-        let last = said(event).into_iter().next().unwrap_or_else(|| event_name(event).to_owned());
-        let (index, when) = (event.index, utc(event.logged_at));
-        let cell = Cell::text(last).and_faint(format!("case {case}, entry {index}, {when}"));
-        rows.push([Cell::strong("Case"), cell]);
-    }
-    let erased: Vec<&CustodyEvent> = events.iter().filter(|it| it.event == "erased").collect();
-    for event in erased {
-        let note = event.note.clone().unwrap_or_default();
-        let (index, when) = (event.index, utc(event.logged_at));
-        let cell = Cell::text(note).and_faint(format!("entry {index}, {when}"));
-        rows.push([Cell::strong("Erased"), cell]);
-    }
-    let columns = [column("", 22.0), column("", 78.0)];
-    let summary = "Status, legal holds, cases and erasures at this checkpoint";
-    document.table(Table { summary, columns, rows });
-}
-
-/// Whether this reader is not shown everything.
-fn hidden(dossier: &Dossier) -> bool {
-    !matches!(dossier.index.reader, Reader::Legal | Reader::Auditor)
-}
-
-fn holds_in_force(events: &[CustodyEvent]) -> Vec<String> {
-    let mut holds: Vec<(&String, &CustodyEvent)> = Vec::new();
-    for event in events {
-        match event.event.as_str() {
-            "hold" => holds.extend(event.holds.iter().map(|hold| (hold, event))),
-            "hold-release" => holds.retain(|(hold, _)| !event.holds.contains(*hold)),
-            _ => {}
-        }
-    }
-    let line = |(hold, event): &(&String, &CustodyEvent)| {
-        let matter = event.authority.clone().unwrap_or_default();
-        format!("{hold}: {matter} (entry {})", event.index)
-    };
-    holds.iter().map(line).collect()
-}
-
-/// Cases with their last event.
-fn cases<'a>(dossier: &'a Dossier, facts: &Facts) -> Vec<(String, &'a CustodyEvent)> {
-    let mut cases: Vec<(String, &CustodyEvent)> = Vec::new();
-    for event in &dossier.custody.events {
-        if !event.event.starts_with("case-") {
-            continue;
-        }
-        let case = facts.about(event);
-        match cases.iter_mut().find(|(known, _)| *known == case) {
-            Some((_, last)) if event.note.is_some() => *last = event,
-            Some(_) => {}
-            None => cases.push((case, event)),
-        }
-    }
-    cases
-}
-
-/// Holds, cases and destruction, event by event.
-pub fn matters(document: &mut Document, dossier: &Dossier) {
-    document.section("Legal holds, cases and erasures");
-    let is_matter = |event: &&CustodyEvent| {
-        let kind = event.event.as_str();
-        kind.starts_with("case-") || kind.starts_with("hold") || kind.starts_with("eras")
-    };
-    let rows: Vec<[Cell; 3]> =
-        dossier.custody.events.iter().filter(is_matter).map(matter).collect();
-    if rows.is_empty() {
-        let none = match hidden(dossier) {
-            true => "No legal hold, case or erasure is visible to this reader.",
-            false => "There was no legal hold, case or erasure up to this checkpoint.",
-        };
-        return document.paragraph(none);
-    }
-    let columns = [column("Entry", 14.0), column("Event", 22.0), column("Details", 64.0)];
-    document.table(Table { summary: "Legal hold, case and erasure events", columns, rows });
-}
-
-fn matter(event: &CustodyEvent) -> [Cell; 3] {
-    let says = Cell::text(said(event).join("\n")).and_faint(format!("about {}", event.subject));
-    let when = Cell::strong(event_name(event).to_owned()).and_faint(utc(event.logged_at));
-    [Cell::text(event.index.to_string()), when, says]
-}
-
 /// The files, side by side.
 pub fn files(document: &mut Document, dossier: &Dossier) {
     document.section("Files");
@@ -210,9 +95,10 @@ pub fn files(document: &mut Document, dossier: &Dossier) {
         );
     }
     let rows = dossier.openings.iter().map(|(manifest, _)| {
-        let files = Cell::text(format!("{} files", manifest.count()));
+        let files = Cell::text(manifest.count().to_string());
+        let side = if manifest.role() == Role::Request { "Task request" } else { "Deliverable" };
         [
-            Cell::strong(manifest.role().as_str()),
+            Cell::strong(side),
             files.and_faint(bytes(manifest.total_size())),
             Cell::digest(manifest.commitment().to_string()),
         ]
@@ -263,8 +149,8 @@ pub fn keys(document: &mut Document, dossier: &Dossier, facts: &Facts) {
     document.section("Key history");
     document.paragraph(
         "A statement is valid if its key was active at its position in the log. The log does not \
-         record who holds a key. That requires separate evidence, such as an invitation and an \
-         identity check.",
+         record who holds a key: names come from the service's records of invitations and \
+         sign-ins. The service does not check identity documents.",
     );
     let rows = facts.keys.changes.iter().map(key_row).collect();
     let columns = [column("Entry", 10.0), column("Change", 24.0), column("Keys", 66.0)];
@@ -291,7 +177,7 @@ fn key_row(change: &KeyChange) -> [Cell; 3] {
     let mut facts: Vec<String> = Vec::new();
     facts.extend(change.program.as_ref().map(|program| format!("program {program}")));
     facts.extend(Some(roles.join(", ")).filter(|roles| !roles.is_empty()));
-    facts.extend(Some(change.reason.clone()).filter(|reason| !reason.is_empty()));
+    facts.extend(Some(term("reason", &change.reason)).filter(|reason| !reason.is_empty()));
     let mut keys = Cell::default();
     let named = [("key", &change.key), ("retired", &change.ended), ("replaces", &change.replaces)];
     for (what, key) in named {
@@ -355,8 +241,9 @@ pub fn verify(document: &mut Document) {
          checkpoint your trust file accepts. It does not mean that a statement is true.",
         "Compare the root hash in the footer of this page with the checkpoint in the pack, and \
          with checkpoints held by third parties.",
-        "Only the service asserts that no other statement about the submission exists. Request a \
-         newer pack to see later events.",
+        "To check that no statement was omitted, ask for an export of the log's entries, which \
+         has no names or content, and add it to the command: --status FILE. The result then says \
+         how far the pack is complete. Request a newer pack to see later events.",
     ]);
     document.note(&format!(
         "In this report, ‹ › encloses the Unicode code point of an invisible or text-direction \

@@ -4,15 +4,16 @@ use std::collections::BTreeMap;
 
 use attestry_proof::{
     custody::{CustodyEvent, PayloadState},
-    payload::kind::Speaker,
+    payload::{Payload, StatementKind as Kind, access::AccessObject, kind::Speaker},
 };
 
-use super::facts::{Facts, missing, said, short, utc};
+use super::facts::{Facts, sentence, short, utc, who};
 use crate::{
     Dossier,
+    names::term,
     pdf::{Color, Document, Drawing, Shape, Track, TrackRow},
     people::People,
-    timeline::{event_name, role_name},
+    timeline::{event_name, event_note, is_hold_match, role_name},
 };
 
 /// Draws the timeline.
@@ -40,7 +41,7 @@ pub fn timeline(document: &mut Document, dossier: &Dossier, facts: &Facts, peopl
             };
             let speaker = facts.speaker(event);
             let lane = speakers.iter().position(|found| *found == speaker).unwrap_or_default();
-            row(event, (facts, people), lane, chain)
+            row(event, (dossier, facts, people), lane, chain)
         })
         .collect();
     document.track(Track { lanes, rows, columns: ["Logged", "Event", "Signed by"] });
@@ -48,19 +49,34 @@ pub fn timeline(document: &mut Document, dossier: &Dossier, facts: &Facts, peopl
 
 fn row(
     event: &CustodyEvent,
-    (facts, people): (&Facts, &People),
+    (dossier, facts, people): (&Dossier, &Facts, &People),
     lane: usize,
     chain: usize,
 ) -> TrackRow {
-    let mut lines = said(event);
-    let recipient = event.received_by.as_ref().and_then(|by| people.name(&by.key));
-    lines.extend(recipient.map(|name| format!("Shown to: {name}")));
-    lines.extend(missing(event.payload).map(|missing| format!("payload {missing}")));
+    let mut lines = details(event, dossier, people);
     if event.subject != facts.own {
-        lines.push(format!("about {}", facts.about(event)));
+        let matter = match event.event.as_str() {
+            kind if kind.starts_with("hold") => "Legal hold",
+            kind if kind.starts_with("case") => "Case",
+            _ => "Legal hold or case",
+        };
+        let id: String = event.subject.trim_start_matches("urn:uuid:").chars().take(8).collect();
+        lines.push(format!("{matter} {id}"));
     }
-    let by = &event.signed_by;
-    let role = by.role.as_deref().unwrap_or(title(facts.speaker(event)));
+    let (key, speaker) = (&event.signed_by.key, facts.speaker(event));
+    // A contractor's role field holds the capacity in which they signed.
+    let stated = event.signed_by.role.as_deref().filter(|_| speaker != Speaker::Contractor);
+    let role = stated.map_or(title(speaker), role_name);
+    let (name, below) = match people.name(key) {
+        _ if speaker == Speaker::Service => ("The service".to_owned(), "automatic".to_owned()),
+        Some(name) => (name.to_owned(), role.to_owned()),
+        None => (sentence(role), format!("key {}", short(key))),
+    };
+    let what = match event.payload {
+        PayloadState::Readable => event_name(event),
+        PayloadState::Withheld => "Withheld statement",
+        PayloadState::Erased => "Erased statement",
+    };
     TrackRow {
         lane,
         chain,
@@ -71,14 +87,48 @@ fn row(
         },
         when: utc(event.logged_at),
         place: format!("entry {}", event.index),
-        what: event_name(event).to_owned(),
+        what: what.to_owned(),
         lines,
-        who: match people.name(&by.key) {
-            Some(name) => format!("{name}, {}", role_name(role)),
-            None => role_name(role).to_owned(),
-        },
-        key: format!("key {}", short(&by.key)),
+        who: name,
+        key: below,
     }
+}
+
+/// What an event says, line by line; empty if it cannot be read.
+fn details(event: &CustodyEvent, dossier: &Dossier, people: &People) -> Vec<String> {
+    let payload = dossier.evidence.payloads.get(&event.index);
+    let mut note = event_note(event);
+    if let (Some(Payload::Access(said)), Some(note)) = (payload, &mut note)
+        && let AccessObject::File(sha256) = said.body().object
+    {
+        let mut files = dossier.openings.iter().flat_map(|(side, _)| side.files());
+        let name = files.find(|file| file.sha256 == sha256.0).map(|file| file.path.as_str());
+        *note = note.replacen(&said.body().object.to_string(), name.unwrap_or("a file"), 1);
+    }
+    let mut lines: Vec<String> = note.iter().map(|note| sentence(note)).collect();
+    if is_hold_match(event) {
+        return lines;
+    }
+    lines.extend(event.received_by.iter().map(|by| format!("By: {}", who(people, &by.key))));
+    lines.extend(event.purpose.iter().map(|purpose| format!("Purpose: {purpose}")));
+    lines.extend(event.authority.iter().filter_map(|it| match Kind::parse(&event.event)? {
+        Kind::Hold => Some(format!("Matter: {it}")),
+        Kind::CaseOpened => Some(format!("Ground: {}", term("ground", it))),
+        Kind::Clearance | Kind::CaseStep | Kind::HoldAcknowledged => None,
+        _ => Some(sentence(it)),
+    }));
+    match payload {
+        Some(Payload::Review(said)) => {
+            let reasons = said.body().reasons.iter().map(|reason| &reason.text);
+            let kept = said.body().accepted_findings.iter().map(|finding| &finding.reason);
+            lines.extend(reasons.chain(kept).map(|text| format!("Reason: {text}")));
+        }
+        Some(Payload::CaseStep(said)) => {
+            lines.extend(said.body().statement.iter().map(|text| format!("Statement: {text}")));
+        }
+        _ => {}
+    }
+    lines
 }
 
 const fn title(speaker: Speaker) -> &'static str {
@@ -86,7 +136,7 @@ const fn title(speaker: Speaker) -> &'static str {
         Speaker::Contractor => "contractor",
         Speaker::Reviewer => "reviewer",
         Speaker::Officer | Speaker::Legal | Speaker::Custodian => "legal officer",
-        Speaker::Consumer => "consumer",
+        Speaker::Consumer => "dataset consumer",
         Speaker::Service => "service",
     }
 }

@@ -1,34 +1,46 @@
-//! Names and recipients for the report of a pack. A legal officer gets all names, and a contractor their own; others get none.
+//! Names, enrollments, recipients and questions for the report of a pack. A legal officer gets all names, and a contractor their own; others get none.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_export::{
     Dossier,
-    people::{Holder, People, Released},
+    people::{Asked, Enrollment, Holder, People, Released, attestations, attesting_keys},
 };
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+use attestry_policy::questions::Further;
 use attestry_proof::{
     cose::Subject,
     key::Thumbprint,
-    pack::Reader,
+    pack::{KeyChange, Reader},
     payload::{
         Payload,
         access::{AccessAct, AccessObject},
         fields::Timestamp,
+        key_event::EnrolmentBasis,
     },
     size::LeafIndex,
 };
 use uuid::Uuid;
 
-use crate::{ServiceError, audit::AuditService, kernel::statements::EVENTS_PER_QUESTION};
+use crate::{
+    ServiceError,
+    audit::AuditService,
+    kernel::statements::EVENTS_PER_QUESTION,
+    registration::{
+        envelopes::DEFAULT_LOCALE,
+        interview::{questions::Interview, recall::replies_of, wording::Wording},
+    },
+};
 
 /// Most releases that a report names.
 const RELEASES_MAX: u32 = 1000;
+/// How long after an e-mail was delivered that may be recorded, in seconds.
+const RECORDING_DELAY_S: i64 = 60;
 
 impl AuditService {
     pub(super) async fn people_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
         let (submission, reader) = (dossier.index.subject.0, dossier.index.reader);
-        let mut people = People::default();
+        let mut people = People { questions: self.questions_of(dossier), ..People::default() };
         let mut keys = BTreeSet::new();
         if matches!(reader, Reader::Legal | Reader::Auditor) {
             let uses = self.kernel.ledger.uses();
@@ -47,6 +59,16 @@ impl AuditService {
                 });
             }
             people.releases = Some(releases);
+        }
+        if !matches!(reader, Reader::Consumer | Reader::Public) {
+            for change in attesting_keys(dossier) {
+                let found = self.enrollment_of(dossier, &change).await?;
+                let Some((key, (how, officers))) = change.key.zip(found) else { continue };
+                people.enrollments.insert(key.to_string(), how);
+                if reader == Reader::Legal {
+                    keys.extend(officers);
+                }
+            }
         }
         let evidence = &dossier.evidence;
         match reader {
@@ -67,6 +89,57 @@ impl AuditService {
         keys.remove(&self.kernel.log.signers().service.public_key().thumbprint());
         people.holders = self.holders(keys).await?;
         Ok(people)
+    }
+
+    /// The questions that the attestations answer; none if this reader gets only the manifests.
+    fn questions_of(&self, dossier: &Dossier) -> Vec<Asked> {
+        let said: Vec<&Payload> = attestations(dossier).into_iter().map(|(_, it)| it).collect();
+        if said.iter().all(|payload| matches!(payload, Payload::Manifest(_))) {
+            return Vec::new();
+        }
+        let policies = self.kernel.policies();
+        match Interview::new(policies.clauses(), DEFAULT_LOCALE, &Further::ALL.into()) {
+            Ok(interview) => Wording::english(&interview).asked(&replies_of(said)),
+            Err(_) => Vec::new(),
+        }
+    }
+
+    /// How a key was enrolled and by whose keys, where the records say more than the log.
+    async fn enrollment_of(
+        &self,
+        dossier: &Dossier,
+        change: &KeyChange,
+    ) -> Result<Option<(Enrollment, Vec<Thumbprint>)>, ServiceError> {
+        let Some(Payload::KeyEnrolled(said)) = dossier.evidence.payloads.get(&change.index) else {
+            return Ok(None);
+        };
+        let (said, ledger) = (said.body(), &self.kernel.ledger);
+        let key = said.key.thumbprint.0;
+        if let Some(lost) = said.replaces {
+            let mut officers = Vec::new();
+            for approval in ledger.people().approvals(lost.0).await? {
+                let counts = approval.replacement == key && approval.index.0 < change.index;
+                if counts && !officers.contains(&approval.officer) {
+                    officers.push(approval.officer);
+                }
+            }
+            let how = Enrollment::Recovered(officers.iter().map(ToString::to_string).collect());
+            return Ok((!officers.is_empty()).then_some((how, officers)));
+        }
+        let directory = ledger.directory().filter(|_| said.basis == EnrolmentBasis::Invitation);
+        let Some(directory) = directory else { return Ok(None) };
+        let holder = self.kernel.key(key).await?.person;
+        let Some(used) = directory.used_invitation(key, holder).await? else { return Ok(None) };
+        let Some(by) = used.inviter else {
+            return Ok(Some((Enrollment::SingleSignOn, Vec::new())));
+        };
+        // An e-mail that was sent after the enrollment did not deliver the link.
+        let latest = said.valid_from.unix_seconds() + RECORDING_DELAY_S;
+        let how = match used.emailed_at.is_some_and(|at| at <= latest) {
+            true => Enrollment::Emailed(by.to_string()),
+            false => Enrollment::ByAdministrator(by.to_string()),
+        };
+        Ok(Some((how, vec![by])))
     }
 
     async fn holders(

@@ -17,7 +17,7 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use attestry_store::{
-    ledger::{EntryRecord, KeyRecord},
+    ledger::{EntryRecord, KeyRecord, Role},
     legal::{CaseRecord, recipients::RecipientState},
 };
 use chrono::DateTime;
@@ -205,6 +205,7 @@ impl LegalService {
                 _ => (Answer::Outstanding, None),
             };
             recipients.push(Recipient {
+                name: self.recipient_name(record.recipient).await?,
                 key: record.recipient,
                 release: format!("{} {}", record.release.program, record.release.version),
                 answer,
@@ -213,6 +214,16 @@ impl LegalService {
             });
         }
         Ok((recipients, has_more))
+    }
+
+    /// A recipient who is also a contractor is not named: they may have submitted the content.
+    async fn recipient_name(&self, key: Thumbprint) -> Result<Option<String>, ServiceError> {
+        let Some(person) = self.kernel.key(key).await?.person else { return Ok(None) };
+        let keys = self.kernel.ledger.people().keys_of(person).await?;
+        if keys.iter().any(|key| key.roles.contains(Role::Contractor)) {
+            return Ok(None);
+        }
+        Ok(self.identity.profile(person).await?.map(|profile| profile.name))
     }
 
     /// The entries as transparent statements, then their signers' enrollments and genesis; and the checkpoint.
