@@ -8,5 +8,7 @@ export default [
   { rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error" } },
   // Source runs in a browser. Tests and benchmarks run in Node.js, and send functions to a browser.
   { languageOptions: { globals: globals.browser } },
+  // The parts of the verifier are joined into one classic script.
+  { files: ["**/verifier/*.js"], languageOptions: { sourceType: "script" } },
   { files: NODE, languageOptions: { globals: globals.node } },
 ];

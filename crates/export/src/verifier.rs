@@ -18,7 +18,7 @@ const STYLE: &str = include_str!("verifier/style.css");
 const CATALOGUES: [(&str, &str); 2] =
     [("en", include_str!("verifier/words/en.ftl")), ("de", include_str!("verifier/words/de.ftl"))];
 /// In the order in which they use each other.
-const SCRIPT: [&str; 20] = [
+const SCRIPT: [&str; 23] = [
     include_str!("verifier/words.js"),
     include_str!("verifier/bytes.js"),
     include_str!("verifier/zip.js"),
@@ -38,8 +38,13 @@ const SCRIPT: [&str; 20] = [
     include_str!("verifier/draw.js"),
     include_str!("verifier/single.js"),
     include_str!("verifier/opening.js"),
+    include_str!("verifier/notes.js"),
+    include_str!("verifier/combined.js"),
+    include_str!("verifier/attached.js"),
     include_str!("verifier/page.js"),
 ];
+/// How many parts at the end only the page uses.
+const PAGE_PARTS: usize = 4;
 
 static VERIFIER: LazyLock<Verifier> = LazyLock::new(Verifier::assemble);
 
@@ -63,14 +68,13 @@ pub fn content_policy() -> &'static str {
 /// The same script as a module of its own, for pages whose policy has none inline.
 #[must_use]
 pub fn script() -> String {
-    speaking(&CATALOGUES, &SCRIPT)
+    tables::names() + &speaking(&CATALOGUES, &SCRIPT)
 }
 
 /// What checks and draws, without the page around it.
 #[must_use]
 pub fn library() -> String {
-    let (_page, parts) = SCRIPT.split_last().unwrap_or((&"", &[]));
-    speaking(&CATALOGUES, parts)
+    speaking(&CATALOGUES, &SCRIPT[..SCRIPT.len() - PAGE_PARTS])
 }
 
 /// The English display name of a statement type. An unknown type is returned as it is.
@@ -125,7 +129,7 @@ impl Verifier {
     fn assemble() -> Self {
         let script = format!(
             "\n\"use strict\";\n(() => {{\n{}}})();\n",
-            speaking(&CATALOGUES[..1], &SCRIPT)
+            tables::names() + &speaking(&CATALOGUES[..1], &SCRIPT)
         );
         let source =
             |text: &str| format!("'sha256-{}'", STANDARD.encode(Hash::of(text.as_bytes()).0));
@@ -196,7 +200,9 @@ mod tests {
                 assert!(StatementKind::parse(kind).is_some(), "{id}");
                 continue;
             }
-            assert!(script.contains(&format!("\"{}\"", id.trim_start_matches("lane-"))), "{id}");
+            let groups = ["lane-", "role-", "reader-", "scope-", "side-"];
+            let value = groups.iter().find_map(|group| id.strip_prefix(group)).unwrap_or(id);
+            assert!(script.contains(&format!("\"{value}\"")), "{id}");
         }
     }
 

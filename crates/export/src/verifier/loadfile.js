@@ -3,13 +3,14 @@
 
 const SEPARATOR = "\u0014";
 const QUOTE = "\u00fe";
+const LINE_BREAK = "\u00ae";
 const LOAD_COLUMNS = [
   "DOCID", "BEGBATES", "ENDBATES", "CUSTODIAN", "SUBMISSION", "SIDE", "FILEPATH", "FILENAME", "FILESIZE", "MEDIATYPE",
   "SHA256HASH", "MD5HASH", "NATIVELINK",
 ];
 
 function loadCell(text) {
-  const plain = text.replaceAll("\n", "\u00ae").replace(/[\r\u0014]/g, "").replaceAll(QUOTE, QUOTE + QUOTE);
+  const plain = text.replaceAll("\n", LINE_BREAK).replace(/[\r\u0014]/g, "").replaceAll(QUOTE, QUOTE + QUOTE);
   return QUOTE + plain + QUOTE;
 }
 
@@ -17,10 +18,29 @@ function loadLine(cells) {
   return `${cells.map(loadCell).join(SEPARATOR)}\r\n`;
 }
 
-function checkLoadFile(bytes, index, lists, custody) {
-  const found = textOf(bytes, "loadfile.dat").split("\r\n");
+/**
+ * Where a file is below the directory of natives. A load file would split a path at a registered sign, so it is escaped.
+ * @param {string} role
+ * @param {string} path
+ * @param {boolean} isVerbatim whether the pack is from a version that escaped nothing
+ * @returns {string}
+ */
+function nativePath(role, path, isVerbatim) {
+  if (isVerbatim || !path.includes(LINE_BREAK)) return `${role}/${path}`;
+  return `${role}-escaped/${path.replaceAll("%", "%25").replaceAll(LINE_BREAK, "%C2%AE")}`;
+}
+
+/**
+ * The line of each file of a pack.
+ * @param {Examination} pack
+ * @param {string} natives the directory that the lines link into
+ * @returns {string}
+ */
+function loadLines({ index, lists, custody, loadFile, isVerbatim }, natives) {
+  const found = loadFile.split("\r\n");
   const own = custody.events.find(({ subject }) => subject === `urn:uuid:${index.subject}`);
-  let text = `\ufeff${loadLine(LOAD_COLUMNS)}`;
+  const named = (name) => (isVerbatim ? name : name.replaceAll(LINE_BREAK, "(R)"));
+  let text = "";
   let number = 0;
   for (const { role, files } of lists) {
     for (const { path, size, media_type: mediaType, sha256: digest } of files) {
@@ -28,12 +48,20 @@ function checkLoadFile(bytes, index, lists, custody) {
       const id = `${index.subject}-${String(number).padStart(6, "0")}`;
       const [, md5] = /^\u00fe([0-9a-f]{32})\u00fe$/.exec(found[number]?.split(SEPARATOR)[11] ?? "") ?? [];
       const isHere = index.natives && !index.erased_files.includes(digest);
-      const link = isHere ? `files/${role}/${path}`.replaceAll("/", "\\") : "";
+      const link = isHere ? (natives + nativePath(role, path, isVerbatim)).replaceAll("/", "\\") : "";
       text += loadLine([
-        id, id, id, own?.signed_by.key ?? "", index.subject, role, path, path.split("/").at(-1), String(size), mediaType,
-        digest, isHere ? (md5 ?? "none") : "", link,
+        id, id, id, own?.signed_by.key ?? "", index.subject, role, named(path), named(path.split("/").at(-1)), String(size),
+        named(mediaType), digest, isHere ? (md5 ?? "none") : "", link,
       ]);
     }
   }
-  require(sameBytes(utf8(text), bytes), "loadfile.dat does not match the manifests");
+  return text;
+}
+
+/**
+ * @param {string} found the text of a load file
+ * @param {string} lines what must follow its header
+ */
+function checkLoadFile(found, lines) {
+  require(found === `\ufeff${loadLine(LOAD_COLUMNS)}${lines}`, "loadfile.dat does not match the manifests");
 }

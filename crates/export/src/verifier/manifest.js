@@ -43,14 +43,14 @@ function isCommittedTo(list, statements) {
 }
 
 // Files of the submission in the pack are those of the lists, all of them.
-function checkNatives(index, lists) {
+function checkNatives({ index, lists, isVerbatim }) {
   const natives = new Map(index.files.filter(({ path }) => path.startsWith("files/")).map((file) => [file.path, file]));
   require(index.natives || natives.size === 0, "the pack contains native files, but its index lists none");
   if (!index.natives) return;
   for (const { role, files } of lists) {
     for (const { path, size, sha256: digest } of files) {
       if (index.erased_files.includes(digest)) continue;
-      const place = `files/${role}/${path}`;
+      const place = `files/${nativePath(role, path, isVerbatim)}`;
       const found = natives.get(place);
       require(found !== undefined, `${place} is in the manifest but not in the pack`);
       require(found.size === size && found.sha256 === digest, `${place} does not match the manifest`);

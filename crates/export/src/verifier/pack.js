@@ -15,21 +15,35 @@ function parseIndex(bytes) {
   require(index.first_size <= index.size, "pack.json: the first checkpoint is larger than the latest");
   const isSorted = index.erased_files.every((digest, at, all) => at === 0 || compareText(all[at - 1], digest) < 0);
   require(isSorted, "pack.json lists erased files out of order or more than once");
+  checkListed(index.files, "pack");
+  return index;
+}
+
+/**
+ * Checks the list of files in an index.
+ * @param {object[]} files
+ * @param {string} name the name of the index and its signature, without extension
+ */
+function checkListed(files, name) {
   let before = "";
-  for (const file of index.files) {
+  for (const file of files) {
     const isFile = hasMembers(file, ["path", "size", "sha256"]) && typeof file.path === "string" &&
       isSize(file.size) && hashOfHex(file.sha256) !== null;
-    require(isFile, "pack.json contains a malformed file entry");
-    const isPlace = isPath(file.path) && file.path !== "pack.json" && file.path !== "pack.cose";
-    require(isPlace, `pack.json lists ${JSON.stringify(file.path)}, which is not a valid path in a pack`);
-    require(compareText(before, file.path) < 0, `pack.json lists ${file.path} out of order or twice`);
+    require(isFile, `${name}.json contains a malformed file entry`);
+    const isPlace = isPath(file.path) && file.path !== `${name}.json` && file.path !== `${name}.cose`;
+    require(isPlace, `${name}.json lists ${JSON.stringify(file.path)}, which is not a valid path in a pack`);
+    require(compareText(before, file.path) < 0, `${name}.json lists ${file.path} out of order or twice`);
     before = file.path;
   }
-  return index;
 }
 
 // One pack on its way to a verdict.
 class Examination {
+  // The name of the index and its signature, without extension.
+  name = "pack";
+  // For a member of a combined pack: the outer index's entry for a file that the member does not contain itself.
+  outer = null;
+
   constructor(file, policy, progress) {
     this.file = file;
     this.policy = policy;
@@ -55,7 +69,7 @@ class Examination {
     const unknown = checkSpeakers(this.statements, this.identity);
     this.pass(say(unknown > 0 ? "passed-keys-unknown" : "passed-keys", { unknown }));
     checkErasures(this.statements);
-    await this.checkSignature(await readEntry(this.file, found.get("pack.cose")));
+    await this.checkSignature(await readEntry(this.file, found.get("pack.cose")), this.index.subject);
     await this.checkDerived();
     return this;
   }
@@ -68,16 +82,21 @@ class Examination {
   async readFiles(found) {
     const { files } = this.index;
     const listed = new Set(files.map(({ path }) => path));
-    const more = [...found.keys()].find((path) => !listed.has(path) && path !== "pack.json" && path !== "pack.cose");
+    const more = [...found.keys()].find((path) => !listed.has(path) && path !== `${this.name}.json` && path !== `${this.name}.cose`);
     require(more === undefined, `${more} is not in the index`);
     let kept = 0;
     for (const [number, { path, size, sha256: digest }] of files.entries()) {
       const entry = found.get(path);
+      if (this.outer !== null && /^(files|policies)\//.test(path)) {
+        const stored = this.outer(path);
+        require(entry === undefined && stored?.size === size && stored.sha256 === digest, `${path} does not match the index`);
+        continue;
+      }
       require(entry !== undefined, `${path} is missing`);
       const bytes = await readEntry(this.file, entry);
       const isSame = bytes.length === size && hex(await sha256(bytes)) === digest;
       require(isSame, `${path} does not match the index`);
-      if (!path.startsWith("files/")) {
+      if (!/^(files|submissions)\//.test(path)) {
         kept += bytes.length;
         require(kept <= TOTAL_MAX, "the archive exceeds the size limit for a pack when extracted");
         this.bytes.set(path, bytes);
@@ -152,7 +171,7 @@ class Examination {
       const checkpoint = parseCheckpoint(bytes, what);
       const verdict = await judgeCheckpoint(checkpoint, policy, what);
       const origin = originAt(this.successions, this.index.origin, checkpoint.size);
-      require(checkpoint.origin === origin, `${what} is not from the log named in pack.json`);
+      require(checkpoint.origin === origin, `${what} is not from the log named in ${this.name}.json`);
       const isOwn = verdict.log.key.thumbprint === this.identity.noteKey.key.thumbprint;
       require(isOwn, `${what} is not signed by the key in the genesis entry`);
       this.addRoot(checkpoint.size, checkpoint.root, what);
@@ -225,14 +244,15 @@ class Examination {
   }
 
   // The index is the service's.
-  async checkSignature(bytes) {
-    const signature = await parseStatement(bytes, "pack.cose");
-    require(signature.unprotected.size === 0, "pack.cose has unexpected unprotected headers");
-    require(signature.type === PACK_TYPE, "pack.cose has the wrong content type");
-    require(signature.audience === this.index.origin, "pack.cose is for another log");
-    require(signature.subject === `urn:uuid:${this.index.subject}`, "pack.cose is for a different submission");
+  async checkSignature(bytes, subject) {
+    const what = `${this.name}.cose`;
+    const signature = await parseStatement(bytes, what);
+    require(signature.unprotected.size === 0, `${what} has unexpected unprotected headers`);
+    require(signature.type === PACK_TYPE, `${what} has the wrong content type`);
+    require(signature.audience === this.index.origin, `${what} is for another log`);
+    require(signature.subject === `urn:uuid:${subject}`, `${what} is for a different submission`);
     const isOver = sameBytes(signature.digest, await sha256(this.indexBytes));
-    require(isOver, "pack.cose is not the service's signature on this pack.json");
+    require(isOver, `${what} is not the service's signature on this ${this.name}.json`);
     await verifyStatement(signature, this.identity.serviceKey);
     this.pass(say("passed-index"));
   }
@@ -253,11 +273,13 @@ class Examination {
       require(list.isCommitted !== false, `${path} is not the manifest that the statements commit to`);
       this.lists.push(list);
     }
-    checkNatives(index, this.lists);
+    this.loadFile = textOf(this.fileAt("loadfile.dat"), "loadfile.dat");
+    this.isVerbatim = this.loadFile.includes(LINE_BREAK);
+    checkNatives(this);
     if (this.lists.some((list) => list.isCommitted)) {
       this.pass(say("passed-lists"));
     }
-    checkLoadFile(this.fileAt("loadfile.dat"), index, this.lists, this.custody);
+    checkLoadFile(this.loadFile, loadLines(this, "files/"));
     checkPolicies(index, statements);
     this.pass(say("passed-rules"));
   }

@@ -61,7 +61,7 @@ async function fingerprint(vkey) {
 }
 
 function nameOfKey({ kid, roles }) {
-  const who = roles.length > 0 ? roles.join(", ") : say("key-unknown");
+  const who = roles.length > 0 ? roles.map((role) => valueName("role", role)).join(", ") : say("key-unknown");
   return html("span", {}, say("key-of", { who }), " ", code(kid.slice(0, 12)));
 }
 
@@ -70,14 +70,15 @@ function eventItem(event, statement) {
   const gutter = svg("svg", attributes, eventMark(10, 10, event.payload));
   const said = { readable: "", withheld: say("event-withheld"), erased: say("event-erased") }[event.payload];
   const lines = [
-    html("h3", {}, kindName(event.event)),
+    html("h3", {}, isHoldMatch(event) ? say("event-hold-match") : kindName(event.event)),
     html("p", { class: "meta" }, say("event-entry", { index: event.index }), " · ", times(event.logged_at)),
     html("p", {}, nameOfKey(statement)),
   ];
   if (said !== "") lines.push(html("p", { class: `state ${event.payload}` }, said));
-  if (event.note) lines.push(html("p", {}, code(event.note)));
+  if (event.note) lines.push(html("p", { lang: "en" }, noteOf(event)));
   if (event.purpose) lines.push(html("p", {}, say("event-purpose", { purpose: event.purpose })));
-  if (event.authority) lines.push(html("p", {}, say("event-ground", { ground: event.authority })));
+  if (event.event === "case-opened") lines.push(html("p", {}, say("event-ground", { ground: term("ground", String(event.authority)) })));
+  if (event.event === "hold") lines.push(html("p", {}, say("event-matter", { matter: event.authority })));
   const previous = event.previous ? say("event-follows", { leaf: event.previous.slice(0, 12) }) : say("event-first");
   lines.push(html("p", { class: "meta" }, code(event.leaf.slice(0, 12)), ` ${previous}`));
   return html("li", {}, gutter, html("div", {}, ...lines));
@@ -144,7 +145,7 @@ function fileRows(list, index) {
   const words = [filesThere(list, index), proof];
   if (left > 0) words.push(say("more-files", { count: left, path: list.path }));
   const count = html("span", { class: "meta" }, say("files", { count: list.count }));
-  const summary = html("summary", {}, html("span", { class: "kind" }, list.role), count);
+  const summary = html("summary", {}, html("span", { class: "kind" }, valueName("side", list.role)), count);
   const table = html("table", {}, html("thead", {}, head), html("tbody", {}, ...rows));
   return html("details", {}, summary, html("p", {}, words.join(" ")), table);
 }
@@ -184,7 +185,7 @@ function filesSection({ lists, index }) {
 
 function left({ withheld, erased }, reader) {
   const words = [];
-  if (withheld > 0) words.push(say("left-withheld", { count: withheld, reader }), say("left-withheld-proven"));
+  if (withheld > 0) words.push(say("left-withheld", { count: withheld, reader: valueName("reader", reader) }), say("left-withheld-proven"));
   if (erased > 0) words.push(say("left-erased", { count: erased }), say("left-erased-proven"));
   return words.length > 0 ? words.join(" ") : say("left-nothing");
 }
@@ -197,24 +198,36 @@ function timestamps({ files }) {
     : [...tokens.map(({ path }) => html("span", { class: "line" }, code(path))), say("stamps-unjudged")];
 }
 
-async function aboutSection(found, isTrusted) {
-  const { index, newest } = found;
-  const counts = found.counts();
+/**
+ * What is known of the log and its checkpoint.
+ * @param {Examination} found
+ * @param {boolean} isTrusted
+ * @returns {Promise<Array[]>} rows for `facts`
+ */
+async function logFacts({ index, newest, successions }, isTrusted) {
   const witnesses = newest.seen.map(({ name, time }) => html("span", { class: "line" }, `${name}, `, times(utcTime(time))));
   const known = isTrusted ? say("log-key-trusted") : say("log-key-unconfirmed");
-  return html("section", {}, html("h2", {}, say("pack")), facts([
-    [say("submission"), code(index.subject)],
+  return [
     [say("log"), index.origin],
-    ...found.successions.map(({ old, size, last }) => [
+    ...successions.map(({ old, size, last }) => [
       say("succession"),
       say(last === null ? "succession-unknown" : "succession-known", { old, size, last: last?.size, origin: last?.origin }),
     ]),
     [say("log-key"), code(await fingerprint(newest.log)), " ", known],
-    [say("position"), say("entries", { count: index.size })],
-    [say("root"), code(index.root)],
+    [say("position"), say("entries", { count: newest.size })],
+    [say("root"), code(hex(newest.root))],
     [say("witnesses"), ...(witnesses.length > 0 ? witnesses : [say("witnesses-none")])],
+  ];
+}
+
+async function aboutSection(found, isTrusted) {
+  const { index } = found;
+  const counts = found.counts();
+  return html("section", {}, html("h2", {}, say("pack")), facts([
+    [say("submission"), code(index.subject)],
+    ...(await logFacts(found, isTrusted)),
     [say("stamps"), ...timestamps(index)],
-    [say("reader"), index.reader],
+    [say("reader"), valueName("reader", index.reader)],
     [say("events"), say("events-counted", counts)],
     [say("left"), left(counts, index.reader)],
   ]));
@@ -226,19 +239,73 @@ function checksSection(passed, unchecked) {
   return html("section", {}, ...checked, html("h3", {}, say("not-checked")), list("unchecked", unchecked));
 }
 
+/**
+ * @param {CombinedExamination} found
+ * @param {boolean} isTrusted
+ * @returns {Promise<HTMLElement[]>}
+ */
+async function combinedSections(found, isTrusted) {
+  const { index, members } = found;
+  const about = html("section", {}, html("h2", {}, say("pack")), facts([
+    [say("scope"), valueName("scope", index.scope), " ", ...(index.subject === null ? [] : [code(index.subject)])],
+    ...(await logFacts(found, isTrusted)),
+    [say("reader"), valueName("reader", index.reader)],
+  ]));
+  const rows = members.slice(0, LISTED_MAX).map(({ id, title, status, events }) => html("tr", {},
+    html("td", {}, html("span", { class: "line" }, title), code(id)),
+    html("td", { lang: "en" }, status === null ? "" : noteOf(status)),
+    html("td", { class: "number" }, events.toLocaleString())));
+  const head = html("tr", {}, ...[say("submission"), say("status"), say("events")].map((name) => html("th", { scope: "col" }, name)));
+  const more = members.length > rows.length ? [html("p", {}, say("more-members", { count: members.length - rows.length }))] : [];
+  const table = html("table", {}, html("thead", {}, head), html("tbody", {}, ...rows));
+  const list = html("section", {}, html("h2", {}, say("members", { count: members.length })), table, ...more);
+  return [about, checksSection(found.passed, [say("not-members"), ...NOT_CHECKED]), list];
+}
+
+/**
+ * @param {AttachedExamination} found
+ * @param {boolean} isTrusted
+ * @returns {Promise<HTMLElement[]>}
+ */
+async function attachedSections(found, isTrusted) {
+  const orders = new Map(found.statements.map(({ leaf, payload }) => [hex(leaf), payload?.body]));
+  const erased = found.statements.filter(({ payload }) => payload?.kind === "erased");
+  const erasures = erased.map(({ payload: { body } }) => {
+    const scope = orders.get(body.order)?.scope;
+    const what = scope === "everything" ? say("erased-all") : scope?.files && say("files", { count: scope.files.length });
+    return facts([
+      [say("submission"), code(body.subject)],
+      [say("scope-case"), code(body.case)],
+      ...(what ? [[say("erased-what"), what]] : []),
+      [say("erased-at"), times(body.erased_at)],
+      [say("erased-backups"), times(body.beyond_backups_from)],
+    ]);
+  });
+  const proven = erasures.length > 0 ? [html("section", {}, html("h2", {}, say("erasures")), ...erasures)] : [];
+  const log = html("section", {}, html("h2", {}, say("log")), facts(await logFacts(found, isTrusted)));
+  return [...proven, log, checksSection(found.passed, [say("not-pages")]), statementsSection(found)];
+}
+
 async function showFound(found, isTrusted) {
-  const { size } = found.index;
+  const isPdf = found instanceof AttachedExamination;
+  let sections;
+  if (isPdf) sections = await attachedSections(found, isTrusted);
+  else if (found instanceof CombinedExamination) sections = await combinedSections(found, isTrusted);
+  else {
+    const checks = checksSection(found.passed, NOT_CHECKED);
+    sections = [await aboutSection(found, isTrusted), checks, custodySection(found), filesSection(found), statementsSection(found)];
+  }
+  const limit = isPdf ? say("limit-pages") : say("limit-completeness");
   if (isTrusted) {
     const seen = found.newest.isWitnessed
       ? say("witnessed")
       : say("unwitnessed");
-    verdict("verified", say("verified"), say("pack-verified", { size }), seen);
+    verdict("verified", `${say("verified")}: ${limit}`, say("pack-verified", { size: found.index.size }), seen);
   } else {
-    verdict("unconfirmed", say("unconfirmed"), say("pack-unconfirmed"),
+    verdict("unconfirmed", `${say("unconfirmed")}; ${limit}`, say("pack-unconfirmed"),
       say("pack-trust"));
   }
-  const sections = [custodySection(found), filesSection(found), statementsSection(found)];
-  show("found", await aboutSection(found, isTrusted), checksSection(found.passed, NOT_CHECKED), ...sections);
+  show("found", ...sections);
 }
 
 function showFault(error, passed) {
@@ -370,7 +437,8 @@ async function examine() {
     bar.value = done / all;
     await new Promise((resume) => setTimeout(resume));
   };
-  const examination = new Examination(page.pack, policy, progress);
+  const { pack } = page;
+  const examination = new ((await examinationFor(pack)) ?? Examination)(pack, policy, progress);
   try {
     const found = await examination.run();
     if (run === page.run) await showFound(found, policy !== null);
@@ -415,7 +483,7 @@ function isGenesis(bytes) {
 // What a file is, by how it begins. Whatever is none of these is a file that somebody has an opening of.
 async function kindOf(file) {
   const head = new Uint8Array(await file.slice(0, POLICY_MAX).arrayBuffer());
-  if (head[0] === 0x50 && head[1] === 0x4b) return "pack";
+  if ((head[0] === 0x50 && head[1] === 0x4b) || (await attachmentOf(file)) !== null) return "pack";
   if (head[0] === 0xd2 && head[1] === 0x84) return (await isGenesis(head)) ? "genesis" : "statement";
   if (sameBytes(head.subarray(0, PROOF_BEGINS.length), PROOF_BEGINS)) return "proof";
   const text = savedText(head);
@@ -425,9 +493,16 @@ async function kindOf(file) {
   return file.size <= POLICY_MAX && TRUST.test(text) ? "trust" : "file";
 }
 
-// Documents are archives, too.
-function isPack(file) {
-  return openArchive(file).then((found) => found.has("pack.json"), () => false);
+/**
+ * The class that examines a file; null for an archive that is no pack, such as an Office document.
+ * @param {File} file
+ * @returns {Promise<?typeof Examination>}
+ */
+async function examinationFor(file) {
+  if (await attachmentOf(file).catch(() => null)) return AttachedExamination;
+  const found = await openArchive(file).catch(() => new Map());
+  if (found.has("pack.json")) return Examination;
+  return found.has("index.cose") ? CombinedExamination : null;
 }
 
 // The verdict on one would be taken for that on both.
@@ -455,7 +530,7 @@ async function take(files) {
     parts.statement = parts.genesis;
     delete parts.genesis;
   }
-  if ("pack" in parts && isOpened && !(await isPack(parts.pack))) {
+  if ("pack" in parts && isOpened && (await examinationFor(parts.pack)) === null) {
     if ("file" in parts) return refuseBoth(parts.file, parts.pack);
     parts.file = parts.pack;
     delete parts.pack;

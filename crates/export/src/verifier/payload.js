@@ -26,6 +26,7 @@ function parsePayload(bytes, statement) {
   if (kind === "clearance" && "flags" in payload) members.push("flags");
   if (kind === "status" && Array.isArray(payload.recall)) members.push("recall");
   if (kind === "genesis" && "succeeds" in payload) members.push("succeeds");
+  if (kind === "case-step" && payload.body?.to === "countered" && typeof payload.arrived_on === "string") members.push("arrived_on");
   const hasOptionalMembers = payload.schema === 2 && STATEMENT_TYPES[kind].id === "envelope.subject";
   if (hasOptionalMembers && kind === "task-authority" && "title" in payload) members.push("title");
   const isForm = hasMembers(payload, members) && (payload.schema === 1 || hasOptionalMembers) &&

@@ -9,6 +9,15 @@ pub(super) fn public_types() -> String {
     format!("const PUBLIC_TYPES = {};\n", public.map(|kind| kind.as_str()).collect::<Value>())
 }
 
+/// Defines `NOTES` and `TERMS`, the tables of [`crate::names`].
+pub(super) fn names() -> String {
+    let table = |name: &str, rows: Vec<[&str; 3]>| {
+        let rows: String = rows.iter().map(|row| format!("  {},\n", json!(row))).collect();
+        format!("const {name} = [\n{rows}];\n")
+    };
+    table("NOTES", crate::names::NOTES.to_vec()) + &table("TERMS", crate::names::terms().collect())
+}
+
 /// Defines `STATEMENT_TYPES` (each type's speaker and subject field) and `ROLES` (the roles of each speaker).
 pub(super) fn statement_types() -> String {
     let row = |kind: &StatementKind| {

@@ -23,6 +23,16 @@ function kindName(kind) {
   return kind === "unreadable" ? say("event-unreadable") : (MESSAGES.get(`kind-${kind}`) ?? kind);
 }
 
+/**
+ * The display name of a wire value. An unknown value is shown as it is.
+ * @param {string} group
+ * @param {string} value
+ * @returns {string}
+ */
+function valueName(group, value) {
+  return MESSAGES.get(`${group}-${value}`) ?? value;
+}
+
 function inWords(list) {
   return new Intl.ListFormat(LANGUAGE).format(list);
 }

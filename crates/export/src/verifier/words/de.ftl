@@ -3,6 +3,8 @@
 ## Verdicts
 
 verified = Bestätigt
+limit-completeness = die Vollständigkeit wurde nicht geprüft
+limit-pages = geprüft wurden die angehängten Erklärungen, nicht die Seiten
 unconfirmed = Stimmig, Log nicht bestätigt
 incomplete = Nicht vollständig
 failed = Nicht bestätigt
@@ -11,7 +13,7 @@ running = Wird geprüft
 running-here = Nichts verlässt dieses Gerät.
 witnessed = Die verlangten Zeugen haben das Log in dieser Größe gegengezeichnet.
 unwitnessed = Sie haben keine Zeugen verlangt. Abweichende Ansichten des Logs würden daher nicht erkannt.
-pack-unconfirmed = Alles außer der Identität des Logs wurde geprüft.
+pack-unconfirmed = Alle Prüfungen sind bestanden, aber die Identität des Logs wurde nicht geprüft.
 pack-trust = Geben Sie oben eine Vertrauensdatei oder den Schlüssel des Logs an, aus anderer Quelle als diesem Paket.
 choose-next = Bisher stimmt alles. Als Nächstes fehlt:
 first-fault = Erster Fehler:
@@ -63,6 +65,10 @@ passed-index = Das Verzeichnis ist vom Dienst des Logs signiert
 passed-custody = Die Beweiskette ist lückenlos: Jedes Ereignis verweist auf das vorige. Ob das Paket Einträge des Logs auslässt, wurde nicht geprüft
 passed-lists = Die Dateilisten sind die, die die Erklärungen festhalten
 passed-rules = Richtlinien und Klauseln sind die Fassungen, die galten und angezeigt wurden
+passed-members = { $count ->
+    [one] Das Paket der einen Einreichung besteht alle Prüfungen für ein Einzelpaket und stimmt mit der Ladedatei überein
+   *[other] Die Pakete aller { $count } Einreichungen bestehen alle Prüfungen für ein Einzelpaket und stimmen mit der Ladedatei überein
+}
 
 ## What was not
 
@@ -71,12 +77,14 @@ not-decisions = Entscheidungen wurden nicht nach den Regeln im Paket wiederholt.
 not-md5 = MD5 in der Ladedatei wurde nicht berechnet, wohl aber SHA-256 derselben Dateien.
 not-notes = Notizen, Zwecke und Zeiten in der Beweiskette sind Angaben des Dienstes, mit dem Verzeichnis signiert.
 not-stamps = Zeitstempel wurden nicht beurteilt. Das tut das Programm mit Zertifikaten Ihres Vertrauens: attestry verify pack.zip --trust DATEI --timestamp-trust ZERTIFIKATE.
-not-others = Dass es keine weiteren Erklärungen zur Einreichung gibt, sagt nur der Dienst. Widerrufe nach diesem Checkpoint stehen nicht im Paket.
+not-others = Vollständigkeit: ob das Paket Erklärungen auslässt, etwa einen Widerruf. Mit einem Export der Logeinträge prüfen Sie das so: attestry verify pack.zip --trust DATEI --status EXPORT. Ereignisse nach diesem Checkpoint stehen nicht im Paket.
 not-words = Der Inhalt der Erklärung: Die Datei enthält nur seinen Hash.
 not-role = Ob der Schlüssel die erforderliche Rolle hatte oder widerrufen war. Das zeigt ein Prüfpaket.
 not-receipts = Angehängte Quittungen: Der Inklusionsnachweis belegt dasselbe.
 not-truth = Ob wahr ist, was über die Datei erklärt wurde.
 not-withdrawn = Ob die Einwilligung für die Datei seither widerrufen wurde.
+not-members = Welche Einreichungen in dieses Paket gehören: Das gibt nur der Dienst an.
+not-pages = Der Text des PDF: Vergleichen Sie ihn mit dieser Seite. Namen und die Angaben der Rechtsabteilung und der Empfänger stehen nicht im Anhang.
 
 ## Packs
 
@@ -97,6 +105,27 @@ stamps = Zeitstempel
 stamps-none = keine im Paket
 stamps-unjudged = hier nicht beurteilt
 reader = Exportiert für
+reader-legal = die Rechtsabteilung
+reader-auditor = die Revision
+reader-contractor = den Auftragnehmer
+reader-reviewer = einen Prüfer
+reader-consumer = einen Datennutzer
+reader-public = die Öffentlichkeit
+scope = Umfang
+scope-case = Fall
+scope-hold = Legal Hold
+scope-person = Person
+scope-release = Release
+scope-selection = Ausgewählte Einreichungen
+status = Status
+members = { $count ->
+    [one] { $count } Einreichung
+   *[other] { $count } Einreichungen
+}
+more-members = { $count ->
+    [one] { $count } weitere Einreichung steht in submissions.csv.
+   *[other] { $count } weitere Einreichungen stehen in submissions.csv.
+}
 events = Ereignisse
 left = Ausgelassen
 left-nothing = Kein Wortlaut wurde zurückgehalten oder gelöscht.
@@ -116,6 +145,14 @@ left-erased = { $count ->
 }
 left-erased-proven = Dass etwas signiert wurde und wo es im Log steht, bleibt bewiesen.
 
+## Certificates of erasure
+
+erasures = Vom Dienst signierte Löschungen
+erased-what = Vernichtet
+erased-all = Die gesamte Einreichung
+erased-at = Gelöscht am
+erased-backups = Sicherungen laufen ab
+
 ## Chain of custody
 
 custody = Beweiskette
@@ -128,6 +165,15 @@ key-of = { $who }, Schlüssel
 event-entry = Eintrag { $index }
 event-purpose = Zweck: { $purpose }
 event-ground = Grundlage: { $ground }
+event-matter = Angelegenheit: { $matter }
+event-hold-match = Unter Legal Hold gestellt
+role-contractor = Auftragnehmer
+role-reviewer = Prüfer
+role-legal = Rechtsabteilung
+role-consumer = Datennutzer
+role-admin = Administrator
+role-auditor = Revision
+role-service = der Dienst
 event-follows = folgt auf { $leaf }
 more-events = { $count ->
     [one] { $count } weiteres Ereignis steht in custody.json.
@@ -168,6 +214,8 @@ path-end = Das ist die Wurzel { $root }, die das Log signiert hat.
 ## Files
 
 files-title = Dateien der Einreichung
+side-request = Auftrag
+side-deliverable = Arbeitsergebnis
 files-unlisted = Das Paket hat keine Dateiliste: Sie wurde für diesen Leser ausgelassen oder gelöscht.
 files-elsewhere = Die Dateien selbst sind nicht im Paket.
 files-erased = Alle Dateien dieser Liste wurden gelöscht.

@@ -3,6 +3,8 @@
 ## Verdicts
 
 verified = Verified
+limit-completeness = completeness was not checked
+limit-pages = the attached statements were checked, not the pages
 unconfirmed = Consistent, log not confirmed
 incomplete = Incomplete
 failed = Not verified
@@ -11,7 +13,7 @@ running = Verifying
 running-here = Nothing leaves this device.
 witnessed = Your required witnesses cosigned the log at this size.
 unwitnessed = You required no witnesses, so a split view of the log would not be detected.
-pack-unconfirmed = Everything was verified except the identity of the log.
+pack-unconfirmed = All checks passed, but the identity of the log was not verified.
 pack-trust = Provide a trust file or the log’s key above, from a source other than this pack.
 choose-next = No errors so far. Choose this file next:
 first-fault = First failure:
@@ -63,6 +65,10 @@ passed-index = The index is signed by the log’s service
 passed-custody = The chain of custody is unbroken: each event references the previous one. Whether the pack omits entries of the log was not checked
 passed-lists = The manifests match the commitments in the statements
 passed-rules = The policies and clause texts are the versions that were in force and shown to the signers
+passed-members = { $count ->
+    [one] The pack of the one submission passes every check for a single pack, and matches the load file
+   *[other] The packs of all { $count } submissions pass every check for a single pack, and match the load file
+}
 
 ## What was not
 
@@ -71,12 +77,14 @@ not-decisions = Clearance decisions were not replayed against the policies in th
 not-md5 = The MD5 hashes in the load file were not recomputed. The SHA-256 hashes of the same files were.
 not-notes = Notes, purposes and logging times in the chain of custody are asserted by the service and signed with the index.
 not-stamps = Trusted timestamps were not validated. To validate them against certificates that you trust, run: attestry verify pack.zip --trust FILE --timestamp-trust CERTIFICATES.
-not-others = Only the service asserts that there are no other statements about the submission. Withdrawals and revocations after this checkpoint are not in the pack.
+not-others = Completeness: whether the pack omits statements, such as a withdrawal. To check it against an export of the log’s entries, run: attestry verify pack.zip --trust FILE --status EXPORT. Events after this checkpoint are not in the pack.
 not-words = The statement’s contents: the file contains only their hash.
 not-role = Whether the key had the required role or had been revoked. An audit pack shows this.
 not-receipts = Attached receipts: the inclusion proof establishes the same facts.
 not-truth = Whether the contractor’s attestations about the file are true.
 not-withdrawn = Whether the file has since been withdrawn.
+not-members = Which submissions belong in this pack: only the service asserts that.
+not-pages = The text of the PDF: compare it with what this page shows. People’s names, and what officers and recipients wrote, are not in the attachment.
 
 ## Packs
 
@@ -97,6 +105,27 @@ stamps = Timestamps
 stamps-none = none in the pack
 stamps-unjudged = not validated here
 reader = Exported for
+reader-legal = a legal officer
+reader-auditor = an auditor
+reader-contractor = the contractor
+reader-reviewer = a reviewer
+reader-consumer = a dataset consumer
+reader-public = the public
+scope = Scope
+scope-case = Case
+scope-hold = Legal hold
+scope-person = Person
+scope-release = Release
+scope-selection = Selected submissions
+status = Status
+members = { $count ->
+    [one] { $count } submission
+   *[other] { $count } submissions
+}
+more-members = { $count ->
+    [one] { $count } more submission is in submissions.csv.
+   *[other] { $count } more submissions are in submissions.csv.
+}
 events = Events
 left = Omissions
 left-nothing = No payload was withheld or erased.
@@ -116,6 +145,14 @@ left-erased = { $count ->
 }
 left-erased-proven = The signature and the position in the log are still proven.
 
+## Certificates of erasure
+
+erasures = Erasures that the service signed
+erased-what = Destroyed
+erased-all = The whole submission
+erased-at = Erased on
+erased-backups = Backups expire
+
 ## Chain of custody
 
 custody = Chain of custody
@@ -128,6 +165,15 @@ key-of = { $who }, key
 event-entry = Entry { $index }
 event-purpose = Purpose: { $purpose }
 event-ground = Ground: { $ground }
+event-matter = Matter: { $matter }
+event-hold-match = Placed on legal hold
+role-contractor = contractor
+role-reviewer = reviewer
+role-legal = legal officer
+role-consumer = dataset consumer
+role-admin = administrator
+role-auditor = auditor
+role-service = the service
 event-follows = follows { $leaf }
 more-events = { $count ->
     [one] { $count } more event is in custody.json.
@@ -168,6 +214,8 @@ path-end = This is the root { $root } that the log signed.
 ## Files
 
 files-title = Submission files
+side-request = Task request
+side-deliverable = Deliverable
 files-unlisted = The pack contains no manifest: it was withheld from this reader or erased.
 files-elsewhere = The files themselves are not in the pack.
 files-erased = All files in this manifest were erased.

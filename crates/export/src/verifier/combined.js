@@ -1,0 +1,102 @@
+// A combined pack: its own index and statements, then the pack of each submission in turn.
+
+/// <reference path="bytes.js" />
+/// <reference path="words.js" />
+/// <reference path="zip.js" />
+/// <reference path="people.js" />
+/// <reference path="loadfile.js" />
+/// <reference path="pack.js" />
+/* global Examination, Fault, READERS, UUID, canonicalJsonOf, checkListed, checkLoadFile, checkSpeakers, fail, hasMembers,
+   hashOfHex, hex, isSize, loadLines, openArchive, readEntry, require, say, textOf */
+/* exported CombinedExamination */
+
+const COMBINED_MEMBERS = ["schema", "origin", "scope", "subject", "size", "root", "reader", "natives", "files"];
+const SCOPES = ["case", "hold", "person", "release", "selection"];
+
+/** @typedef {{path: string, size: number, sha256: string}} ListedFile */
+/** @typedef {{id: string, title: string, status: ?object, events: number}} Member */
+
+/**
+ * @param {Uint8Array} bytes
+ * @returns {any} the index
+ */
+function parseCombinedIndex(bytes) {
+  const index = canonicalJsonOf(bytes, "index.json");
+  require(index?.schema === "attestry/combined-pack/v1", "index.json is not an audit pack index, or has an unsupported version");
+  const isForm = hasMembers(index, COMBINED_MEMBERS) && typeof index.origin === "string" && SCOPES.includes(index.scope) &&
+    (index.subject === null || UUID.test(index.subject)) && isSize(index.size) && hashOfHex(index.root) !== null &&
+    READERS.includes(index.reader) && typeof index.natives === "boolean" && Array.isArray(index.files);
+  require(isForm, "index.json is malformed");
+  checkListed(index.files, "index");
+  return index;
+}
+
+class CombinedExamination extends Examination {
+  name = "index";
+  /** @type {Member[]} */
+  members = [];
+
+  /** @returns {Promise<this>} */
+  async run() {
+    const found = await openArchive(this.file);
+    require(found.has("index.json") && found.has("index.cose"), "index.json or index.cose, its signature, is missing");
+    this.indexBytes = await readEntry(this.file, found.get("index.json"));
+    this.index = parseCombinedIndex(this.indexBytes);
+    await this.readFiles(found);
+    await this.readStatements();
+    await this.adoptGenesis();
+    this.newest = await this.judge(this.fileAt("checkpoint"), "checkpoint");
+    const isNamed = this.newest.size === this.index.size && hex(this.newest.root) === this.index.root;
+    require(isNamed, "checkpoint does not match the size and root hash in index.json");
+    await this.checkStatements();
+    checkSpeakers(this.statements, this.identity);
+
+    /** @type {Map<string, ListedFile>} */
+    const listed = new Map(this.index.files.map((/** @type {ListedFile} */ file) => [file.path, file]));
+    const ids = [...listed.keys()].filter((path) => path.startsWith("submissions/")).map((path) => {
+      const id = path.slice("submissions/".length, -".zip".length);
+      require(path.endsWith(".zip") && UUID.test(id), `${path} is not named after a submission`);
+      return id;
+    });
+    await this.checkSignature(await readEntry(this.file, found.get("index.cose")), this.index.subject ?? ids[0]);
+
+    const natives = new Set([...listed.keys()].filter((path) => path.startsWith("files/")));
+    let lines = "";
+    for (const [number, id] of ids.entries()) {
+      await this.progress("Checking submissions", number, ids.length);
+      const bytes = await readEntry(this.file, found.get(`submissions/${id}.zip`));
+      lines += await this.checkMember(id, bytes, (path) => {
+        const stored = path.replace(/^files\//, `files/${id}/`);
+        natives.delete(stored);
+        return listed.get(stored);
+      });
+    }
+    require(natives.size === 0, `${[...natives][0]} belongs to no submission in the pack`);
+    checkLoadFile(String(textOf(this.fileAt("loadfile.dat"), "loadfile.dat")), lines);
+    this.pass(say("passed-members", { count: ids.length }));
+    return this;
+  }
+
+  /**
+   * @param {string} id
+   * @param {any} bytes the submission's pack
+   * @param {(path: string) => ListedFile | undefined} outer
+   * @returns {Promise<string>} its lines of the load file
+   */
+  async checkMember(id, bytes, outer) {
+    /** @type {any} */
+    const member = Object.assign(new Examination(new Blob([bytes]), this.policy, () => {}), { outer });
+    await member.run().catch((/** @type {unknown} */ error) => {
+      if (error instanceof Fault) fail(`submission ${id}: ${error.message}`);
+      throw error;
+    });
+    const isSame = member.index.subject === id &&
+      ["origin", "size", "root", "reader"].every((name) => member.index[name] === this.index[name]);
+    require(isSame, `submission ${id}: its pack is for another submission, checkpoint or reader`);
+    /** @type {{statements: any[], custody: {events: any[]}}} */
+    const { statements, custody: { events } } = member;
+    const title = statements.findLast(({ payload }) => payload?.title)?.payload.title ?? "";
+    this.members.push({ id, title, status: events.findLast(({ event }) => event === "status") ?? null, events: events.length });
+    return loadLines(member, `files/${id}/`);
+  }
+}
