@@ -1,5 +1,7 @@
 //! Whether an audit pack omits entries, judged by a state that was built from the whole log.
 
+mod matters;
+
 use std::collections::{BTreeMap, HashSet};
 
 use attestry_proof::cose::Subject;
@@ -19,6 +21,10 @@ pub(crate) struct Completeness {
     pub(crate) file: String,
     /// No entry about the submission is missing up to this one; `None` if that was not checked.
     pub(crate) complete_up_to: Option<u64>,
+    /// Legal holds and cases in the pack. No entry about them is missing either, except for `ended_cases`.
+    matters: usize,
+    /// Cases that the pack includes only up to a step that may have removed the submission from them.
+    ended_cases: Vec<Uuid>,
     /// Entries about the submission that are newer than the pack.
     later_entries: usize,
     /// The submission's status, if it was published after the pack.
@@ -36,6 +42,10 @@ enum Problem {
     StatusOmitted(u64, &'static str),
     #[error("the pack is incomplete: it omits entry {0}, which revokes or rotates a signer's key")]
     KeyEndOmitted(u64),
+    #[error("the pack is incomplete: it omits the {what} {id}, which entry {by} names")]
+    MatterOmitted { what: &'static str, id: Uuid, by: u64 },
+    #[error("the pack is incomplete: it omits a {what} that entry {by} shows to have existed")]
+    UnnamedMatterOmitted { what: &'static str, by: u64 },
     #[error("the pack and the state file have different entries at {0}: there are two histories")]
     OtherHistory(u64),
     #[error("the state file is for the log {0:?}, so the pack's completeness cannot be checked")]
@@ -56,12 +66,14 @@ pub(crate) fn judge(
     let mut found = Completeness {
         file: pack.file.clone(),
         complete_up_to: None,
+        matters: 0,
+        ended_cases: Vec::new(),
         later_entries: 0,
         later_status: None,
         summary: "completeness was not checked; use --status".to_owned(),
     };
     let Some(state) = state else { return Some(found) };
-    match check(index, evidence, state, verifier) {
+    match check(index, evidence, (state, verifier), &mut found) {
         Ok(shared) => {
             found.describe(index, state, shared);
             Some(found)
@@ -82,8 +94,8 @@ pub(crate) fn judge(
 fn check(
     index: &PackIndex,
     evidence: &Evidence,
-    state: &Follower,
-    verifier: &Verifier,
+    (state, verifier): (&Follower, &Verifier),
+    found: &mut Completeness,
 ) -> Result<u64, Problem> {
     let shared = shared_size(index, state, [verifier.lineage(), state.lineage()])?;
     let is_omitted = |at: u64| at < shared && !evidence.statements.contains_key(&at);
@@ -94,16 +106,25 @@ fn check(
             packed.entry(id).or_default().push(Listed::new(*at, statement.leaf_hash()));
         }
     }
+    let service = state.service_key().map(|key| key.thumbprint());
     for (id, packed) in &packed {
         let Some(logged) = state.entries_about(*id) else { break };
-        // A case is included only up to the step that removed the submission from it.
-        let end = packed.last().filter(|_| *id != own).map_or(shared, |last| last.index + 1);
-        compare(packed, &logged[..logged.partition_point(|entry| entry.index < end)])?;
+        let mut logged = &logged[..logged.partition_point(|entry| entry.index < shared)];
+        let may_end = || *id != own && matters::may_end(evidence, packed, (own, service));
+        if logged.len() > packed.len() && may_end() {
+            logged = &logged[..packed.len()];
+            found.ended_cases.push(*id);
+        }
+        compare(packed, logged)?;
     }
+    found.matters = packed.len() - 1;
     if let Some(word) = state.words().get(&own).filter(|word| is_omitted(word.index)) {
         return Err(Problem::StatusOmitted(word.index, word.status.as_str()));
     }
-    let service = state.service_key().map(|key| key.thumbprint());
+    // Other readers get no clearance decisions, and no cases on a silent ground.
+    if index.reader.is_shown_all() {
+        matters::check_references(evidence, own)?;
+    }
     let signers = evidence.statements.values().map(|statement| statement.header().issuer);
     let signers: HashSet<_> = signers.filter(|key| Some(*key) != service).collect();
     let mut ends = state.key_ends().unwrap_or_default().iter();
@@ -147,6 +168,23 @@ fn compare(packed: &[Listed], logged: &[Listed]) -> Result<(), Problem> {
 }
 
 impl Completeness {
+    /// Which holds and cases concern a submission is encrypted, so the log cannot show that the pack has all of them.
+    fn extent(&self) -> String {
+        let mut extent = match self.matters {
+            0 => " for the submission".to_owned(),
+            count => {
+                format!(" for the submission and the legal holds and cases in the pack ({count})")
+            }
+        };
+        for case in &self.ended_cases {
+            extent += &format!(
+                "; case {case} is included only up to a step that may have removed the submission \
+                 from it"
+            );
+        }
+        extent + "; the log cannot rule out other holds or cases"
+    }
+
     fn describe(&mut self, index: &PackIndex, state: &Follower, shared: u64) {
         let logged = state.entries_about(index.subject.0);
         self.complete_up_to = logged.and(shared.checked_sub(1));
@@ -155,7 +193,7 @@ impl Completeness {
         let later = state.words().get(&index.subject.0).filter(|word| word.index >= shared);
         self.later_status = later.map(|word| word.status.as_str());
         self.summary = match self.complete_up_to {
-            Some(last) => format!("complete up to entry {last}"),
+            Some(last) => format!("complete up to entry {last}{}", self.extent()),
             None => "completeness was not checked; run `attestry sync` to update the state file"
                 .to_owned(),
         };

@@ -95,6 +95,17 @@ words! {
     }
 }
 
+impl Access {
+    /// The legal hold whose keywords the submission matched, if the service made this record for that reason. It then names
+    /// its own key, which is `issuer`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn matched_hold(&self, issuer: crate::key::Thumbprint) -> Option<uuid::Uuid> {
+        let note = self.note.as_ref().filter(|_| self.by.0 == issuer)?;
+        note.as_str().strip_prefix("Matches the keywords of legal hold ")?.parse().ok()
+    }
+}
+
 impl RecordBody for Access {
     const KIND: StatementKind = StatementKind::Access;
 
