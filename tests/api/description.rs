@@ -23,6 +23,14 @@ async fn the_description_is_openapi_3_1() {
         assert!(document["paths"][path].is_object(), "{path}");
     }
     every_operation_says_what_it_answers(&document["paths"]);
+    let schemas = &document["components"]["schemas"];
+    let answers = document["paths"]["/api/v1/log"]["get"]["responses"].to_string();
+    assert!(answers.contains("/schemas/Introduction"), "{answers}");
+    assert!(schemas["Introduction"].to_string().contains("/schemas/Succession"));
+    let described = schemas["Succession"]["properties"].as_object().unwrap();
+    let members = "abandoned journal_complete last_head predecessor root signature size successor";
+    assert!(members.split(' ').all(|member| described.contains_key(member)), "{described:?}");
+    assert!(schemas["About"].is_object() && schemas["LastHead"].is_object());
     let scheme = &document["components"]["securitySchemes"]["request-token"];
     assert_eq!((&scheme["scheme"], &scheme["bearerFormat"]), (&"bearer".into(), &"JWT".into()));
     let file = server.directory.path().join("openapi.json");

@@ -13,7 +13,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use serde::{Deserialize, Serialize};
-use utoipa::IntoParams;
+use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{App, AppState, EntriesAccess, open::ReadsLog};
@@ -26,12 +26,50 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(clause_text))
 }
 
-#[derive(Serialize)]
+/// A log, its keys, and the restores that it continues.
+#[derive(Serialize, ToSchema)]
 struct Introduction {
     #[serde(flatten)]
     about: About,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    /// One for each restore after which the log continued under a new origin, oldest first. Omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<SuccessionSchema>, required = false)]
     successions: Vec<Succession>,
+}
+
+/// What was restored and what is known to be lost, signed by the old origin's checkpoint key.
+#[derive(ToSchema)]
+#[schema(as = Succession)]
+#[expect(dead_code, reason = "it describes a type of a crate that does not depend on utoipa")]
+struct SuccessionSchema {
+    /// The vkey of the origin that ends.
+    predecessor: String,
+    /// The vkey of the origin that continues.
+    successor: String,
+    /// Entries restored, which is also the position of the succession.
+    size: u64,
+    /// Their root hash, hex.
+    root: String,
+    /// The last head that was acknowledged; null if it is unknown.
+    last_head: Option<LastHead>,
+    /// Origins of earlier successors of the restored tree. All of their own entries are lost.
+    abandoned: Vec<String>,
+    /// Whether the journal had every withdrawal, legal hold, revocation and erasure since the restored size.
+    journal_complete: bool,
+    /// Ed25519 signature, in unpadded base64url.
+    signature: String,
+}
+
+/// The last head that a log acknowledged before it was restored.
+#[derive(ToSchema)]
+#[expect(dead_code, reason = "it describes a type of a crate that does not depend on utoipa")]
+struct LastHead {
+    /// The origin that signed it.
+    origin: String,
+    /// Its size.
+    size: u64,
+    /// Its root hash, hex.
+    root: String,
 }
 
 /// Get the log's name, keys, size and clause sets.
@@ -39,7 +77,7 @@ struct Introduction {
 /// A log that continues another after a restore also lists its signed `successions`.
 #[utoipa::path(
     get, path = "/api/v1/log", tag = "Log",
-    responses((status = 200, body = About, description = "The current state of the log"))
+    responses((status = 200, body = Introduction, description = "The current state of the log"))
 )]
 async fn about(State(app): App, _: ReadsLog) -> Json<Introduction> {
     let (log, policies) = (app.service.log(), app.service.policies());
