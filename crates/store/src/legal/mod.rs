@@ -3,6 +3,7 @@
 //! Every change that a statement makes is an [`super::ledger::Effect`] and commits with its entry;
 //! what is here reads, and does the steps of an erasure that no entry makes.
 
+pub mod coverage;
 pub mod custodians;
 pub mod parties;
 pub mod recipients;
@@ -181,6 +182,11 @@ pub struct ErasureCounts {
 pub trait Legal: Send + Sync {
     /// Duplicates and bans. With `None`, the default, no duplicate is found and no ban can be lifted.
     fn duplicates(&self) -> Option<&dyn Duplicates> {
+        None
+    }
+
+    /// What holds cover. With `None`, the default, a hold by search covers only the submissions that it names.
+    fn coverage(&self) -> Option<&dyn coverage::Coverage> {
         None
     }
 

@@ -11,13 +11,15 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 6] = [
+const STEPS: [(&str, &str); 8] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
     ("0004_failed_mail", include_str!("../../migrations/postgres/0004_failed_mail.sql")),
     ("0005_accounts", include_str!("../../migrations/postgres/0005_accounts.sql")),
     ("0006_administration", include_str!("../../migrations/postgres/0006_administration.sql")),
+    ("0007_hold_matches", include_str!("../../migrations/postgres/0007_hold_matches.sql")),
+    ("0008_banned_texts", include_str!("../../migrations/postgres/0008_banned_texts.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.

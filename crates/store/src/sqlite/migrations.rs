@@ -52,6 +52,8 @@ pub(crate) fn ledger() -> Migrator {
         "0032_failed_mail",
         "0033_accounts",
         "0034_administration",
+        "0035_hold_matches",
+        "0036_banned_texts",
     )
 }
 
@@ -67,7 +69,7 @@ pub(crate) fn tokens() -> Migrator {
 
 /// Steps of `search.db`.
 pub(crate) fn search() -> Migrator {
-    steps!("search": "0001_search", "0002_numbers", "0003_blocks", "0004_texts")
+    steps!("search": "0001_search", "0002_numbers", "0003_blocks", "0004_texts", "0005_sketches")
 }
 
 /// A step has the number of its file.

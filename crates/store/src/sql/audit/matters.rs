@@ -92,8 +92,10 @@ impl MattersAudit for SqlLedgerAudit {
 
     fn hold(&self, id: Uuid) -> BoxFuture<'_, Result<Option<RawHold>, StoreError>> {
         const SQL: &str = "SELECT *,
-             (SELECT coalesce(string_agg(lower(hex(submission)), ',' ORDER BY submission), '')
-              FROM held_submissions WHERE hold = id) AS held,
+             (SELECT coalesce(string_agg(lower(hex(submission)) || iif(matched_index IS NULL, '', ' unrecorded'),
+                  ',' ORDER BY submission), '')
+              FROM held_submissions WHERE hold = id AND NOT EXISTS (SELECT 1 FROM entries
+                  WHERE leaf_index = matched_index AND subject = submission AND leaf_index > placed_index)) AS held,
              (SELECT version FROM releases
               WHERE releases.id = of_release AND releases.program = holds.program) AS version,
              iif(custodians_due = 1, NULL,

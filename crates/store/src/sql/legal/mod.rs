@@ -1,5 +1,6 @@
 //! Holds, takedown cases and erasure.
 
+mod coverage;
 pub(super) mod custodians;
 mod duplicates;
 pub(super) mod effects;
@@ -241,6 +242,10 @@ impl SqlLedger {
 
 impl Legal for SqlLedger {
     fn duplicates(&self) -> Option<&dyn crate::clearance::duplicates::Duplicates> {
+        Some(self)
+    }
+
+    fn coverage(&self) -> Option<&dyn crate::legal::coverage::Coverage> {
         Some(self)
     }
 

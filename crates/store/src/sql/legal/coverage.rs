@@ -1,0 +1,121 @@
+//! The submissions that a legal hold covers.
+
+use attestry_proof::size::LeafIndex;
+use futures_util::{FutureExt as _, future::BoxFuture};
+use uuid::Uuid;
+
+use super::{
+    super::{
+        ledger::SqlLedger,
+        read::{index_of, number},
+    },
+    HOLD_COLUMNS,
+    effects::DECIDE_AGAIN,
+    facts::keys_of_holder,
+    hold_of, submission_of,
+};
+use crate::{
+    db,
+    ledger::StoreError,
+    legal::{HoldRecord, coverage::Coverage},
+};
+
+const ADD_MATCH: &str = "INSERT INTO held_submissions (submission, hold, matched_index)
+     SELECT submissions.id, holds.id, ?3 FROM holds CROSS JOIN submissions ON submissions.id = ?2
+     WHERE holds.id = ?1 AND released_index IS NULL AND ordered_index IS NULL
+     ON CONFLICT (submission, hold) DO NOTHING";
+
+fn covered() -> String {
+    const IN_TIME: &str = "(released_index IS NULL OR opened_index < released_index)";
+    let same_holder = keys_of_holder("contractor FROM holds WHERE id = ?1");
+    format!(
+        "SELECT submission FROM held_submissions WHERE hold = ?1
+         UNION ALL SELECT submission FROM holds CROSS JOIN release_members ON release_members.release = of_release
+             WHERE holds.id = ?1
+         UNION ALL SELECT submissions.id FROM holds CROSS JOIN submissions ON submissions.program = holds.program
+             WHERE holds.id = ?1 AND scope = 'program' AND {IN_TIME}
+         UNION ALL SELECT submissions.id FROM holds CROSS JOIN submissions ON submissions.owner IN {same_holder}
+             WHERE holds.id = ?1 AND scope = 'contractor' AND {IN_TIME}
+         LIMIT ?2"
+    )
+}
+
+impl Coverage for SqlLedger {
+    fn listing_holds(&self) -> BoxFuture<'_, Result<Vec<HoldRecord>, StoreError>> {
+        async move {
+            let sql = format!(
+                "SELECT {HOLD_COLUMNS} FROM holds
+                 WHERE released_index IS NULL AND scope = 'submissions' AND of_release IS NULL"
+            );
+            let rows = db::query(sqlx::AssertSqlSafe(sql)).fetch_all(&self.readers).await?;
+            rows.iter().map(hold_of).collect()
+        }
+        .boxed()
+    }
+
+    fn covered(&self, hold: Uuid, limit: u32) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>> {
+        async move {
+            let rows: Vec<Vec<u8>> = db::query_scalar(sqlx::AssertSqlSafe(covered()))
+                .bind(hold.as_bytes().to_vec())
+                .bind(limit)
+                .fetch_all(&self.readers)
+                .await?;
+            rows.iter().map(|id| submission_of(id)).collect()
+        }
+        .boxed()
+    }
+
+    fn later_matches(&self, hold: Uuid) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>> {
+        const SQL: &str = "SELECT submission FROM held_submissions
+             WHERE hold = ? AND matched_index IS NOT NULL ORDER BY matched_index";
+        async move {
+            let query = db::query_scalar(SQL).bind(hold.as_bytes().to_vec());
+            let rows: Vec<Vec<u8>> = query.fetch_all(&self.readers).await?;
+            rows.iter().map(|id| submission_of(id)).collect()
+        }
+        .boxed()
+    }
+
+    fn matched_at(
+        &self,
+        hold: Uuid,
+        submission: Uuid,
+    ) -> BoxFuture<'_, Result<Option<LeafIndex>, StoreError>> {
+        const SQL: &str = "SELECT matched_index FROM held_submissions
+             WHERE hold = ? AND submission = ? AND matched_index IS NOT NULL";
+        async move {
+            let found: Option<i64> = db::query_scalar(SQL)
+                .bind(hold.as_bytes().to_vec())
+                .bind(submission.as_bytes().to_vec())
+                .fetch_optional(&self.readers)
+                .await?;
+            found.map(index_of).transpose()
+        }
+        .boxed()
+    }
+
+    fn add_match(
+        &self,
+        hold: Uuid,
+        submission: Uuid,
+        recorded: LeafIndex,
+    ) -> BoxFuture<'_, Result<(), StoreError>> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            let added = db::query(ADD_MATCH)
+                .bind(hold.as_bytes().to_vec())
+                .bind(submission.as_bytes().to_vec())
+                .bind(number(recorded.0))
+                .execute(&mut *transaction)
+                .await?;
+            if added.rows_affected() > 0 {
+                db::query(sqlx::AssertSqlSafe(format!("{DECIDE_AGAIN} (?)")))
+                    .bind(submission.as_bytes().to_vec())
+                    .execute(&mut *transaction)
+                    .await?;
+            }
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+}
