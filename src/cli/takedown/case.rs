@@ -9,7 +9,7 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         case::{CaseApproval, CaseState, CaseStep, Concerned},
-        fields::{Digest, SubmissionId},
+        fields::{Date, Digest, SubmissionId},
         text::{Name, Passage},
     },
 };
@@ -22,8 +22,9 @@ use super::{
         office::Signing,
         output::{Failure, Output},
         pin::Caller,
+        submit,
     },
-    attached, extend, messages, own, read, recipients, state,
+    attached, draft, extend, messages, own, read, recipients, register, state,
 };
 
 /// What to do with cases.
@@ -101,6 +102,10 @@ pub struct StepArguments {
     /// SHA-256 hash of evidence that is stored elsewhere; may be repeated.
     #[arg(long = "evidence", value_name = "SHA256")]
     evidence: Vec<String>,
+    /// For a step to countered: the date on which the counter-notice was received, such as
+    /// 2026-03-01. Its deadlines run from this date. Default: today.
+    #[arg(long, value_name = "DAY")]
+    arrived: Option<String>,
     /// Change the ground of the case.
     #[arg(long)]
     ground: Option<String>,
@@ -327,6 +332,11 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
         let words: Vec<&str> = CaseState::ALL.iter().map(|state| state.as_str()).collect();
         Failure::usage(format!("the state must be one of: {}", words.join(", ")))
     })?;
+    let arrived = arguments.arrived.as_deref();
+    let arrived = arrived.map(|day| read::<Date>("--arrived", day)).transpose()?;
+    if arrived.is_some() && to != CaseState::Countered {
+        return Err(Failure::usage("--arrived applies only to a step to countered"));
+    }
     let because = arguments.because.as_deref();
     let statement = because.map(|text| read::<Passage>("--because", text)).transpose()?;
     let reason = read("--reason", &arguments.reason)?;
@@ -338,7 +348,13 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
         let ground = arguments.ground.as_deref();
         let next = Next { to, reason, statement, lines, evidence, ground };
         let body = next_step(&client, arguments.case, next).await?;
-        let object = state(&client, (arguments.case, body), &arguments.signing, output).await?;
+        let (catalogue, signing) = (submit::catalogue(&client).await?, &arguments.signing);
+        let mut payload = draft(&catalogue, body, signing)?;
+        if let Some(day) = arrived {
+            payload = payload.with_arrival(day).map_err(Failure::usage)?;
+        }
+        let object =
+            register(&client, (arguments.case, &payload), (&catalogue, signing), output).await?;
         after(&client, arguments.case, output).await?;
         Ok(object)
     })?;

@@ -87,7 +87,8 @@ pub struct PlaceArguments {
     /// Cover all submissions in the release with this name.
     #[arg(long, value_name = "NAME", conflicts_with = "contractor")]
     release: Option<String>,
-    /// Cover the submissions that match these keywords now. Later ones are not covered.
+    /// Cover all current and future submissions that match these keywords. Files that cannot be
+    /// read are not searched; hold their submissions with --submission.
     #[arg(
         long,
         value_name = "WORDS",

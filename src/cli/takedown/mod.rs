@@ -80,11 +80,21 @@ where
 {
     let catalogue = submit::catalogue(client).await?;
     let payload = draft_as(&catalogue, body, (capacity, signing))?;
+    register(client, (about, &payload), (&catalogue, signing), output).await
+}
+
+/// Shows, signs and registers a payload that is filled in.
+async fn register(
+    client: &Client,
+    (about, payload): (Uuid, &Payload),
+    (catalogue, signing): (&ClauseCatalogue, &Signing),
+    output: &Output,
+) -> Result<Value, Failure> {
     let out = signing.out.as_deref();
     let subject = Subject::Submission(about);
-    let said = say(client, subject, &payload, &catalogue, (out, signing.yes), output).await?;
-    output.good(format_args!("{}: entry {}", B::KIND.as_str(), said.registered.index));
-    Ok(said.tell(&payload, out, output))
+    let said = say(client, subject, payload, catalogue, (out, signing.yes), output).await?;
+    output.good(format_args!("{}: entry {}", payload.kind().as_str(), said.registered.index));
+    Ok(said.tell(payload, out, output))
 }
 
 /// Fills in what is said in the role that says such a thing, under the clause text in force.

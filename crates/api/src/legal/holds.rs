@@ -19,7 +19,7 @@ pub struct HoldInfo {
     pub released_index: Option<u64>,
     /// A description of its scope.
     pub scope: Option<String>,
-    /// The submissions it lists.
+    /// The submissions it lists, then those that matched its keywords later.
     pub submissions: Vec<Uuid>,
     /// The legal matter.
     pub matter: Option<String>,

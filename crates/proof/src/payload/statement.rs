@@ -9,7 +9,7 @@ use super::{
     MAX_PAYLOAD_BYTES,
     envelope::Envelope,
     error::{FieldProblem, PayloadError},
-    fields::{Salt, distinct},
+    fields::{Date, Salt, distinct},
     flags::FlagFacts,
     genesis::Genesis,
     json,
@@ -72,7 +72,13 @@ pub trait OfficialBody: Serialize + DeserializeOwned {
     /// Adds every field to `summary`.
     fn summarize(&self, summary: &mut Summary);
 
-    /// The same, with the labels of what is signed in this capacity.
+    /// Whether the statement records a counter-notice, and so may say when that arrived.
+    #[doc(hidden)]
+    fn records_counter_notice(&self) -> bool {
+        false
+    }
+
+    /// Adds every field, with the labels of what is signed in this capacity.
     fn summarize_as(&self, _capacity: MemberRole, summary: &mut Summary) {
         self.summarize(summary);
     }
@@ -154,6 +160,9 @@ struct OfficialJson<B> {
     salt: Salt,
     envelope: OfficialEnvelope,
     body: B,
+    /// Only in a `case-step` to `countered`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    arrived_on: Option<Date>,
 }
 
 /// A sealed statement by the service; a value of this type has passed every check of its kind.
@@ -316,7 +325,19 @@ impl<B: OfficialBody> Official<B> {
     /// [`PayloadError::Field`] or [`PayloadError::TooLarge`].
     pub fn new(salt: Salt, envelope: OfficialEnvelope, body: B) -> Result<Self, PayloadError> {
         let kind = B::KIND;
-        Self(OfficialJson { schema: SCHEMA_VERSION, kind, salt, envelope, body }).checked()
+        Self(OfficialJson { schema: SCHEMA_VERSION, kind, salt, envelope, body, arrived_on: None })
+            .checked()
+    }
+
+    pub(super) fn with_arrival(mut self, day: Date) -> Result<Self, PayloadError> {
+        self.0.arrived_on = Some(day);
+        self.checked()
+    }
+
+    /// The day on which the counter-notice arrived that a `case-step` records, if the officer gave it.
+    #[must_use]
+    pub const fn arrived_on(&self) -> Option<Date> {
+        self.0.arrived_on
     }
 
     /// What every such statement says.
@@ -328,6 +349,7 @@ impl<B: OfficialBody> Official<B> {
     pub(super) fn summarize(&self, summary: &mut Summary) {
         summary.add("Statement", self.0.kind);
         self.0.body.summarize_as(self.0.envelope.capacity, summary);
+        summary.add_some("Counter-notice received on", self.0.arrived_on.as_ref());
         self.0.envelope.summarize(summary);
         summary.add("Salt", self.0.salt);
         summary.add("Schema", self.0.schema);
@@ -335,6 +357,9 @@ impl<B: OfficialBody> Official<B> {
 
     fn validate(&self) -> Result<(), PayloadError> {
         check_schema(B::KIND, self.0.schema)?;
+        if self.0.arrived_on.is_some() && !self.0.body.records_counter_notice() {
+            return Err(PayloadError::field("arrived_on", FieldProblem::Unexpected));
+        }
         self.0.body.validate_as(self.0.envelope.capacity)?;
         self.0.envelope.validate()
     }

@@ -57,6 +57,9 @@ impl Service {
     /// A failing store.
     pub fn catch_up(&self) -> BoxFuture<'_, Result<(), ServiceError>> {
         Box::pin(async {
+            if let Err(error) = Box::pin(self.legal.hold_later_matches()).await {
+                tracing::warn!(%error, "new matches will be put under their legal holds later");
+            }
             let is_behind = self.clearance.publish_due().await?;
             // Only once all of a large change is published, so that few notices cover it.
             if !is_behind && let Err(error) = self.releases.notify_consumers().await {

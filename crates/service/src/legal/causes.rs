@@ -12,4 +12,6 @@ pub const HOLD_EMPTY: &str = "no submissions match, so there is nothing to place
 pub const HOLD_LIMIT: &str = "the limit for one legal hold";
 pub const RECEIVED_IN_FUTURE: &str = "the date of receipt is in the future";
 pub const RECEIVED_LONG_AGO: &str = "the date of receipt is too far in the past; check the year";
+pub const RECEIVED_BEFORE_CASE: &str =
+    "the date of receipt is before the case began; check the date on the counter-notice";
 pub const PARTY: &str = "an officer who is a party to the case cannot act on it";

@@ -22,7 +22,7 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::LegalService;
+use super::{LegalService, holds::keywords_of};
 use crate::{
     ServiceError,
     identity::enroll::OPERATIONS,
@@ -354,7 +354,7 @@ impl LegalService {
     }
 
     /// What was said when a hold was placed; `None` if that was erased.
-    pub(super) async fn said_of(&self, record: &HoldRecord) -> Result<Option<Hold>, ServiceError> {
+    pub(crate) async fn said_of(&self, record: &HoldRecord) -> Result<Option<Hold>, ServiceError> {
         let payload = self.kernel.payload_of(record.id, record.placed).await?;
         let Some((bytes, sealed)) = payload else { return Ok(None) };
         Ok(match Payload::parse(&bytes, sealed)? {
@@ -374,7 +374,8 @@ fn what_to_keep(said: &Hold) -> String {
     let covers = match &said.scope {
         HoldScope::Submissions(_) => format!("Submissions: {}", listed()),
         HoldScope::Query(found) => {
-            format!("Submissions matching: {}\n{INDENT}Matches: {}", found.query, listed())
+            let later = if keywords_of(&said.scope).is_some() { ", now or later" } else { "" };
+            format!("Submissions matching{later}: {}\n{INDENT}Matches: {}", found.query, listed())
         }
         HoldScope::Contractor(key) => {
             format!("All current and future submissions made with the key {key}")

@@ -212,6 +212,20 @@ delegate! {
         looked_for: LookedFor,
         stated: &'a Stated,
     ) -> Result<HoldScope, ServiceError>;
+    #[doc(hidden)]
+    async fn later_matches(&'a self, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
+    #[doc(hidden)]
+    async fn unreadable_for_holds(
+        &'a self,
+        officer: &'a KeyRecord,
+        program: &'a str,
+    ) -> Result<(u64, Vec<Uuid>), ServiceError>;
+    #[doc(hidden)]
+    async fn holds_in_case(
+        &'a self,
+        caller: &'a KeyRecord,
+        case: Uuid,
+    ) -> Result<Vec<HoldTold>, ServiceError>;
     async fn hold(&'a self, caller: &'a KeyRecord, id: Uuid) -> Result<HoldTold, ServiceError>;
     async fn holds(
         &'a self,
@@ -263,6 +277,15 @@ delegate! {
 }
 
 impl Service {
+    /// Checks the day on which a counter-notice arrived, before an officer signs it.
+    ///
+    /// # Errors
+    /// [`ServiceError::Malformed`] for a day in the future or before the case.
+    #[doc(hidden)]
+    pub fn check_arrival(&self, case: &CaseTold, day: Date) -> Result<(), ServiceError> {
+        self.legal.counter_arrival(&case.history, day).map(drop)
+    }
+
     pub fn faults_in(
         &self,
         notice: &Notice,

@@ -19,7 +19,9 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::{
-    LegalService, causes,
+    LegalService,
+    cases::ids_in,
+    causes,
     custodians::CustodianTold,
     search::{Found, LookedFor},
 };
@@ -38,8 +40,10 @@ use crate::{
 
 /// Most holds of one answer.
 const HOLDS_MAX: u32 = 50;
-/// Matches of a hold's keywords in one query.
-const MATCHES_PAGE: u32 = 1_000;
+/// Submissions of a case whose holds are listed with it.
+const CONCERNED_MAX: u32 = 200;
+/// How a hold on what a person has begins, in place of keywords.
+const KEPT_BY: &str = "everything the key ";
 
 /// A hold, with what was said when it was placed.
 #[derive(Clone, Debug)]
@@ -59,7 +63,15 @@ pub struct HoldTold {
 /// What a hold says of a search for everything that somebody has.
 #[must_use]
 pub fn what_somebody_has(key: Thumbprint) -> String {
-    format!("everything the key {key} submitted or downloaded in a release")
+    format!("{KEPT_BY}{key} submitted or downloaded in a release")
+}
+
+/// The keywords by which a hold covers later submissions, if it has any.
+#[doc(hidden)]
+#[must_use]
+pub fn keywords_of(scope: &HoldScope) -> Option<&str> {
+    let HoldScope::Query(found) = scope else { return None };
+    Some(found.query.as_str()).filter(|query| !query.starts_with(KEPT_BY))
 }
 
 /// Which holds are listed.
@@ -172,49 +184,53 @@ impl LegalService {
         Ok(HoldScope::Query(HeldByQuery { query, submissions }))
     }
 
-    /// Whether the keywords of a hold in place match one of these submissions of `program` now. Such a hold names
-    /// only what it found when it was placed; this keeps later arrivals from being erased.
-    pub(super) async fn is_held_by_search(
+    /// The submissions that a hold covers, or covered until its release: at most `limit`, in no order.
+    pub(crate) async fn submissions_held(
         &self,
-        program: &str,
-        submissions: &BTreeSet<Uuid>,
-    ) -> Result<bool, ServiceError> {
-        let mut before = LeafIndex(u64::MAX);
-        loop {
-            let holds = self.kernel.ledger.legal().holds_in(program, before, HOLDS_MAX).await?;
-            let Some(last) = holds.last() else { return Ok(false) };
-            before = last.placed;
-            for hold in holds.iter().filter(|hold| hold.released.is_none()) {
-                if let Some(HoldScope::Query(held)) = self.said_of(hold).await?.map(|it| it.scope)
-                    && self.any_has_words(submissions, held.query.as_str()).await?
-                {
-                    return Ok(true);
-                }
-            }
-        }
+        hold: &HoldRecord,
+        limit: usize,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let Some(store) = self.kernel.ledger.legal().coverage() else {
+            let reason = "this database cannot list the submissions of a legal hold".into();
+            return Err(ServiceError::Malformed { what: "hold", reason });
+        };
+        Ok(store.covered(hold.id, u32::try_from(limit).unwrap_or(u32::MAX)).await?)
     }
 
-    async fn any_has_words(
+    /// The caller's active holds that cover a submission of a case or cite the case as their authority, newest first.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`], or a failing store or vault.
+    pub(super) async fn holds_in_case(
         &self,
-        submissions: &BTreeSet<Uuid>,
-        words: &str,
-    ) -> Result<bool, ServiceError> {
-        self.intake.follow_log_within(Duration::MAX).await?;
-        self.intake.read_all_texts().await?;
-        // An older hold may have an operator, which was taken as a word.
-        let words = super::search::keywords(words).unwrap_or_else(|_| words.to_owned());
-        let terms = self.intake.terms_of(Some(&words), None).await?;
-        if terms.is_empty() {
-            return Ok(false);
+        caller: &KeyRecord,
+        case: Uuid,
+    ) -> Result<Vec<HoldTold>, ServiceError> {
+        self.case_for(caller, case).await?;
+        let (legal, mut ids) = (self.kernel.ledger.legal(), BTreeSet::new());
+        for concerned in legal.concerned(case, None, CONCERNED_MAX).await? {
+            ids.extend(legal.holds_about(concerned.submission).await?);
         }
-        let mut after = None;
-        loop {
-            let page = self.kernel.ledger.search().find(&terms, after, MATCHES_PAGE).await?;
-            if page.is_empty() || page.iter().any(|id| submissions.contains(id)) {
-                return Ok(!page.is_empty());
+        for record in legal.holds_in(&caller.program, LeafIndex(u64::MAX), HOLDS_MAX).await? {
+            if record.released.is_none()
+                && let Some(said) = self.said_of(&record).await?
+                && ids_in(said.authority.as_str()).any(|id| id == case)
+            {
+                ids.insert(record.id);
             }
-            after = page.last().copied();
         }
+        let mut holds = Vec::new();
+        for id in ids {
+            match self.hold_of_officer(caller, id).await {
+                Ok(record) if record.released.is_none() => {
+                    holds.push(self.tell_hold(record, None).await?);
+                }
+                Ok(_) | Err(ServiceError::NotFound { .. }) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        holds.sort_unstable_by_key(|hold| std::cmp::Reverse(hold.record.placed));
+        Ok(holds)
     }
 
     /// Letters to everybody whom a hold names. They are sealed under a key of the hold, which is made for

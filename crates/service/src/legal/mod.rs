@@ -7,6 +7,7 @@ pub mod custodians;
 pub mod erase;
 mod facade;
 pub mod holds;
+mod matches;
 pub(crate) mod persons;
 mod purge;
 pub mod recipients;
@@ -45,6 +46,8 @@ pub(crate) struct LegalService {
     counted_cases: tokio::sync::Mutex<cases::Counted>,
     /// Searches inside submissions that have many files.
     excerpt_scans: Limiter,
+    /// Held while later matches are put under their holds.
+    hold_watch: tokio::sync::Mutex<matches::Watch>,
 }
 
 impl LegalService {
@@ -68,6 +71,7 @@ impl LegalService {
             escalating: tokio::sync::Mutex::new(()),
             counted_cases: tokio::sync::Mutex::default(),
             excerpt_scans: Limiter::new(1),
+            hold_watch: tokio::sync::Mutex::default(),
         })
     }
 }

@@ -151,7 +151,8 @@ impl RegistrationService {
                 require_capacity(key, payload).map(|()| judgement)
             }
             (_, _, Payload::CaseStep(said)) => {
-                let judgement = self.legal.judge_case_step(key, said.body()).await?;
+                let judgement =
+                    self.legal.judge_case_step(key, said.body(), said.arrived_on()).await?;
                 require_capacity(key, payload).map(|()| judgement)
             }
             (_, _, Payload::CaseApproval(said)) => {

@@ -8,7 +8,7 @@ use attestry_platform::limits::ISSUED_AT_AHEAD_MAX_S;
 use attestry_proof::{
     cose::statement::{SignedStatement, Subject},
     hash::Hash,
-    payload::{Payload, PayloadError},
+    payload::{Payload, PayloadError, case::CaseState},
     release::SignedFacts,
 };
 use attestry_store::{
@@ -161,6 +161,10 @@ impl RegistrationService {
             FollowUp::MoveCase(case) => {
                 left_for_later(case, self.legal.follow_said_in(case).await);
             }
+            FollowUp::Recall(case) => {
+                let published = Box::pin(self.legal.publish_recalls(case, RECALLS_AT_ONCE));
+                left_for_later(case, published.await);
+            }
         }
     }
 
@@ -215,7 +219,12 @@ enum FollowUp {
     Publish(Uuid),
     /// Move a case on because of what was said in it.
     MoveCase(Uuid),
+    /// Publish the recalls of a case that now asks recipients to delete its content.
+    Recall(Uuid),
 }
+
+/// Recalls that are published before an officer's step is acknowledged; the rest follow in the background.
+const RECALLS_AT_ONCE: u32 = 500;
 
 fn needs_follow_up(effect: &Effect) -> Option<FollowUp> {
     match effect {
@@ -225,6 +234,7 @@ fn needs_follow_up(effect: &Effect) -> Option<FollowUp> {
         Effect::Party(PartyChange::Counter { case, moves: true, .. }) => {
             Some(FollowUp::MoveCase(*case))
         }
+        Effect::MoveCase { case, to: CaseState::Propagating, .. } => Some(FollowUp::Recall(*case)),
         _ => None,
     }
 }

@@ -1,7 +1,7 @@
 //! Holds, for the officers who place them and for whoever they name.
 
 use attestry_api::{legal::holds::HoldInfo, problem::Problem};
-use attestry_service::legal::holds::Holds;
+use attestry_service::legal::holds::{HoldTold, Holds};
 use axum::{
     Json,
     extract::{Path, Query, State},
@@ -44,7 +44,18 @@ async fn holds(
 ) -> Result<Json<Vec<HoldInfo>>, Problem> {
     let which = if which.mine { Holds::NamingCaller } else { Holds::Visible };
     let holds = app.service.holds(&caller.key, which, page.index()).await?;
-    Ok(Json(holds.into_iter().map(HoldInfo::from).collect()))
+    let mut listed = Vec::with_capacity(holds.len());
+    for hold in holds {
+        listed.push(with_later_matches(&app, hold).await?);
+    }
+    Ok(Json(listed))
+}
+
+async fn with_later_matches(app: &AppState, hold: HoldTold) -> Result<HoldInfo, Problem> {
+    let later = app.service.later_matches(&hold).await?;
+    let mut info = HoldInfo::from(hold);
+    info.submissions.extend(later);
+    Ok(info)
 }
 
 /// Get a legal hold (legal officers and its custodians). To acknowledge it, register a statement:
@@ -64,5 +75,6 @@ async fn hold(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<Json<HoldInfo>, Problem> {
-    Ok(Json(app.service.hold(&caller.key, case_id(&id)?).await?.into()))
+    let hold = app.service.hold(&caller.key, case_id(&id)?).await?;
+    Ok(Json(with_later_matches(&app, hold).await?))
 }

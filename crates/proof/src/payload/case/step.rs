@@ -6,8 +6,9 @@ use super::{CaseState, Concerned};
 use crate::{
     cose::Subject,
     payload::{
+        Payload,
         error::{FieldProblem, PayloadError},
-        fields::{Digest, MatterId, count, distinct},
+        fields::{Date, Digest, MatterId, count, distinct},
         kind::StatementKind,
         statement::{MAX_LIST, OfficialBody},
         summary::Summary,
@@ -58,6 +59,10 @@ impl OfficialBody for CaseStep {
         distinct("body.evidence", &self.evidence)
     }
 
+    fn records_counter_notice(&self) -> bool {
+        self.to == CaseState::Countered
+    }
+
     fn summarize(&self, summary: &mut Summary) {
         summary.add("Case", self.case);
         summary.add("After the statement", self.after);
@@ -68,5 +73,18 @@ impl OfficialBody for CaseStep {
         summary.add_some("Affected content from now on", self.concerned.as_ref());
         summary.add_each("Evidence SHA-256", &self.evidence);
         summary.add_some("Statement", self.statement.as_ref());
+    }
+}
+
+impl Payload {
+    /// The same `case-step` to `countered`, with the day on which the counter-notice arrived.
+    ///
+    /// # Errors
+    /// [`PayloadError::Field`] for any other statement.
+    pub fn with_arrival(self, day: Date) -> Result<Self, PayloadError> {
+        match self {
+            Self::CaseStep(step) => step.with_arrival(day).map(Self::CaseStep),
+            _ => Err(PayloadError::field("arrived_on", FieldProblem::Unexpected)),
+        }
     }
 }

@@ -13,6 +13,7 @@ use attestry_proof::{
     payload::{
         Payload,
         case::{CaseState, CounterNotice, MovedBecause},
+        fields::Date,
     },
     size::LeafIndex,
 };
@@ -23,17 +24,21 @@ use attestry_store::{
         parties::{CounterRecord, PartyChange},
     },
 };
+use chrono::{NaiveTime, TimeDelta};
 use uuid::Uuid;
 
 use super::{forms::in_words, rules_of, state_of, unruled};
 use crate::{
     ServiceError,
     kernel::{authorize::Action, case_access::no_case, judgement::Judgement},
-    legal::LegalService,
+    legal::{LegalService, causes},
 };
 
 /// Most counter-notices about one submission in one case.
 pub const COUNTER_NOTICES_MAX: usize = 3;
+
+/// Local dates are at most this far from UTC.
+const TIME_ZONES: TimeDelta = TimeDelta::hours(14);
 
 /// A counter-notice, opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -107,6 +112,29 @@ impl LegalService {
             effects.extend(self.letters(&record, CaseState::Countered, None).await?);
         }
         Ok((vec![owned, unchanged], effects))
+    }
+
+    /// From when the clock of a counter-notice runs that arrived on this day, in Unix seconds: noon UTC, as for a
+    /// notice that an officer enters.
+    pub(in crate::legal) fn counter_arrival(
+        &self,
+        history: &[(CaseState, i64)],
+        day: Date,
+    ) -> Result<i64, ServiceError> {
+        let malformed = |reason: &str| ServiceError::Malformed {
+            what: "counter-notice",
+            reason: reason.into(),
+        };
+        let now = self.kernel.clock.now();
+        if day.0 > (now + TIME_ZONES).date_naive() {
+            return Err(malformed(causes::RECEIVED_IN_FUTURE));
+        }
+        let noon = day.0.and_time(NaiveTime::MIN).and_utc() + TimeDelta::hours(12);
+        let opened = history.first().map_or(0, |(_, at)| *at);
+        if (noon + TimeDelta::hours(12) + TIME_ZONES).timestamp() < opened {
+            return Err(malformed(causes::RECEIVED_BEFORE_CASE));
+        }
+        Ok(noon.min(now).timestamp().max(opened))
     }
 
     /// What can be asked of whoever submitted the content, if the case is where they can object.

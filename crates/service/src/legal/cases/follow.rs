@@ -110,7 +110,10 @@ impl LegalService {
             Due::Acknowledge => (CaseState::Acknowledged, MovedBecause::AcknowledgementSent),
             Due::Order => return self.order_left(record).await,
             Due::Finish if !self.is_carried_out(record.id).await? => return Ok(()),
-            Due::Finish => (CaseState::Propagating, MovedBecause::Erased),
+            Due::Finish => {
+                self.publish_recalls(record.id, u32::MAX).await?;
+                (CaseState::Propagating, MovedBecause::Erased)
+            }
             Due::Close => {
                 let are_erased = self.erase_requesters(record).await?;
                 match self.closes_because(record.id).await? {
@@ -121,6 +124,22 @@ impl LegalService {
             }
         };
         self.move_case(record, to, because).await
+    }
+
+    /// Publishes the status of at most `limit` submissions of a case, so that a recipient who is asked to delete
+    /// one finds it recalled.
+    pub(crate) async fn publish_recalls(&self, case: Uuid, limit: u32) -> Result<(), ServiceError> {
+        let concerned = self.kernel.ledger.legal().concerned(case, None, limit).await?;
+        for page in concerned.chunks(PAGE as usize) {
+            let mut publishing = Vec::new();
+            for it in page {
+                publishing.push(Box::pin(self.clearance.publish_status(it.submission)));
+            }
+            for published in futures_util::future::join_all(publishing).await {
+                published?;
+            }
+        }
+        Ok(())
     }
 
     /// Leaves recipients who did not confirm in time to the officers, who decide what follows and close the

@@ -48,7 +48,10 @@ pub use self::{
 };
 
 #[doc(hidden)]
-pub use self::{next::CaseAction, requester::Identity};
+pub use self::{
+    next::{CaseAction, Obstacle},
+    requester::Identity,
+};
 pub(crate) use self::{
     step::{DUPLICATE, ids_in},
     years::Counted,

@@ -45,6 +45,23 @@ pub struct CaseAction {
     pub unmet: Vec<Need>,
     /// When its waiting period ends, if it is still running.
     pub earliest: Option<DateTime<Utc>>,
+    /// What else rules it out.
+    pub obstacles: Vec<Obstacle>,
+}
+
+/// What rules out a step, besides the needs in the takedown rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// The claimant has reported a court action.
+    ActionFiled,
+    /// Only some of the contractors have filed a counter-notice.
+    NotAllCountered,
+}
+
+impl CaseAction {
+    fn new(routine: Vec<NextStep>, step: NextStep) -> Self {
+        Self { routine, step, unmet: Vec::new(), earliest: None, obstacles: Vec::new() }
+    }
 }
 
 impl LegalService {
@@ -90,10 +107,22 @@ impl LegalService {
         let mut actions = Vec::new();
         for step in &steps {
             let (unmet, earliest) = self.blocks(&record, step).await?;
-            actions.push(CaseAction { routine: Vec::new(), step: step.clone(), unmet, earliest });
+            let obstacles = self.obstacles_to(&record, step.to).await?;
+            let action = CaseAction::new(Vec::new(), step.clone());
+            actions.push(CaseAction { unmet, earliest, obstacles, ..action });
         }
-        // Returning to review is a decision of its own.
+        // Returning to review is a decision of its own, but a further counter-notice is recorded by way of it.
         if record.state == CaseState::Countered {
+            let back = CaseState::Quarantined;
+            let mut then = self.steps_from(caller, &record, back)?.into_iter();
+            let is_in_court =
+                actions.iter().any(|it| it.obstacles.contains(&Obstacle::ActionFiled));
+            if !is_in_court
+                && let Some(back) = steps.iter().find(|it| it.to == back && it.is_routine())
+                && let Some(step) = then.find(|it| it.to == CaseState::Countered)
+            {
+                actions.push(CaseAction::new(vec![back.clone()], step));
+            }
             return Ok(actions);
         }
         let mut routine = Vec::new();
@@ -105,8 +134,7 @@ impl LegalService {
             steps = self.steps_from(caller, &record, state)?;
             for step in steps.iter().filter(|it| COMBINED.contains(&it.to)) {
                 if !actions.iter().any(|known| known.step.to == step.to) {
-                    let (routine, step) = (routine.clone(), step.clone());
-                    actions.push(CaseAction { routine, step, unmet: Vec::new(), earliest: None });
+                    actions.push(CaseAction::new(routine.clone(), step.clone()));
                 }
             }
         }

@@ -8,7 +8,10 @@ use attestry_policy::{
 };
 use attestry_proof::{
     key::Thumbprint,
-    payload::case::{AnswerSays, CaseState, CaseStep},
+    payload::{
+        case::{AnswerSays, CaseState, CaseStep},
+        fields::Date,
+    },
 };
 use attestry_store::{
     ledger::{Effect, KeyRecord, Precondition},
@@ -17,7 +20,7 @@ use attestry_store::{
 use chrono::{DateTime, Utc};
 use uuid::{Uuid, fmt::Hyphenated};
 
-use super::{CONCERNED_PAGE, NextStep, rules_of, state_of, submitter::Outcome, unruled};
+use super::{CONCERNED_PAGE, NextStep, Obstacle, rules_of, state_of, submitter::Outcome, unruled};
 use crate::{ServiceError, kernel::judgement::Judgement, legal::LegalService};
 
 /// Reason of a step that names another case.
@@ -33,14 +36,10 @@ const AWAITED: [Need; 5] = [
     Need::ContentKept,
 ];
 
-/// States and times in the words of the rules. With `countered`, as they count for a counter-notice of that time.
+/// States and times in the words of the rules.
 pub(super) fn times_of(
-    mut history: Vec<(CaseState, i64)>,
-    countered: Option<i64>,
+    history: Vec<(CaseState, i64)>,
 ) -> Result<Vec<(State, DateTime<Utc>)>, ServiceError> {
-    if let Some((CaseState::Countered, at)) = history.last_mut() {
-        *at = countered.map_or(*at, |last| last.max(*at));
-    }
     let known = history.into_iter().map(|(state, at)| {
         let at = DateTime::from_timestamp(at, 0).unwrap_or_default();
         Ok((state_of(state)?, at))
@@ -53,6 +52,7 @@ impl LegalService {
         &self,
         key: &KeyRecord,
         said: &CaseStep,
+        arrived_on: Option<Date>,
     ) -> Result<Judgement, ServiceError> {
         let case = said.case.0;
         let record = self.case_for(key, case).await?;
@@ -105,12 +105,18 @@ impl LegalService {
         let needs_lock = transition.needs.contains(&Need::Locked)
             || (ground.locks_on_receipt() && is_known(said.to, new_list.is_some()));
         let lock = lock_after(record.state, said.to, needs_lock);
+        let at = match arrived_on {
+            Some(day) => {
+                self.counter_arrival(&self.kernel.ledger.legal().case_history(case).await?, day)?
+            }
+            None => self.kernel.now(),
+        };
         let effect = Effect::MoveCase {
             case,
             to: said.to,
             concerned: said.concerned.zip(new_list).map(|(named, list)| (named.sha256.0, list)),
             lock,
-            at: self.kernel.now(),
+            at,
         };
         let statement = said.statement.as_ref().map(|text| text.as_str());
         let outcome = Outcome { to: said.to, statement, concerned: &concerned, lock };
@@ -298,25 +304,48 @@ impl LegalService {
         }
         let history = self.history(record).await?;
         let now = self.kernel.clock.now();
-        if rules.waiting_time_is_over(ground, *to, &history, now) {
+        if rules.waiting_time_is_over(ground, *to, &history, now)
+            && !self.awaits_later_counter(record).await?
+        {
             given.insert(Need::WaitingTimeOver);
         }
         Ok(given)
     }
 
-    /// The history that waiting periods count by: the claimant has the whole time for the last counter-notice, too.
     pub(super) async fn history(
         &self,
         record: &CaseRecord,
     ) -> Result<Vec<(State, DateTime<Utc>)>, ServiceError> {
-        let history = self.kernel.ledger.legal().case_history(record.id).await?;
-        let countered = match history.last() {
-            Some((CaseState::Countered, _)) => {
-                self.kernel.ledger.parties().counters(record.id).await?.last().map(|last| last.at)
-            }
-            _ => None,
-        };
-        times_of(history, countered)
+        times_of(self.kernel.ledger.legal().case_history(record.id).await?)
+    }
+
+    /// The claimant has the whole waiting period for every counter-notice.
+    async fn awaits_later_counter(&self, record: &CaseRecord) -> Result<bool, ServiceError> {
+        if record.state != CaseState::Countered {
+            return Ok(false);
+        }
+        let (clocks, now) = (self.clocks_of(record).await?, self.kernel.clock.now());
+        Ok(clocks.iter().any(|it| it.met.is_none() && it.due_earliest.is_some_and(|at| now < at)))
+    }
+
+    /// What the parties did or failed to do that keeps the content of a countered case from being restored.
+    pub(super) async fn obstacles_to(
+        &self,
+        record: &CaseRecord,
+        to: CaseState,
+    ) -> Result<Vec<Obstacle>, ServiceError> {
+        let mut obstacles = Vec::new();
+        if (record.state, to) != (CaseState::Countered, CaseState::Restored) {
+            return Ok(obstacles);
+        }
+        let answers = self.kernel.ledger.parties().answers(record.id).await?;
+        if answers.iter().any(|it| it.says == AnswerSays::ActionFiled && it.index > record.step) {
+            obstacles.push(Obstacle::ActionFiled);
+        }
+        if !self.uncountered(record, &self.concerned_by(record.id).await?).await?.is_empty() {
+            obstacles.push(Obstacle::NotAllCountered);
+        }
+        Ok(obstacles)
     }
 
     async fn any_held(&self, concerned: &[ConcernedSubmission]) -> Result<bool, ServiceError> {

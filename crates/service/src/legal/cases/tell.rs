@@ -148,6 +148,21 @@ fn running(clocks: Result<Vec<CaseClock>, ServiceError>) -> Result<Vec<CaseClock
     }
 }
 
+/// The arrival of each counter-notice, with the history after it: those that moved the case, and of the signed
+/// `arrivals` those that found it countered already.
+fn counter_notices<'a>(
+    history: &'a [(CaseState, i64)],
+    arrivals: &[i64],
+) -> Vec<(i64, &'a [(CaseState, i64)])> {
+    let moves = history.iter().enumerate().map(|(position, (_, at))| (position, *at));
+    let added = arrivals
+        .iter()
+        .filter_map(|at| Some((history.iter().rposition(|(_, since)| since < at)?, *at)));
+    let all =
+        moves.chain(added).filter(|(position, _)| history[*position].0 == CaseState::Countered);
+    all.map(|(position, at)| (at, &history[position + 1..])).collect()
+}
+
 impl LegalService {
     /// A case, with everything that its officers need for the next step.
     ///
@@ -340,9 +355,9 @@ impl LegalService {
     ) -> Result<Vec<CaseClock>, ServiceError> {
         let history = self.kernel.ledger.legal().case_history(record.id).await?;
         let extensions = self.kernel.ledger.parties().extensions(record.id).await?;
-        let counters = match record.state {
-            CaseState::Countered => self.kernel.ledger.parties().counters(record.id).await?,
-            _ => Vec::new(),
+        let counters = match history.iter().any(|(state, _)| *state == CaseState::Countered) {
+            true => self.kernel.ledger.parties().counters(record.id).await?,
+            false => Vec::new(),
         };
         let arrivals: Vec<i64> = counters.iter().map(|counter| counter.at).collect();
         self.all_clocks(record, &history, &arrivals, &extensions)
@@ -356,11 +371,16 @@ impl LegalService {
         arrivals: &[i64],
         extensions: &[ExtensionRecord],
     ) -> Result<Vec<CaseClock>, ServiceError> {
-        let mut clocks = self.clocks(record, &times_of(history.to_vec(), None)?, extensions)?;
-        let Some(&(CaseState::Countered, first)) = history.last() else { return Ok(clocks) };
-        for &at in arrivals.iter().filter(|at| **at > first) {
-            let own = self.clocks(record, &times_of(history.to_vec(), Some(at))?, extensions)?;
-            clocks.extend(own.into_iter().filter(|clock| clock.started.timestamp() == at));
+        let mut clocks = self.clocks(record, &times_of(history.to_vec())?, extensions)?;
+        for (at, since) in counter_notices(history, arrivals) {
+            let own = [&[(CaseState::Countered, at)][..], since].concat();
+            for clock in self.clocks(record, &times_of(own)?, extensions)? {
+                let is_known =
+                    |it: &CaseClock| it.name == clock.name && it.started == clock.started;
+                if clock.started.timestamp() == at && !clocks.iter().any(is_known) {
+                    clocks.push(clock);
+                }
+            }
         }
         Ok(clocks)
     }

@@ -66,7 +66,8 @@ pub struct LookedFor {
     pub kept_by: Option<Thumbprint>,
     /// Words that stand so in a file.
     pub excerpt: Option<String>,
-    /// Where it stands. What is erased, or is to be, is never found.
+    /// Its status. `Uncleared` is whatever is neither cleared nor erased. What is erased, or is to be, is found
+    /// only by `Erased` and dates.
     pub state: Option<State>,
     /// The first and last Unix second in which it may have been handed in: its first statement counts.
     pub begun: (Option<i64>, Option<i64>),
@@ -74,11 +75,9 @@ pub struct LookedFor {
     pub after: Option<Place>,
 }
 
-/// Where something can stand that is found: nothing stands at the one left out, and what stands at the
-/// other is gone.
+/// The statuses that a search can be limited to.
 pub fn findable_states() -> impl Iterator<Item = State> {
-    let never = [State::Uncleared, State::Erased];
-    State::ALL.iter().copied().filter(move |state| !never.contains(state))
+    State::ALL.iter().copied()
 }
 
 impl LookedFor {
@@ -231,8 +230,8 @@ impl LegalService {
         if let Some(example) = example {
             search.also = self.intake.similar_to(example).await?;
         }
-        if let (Some(words), Some(program), None) = (&words, &search.program, looked_for.file) {
-            search.also = self.work_of_people(officer, program, words).await?;
+        if let (Some(words), None) = (&words, looked_for.file) {
+            search.also = self.work_of_people(officer, search.program.as_deref(), words).await?;
         }
         let is_listed = !search.terms.is_empty() || search.kept_by.is_some();
         match (&search.program, is_listed) {
@@ -358,7 +357,8 @@ impl LegalService {
         };
         loop {
             let (people, opened) = (self.kernel.ledger.people(), search.opened.start..before);
-            let page = people.submissions_at(program, search.state, opened, PAGE).await?;
+            let state = search.state.filter(|state| *state != State::Uncleared);
+            let page = people.submissions_at(program, state, opened, PAGE).await?;
             let is_last = page.len() < PAGE as usize;
             for record in page {
                 if search.is_full() {
@@ -381,10 +381,16 @@ impl LegalService {
     ) -> Result<(), ServiceError> {
         search.looked_at += 1;
         let elsewhere = search.program.as_ref().is_some_and(|program| *program != record.program);
-        let is_meant = search.state.is_none_or(|state| state == record.state())
-            && search.opened.contains(&record.opened);
-        // What is ordered to be erased is on its way out.
-        if elsewhere || record.ordered || !is_meant {
+        let has_status = match search.state {
+            Some(State::Erased) => {
+                record.ordered && search.terms.is_empty() && search.excerpt.is_none()
+            }
+            _ if record.ordered => false,
+            Some(State::Uncleared) => record.state() != State::Cleared,
+            Some(state) => state == record.state(),
+            None => true,
+        };
+        if elsewhere || !has_status || !search.opened.contains(&record.opened) {
             return Ok(());
         }
         if let Some(excerpt) = &search.excerpt {
