@@ -64,7 +64,7 @@ pub(super) const FOR_SCRIPTS: [&str; 7] = [
 /// Types whose detail says more than their message can, so that it is shown too.
 const SPECIFIC: [&str; 3] = ["malformed-request", "case-step", "concerned-list"];
 /// Causes that share a problem type, by a phrase of their detail.
-const CAUSES: [(&str, &str); 11] = [
+const CAUSES: [(&str, &str); 12] = [
     (causes::EXCERPT_SHORT, "mend-excerpt"),
     (causes::SEARCH_EMPTY, "mend-search-empty"),
     (causes::SEARCH_OPERATOR, "mend-search-operator"),
@@ -74,6 +74,7 @@ const CAUSES: [(&str, &str); 11] = [
     (causes::HOLD_LIMIT, "mend-hold-many"),
     (causes::RECEIVED_IN_FUTURE, "mend-received"),
     (causes::RECEIVED_LONG_AGO, "mend-received"),
+    (causes::RECEIVED_BEFORE_CASE, "mend-received"),
     (causes::PARTY, "mend-party"),
     (STEP_GONE, "problem-case-moved-on"),
 ];

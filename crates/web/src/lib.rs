@@ -51,7 +51,8 @@ pub fn router(app: AppState, limits: Limits) -> Router {
         pages(),
         intake::submit::patient()
             .merge(legal::notice::attach::patient())
-            .merge(identity::admin::patient()),
+            .merge(identity::admin::patient())
+            .route("/export", post(legal::office::export::download)),
     ];
     if prefix::has_path(&app.base_url) {
         let refused = pages.map(|it| it.route_layer(middleware::from_fn(prefix::refuse_page)));

@@ -315,7 +315,9 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
         Some(Speaker::Consumer) => "consumer",
         Some(Speaker::Service) => "service",
     };
-    let note = event.note.as_deref();
+    // The service records a later match of a hold by search as its own access.
+    let is_match = event.received_by.as_ref().is_some_and(|by| by.key == event.signed_by.key);
+    let note = event.note.as_deref().filter(|_| !is_match);
     let outcome = kind.zip(note).and_then(|(kind, note)| outcome(f.language(), kind, note));
     let outcome = match (outcome, kind, event.purpose.as_deref()) {
         // There is one decision for each purpose.
@@ -328,6 +330,7 @@ fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
         index: event.index,
         kind: match (kind, event.payload) {
             _ if is_waiver(event) => f.say("waiver-title"),
+            _ if is_match => f.say("event-hold-matched"),
             (Some(kind), _) => f.word("kind", kind),
             (None, PayloadState::Withheld) => f.say("kind-sealed"),
             (None, _) => f.say("kind-unreadable"),

@@ -12,8 +12,9 @@ use axum::{
 
 use crate::{frame::Frame, transparency::log::Before, words::Time};
 
-/// Seconds of a day.
-const DAY: i64 = 24 * 3600;
+const MINUTE_S: i64 = 60;
+const HOUR_S: i64 = 60 * MINUTE_S;
+const DAY_S: i64 = 24 * HOUR_S;
 
 #[derive(Template)]
 #[template(path = "register.html")]
@@ -33,7 +34,7 @@ struct Year {
     upheld: u64,
     rejected: u64,
     undecided: u64,
-    days: Option<i64>,
+    median: Option<String>,
 }
 
 struct Row {
@@ -79,8 +80,22 @@ fn year_of(f: &Frame, it: &YearOfCases) -> Year {
         upheld: it.upheld,
         rejected: it.rejected,
         undecided: it.undecided,
-        // Whoever waited an hour waited for a day's decision.
-        days: it.decided_after_s_median.map(|seconds| (seconds + DAY - 1) / DAY),
+        median: it.decided_after_s_median.map(|seconds| {
+            let (unit, count) = rounded(seconds);
+            f.with(unit, "count", count)
+        }),
+    }
+}
+
+/// A duration as the message of a unit that suits it, and the nearest number of that unit.
+fn rounded(seconds: i64) -> (&'static str, i64) {
+    let count = |unit: i64| (seconds + unit / 2) / unit;
+    if count(MINUTE_S) < 60 {
+        ("minutes", count(MINUTE_S).max(1))
+    } else if count(HOUR_S) < 48 {
+        ("hours", count(HOUR_S))
+    } else {
+        ("days", count(DAY_S))
     }
 }
 
@@ -100,5 +115,17 @@ fn row(f: &Frame, case: &PublicCase) -> Row {
         since: at(case.history.last()),
         erased: case.erased,
         releases: names_of(&case.releases),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_median_is_given_in_a_unit_that_suits_it() {
+        let seconds = [3, 170, HOUR_S - 10, 25 * HOUR_S, 3 * DAY_S + HOUR_S];
+        let expected = [("minutes", 1), ("minutes", 3), ("hours", 1), ("hours", 25), ("days", 3)];
+        assert_eq!(seconds.map(rounded), expected);
     }
 }

@@ -48,6 +48,8 @@ struct SignPage<'a> {
     back: &'a str,
     /// Whether the browser goes on to `next` without a result page.
     advances: bool,
+    /// What the signer should know first.
+    warning: Option<String>,
 }
 
 /// Labels of a summary that say how a statement is made, not what it says. They are shown with the exact bytes.
@@ -109,7 +111,19 @@ pub(crate) fn ask(
     payloads: &[Payload],
     places: (&str, &str),
 ) -> Result<Response, Problem> {
-    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, false)
+    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, Options::default())
+}
+
+/// As [`ask`], with a warning above the statements.
+pub(crate) fn ask_with_warning(
+    app: &AppState,
+    f: &Frame,
+    payloads: &[Payload],
+    places: (&str, &str),
+    warning: Option<String>,
+) -> Result<Response, Problem> {
+    let options = Options { advances: false, warning };
+    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, options)
 }
 
 /// As [`ask`], but the browser opens `next` as soon as it has checked the receipts.
@@ -119,7 +133,14 @@ pub(crate) fn ask_and_advance(
     payloads: &[Payload],
     places: (&str, &str),
 ) -> Result<Response, Problem> {
-    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, true)
+    let options = Options { advances: true, warning: None };
+    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, options)
+}
+
+#[derive(Default)]
+struct Options {
+    advances: bool,
+    warning: Option<String>,
 }
 
 fn page(
@@ -127,7 +148,7 @@ fn page(
     f: &Frame,
     (statements, together): (Vec<Shown>, Option<Together>),
     (next, back): (&str, &str),
-    advances: bool,
+    Options { advances, warning }: Options,
 ) -> Result<Response, Problem> {
     let member = f.member().ok_or_else(|| Problem::malformed("only members sign"))?;
     let page = SignPage {
@@ -139,6 +160,7 @@ fn page(
         next,
         back,
         advances,
+        warning,
     };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
 }
@@ -164,7 +186,7 @@ pub(crate) fn ask_together(
         statement.lines.retain(|line| !lines.contains(line));
         texts.append(&mut statement.texts);
     }
-    page(app, f, (statements, Some(Together { title, lines, texts })), places, false)
+    page(app, f, (statements, Some(Together { title, lines, texts })), places, Options::default())
 }
 
 /// As [`ask`], for consecutive steps in a case, each with a name. What an earlier step said is not repeated.
@@ -182,7 +204,7 @@ pub(crate) fn ask_in_sequence(
         statement.lines.retain(|line| !seen.contains(line));
         seen.extend(statement.lines.iter().cloned());
     }
-    page(app, f, (statements, None), places, false)
+    page(app, f, (statements, None), places, Options::default())
 }
 
 /// The key that receipts are signed by, as pages check them.

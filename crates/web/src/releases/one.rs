@@ -40,6 +40,7 @@ struct ReleasePage<'a> {
     url: &'a str,
     /// Entries in the log now.
     log_size: u64,
+    id: Uuid,
     program: &'a str,
     version: String,
     name: String,
@@ -106,6 +107,7 @@ pub(super) async fn show(
         f: &f,
         url: &app.base_url,
         log_size: app.service.log().head().size.0,
+        id: record.id,
         program,
         version: said.version.to_string(),
         name: said.name.to_string(),

@@ -14,6 +14,7 @@ use axum::{
     extract::{Path, State},
     response::{IntoResponse as _, Redirect, Response},
 };
+use uuid::Uuid;
 
 use super::{
     program::{Member, member_of},
@@ -40,6 +41,8 @@ struct MemberPage<'a> {
     may_forget: bool,
     /// Whether they take releases along, on terms that the reader may set.
     may_set_terms: bool,
+    /// The person who holds the key, if the reader exports their data.
+    exportable: Option<Uuid>,
     is_own: bool,
     reasons: &'a [RevocationReason],
     trouble: Option<Problem>,
@@ -131,6 +134,7 @@ async fn page(
             may_set_terms: !has_ended
                 && record.roles.contains(Role::Consumer)
                 && may(Action::SetAgreement, Thing::Program(&record.program)),
+            exportable: app.service.holder_of(&record).await?.filter(|_| f.is_officer()),
             is_own: record.key.thumbprint() == key.key.thumbprint(),
             reasons: RevocationReason::ALL,
             trouble,

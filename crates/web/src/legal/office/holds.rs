@@ -25,7 +25,7 @@ use attestry_service::{
     },
     legal::{
         custodians::CustodianTold,
-        holds::{HoldTold, Holds, what_somebody_has},
+        holds::{HoldTold, Holds, keywords_of, what_somebody_has},
         search::LookedFor,
     },
 };
@@ -38,7 +38,7 @@ use axum::{
 };
 use uuid::Uuid;
 
-use super::{matter_id, official, read, search::whose};
+use super::{matter_id, official, read, results::selection, search::whose};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
@@ -51,6 +51,8 @@ use crate::{
 
 /// Most members that a form offers; of more, people type the names.
 const MEMBERS: u32 = 100;
+/// Most submissions of a new hold that are still selected back on the page of its case.
+const SELECTED_MAX: usize = 100;
 
 #[derive(Template)]
 #[template(path = "holds.html")]
@@ -159,10 +161,23 @@ pub(crate) async fn place(
     app.service.authorize(Some(key), Action::PlaceHold, Thing::Program(&key.program))?;
     // Never taken for a submission, whose ids are of another version.
     let id = own_id(random_bytes(&OsEntropy));
-    match hold(&app, &headers, (key, id), &typed).await {
-        Ok(payload) => {
-            let place = format!("/holds/{id}");
-            sign::ask(&app, &f, &[payload], (&place, f.path()))
+    let case = typed.filled("case").map(matter_id).transpose()?;
+    match hold(&app, &headers, (key, id, case), &typed).await {
+        Ok((payload, scope)) => {
+            let held: Vec<Uuid> = scope.submissions().iter().map(|id| id.0).collect();
+            let place = match case {
+                None => format!("/holds/{id}"),
+                Some(case) if held.is_empty() || held.len() > SELECTED_MAX => {
+                    format!("/cases/{case}")
+                }
+                Some(case) => format!("/cases/{case}?{}#search", selection(&held)),
+            };
+            let mut warning = None;
+            if keywords_of(&scope).is_some() {
+                let (count, _) = app.service.unreadable_for_holds(key, &key.program).await?;
+                warning = (count > 0).then(|| f.with("hold-unreadable", "count", count));
+            }
+            sign::ask_with_warning(&app, &f, &[payload], (&place, f.path()), warning)
         }
         Err(problem) if problem.status().is_client_error() => {
             let (members, trouble) = (members(&app, key).await?, Some(problem.clone()));
@@ -176,9 +191,9 @@ pub(crate) async fn place(
 async fn hold(
     app: &AppState,
     headers: &HeaderMap,
-    (key, id): (&KeyRecord, Uuid),
+    (key, id, case): (&KeyRecord, Uuid, Option<Uuid>),
     typed: &Typed,
-) -> Result<Payload, Problem> {
+) -> Result<(Payload, HoldScope), Problem> {
     let scope = match typed.get("covers") {
         "program" => HoldScope::Program,
         "contractor" => HoldScope::Contractor(KeyId(
@@ -207,15 +222,20 @@ async fn hold(
     for who in named {
         custodians.push(KeyId(whose(app, key, ("custodian", who)).await?));
     }
+    // The page of a case lists the holds that cite it.
+    let authority = match case.zip(typed.filled("authority")) {
+        Some((case, authority)) => format!("{authority} (case {case})"),
+        None => typed.get("authority").trim().to_owned(),
+    };
     let body = Hold {
         hold: SubmissionId(id),
         program: read("program", &key.program)?,
-        scope,
+        scope: scope.clone(),
         matter: read("matter", typed.get("matter").trim())?,
-        authority: read("authority", typed.get("authority").trim())?,
+        authority: read("authority", &authority)?,
         custodians,
     };
-    official(app, key, body).await
+    Ok((official(app, key, body).await?, scope))
 }
 
 /// What is found now. That it was is logged in the officer's name, so it takes more than an address.
@@ -241,6 +261,9 @@ struct HoldPage<'a> {
     hold: &'a HoldTold,
     covers: Covers,
     custodians: Vec<Custodian>,
+    /// What its keywords could not be searched in, for its officers while it is active.
+    unreadable: Option<Unreadable>,
+    may_export: bool,
     may_release: bool,
     may_acknowledge: bool,
 }
@@ -252,6 +275,37 @@ struct Covers {
     which: String,
     /// With their names.
     submissions: Vec<(Uuid, String)>,
+    /// Those that matched its keywords after it was placed.
+    later: Vec<(Uuid, String)>,
+}
+
+/// Submissions with files that could not be read in full.
+struct Unreadable {
+    count: u64,
+    /// The newest of them that the hold does not cover, with their names.
+    uncovered: Vec<(Uuid, String)>,
+}
+
+impl Unreadable {
+    async fn of(
+        app: &AppState,
+        f: &Frame,
+        (officer, covers): (&KeyRecord, &Covers),
+    ) -> Result<Option<Self>, Problem> {
+        let (count, mut ids) = app.service.unreadable_for_holds(officer, &officer.program).await?;
+        ids.retain(|id| {
+            !covers.submissions.iter().chain(&covers.later).any(|(held, _)| held == id)
+        });
+        let names = SubmissionNames::load(app, f, &ids).await?;
+        let uncovered = ids.into_iter().map(|id| (id, names.of(id))).collect();
+        Ok((count > 0).then_some(Self { count, uncovered }))
+    }
+
+    /// The form of a hold on those that are not covered.
+    fn hold_form(&self) -> String {
+        let ids: Vec<String> = self.uncovered.iter().map(|(id, _)| id.to_string()).collect();
+        format!("/holds/new?submissions={}", ids.join("%0A"))
+    }
 }
 
 /// Somebody whom a hold names.
@@ -287,6 +341,9 @@ async fn covers(
     let (what, which) = match hold.said.as_ref().map(|said| &said.scope) {
         None => ("hold-covers-erased", String::new()),
         Some(HoldScope::Submissions(_)) => ("hold-covers-submissions", String::new()),
+        Some(scope @ HoldScope::Query(found)) if keywords_of(scope).is_some() => {
+            ("hold-covers-found", found.query.to_string())
+        }
         Some(HoldScope::Query(found)) => ("hold-covers-submissions", found.query.to_string()),
         Some(HoldScope::Contractor(key)) => ("hold-covers-contractor", name_of(names, key.0)),
         Some(HoldScope::Program) => ("hold-covers-program", hold.record.program.clone()),
@@ -294,8 +351,10 @@ async fn covers(
     };
     let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
     let ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
-    let titles = SubmissionNames::load(app, f, &ids).await?;
-    Ok(Covers { what, which, submissions: ids.into_iter().map(|id| (id, titles.of(id))).collect() })
+    let later = app.service.later_matches(hold).await?;
+    let titles = SubmissionNames::load(app, f, &[&later[..], &ids[..]].concat()).await?;
+    let named = |ids: Vec<Uuid>| ids.into_iter().map(|id| (id, titles.of(id))).collect();
+    Ok(Covers { what, which, submissions: named(ids), later: named(later) })
 }
 
 /// `GET /holds/{id}`.
@@ -314,6 +373,11 @@ pub(crate) async fn show(
     let is_officer = may_place(&app, key) && hold.record.program == key.program;
     let names = if is_officer { names_in(&app, key, &hold).await? } else { Names::new() };
     let covers = covers(&app, &f, &hold, &names).await?;
+    let has_keywords = hold.said.as_ref().is_some_and(|said| keywords_of(&said.scope).is_some());
+    let unreadable = match is_officer && is_in_place && has_keywords {
+        true => Unreadable::of(&app, &f, (key, &covers)).await?,
+        false => None,
+    };
     let custodian = |it: &CustodianTold| Custodian {
         name: name_of(&names, it.key),
         reached: it.reached.as_str(),
@@ -323,6 +387,8 @@ pub(crate) async fn show(
         f: &f,
         covers,
         custodians: hold.custodians.iter().map(custodian).collect(),
+        unreadable,
+        may_export: is_officer,
         may_release: is_officer && is_in_place,
         may_acknowledge: is_in_place && hold.custodians.iter().any(is_asked),
         hold: &hold,

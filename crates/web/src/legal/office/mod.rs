@@ -6,8 +6,12 @@ pub(crate) mod certificate;
 pub(crate) mod copies;
 pub(crate) mod counter;
 pub(crate) mod enter;
+mod example;
+pub(crate) mod export;
 pub(crate) mod holds;
 pub(crate) mod longer;
+mod matter;
+mod results;
 pub(crate) mod search;
 pub(crate) mod step;
 
@@ -35,7 +39,7 @@ use axum::{
 use serde::Deserialize;
 use uuid::Uuid;
 
-use self::{copies::Copies, enter::Came};
+use self::{copies::Copies, enter::Came, matter::Matter, results::SearchPanel};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
@@ -132,6 +136,7 @@ struct Clock {
     /// In the takedown rules.
     name: String,
     title: String,
+    started: Time,
     earliest: Option<Time>,
     due: Time,
     /// Until when an officer can make it last.
@@ -253,6 +258,7 @@ fn clock_of(f: &Frame, clock: CaseClock) -> Clock {
     Clock {
         name: clock.name,
         title: clock.title,
+        started: f.time(clock.started.timestamp()),
         earliest: clock.due_earliest.map(|at| f.time(at.timestamp())),
         due: f.time(clock.due.timestamp()),
         longest: clock.due_if_extended.map(|at| f.time(at.timestamp())),
@@ -269,7 +275,8 @@ struct CasePage<'a> {
     state: &'static str,
     /// The statement that brought the case to where the reader sees it.
     after: String,
-    next: Vec<step::Offer>,
+    matter: Matter,
+    search: SearchPanel,
     clocks: Vec<Clock>,
     /// Whether whoever objects is written to, or the reader has to tell them.
     has_address: bool,
@@ -278,8 +285,6 @@ struct CasePage<'a> {
     said: Vec<Said>,
     /// What the form asks for and nobody has said.
     missing: Vec<String>,
-    /// Submissions, each with its name and the lines that say what of it is meant.
-    concerned: Vec<(Uuid, String, Vec<String>)>,
     /// Those whose contractor cannot be e-mailed.
     without_address: Vec<Uuid>,
     /// Keys of contractors, each with the message that says what the case does to their name and address.
@@ -347,15 +352,17 @@ pub(crate) async fn attached(
     Ok(to_be_saved(app.service.attached_file(key, matter_id(&id)?, sha256).await?))
 }
 
-/// `GET /cases/{id}`.
+/// `GET /cases/{id}`. The query may bring a selection of search results.
 pub(crate) async fn case(
     State(app): App,
     f: Frame,
     Path(id): Path<String>,
+    Query(pairs): Query<Vec<(String, String)>>,
 ) -> Result<Response, Problem> {
     let id = matter_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    show_case(&app, &f, &member.caller.key, (id, None)).await
+    let search = SearchPanel::new(&f, Typed::new(pairs), Some(id));
+    Box::pin(show_matter(&app, &f, &member.caller.key, (id, None), search)).await
 }
 
 async fn show_case(
@@ -364,20 +371,33 @@ async fn show_case(
     key: &KeyRecord,
     (id, refused): (Uuid, Option<Refused>),
 ) -> Result<Response, Problem> {
+    let search = SearchPanel::new(f, Typed::default(), Some(id));
+    Box::pin(show_matter(app, f, key, (id, refused), search)).await
+}
+
+async fn show_matter(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    (id, refused): (Uuid, Option<Refused>),
+    mut search: SearchPanel,
+) -> Result<Response, Problem> {
     let told = app.service.case(key, id).await?;
     let actions = app.service.case_actions(key, id).await?;
     let officers = app.service.told_in_case(key, id).await?;
     let contractors = app.service.contractors_in(&told.record).await?;
     let ids: Vec<Uuid> = told.concerned.iter().map(|it| it.submission).collect();
-    let names = SubmissionNames::load(app, f, &ids).await?;
+    search.load(app, f, key).await?;
+    search.offer(f, &actions, &ids);
     let titles = Titles::of(app)?;
     let history = told.history.iter().rev();
     let own = key.key.thumbprint();
     let is_about_it = |it: &&CaseApprovalRecord| it.approves == told.record.step_leaf;
     let (mine, others): (Vec<&CaseApprovalRecord>, Vec<&CaseApprovalRecord>) =
         told.approvals.iter().filter(is_about_it).partition(|it| it.officer == own);
-    let status = refused.as_ref().map_or(StatusCode::OK, |refused| refused.problem.status());
     let trouble = refused.as_ref().map(|refused| refused.problem.clone());
+    let status =
+        trouble.as_ref().or(search.trouble.as_ref()).map_or(StatusCode::OK, Problem::status);
     let page = CasePage {
         f,
         id: id.to_string(),
@@ -398,18 +418,14 @@ async fn show_case(
             .iter()
             .map(|it| (it.key.to_string(), message_of(it.identity)))
             .collect(),
-        concerned: told
-            .concerned
-            .iter()
-            .map(|it| (it.submission, names.of(it.submission), it.lines()))
-            .collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
         duplicates: app.service.duplicates_in_case(key, id).await?,
         program: &key.program,
         approvals: others.len(),
         has_agreed: !mine.is_empty(),
         approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },
-        next: actions.iter().map(|action| step::Offer::of(f, action)).collect(),
+        matter: Matter::of(app, f, key, (&told, &actions)).await?,
+        search,
         clocks: told
             .clocks
             .into_iter()

@@ -10,10 +10,10 @@ use attestry_policy::takedown::Need;
 use attestry_proof::payload::{
     Payload,
     case::{CaseApproval, CaseState, CaseStep, Concerned},
-    fields::{Digest, SubmissionId},
+    fields::{Date, Digest, SubmissionId},
     text::Passage,
 };
-use attestry_service::legal::cases::{CaseAction, CaseTold, NextStep};
+use attestry_service::legal::cases::{CaseAction, CaseTold, NextStep, Obstacle};
 use attestry_store::{ledger::KeyRecord, legal::ConcernedSubmission};
 use axum::{
     Form,
@@ -21,6 +21,7 @@ use axum::{
     http::HeaderMap,
     response::Response,
 };
+use chrono::DateTime;
 use uuid::Uuid;
 
 use super::{Refused, Titles, drafted, matter_id, official, read, show_case};
@@ -37,7 +38,7 @@ use crate::{
 const WRITTEN: [(Need, &str); 4] = [
     (Need::Question, "step-question"),
     (Need::Answer, "step-answer"),
-    (Need::CounterNotice, "step-answer"),
+    (Need::CounterNotice, "step-counter-notice"),
     (Need::StatementOfReasons, "step-reasons"),
 ];
 /// What nobody types: it is there, or something else has to happen first.
@@ -55,6 +56,8 @@ pub(super) struct Offer {
     pub routine: String,
     /// Why it is blocked.
     pub unmet: Vec<String>,
+    /// Whether a legal hold is among the reasons.
+    pub is_held: bool,
     /// When its waiting period ends.
     pub earliest: Option<Time>,
 }
@@ -62,10 +65,16 @@ pub(super) struct Offer {
 impl Offer {
     pub fn of(f: &Frame, action: &CaseAction) -> Self {
         let routine: Vec<String> = action.routine.iter().map(|step| name_of(f, step)).collect();
+        let unmet = action.unmet.iter().map(|need| f.word("unmet", need.as_str()));
+        let obstacles = action.obstacles.iter().map(|obstacle| match obstacle {
+            Obstacle::ActionFiled => f.say("blocked-action-filed"),
+            Obstacle::NotAllCountered => f.say("blocked-not-all-countered"),
+        });
         Self {
             to: action.step.to.as_str(),
             routine: routine.join(", "),
-            unmet: action.unmet.iter().map(|need| f.word("unmet", need.as_str())).collect(),
+            unmet: unmet.chain(obstacles).collect(),
+            is_held: action.unmet.contains(&Need::NoHold),
             earliest: action.earliest.map(|at| f.time(at.timestamp())),
         }
     }
@@ -95,6 +104,8 @@ struct StepPage<'a> {
     /// Whether digests of evidence are needed; they can always be named.
     must_prove: bool,
     evidence: &'a str,
+    /// The day on which the counter-notice arrived, where the step records one.
+    arrived: Option<String>,
     conditions: Vec<&'static str>,
     offer: Offer,
     trouble: Option<Problem>,
@@ -123,7 +134,19 @@ impl Asked {
         self.action.routine.iter().chain([&self.action.step])
     }
 
-    fn page<'a>(&'a self, f: &'a Frame, typed: &'a Typed, titles: &Titles) -> StepPage<'a> {
+    fn is_counter_notice(&self) -> bool {
+        self.action.step.to == CaseState::Countered
+    }
+
+    fn page<'a>(
+        &'a self,
+        app: &AppState,
+        f: &'a Frame,
+        typed: &'a Typed,
+    ) -> Result<StepPage<'a>, Problem> {
+        let titles = Titles::of(app)?;
+        let today = DateTime::from_timestamp(app.service.now(), 0).unwrap_or_default().date_naive();
+        let arrived = typed.filled("arrived").map_or_else(|| today.to_string(), str::to_owned);
         let record = &self.told.record;
         let known = self.told.concerned.iter().flat_map(ConcernedSubmission::lines);
         let proofs = [Need::Evidence, Need::Acknowledgement, Need::CounterNotice];
@@ -136,7 +159,7 @@ impl Asked {
             let mut seen = BTreeSet::new();
             lines.retain(|line| seen.insert(line.clone()));
         }
-        StepPage {
+        Ok(StepPage {
             f,
             id: record.id,
             ground: titles.ground(&record.ground),
@@ -150,6 +173,7 @@ impl Asked {
             concerned: names_concerned(&self.action).then(|| lines.join("\n")),
             must_prove: proofs.into_iter().any(|need| self.needs(need)),
             evidence: typed.get("evidence"),
+            arrived: self.is_counter_notice().then_some(arrived),
             conditions: FOUND_OUT
                 .iter()
                 .filter(|(need, _)| self.needs(*need))
@@ -157,7 +181,7 @@ impl Asked {
                 .collect(),
             offer: Offer::of(f, &self.action),
             trouble: None,
-        }
+        })
     }
 
     /// The statements that come of the answers: the first has the list, the last what the officer wrote.
@@ -195,11 +219,19 @@ impl Asked {
             });
             (last.after, last.from, last.concerned) = (sign::PREVIOUS, step.to, None);
         }
-        if payloads.is_empty() {
-            return Ok(vec![official(app, key, last).await?]);
+        if !payloads.is_empty() {
+            self.require_complete(&last)?;
         }
-        self.require_complete(&last)?;
-        payloads.push(drafted(app, key, last)?);
+        let mut last = drafted(app, key, last)?;
+        if self.is_counter_notice() {
+            let day: Date = read("arrived", typed.get("arrived").trim())?;
+            app.service.check_arrival(&self.told, day)?;
+            last = last.with_arrival(day).map_err(|error| Problem::malformed(error.to_string()))?;
+        }
+        if payloads.is_empty() {
+            app.service.would_take(key, &last).await?;
+        }
+        payloads.push(last);
         Ok(payloads)
     }
 
@@ -213,6 +245,10 @@ impl Asked {
         }
         if self.needs(Need::Evidence) && last.evidence.is_empty() {
             return Err(mend("evidence", "unmet-evidence"));
+        }
+        if self.needs(Need::CounterNotice) && (last.statement.is_none() || last.evidence.is_empty())
+        {
+            return Err(mend("text", "unmet-counter-notice"));
         }
         Ok(())
     }
@@ -257,7 +293,7 @@ pub(crate) async fn form(
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let asked = Asked::of(&app, &member.caller.key, matter_id(&id)?, &to).await?;
-    Ok(f.show(&asked.page(&f, &Typed::new(pairs), &Titles::of(&app)?)))
+    Ok(f.show(&asked.page(&app, &f, &Typed::new(pairs))?))
 }
 
 /// `POST /cases/{id}/steps/{to}`: the statement that comes of the answers, to be signed.
@@ -287,7 +323,7 @@ pub(crate) async fn draft(
             sign::ask_in_sequence(&app, &f, &payloads, &names, (&place, f.path()))
         }
         Err(problem) if problem.status().is_client_error() => {
-            let mut page = asked.page(&f, &typed, &Titles::of(&app)?);
+            let mut page = asked.page(&app, &f, &typed)?;
             page.trouble = Some(problem.clone());
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }

@@ -38,6 +38,14 @@ month-9 = September
 month-10 = Oktober
 month-11 = November
 month-12 = Dezember
+minutes = { $count ->
+    [one] { $count } Minute
+   *[other] { $count } Minuten
+}
+hours = { $count ->
+    [one] { $count } Stunde
+   *[other] { $count } Stunden
+}
 days = { $count ->
     [one] { $count } Tag
    *[other] { $count } Tage
@@ -510,7 +518,7 @@ office-approvals = { $count ->
     [one] { $count } weiterer Rechtsbeauftragter hat die Löschung genehmigt.
    *[other] { $count } weitere Rechtsbeauftragte haben die Löschung genehmigt.
 }
-office-steps = Aktionen
+office-steps = Weitere Aktionen
 office-said = Schriftverkehr
 office-nothing-said = Zu diesem Fall gibt es keinen Schriftverkehr.
 office-notice = Meldung

@@ -38,6 +38,14 @@ month-9 = September
 month-10 = October
 month-11 = November
 month-12 = December
+minutes = { $count ->
+    [one] { $count } minute
+   *[other] { $count } minutes
+}
+hours = { $count ->
+    [one] { $count } hour
+   *[other] { $count } hours
+}
 days = { $count ->
     [one] { $count } day
    *[other] { $count } days
@@ -510,7 +518,7 @@ office-approvals = { $count ->
     [one] { $count } other legal officer has approved erasure.
    *[other] { $count } other legal officers have approved erasure.
 }
-office-steps = Actions
+office-steps = Other actions
 office-said = Correspondence
 office-nothing-said = This case has no correspondence.
 office-notice = Notice

@@ -1,0 +1,71 @@
+//! One audit pack for a case, a legal hold, a person, a release or selected search results.
+
+use attestry_api::problem::Problem;
+use attestry_http::{App, AppState, auth::Caller, purpose::session_method, session::acts};
+use attestry_proof::{pack::Reader, payload::access::AccessPurpose};
+use attestry_service::{
+    audit::export::{PackRequest, PackScope},
+    kernel::access::Stated,
+};
+use axum::{
+    Form,
+    body::Body,
+    extract::State,
+    http::{HeaderMap, HeaderValue, header},
+    response::{IntoResponse as _, Response},
+};
+
+use super::read;
+use crate::{
+    frame::Frame,
+    identity::session::to_sign_in,
+    typed::{Typed, mend},
+};
+
+/// `POST /export`. The export is logged, so it takes more than an address.
+pub(crate) async fn download(
+    State(app): App,
+    f: Frame,
+    headers: HeaderMap,
+    Form(pairs): Form<Vec<(String, String)>>,
+) -> Result<Response, Problem> {
+    let typed = Typed::new(pairs);
+    let caller = acts(&app, &headers, typed.get("csrf_token")).await?;
+    let Some(caller) = caller else { return Ok(to_sign_in(&f)) };
+    let id = read("id", typed.get("id"))?;
+    let scope = match typed.get("scope") {
+        "case" => PackScope::Case(id),
+        "hold" => PackScope::Hold(id),
+        "person" => PackScope::Person(id),
+        "release" => PackScope::Release(id),
+        _ => return Err(Problem::malformed("the scope must be case, hold, person or release")),
+    };
+    send(&app, &caller, scope, &typed).await
+}
+
+/// The pack for the reader that the form names.
+pub(super) async fn send(
+    app: &AppState,
+    caller: &Caller,
+    scope: PackScope,
+    typed: &Typed,
+) -> Result<Response, Problem> {
+    let reader = Reader::parse(typed.get("redact_for"));
+    let reader = reader.ok_or_else(|| mend("redact_for", "pack-for-missing"))?;
+    let request = PackRequest { reader, natives: typed.is("natives", "true"), at: None };
+    let is_in_case = matches!(scope, PackScope::Case(_)) || typed.filled("case").is_some();
+    let stated = Stated {
+        purpose: Some(if is_in_case { AccessPurpose::Case } else { AccessPurpose::Legal }),
+        note: None,
+        session: session_method(caller.session.as_ref()),
+    };
+    let pack = Box::pin(app.service.combined_pack(&caller.key, scope, request, &stated)).await?;
+    let name = HeaderValue::try_from(format!("attachment; filename=\"{}\"", pack.file_name()))
+        .map_err(|_| Problem::malformed("no file name can be derived for the pack"))?;
+    let headers = [
+        (header::CONTENT_TYPE, HeaderValue::from_static("application/zip")),
+        (header::CACHE_CONTROL, HeaderValue::from_static("private, no-store")),
+        (header::CONTENT_DISPOSITION, name),
+    ];
+    Ok((headers, Body::from_stream(app.service.send_combined_pack(pack))).into_response())
+}

@@ -1,0 +1,106 @@
+//! What the page of a case shows of the matter: its submissions, their legal holds and the next step.
+
+use std::collections::HashMap;
+
+use attestry_api::problem::Problem;
+use attestry_http::AppState;
+use attestry_proof::payload::case::CaseState;
+use attestry_service::{
+    ServiceError,
+    legal::cases::{CaseAction, CaseTold},
+};
+use attestry_store::ledger::KeyRecord;
+use uuid::Uuid;
+
+use super::step::Offer;
+use crate::{frame::Frame, intake::submission::status, titles::SubmissionNames};
+
+/// Submissions whose status is shown.
+const LOOKED_UP_MAX: usize = 200;
+
+pub(super) struct Matter {
+    pub submissions: Vec<Affected>,
+    /// Active holds, each with its matter.
+    pub holds: Vec<(Uuid, String)>,
+    /// The submissions that can be held and are not, as a field of the hold form; empty if they are too many.
+    pub hold_query: String,
+    /// Whether the next step is to find the content.
+    pub needs_search: bool,
+    /// The steps that a case usually takes from here.
+    pub next: Vec<Offer>,
+    pub others: Vec<Offer>,
+}
+
+/// A submission that the case concerns.
+pub(super) struct Affected {
+    pub id: Uuid,
+    pub name: String,
+    /// What of it is meant.
+    pub lines: Vec<String>,
+    pub state: Option<&'static str>,
+    /// Whether it is under a hold that its status does not show.
+    pub is_also_held: bool,
+}
+
+impl Matter {
+    pub async fn of(
+        app: &AppState,
+        f: &Frame,
+        key: &KeyRecord,
+        (told, actions): (&CaseTold, &[CaseAction]),
+    ) -> Result<Self, Problem> {
+        let ids = told.concerned.iter().take(LOOKED_UP_MAX).map(|it| it.submission);
+        let ids: Vec<Uuid> = ids.collect();
+        let names = SubmissionNames::load(app, f, &ids).await?;
+        let records = app.service.ledger().people().submissions_among(&ids).await;
+        let records = records.map_err(ServiceError::from)?;
+        let holds = app.service.holds_in_case(key, told.record.id).await?;
+
+        let free = records.iter().filter(|it| !it.held && !it.ordered).map(|it| it.id.to_string());
+        let free: Vec<String> = free.filter(|_| ids.len() == told.concerned.len()).collect();
+        let records: HashMap<Uuid, _> = records.iter().map(|it| (it.id, it)).collect();
+        let submissions = told.concerned.iter().map(|it| {
+            let record = records.get(&it.submission).copied();
+            Affected {
+                id: it.submission,
+                name: names.of(it.submission),
+                lines: it.lines(),
+                state: record.map(status),
+                is_also_held: record.is_some_and(|record| record.held && status(record) != "held"),
+            }
+        });
+        let holds = holds.into_iter().map(|hold| {
+            let matter = hold.said.map(|said| said.matter.to_string());
+            (hold.record.id, matter.unwrap_or_else(|| f.say("hold-title")))
+        });
+        let state = told.record.state;
+        let needs_search =
+            ids.is_empty() && matches!(state, CaseState::Acknowledged | CaseState::Reopened);
+        let offers = |is_next: bool| {
+            let is_usual = |it: &CaseAction| !needs_search && usual(state).contains(&it.step.to);
+            actions.iter().filter(|it| is_usual(it) == is_next).map(|it| Offer::of(f, it)).collect()
+        };
+        Ok(Self {
+            submissions: submissions.collect(),
+            holds: holds.collect(),
+            hold_query: free.join("%0A"),
+            needs_search,
+            next: offers(true),
+            others: offers(false),
+        })
+    }
+}
+
+/// Where a case goes next, unless information is missing or a party intervenes.
+const fn usual(from: CaseState) -> &'static [CaseState] {
+    use CaseState as To;
+    match from {
+        To::Received | To::NeedsInfo | To::Remediating | To::Closed => &[],
+        To::Acknowledged | To::Triaged | To::Reopened => &[To::Quarantined],
+        To::Quarantined => &[To::Reviewing, To::Upheld],
+        To::Reviewing => &[To::Upheld, To::PartlyUpheld, To::Rejected],
+        To::Upheld | To::PartlyUpheld => &[To::Remediating, To::Propagating],
+        To::Countered => &[To::Restored, To::Quarantined, To::Propagating],
+        To::Rejected | To::Restored | To::Propagating => &[To::Closed],
+    }
+}

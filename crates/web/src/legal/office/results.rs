@@ -1,0 +1,202 @@
+//! The search forms, results and selection that the search page and the page of a case share.
+
+use attestry_api::problem::Problem;
+use attestry_http::AppState;
+use attestry_policy::words::State as Status;
+use attestry_proof::payload::case::CaseState;
+use attestry_service::{
+    ServiceError,
+    identity::enroll::OPERATIONS,
+    kernel::authorize::Action,
+    legal::{
+        cases::CaseAction,
+        search::{ContentSearched, Found, Snippet, findable_states},
+    },
+};
+use attestry_store::ledger::KeyRecord;
+use uuid::Uuid;
+
+use super::step::names_concerned;
+use crate::{frame::Frame, intake::submission::status, titles::SubmissionNames, typed::Typed};
+
+/// Earlier selections whose status is looked up.
+const LOOKED_UP_MAX: usize = 200;
+/// The fields besides the keywords that narrow a search.
+const FILTERS: [&str; 6] = ["file", "excerpt", "who", "state", "from", "until"];
+
+pub(super) struct SearchPanel {
+    pub typed: Typed,
+    pub case: Option<Uuid>,
+    /// Whether the reader searches every program, or names one.
+    pub is_for_any: bool,
+    pub states: Vec<Status>,
+    pub found: Option<Results>,
+    /// What was selected earlier, then the results.
+    pub rows: Vec<Row>,
+    /// Steps of the case that can add the selection to it, each with its button's label.
+    pub steps: Vec<(&'static str, String)>,
+    pub ticked: Vec<Uuid>,
+    /// Whether an action was chosen with nothing selected.
+    pub lacks_selection: bool,
+    pub trouble: Option<Problem>,
+    names: SubmissionNames,
+}
+
+/// What a search came to, besides its rows.
+pub(super) struct Results {
+    pub count: usize,
+    /// The one program that was searched.
+    pub program: Option<String>,
+    pub unread: u64,
+    /// The newest of the submissions that `unread` counts.
+    pub unreadable: Vec<Unreadable>,
+    pub unsearched: u64,
+    pub next: Option<String>,
+}
+
+pub(super) struct Row {
+    pub id: Uuid,
+    pub program: String,
+    /// `None` if the reader may not open it.
+    pub state: Option<&'static str>,
+    pub snippet: Option<Snippet>,
+    pub is_ticked: bool,
+    pub is_in_case: bool,
+}
+
+pub(super) struct Unreadable {
+    pub id: Uuid,
+    pub files: u32,
+}
+
+/// A selection as the query of an address.
+pub(super) fn selection(ids: &[Uuid]) -> String {
+    ids.iter().map(|id| format!("concerned={id}")).collect::<Vec<_>>().join("&")
+}
+
+impl SearchPanel {
+    pub fn new(f: &Frame, typed: Typed, case: Option<Uuid>) -> Self {
+        let chosen = if typed.is("all", "yes") { "listed" } else { "concerned" };
+        let mut ticked: Vec<Uuid> = typed.all(chosen).filter_map(|id| id.parse().ok()).collect();
+        ticked.sort_unstable();
+        ticked.dedup();
+        Self {
+            typed,
+            case,
+            is_for_any: f.member().is_some_and(|it| it.caller.key.program == OPERATIONS),
+            states: findable_states().collect(),
+            found: None,
+            rows: Vec::new(),
+            steps: Vec::new(),
+            ticked,
+            lacks_selection: false,
+            trouble: None,
+            names: SubmissionNames::default(),
+        }
+    }
+
+    pub fn take(&mut self, answer: ContentSearched) {
+        let ContentSearched { searched, mut snippets, unread } = answer;
+        let row = |Found(record): Found| Row {
+            id: record.id,
+            state: Some(status(&record)),
+            snippet: snippets.remove(&record.id),
+            is_ticked: self.ticked.contains(&record.id),
+            is_in_case: false,
+            program: record.program,
+        };
+        self.rows = searched.found.into_iter().map(row).collect();
+        self.found = Some(Results {
+            count: self.rows.len(),
+            program: searched.program,
+            unread: searched.unread,
+            unreadable: unread.into_iter().map(|(id, files)| Unreadable { id, files }).collect(),
+            unsearched: searched.unsearched,
+            next: searched.next.map(|place| place.to_string()),
+        });
+    }
+
+    /// Adds the rows of earlier selections, and looks up the names.
+    pub async fn load(
+        &mut self,
+        app: &AppState,
+        f: &Frame,
+        key: &KeyRecord,
+    ) -> Result<(), Problem> {
+        let mut ids: Vec<Uuid> = self.rows.iter().map(|row| row.id).collect();
+        let mut earlier = Vec::new();
+        for &id in &self.ticked {
+            if self.rows.iter().any(|row| row.id == id) {
+                continue;
+            }
+            let mut record = None;
+            if earlier.len() < LOOKED_UP_MAX {
+                record = match app.service.submission_for(key, Action::ReadSubmission, id).await {
+                    Ok((record, _)) => Some(record),
+                    Err(ServiceError::NotFound { .. } | ServiceError::Forbidden(_)) => None,
+                    Err(error) => return Err(error.into()),
+                };
+            }
+            ids.extend(record.as_ref().map(|record| record.id));
+            earlier.push(Row {
+                id,
+                state: record.as_ref().map(status),
+                program: record.map(|record| record.program).unwrap_or_default(),
+                snippet: None,
+                is_ticked: true,
+                is_in_case: false,
+            });
+        }
+        self.rows.splice(0..0, earlier);
+        ids.extend(self.found.iter().flat_map(|found| &found.unreadable).map(|it| it.id));
+        self.names = SubmissionNames::load(app, f, &ids).await?;
+        Ok(())
+    }
+
+    /// Marks what a case concerns already, and offers its steps.
+    pub fn offer(&mut self, f: &Frame, actions: &[CaseAction], concerned: &[Uuid]) {
+        for row in &mut self.rows {
+            row.is_in_case = concerned.contains(&row.id);
+        }
+        let steps = actions.iter().filter(|it| names_concerned(it)).map(|it| it.step.to);
+        let button = |to: CaseState| match to {
+            CaseState::Triaged => Some((to.as_str(), f.say("search-add"))),
+            CaseState::Reviewing => Some((to.as_str(), f.say("search-add-review"))),
+            CaseState::Countered => None,
+            _ => Some((to.as_str(), f.word("step-to", to))),
+        };
+        self.steps = steps.filter_map(button).collect();
+    }
+
+    pub fn name(&self, id: &Uuid) -> String {
+        self.names.of(*id)
+    }
+
+    /// Outside a case, an officer of all programs only learns where something is.
+    pub const fn opens_results(&self) -> bool {
+        self.case.is_some() || !self.is_for_any
+    }
+
+    /// Whether the results are those of keywords alone, which a hold can cover from now on.
+    pub fn is_by_keywords(&self) -> bool {
+        let has_results = self.found.as_ref().is_some_and(|found| found.count > 0);
+        has_results
+            && !self.is_for_any
+            && self.typed.filled("words").is_some()
+            && !self.has_filters()
+    }
+
+    pub fn has_filters(&self) -> bool {
+        FILTERS.iter().any(|name| self.typed.filled(name).is_some())
+    }
+
+    /// Whether the example has too little text for more than exact copies to be found.
+    pub fn is_exact_only(&self) -> bool {
+        self.typed.filled("example_name").is_some() && self.typed.filled("example").is_none()
+    }
+
+    /// Where the search goes on.
+    pub fn further(&self) -> Option<&str> {
+        self.found.as_ref()?.next.as_deref()
+    }
+}
