@@ -75,6 +75,10 @@ pub async fn form(
             format!("csrf_token={csrf}&recipient={}&reason=They+were+called.", "A".repeat(43))
         }
         "POST /bans" => format!("csrf_token={csrf}&sha256={}&reason=A+template.", "ab".repeat(32)),
+        "POST /export" => {
+            let id = placed(server, world.matter(target), World::program(target)).await;
+            format!("csrf_token={csrf}&scope=hold&id={id}&redact_for=public")
+        }
         "POST /search" => format!("csrf_token={csrf}&words=kestrel"),
         "POST /holds/new" => "covers=program&matter=A+v.+B&authority=A+letter.".to_owned(),
         "POST /holds/{id}" => "do=release&reason=It+is+settled.".to_owned(),

@@ -94,6 +94,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /api/v1/cases/{id}/messages/resend", PROGRAMS),
     ("POST /api/v1/cases/{id}/recipients/{key}/escalation", PROGRAMS),
     ("PUT /api/v1/cases/{id}/list", PROGRAMS),
+    ("POST /api/v1/packs", PROGRAMS),
     ("POST /api/v1/searches", PROGRAMS),
     ("POST /api/v1/searches/content", PROGRAMS),
     ("GET /api/v1/holds", LOG),
@@ -192,6 +193,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /cases/{id}/steps/{to}", PROGRAMS),
     ("GET /search", SESSIONS),
     ("POST /search", SESSIONS),
+    ("POST /export", PROGRAMS),
     ("GET /holds", SESSIONS),
     ("GET /holds/new", LOG),
     ("POST /holds/new", LOG),
@@ -294,8 +296,10 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
             submission(world, route, target, caller).await
         }
         _ if path.starts_with("/api/v1/entries/") => entry(world, route, target, caller).await,
-        _ if ["notices", "register", "cases", "holds", "searches", "removals", "webhooks"]
-            .contains(&path.split('/').nth(3).unwrap_or("")) =>
+        _ if [
+            "notices", "register", "cases", "holds", "packs", "searches", "removals", "webhooks",
+        ]
+        .contains(&path.split('/').nth(3).unwrap_or("")) =>
         {
             matters::request(world, route, target, caller).await
         }

@@ -53,6 +53,17 @@ fn named((count, sha256): (u64, Hash)) -> Concerned {
 
 /// A step from where the case is in what the officer was shown.
 pub fn case_step(server: &Server, officer: &Member, shown: &Value, step: &Step<'_>) -> Draft {
+    case_step_arrived(server, officer, shown, step, None)
+}
+
+/// The same with the day on which the counter-notice arrived that it records.
+pub fn case_step_arrived(
+    server: &Server,
+    officer: &Member,
+    shown: &Value,
+    step: &Step<'_>,
+    arrived: Option<&str>,
+) -> Draft {
     let case = &shown["case"];
     let id: Uuid = case["id"].as_str().unwrap().parse().unwrap();
     let word = |text: &str| serde_json::from_value(Value::from(text)).unwrap();
@@ -67,7 +78,10 @@ pub fn case_step(server: &Server, officer: &Member, shown: &Value, step: &Step<'
         evidence: step.evidence.iter().copied().map(Digest).collect(),
         statement: step.statement.map(read),
     };
-    let payload = official(server, MemberRole::Legal, body);
+    let mut payload = official(server, MemberRole::Legal, body);
+    if let Some(day) = arrived {
+        payload = payload.with_arrival(read(day)).unwrap();
+    }
     Draft::new(officer, id, payload.to_bytes(), server.now())
 }
 

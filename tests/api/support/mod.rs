@@ -20,8 +20,8 @@ mod uses;
 
 pub use call::{Answer, Call};
 pub use cases::{
-    Step, acknowledges, case_approval, case_extension, case_step, counter_notice, hold,
-    hold_acknowledged, hold_in, hold_on, hold_release, hold_telling,
+    Step, acknowledges, case_approval, case_extension, case_step, case_step_arrived,
+    counter_notice, hold, hold_acknowledged, hold_in, hold_on, hold_release, hold_telling,
 };
 pub use dossier::{Files, Work};
 pub use engine::stay_on_sqlite;

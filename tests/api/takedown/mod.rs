@@ -15,6 +15,7 @@ pub mod holds;
 mod kill;
 mod longer;
 mod mail;
+mod matter;
 mod notices;
 mod obstacles;
 mod persons;

@@ -165,6 +165,9 @@ async fn what_is_erased_is_not_found_and_what_is_lost_is_made_again() {
     let search_terms = scene.server.service.ledger().search();
     let next = search_terms.progress().await.unwrap().unwrap();
     assert_eq!(ids(&search(&scene, &scene.first, words.clone()).await), [kept.id]);
+    for (state, found) in [("erased", gone.id), ("uncleared", kept.id)] {
+        assert_eq!(ids(&search(&scene, &scene.first, json!({ "state": state })).await), [found]);
+    }
     // Terms of another log, or made with another key, are none.
     let other = attestry::store::search::Progress { last_leaf: Some(Hash([7; 32])), ..next };
     search_terms.note_progress(other).await.unwrap();
@@ -206,7 +209,7 @@ async fn nobody_else_searches_and_nothing_is_looked_for_everywhere() {
         json!({ "file": "AB" }),
         json!({ "words": "contractor", "after": "yesterday" }),
         json!({ "words": "contractor", "program": "main" }),
-        json!({ "state": "erased" }),
+        json!({ "state": "lost" }),
         json!({ "state": "Attested" }),
         json!({ "from": "1 March" }),
         json!({ "from": "2026-03-02", "until": "2026-03-01" }),

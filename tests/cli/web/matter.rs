@@ -74,17 +74,52 @@ fn notice(site: &Site) -> (String, String) {
     (link, browser.text("return document.querySelector('.caption code').textContent"))
 }
 
-/// Searches in the case, and selects the submission.
+/// Searches on the page of the case, and selects the submission.
 fn find(site: &Site, case: &str, id: &str) {
     until("a result", || {
-        site.go(&format!("/search?case={case}"));
-        site.shows("Search");
+        site.go(&format!("/cases/{case}"));
+        site.shows(GROUND);
         site.browser.write("#words", COMPANY);
-        site.browser.click("form[data-asks] button");
+        site.browser.click("form[data-asks] > button");
         site.browser.wait("return document.getElementById('found') !== null");
         site.words().contains(id).then_some(())
     });
     site.browser.click(&format!("#take-{id}"));
+}
+
+/// Sends a form as a press of one of its buttons would, and verifies the pack that comes of it.
+fn export(site: &Site, scene: &Scene, button: &str) {
+    let saved = site.browser.run(&format!(
+        "const button = document.querySelector('{button}');\
+         const body = new URLSearchParams(new FormData(button.form, button));\
+         return fetch(button.form.getAttribute('action'), {{ method: 'POST', body }})\
+         .then(it => it.arrayBuffer()).then(it => [...new Uint8Array(it)])"
+    ));
+    let pack = scene.at("pack.zip");
+    fs::write(&pack, serde_json::from_value::<Vec<u8>>(saved).unwrap()).unwrap();
+    attestry(&["verify", &pack, "--trust", &scene.trust()]).exits(DONE);
+}
+
+/// Holds what was found, and returns to the case with the same selection.
+fn hold(site: &Site, id: &str) {
+    site.press("button[value=hold]", "Place a legal hold");
+    assert_eq!(site.browser.text("return document.getElementById('submissions').value"), id);
+    site.browser.write("#matter", "Example v. Us");
+    site.browser.write("#authority", "The notice.");
+    site.browser.click("main form button");
+    sign(site, GROUND);
+    assert!(site.words().contains("Example v. Us"), "{}", site.words());
+}
+
+/// The hold blocks the erasure until it is released.
+fn release_hold(site: &Site) {
+    let blocked = "Blocked until this legal hold is released: Example v. Us";
+    assert!(site.words().contains(blocked), "{}", site.words());
+    site.is_sound("office-matter-blocked");
+    site.press("#holds a", "Legal hold");
+    site.browser.write("#reason", "The claimant wants it erased.");
+    site.browser.click("button[value=release]");
+    sign(site, "Legal hold");
 }
 
 #[test]
@@ -100,10 +135,11 @@ fn a_notice_leads_to_a_verified_certificate_in_three_confirmations() {
     site.press(&format!("tbody a[href='{page}']"), GROUND);
 
     find(&site, &case, &id);
-    site.press("button[value=hold]", "Place a legal hold");
-    assert_eq!(browser.text("return document.getElementById('submissions').value"), id);
-
-    find(&site, &case, &id);
+    browser.click("#export-selection summary");
+    browser.click("#selection-public");
+    site.is_sound("office-matter");
+    export(&site, &scene, "button[value=export]");
+    hold(&site, &id);
     site.press("button[value=upheld]", "Uphold");
     let earlier = "Start triage, Quarantine content, Start review";
     assert!(site.words().contains(earlier), "{}", site.words());
@@ -123,6 +159,11 @@ fn a_notice_leads_to_a_verified_certificate_in_three_confirmations() {
     sign(&site, GROUND);
 
     change_to(&site, &scene, "lena", &page);
+    site.shows(GROUND);
+    browser.click("#for-legal");
+    export(&site, &scene, "#export button");
+    release_hold(&site);
+    site.go(&page);
     site.shows(GROUND);
     site.press("main a[href$='/steps/remediating']", "Erase content");
     browser.click("main form button");
