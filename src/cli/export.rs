@@ -5,7 +5,9 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_api::legal::packs::{CombinedPackRequest, PackSubject};
 use attestry_proof::{cose::Subject, pack::Reader, size::TreeSize};
+use indicatif::{ProgressBar, ProgressStyle};
 use tempfile::NamedTempFile;
 use uuid::Uuid;
 
@@ -13,25 +15,41 @@ use super::{
     block_on,
     output::{Failure, Output},
     pin::{Caller, Pin},
-    verify::judge,
+    verify::judge_showing,
 };
 
-/// Which submission, and what for.
+/// What to export, and for whom.
 #[derive(clap::Args)]
+#[command(group = clap::ArgGroup::new("of").required(true))]
 pub struct Arguments {
-    /// Submission ID.
-    subject: Uuid,
+    /// Submission ID. Several give one combined pack.
+    #[arg(group = "of", value_name = "SUBJECT")]
+    subjects: Vec<Uuid>,
+    /// Export the submissions of this takedown case.
+    #[arg(long, group = "of", value_name = "ID")]
+    case: Option<Uuid>,
+    /// Export the submissions under this legal hold.
+    #[arg(long, group = "of", value_name = "ID")]
+    hold: Option<Uuid>,
+    /// Export a person's submissions and personal data, as for a GDPR access request. Give their
+    /// e-mail address or key ID.
+    #[arg(long, group = "of", value_name = "WHO", allow_hyphen_values = true)]
+    person: Option<String>,
+    /// Export the members of this release of your program.
+    #[arg(long, group = "of", value_name = "VERSION")]
+    release: Option<String>,
     #[command(flatten)]
     caller: Caller,
     /// File to write the audit pack to; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Include the submission's files.
+    /// Include the submissions' files.
     #[arg(long)]
     natives: bool,
-    /// Withhold what this audience may not see: legal, auditor, contractor, reviewer, consumer or
-    /// public. Withheld content stays verifiable by its hash.
-    #[arg(long, value_name = "READER")]
+    /// Whom the pack is for: legal, auditor, contractor, reviewer, consumer or public. What they may
+    /// not see is withheld, and stays verifiable by its hash [default: contractor with --person,
+    /// otherwise legal].
+    #[arg(long, value_name = "READER", visible_alias = "for")]
     redact_for: Option<String>,
     /// Export as of this log size, as given in an earlier audit pack [default: the latest].
     #[arg(long, value_name = "SIZE")]
@@ -39,6 +57,22 @@ pub struct Arguments {
     /// Purpose of the export: legal, audit or case. It is logged.
     #[arg(long, default_value = "legal")]
     purpose: String,
+}
+
+impl Arguments {
+    fn reader(&self) -> &str {
+        let default = if self.person.is_some() { Reader::Contractor } else { Reader::Legal };
+        self.redact_for.as_deref().unwrap_or(default.as_str())
+    }
+
+    /// The submissions of a combined pack.
+    fn combined(&self) -> PackSubject {
+        let named = self.case.map(PackSubject::Case).or(self.hold.map(PackSubject::Hold));
+        named
+            .or_else(|| self.person.clone().map(PackSubject::Person))
+            .or_else(|| self.release.clone().map(PackSubject::Release))
+            .unwrap_or_else(|| PackSubject::Submissions(self.subjects.clone()))
+    }
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
@@ -55,52 +89,87 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     // Beside its place, so that it is moved there in one step, and for its owner alone.
     let pack = tempfile::Builder::new().prefix(".attestry-").suffix(".zip").tempfile_in(folder);
     let pack: NamedTempFile = pack.map_err(unusable)?;
-    let bytes = block_on(async {
+    let (bytes, submissions) = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
-        let reader = arguments.redact_for.as_deref();
         let at = match arguments.at {
             None => {
                 client.witnessed(TreeSize(client.about().await?.size)).await?.map(|size| size.0)
             }
             asked => asked,
         };
-        let path = pack_path(arguments.subject, arguments.natives, reader, at);
-        let bytes = client.pack(&path, pack.as_file()).await?;
-        require_asked(arguments, at, pack.path(), client.pin()?)?;
-        Ok(bytes)
+        let (natives, reader) = (arguments.natives, arguments.reader());
+        let bytes = if let [subject] = arguments.subjects[..] {
+            client.pack(&pack_path(subject, natives, Some(reader), at), pack.as_file()).await?
+        } else {
+            let (of, reader) = (arguments.combined(), reader.to_owned());
+            let request = CombinedPackRequest { of, reader, natives, at };
+            let bar = bar(output);
+            let show = |arrived, total| {
+                bar.set_length(total);
+                bar.set_position(arrived);
+            };
+            let bytes = client.combined_pack(&request, pack.as_file(), show).await;
+            bar.finish_and_clear();
+            bytes?
+        };
+        let submissions = require_asked(arguments, at, (pack.path(), client.pin()?), output)?;
+        Ok((bytes, submissions))
     })?;
     pack.as_file().sync_all().map_err(unusable)?;
     pack.persist_noclobber(out).map_err(|error| unusable(error.error))?;
     output.good(format_args!("{}: {bytes} bytes, verified offline", out.display()));
+    let withheld = match Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all) {
+        true => {
+            "nothing is withheld, so it shows legal holds and cases; --for names another reader"
+        }
+        false => "what they may not see is withheld",
+    };
+    let noun = if submissions == 1 { "submission" } else { "submissions" };
+    output.line(format_args!("  {submissions} {noun}, for {}: {withheld}", arguments.reader()));
     output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
-    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true }));
+    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader() }));
     Ok(ExitCode::SUCCESS)
 }
 
-/// Verifies the pack, makes its decisions again, and holds it against what was asked for.
+/// A progress bar, which is drawn only on a terminal.
+fn bar(output: &Output) -> ProgressBar {
+    let bar = if output.is_json() { ProgressBar::hidden() } else { ProgressBar::no_length() };
+    let style = ProgressStyle::with_template("{wide_bar} {pos} of {len} submissions, {eta} left");
+    bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
+}
+
+/// Verifies the pack, replays its decisions and compares it with the request. Returns its number of submissions.
 fn require_asked(
     arguments: &Arguments,
     at: Option<u64>,
-    pack: &Path,
-    pin: &Pin,
-) -> Result<(), Failure> {
+    (pack, pin): (&Path, &Pin),
+    output: &Output,
+) -> Result<usize, Failure> {
     let verified = attestry_verify::Arguments::of(vec![pack.to_owned()], pin.path().to_owned());
-    let report = judge(&verified)?;
+    let report = judge_showing(&verified, output)?;
     let refused = |what: &str| {
         Failure::refused(format!("the service's response is {what}\n{}", report.to_text(false)))
     };
-    let [found] = report.packs.as_slice() else { return Err(refused("not an audit pack")) };
+    let (is_asked, reader, size, count) = match (&report.packs[..], &report.combined_packs[..]) {
+        ([found], []) => {
+            let is_it = |id: &Uuid| found.subject == Subject::Submission(*id).uri();
+            let is_asked = matches!(&arguments.subjects[..], [id] if is_it(id));
+            (is_asked, found.reader.as_deref(), found.size, 1)
+        }
+        ([], [found]) => {
+            let (asked, named) = (arguments.case.or(arguments.hold), found.subject);
+            let is_other = asked.zip(named).is_some_and(|(asked, named)| asked != named.0);
+            let is_asked = !is_other && arguments.subjects.len() != 1;
+            (is_asked, found.reader.map(Reader::as_str), found.size, found.submissions)
+        }
+        _ => return Err(refused("not an audit pack")),
+    };
     if !report.verified {
         return Err(refused("not verified"));
     }
-    let subject = Subject::Submission(arguments.subject).uri();
-    let reader = arguments.redact_for.as_deref().unwrap_or(Reader::Legal.as_str());
-    let other = found.subject != subject
-        || found.reader != Some(reader.to_owned())
-        || at.is_some_and(|size| size != found.size);
-    match other {
-        true => Err(refused("not the requested audit pack")),
-        false => Ok(()),
+    match is_asked && reader == Some(arguments.reader()) && at.is_none_or(|at| at == size) {
+        true => Ok(count),
+        false => Err(refused("not the requested audit pack")),
     }
 }
 

@@ -129,7 +129,7 @@ enum Command {
     Search(takedown::search::Arguments),
     /// Show the chain of custody of a submission.
     Custody(custody::Arguments),
-    /// Export an audit pack for a submission (legal officers).
+    /// Export an audit pack for submissions, a case, a legal hold, a person or a release (legal officers).
     Export(export::Arguments),
     /// Create, download and compare releases of cleared work.
     #[command(subcommand)]

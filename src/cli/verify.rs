@@ -13,7 +13,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use super::{
     output::{Failure, Output},
-    policy::replay_pack,
+    policy::Replayer,
 };
 
 pub fn run(arguments: &attestry_verify::Arguments, output: &Output) -> Result<ExitCode, Failure> {
@@ -77,17 +77,13 @@ fn judge_with(
     arguments: &attestry_verify::Arguments,
     progress: &Progress,
 ) -> Result<Report, Failure> {
-    let report = attestry_verify::run_showing(arguments, progress);
-    let mut report = report.map_err(Failure::usage)?;
-    for pack in report.packs.iter_mut().filter(|pack| pack.verdict == Verdict::Verified) {
-        decide_again(pack);
-    }
-    report.decide();
-    Ok(report)
+    let replayer = Replayer::default();
+    let replay = |pack: &mut PackReport| decide_again(pack, &replayer);
+    attestry_verify::run_replaying(arguments, progress, &replay).map_err(Failure::usage)
 }
 
-fn decide_again(pack: &mut PackReport) {
-    pack.replay = replay_pack(&pack.given);
+fn decide_again(pack: &mut PackReport, replayer: &Replayer) {
+    pack.replay = replayer.replay(&pack.given);
     let shown_all = pack.withheld == 0 && pack.erased == 0;
     if pack.replay == ReplayOutcome::Unreadable && shown_all {
         pack.verdict = Verdict::Failed;

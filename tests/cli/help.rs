@@ -207,6 +207,8 @@ fn a_measurement_is_one_object() {
     assert!(run.exits(DONE).json()["recall"].as_f64().is_some_and(|recall| recall > 0.0));
     let run = attestry(&["--json", "bench", "release", "--members", "3", "--rounds", "1"]);
     assert_eq!(run.exits(DONE).json()["members"], 3);
+    let run = attestry(&["--json", "bench", "combined-pack", "--submissions", "1", "--times", "2"]);
+    assert_eq!(run.exits(DONE).json()["packs"][1]["submissions"], 2);
     let run = attestry(&["--json", "bench", "verify", "--entries", "40"]);
     assert!(!run.exits(DONE).json().as_object().unwrap().is_empty());
 }

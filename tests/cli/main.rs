@@ -32,6 +32,7 @@ mod witness;
 
 mod agreements;
 mod anonymize;
+mod combined_packs;
 mod completeness;
 mod configuration;
 mod demo;

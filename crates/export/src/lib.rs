@@ -7,6 +7,8 @@
 pub mod archive;
 pub mod card;
 pub mod certificate;
+#[doc(hidden)]
+pub mod combined;
 pub mod croissant;
 #[doc(hidden)]
 pub mod declaration;
@@ -147,11 +149,25 @@ impl Dossier {
         &self,
         people: &people::People,
     ) -> Result<BTreeMap<String, Vec<u8>>, TypesetError> {
+        let mut files = self.evidence_files();
+        let mut add = |path: String, bytes: Vec<u8>| drop(files.insert(path, bytes));
+        add(pack::README.into(), readme::readme(self).into_bytes());
+        add(pack::VERIFIER.into(), verifier::page().as_bytes().to_vec());
+        for (path, bytes) in &self.policies {
+            add(format!("{}{path}", pack::POLICIES), bytes.clone());
+        }
+        add(pack::REPORT.into(), report::report(self, people)?);
+        add(pack::CERTIFICATE.into(), certificate::certificate(self)?);
+        Ok(files)
+    }
+
+    /// Those of them that a member of a combined pack has: all but the documents and policies.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn evidence_files(&self) -> BTreeMap<String, Vec<u8>> {
         let mut files = BTreeMap::new();
         let mut add = |path: String, bytes: Vec<u8>| drop(files.insert(path, bytes));
         let [newest, first] = &self.checkpoints;
-        add(pack::README.into(), readme::readme(self).into_bytes());
-        add(pack::VERIFIER.into(), verifier::page().as_bytes().to_vec());
         add(pack::CHECKPOINT.into(), newest.clone());
         add(pack::FIRST_CHECKPOINT.into(), first.clone());
         let to = self.index.size;
@@ -176,12 +192,7 @@ impl Dossier {
             let side = manifest.role().as_str();
             add(format!("{}{side}.json", pack::OPENINGS), openings.clone());
         }
-        for (path, bytes) in &self.policies {
-            add(format!("{}{path}", pack::POLICIES), bytes.clone());
-        }
-        add(pack::REPORT.into(), report::report(self, people)?);
-        add(pack::CERTIFICATE.into(), certificate::certificate(self)?);
-        Ok(files)
+        files
     }
 
     /// The load file, given the MD5 of each native.

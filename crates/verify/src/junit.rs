@@ -27,6 +27,11 @@ impl Report {
             .extend(packs.map(|it| {
                 case("pack", &it.file, it.verdict, it.fault.clone().unwrap_or_default())
             }));
+        cases.extend(
+            self.combined_packs
+                .iter()
+                .map(|it| case("pack", &it.file, it.verdict, it.fault.clone().unwrap_or_default())),
+        );
         self.releases.iter().for_each(|release| add_release(release, &mut cases));
         // What else stands in the way has no case of its own.
         let failures = cases.iter().filter(|case| case.failure.is_some()).count();

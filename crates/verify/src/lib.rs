@@ -13,6 +13,7 @@
 
 mod arguments;
 mod checkpoints;
+mod combined;
 mod completeness;
 mod consistency;
 pub mod digest;
@@ -43,6 +44,8 @@ pub mod verdict;
 mod verifier;
 
 pub use arguments::{Arguments, InputError, PackFault};
+#[doc(hidden)]
+pub use combined::CombinedReport;
 pub use evidence::{Evidence, PayloadStore};
 pub use history::Unlinked;
 pub use identity::{GenesisFault, LogIdentity};
@@ -51,6 +54,8 @@ pub use report::{
     CheckpointReport, Facts, FilesReport, OpeningsReport, Report, StatementReport, Summary,
     Unmatched, WithdrawalReport,
 };
+#[doc(hidden)]
+pub use run::run_replaying;
 pub use run::{EXIT_NOT_VERIFIED, EXIT_UNUSABLE, EXIT_VERIFIED, exit_code, run, run_showing};
 pub use stamps::{StampReport, TimeReport};
 pub use verdict::{StatementVerdict, Verdict};

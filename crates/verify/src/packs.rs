@@ -16,7 +16,7 @@ use attestry_proof::pack::{
     SIGNATURE, STATEMENTS, check_files, statement_path,
 };
 use attestry_proof::payload::Payload;
-use attestry_proof::payload::fields::Digest;
+use attestry_proof::payload::fields::{Digest, SubmissionId};
 use attestry_proof::size::TreeSize;
 use attestry_timestamp::Certificate;
 use serde::Serialize;
@@ -76,7 +76,7 @@ pub(crate) enum PackProblem {
 }
 
 impl PackProblem {
-    const fn code(&self) -> &'static str {
+    pub(crate) const fn code(&self) -> &'static str {
         match self {
             Self::Index(_) => "pack-index",
             Self::Contents(_) => "pack-contents",
@@ -90,7 +90,7 @@ impl PackProblem {
     }
 
     /// Something may be missing rather than wrong.
-    const fn verdict(&self) -> Verdict {
+    pub(crate) const fn verdict(&self) -> Verdict {
         match self {
             Self::NoIdentity => Verdict::NotProven,
             _ => Verdict::Failed,
@@ -230,6 +230,26 @@ impl GivenPack {
         &self.policies
     }
 
+    /// Adds files that a combined pack stores for this member: policies with their bytes, and natives with their MD5.
+    pub(crate) fn complete_with<'a>(
+        &mut self,
+        policies: impl Iterator<Item = (&'a PackFile, &'a Vec<u8>)>,
+        natives: impl Iterator<Item = (PackFile, [u8; 16])>,
+    ) {
+        let Ok(evidence) = &mut self.evidence else { return };
+        for (file, bytes) in policies {
+            let name = file.path.strip_prefix(POLICIES).unwrap_or(&file.path);
+            evidence.policies.insert(name.to_owned(), file.sha256.0);
+            self.policies.insert(name.to_owned(), bytes.clone());
+            self.found.push(file.clone());
+        }
+        for (file, md5) in natives {
+            evidence.md5.insert(file.sha256.0, md5);
+            self.found.push(file);
+        }
+        self.found.sort_unstable_by(|a, b| a.path.cmp(&b.path));
+    }
+
     pub(crate) fn judge(
         self: &Arc<Self>,
         trust: (&Verifier, Option<&[Certificate]>),
@@ -289,34 +309,10 @@ impl GivenPack {
                 return Err(PackProblem::Issuer { path });
             }
         }
-        self.check_signature(index, verifier)?;
+        let signed = (index.origin.as_str(), index.subject, self.index_sha256);
+        check_signature(self.signature.as_deref(), signed, verifier)?;
         let record = evidence.check(index).map_err(PackProblem::Contents)?;
         Ok((record, newest))
-    }
-
-    /// The index is the service's.
-    fn check_signature(&self, index: &PackIndex, verifier: &Verifier) -> Result<(), PackProblem> {
-        let signature = self.signature.as_deref().ok_or(PackProblem::NoSignature)?;
-        let signed =
-            SignedStatement::parse_entry(signature).map_err(|_| PackProblem::NoSignature)?;
-        let identity = verifier.identity(&index.origin).ok_or(PackProblem::NoIdentity)?;
-        let header = signed.header();
-        if header.content_type != ContentType::Pack {
-            return Err(PackProblem::Signature("it has the wrong type"));
-        }
-        if header.audience != index.origin {
-            return Err(PackProblem::Signature("it is for another log"));
-        }
-        if header.subject != Subject::Submission(index.subject.0) {
-            return Err(PackProblem::Signature("it has a different subject"));
-        }
-        if signed.payload_digest() != self.index_sha256 {
-            return Err(PackProblem::Signature("it covers a different index"));
-        }
-        if header.issuer != identity.service_key.thumbprint() {
-            return Err(PackProblem::Signature("it was made with a different key"));
-        }
-        signed.verify(&identity.service_key).map_err(PackProblem::SignatureInvalid)
     }
 
     /// The newest checkpoint is trusted and what the index says, and continues the first one.
@@ -360,6 +356,34 @@ impl GivenPack {
             .map_err(|_| PackProblem::Consistency)?;
         Ok(newest)
     }
+}
+
+/// The service signed the index with this digest.
+pub(crate) fn check_signature(
+    signature: Option<&[u8]>,
+    (origin, subject, digest): (&str, SubmissionId, Hash),
+    verifier: &Verifier,
+) -> Result<(), PackProblem> {
+    let signature = signature.ok_or(PackProblem::NoSignature)?;
+    let signed = SignedStatement::parse_entry(signature).map_err(|_| PackProblem::NoSignature)?;
+    let identity = verifier.identity(origin).ok_or(PackProblem::NoIdentity)?;
+    let header = signed.header();
+    if header.content_type != ContentType::Pack {
+        return Err(PackProblem::Signature("it has the wrong type"));
+    }
+    if header.audience != origin {
+        return Err(PackProblem::Signature("it is for another log"));
+    }
+    if header.subject != Subject::Submission(subject.0) {
+        return Err(PackProblem::Signature("it has a different subject"));
+    }
+    if signed.payload_digest() != digest {
+        return Err(PackProblem::Signature("it covers a different index"));
+    }
+    if header.issuer != identity.service_key.thumbprint() {
+        return Err(PackProblem::Signature("it was made with a different key"));
+    }
+    signed.verify(&identity.service_key).map_err(PackProblem::SignatureInvalid)
 }
 
 /// Whether an archive with such a file should have an index.

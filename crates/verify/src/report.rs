@@ -12,6 +12,7 @@ use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::{Serialize, Serializer};
 
 use crate::checkpoints::Judged;
+use crate::combined::CombinedReport;
 use crate::completeness::Completeness;
 use crate::files::Comparison;
 use crate::history::{ForkedEntries, Unlinked};
@@ -60,6 +61,10 @@ pub struct Report {
     pub openings: Vec<OpeningsReport>,
     /// Every pack with an index.
     pub packs: Vec<PackReport>,
+    /// Every combined pack.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub combined_packs: Vec<CombinedReport>,
     /// Every release on disk.
     pub releases: Vec<ReleaseReport>,
     /// For each release whose attestations were looked at: who signed the facts about its members.
@@ -247,6 +252,7 @@ impl Report {
             lost_entries: Vec::new(),
             openings: Vec::new(),
             packs: Vec::new(),
+            combined_packs: Vec::new(),
             releases: Vec::new(),
             release_facts: Vec::new(),
             unindexed: Vec::new(),
@@ -289,6 +295,7 @@ impl Report {
             + self.checkpoints.iter().filter(|checkpoint| !checkpoint.trusted).count()
             + self.openings.iter().filter(|opened| opened.verdict != Verdict::Verified).count()
             + self.packs.iter().filter(|pack| pack.verdict != Verdict::Verified).count()
+            + self.combined_packs.iter().filter(|pack| pack.verdict != Verdict::Verified).count()
             + self.releases.iter().filter(|it| it.verdict != Verdict::Verified).count()
             + self.files.iter().filter(|files| files.verdict != Verdict::Verified).count();
         self.summary.other_problems = other_problems;

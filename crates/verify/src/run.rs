@@ -17,6 +17,7 @@ use attestry_timestamp::{Certificate, PINS_BYTES_MAX};
 
 use crate::arguments::{Arguments, InputError};
 use crate::checkpoints::Judged;
+use crate::combined::GivenCombined;
 use crate::completeness;
 use crate::consistency::ConsistencyProofs;
 use crate::evidence::Evidence;
@@ -34,7 +35,7 @@ use crate::report::{
     UnmatchedKind, places,
 };
 use crate::successions;
-use crate::verdict::{Event, StatementVerdict};
+use crate::verdict::{Event, StatementVerdict, Verdict};
 use crate::verifier::Verifier;
 
 /// Every statement is verified, and so is everything else that was given.
@@ -69,10 +70,22 @@ pub fn run(arguments: &Arguments) -> Result<Report, InputError> {
 /// # Errors
 /// See [`run`].
 pub fn run_showing(arguments: &Arguments, progress: &Progress) -> Result<Report, InputError> {
+    run_replaying(arguments, progress, &|_| {})
+}
+
+/// As [`run_showing`]; `replay` looks further into each pack that verified, the members of combined packs included.
+///
+/// # Errors
+/// See [`run`].
+pub fn run_replaying(
+    arguments: &Arguments,
+    progress: &Progress,
+    replay: &(dyn Fn(&mut PackReport) + Sync),
+) -> Result<Report, InputError> {
     // Before anything takes long.
     let mut memory = arguments.cache.as_deref().map(read_cache).transpose()?;
     let followed = read_followed(arguments)?;
-    let Examined { verifier, statements, folders, mut report } = examine(arguments)?;
+    let Examined { verifier, statements, folders, combined, mut report } = examine(arguments)?;
     if memory.is_some() && folders.len() != 1 {
         return Err(InputError::CacheOfSeveral { found: folders.len() });
     }
@@ -96,9 +109,30 @@ pub fn run_showing(arguments: &Arguments, progress: &Progress) -> Result<Report,
         report.releases.push(release);
         report.release_facts.extend(facts);
     }
-    let judge = |pack: &mut PackReport| completeness::judge(pack, followed.as_ref(), &verifier);
-    report.completeness = report.packs.iter_mut().filter_map(judge).collect();
-    report.is_status_unused = followed.is_some() && folders.is_empty() && report.packs.is_empty();
+    let finish_packs = |report: &mut Report, verifier: &Verifier| {
+        report.packs.iter_mut().filter(|pack| pack.verdict == Verdict::Verified).for_each(replay);
+        let judge = |pack: &mut PackReport| completeness::judge(pack, followed.as_ref(), verifier);
+        report.completeness = report.packs.iter_mut().filter_map(judge).collect();
+    };
+    finish_packs(&mut report, &verifier);
+    if !combined.is_empty() {
+        let trust = Trust::read(arguments)?;
+        let member = |inputs| {
+            let (trust, one) = (trust.clone(), NonZeroUsize::MIN);
+            let Examined { verifier, mut report, .. } =
+                examine_inputs(inputs, Vec::new(), trust, (false, one))?;
+            finish_packs(&mut report, &verifier);
+            report.decide();
+            Ok(report)
+        };
+        for pack in &combined {
+            let found = pack.judge(&verifier, &member, (options.jobs, progress));
+            report.summary.withdrawals += found.withdrawals;
+            report.combined_packs.push(found);
+        }
+    }
+    report.is_status_unused =
+        followed.is_some() && folders.is_empty() && report.packs.is_empty() && combined.is_empty();
     report.unmatched.extend(releases_not_read(&arguments.paths, &folders, named()));
     report.decide();
     if let (Some(path), Some(memory)) = (&arguments.cache, memory) {
@@ -127,6 +161,8 @@ pub(crate) struct Examined {
     pub(crate) statements: Vec<(String, StatementVerdict)>,
     /// Directories with a release.
     pub(crate) folders: Vec<ReleaseFolder>,
+    /// Combined packs, of which only their own statements were judged.
+    pub(crate) combined: Vec<GivenCombined>,
     pub(crate) report: Report,
 }
 
@@ -136,18 +172,43 @@ pub(crate) struct Examined {
 /// See [`run`].
 pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
     let jobs = arguments.jobs.unwrap_or_else(pool::all_cores);
-    let policy = read_policy(&arguments.trust)?;
-    let vouched = arguments.keys.as_deref().map(read_keys).transpose()?;
-    let pins = arguments.timestamp_trust.as_deref().map(read_pins).transpose()?;
+    let trust = Trust::read(arguments)?;
     let (folders, paths) = releases_among(&arguments.paths);
     let mut inputs = Inputs::gather(&paths, jobs)?;
     if let Some(path) = &arguments.openings {
         inputs.openings.push(read_openings(path, arguments)?);
     }
+    examine_inputs(inputs, folders, trust, (arguments.all, jobs))
+}
+
+/// What the user trusts.
+#[derive(Clone)]
+struct Trust {
+    policy: TrustPolicy,
+    vouched: Option<Vec<PublicKey>>,
+    pins: Option<Vec<Certificate>>,
+}
+
+impl Trust {
+    fn read(arguments: &Arguments) -> Result<Self, InputError> {
+        Ok(Self {
+            policy: read_policy(&arguments.trust)?,
+            vouched: arguments.keys.as_deref().map(read_keys).transpose()?,
+            pins: arguments.timestamp_trust.as_deref().map(read_pins).transpose()?,
+        })
+    }
+}
+
+fn examine_inputs(
+    inputs: Inputs,
+    folders: Vec<ReleaseFolder>,
+    Trust { policy, vouched, pins }: Trust,
+    (list_all, jobs): (bool, NonZeroUsize),
+) -> Result<Examined, InputError> {
     if inputs.statements.is_empty() {
         return Err(InputError::NoStatement);
     }
-    let summaries = arguments.all || inputs.statements.len() <= SUMMARIES_MAX;
+    let summaries = list_all || inputs.statements.len() <= SUMMARIES_MAX;
     let pairing = pair(&inputs, summaries, jobs);
     let mut verifier = Verifier::new(policy.following(&successions::among(&pairing.evidence)));
     verifier.add_keys(inputs.keys.iter().copied());
@@ -184,14 +245,15 @@ pub(crate) fn examine(arguments: &Arguments) -> Result<Examined, InputError> {
         packs: judge_packs(&inputs, (&verifier, pins.as_deref()), &verdicts),
         files: compare_files(&inputs.openings, jobs)?,
         unmatched: unmatched(&inputs, &pairing, &verdicts),
-        list_all: arguments.all,
+        list_all,
         ..Report::new(verifier.policy())
     };
     (report.unindexed, report.ignored) = (inputs.unindexed, inputs.ignored);
     report.pdfs = inputs.pdfs;
     report.sum_up(settled.events);
     let names = inputs.statements.into_iter().map(|item| item.name);
-    Ok(Examined { verifier, statements: names.zip(verdicts).collect(), folders, report })
+    let (statements, combined) = (names.zip(verdicts).collect(), inputs.combined);
+    Ok(Examined { verifier, statements, folders, combined, report })
 }
 
 /// Directories with a release, and all paths to evidence: theirs, and what else was given.

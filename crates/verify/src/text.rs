@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use crate::combined::CombinedReport;
 use crate::history::Unlinked;
 use crate::packs::PackReport;
 use crate::release::{FactsReport, ReleaseReport, StatusReport};
@@ -43,6 +44,7 @@ impl Report {
                 text.detail(&found.summary);
             }
         }
+        self.combined_packs.iter().for_each(|pack| text.combined(pack));
         for release in &self.releases {
             let facts = self.release_facts.iter().find(|it| it.directory == release.directory);
             text.release(release, facts);
@@ -73,6 +75,7 @@ impl Report {
             }
             _ => notes.push("each pack is complete up to the entry named above".to_owned()),
         }
+        notes.extend(self.combined_packs.iter().map(CombinedReport::completeness));
         if !self.pdfs.is_empty() {
             let note =
                 "the attached statements were checked, not the pages; compare them with --all";
@@ -323,6 +326,20 @@ impl Text {
         }
         let notes = pack.time.iter().flat_map(TimeReport::notes);
         notes.for_each(|note| self.detail(&note));
+    }
+
+    fn combined(&mut self, pack: &CombinedReport) {
+        let verdict = self.verdict(pack.verdict);
+        self.item("Pack", &format!("{verdict} {}: {}", plain(&pack.file), pack.description()));
+        match (&pack.fault, pack.failed) {
+            (Some(fault), 0 | 1) => self.detail(fault),
+            (Some(_), failed) => {
+                self.detail(&format!("{failed} submissions are not verified"));
+                let failures = pack.failures.iter().map(|(id, reason)| format!("{id}: {reason}"));
+                self.list("submission", failures);
+            }
+            (None, _) => {}
+        }
     }
 
     fn release(&mut self, release: &ReleaseReport, facts: Option<&FactsReport>) {

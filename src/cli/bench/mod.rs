@@ -5,6 +5,7 @@
 
 mod append;
 mod child;
+mod combined;
 mod content;
 mod erase;
 mod fill;
@@ -34,6 +35,8 @@ pub enum Command {
     Append(append::Arguments),
     /// Export an audit pack of a large submission, and verify it.
     Pack(pack::Arguments),
+    /// Export one audit pack of many submissions, and verify it.
+    CombinedPack(combined::Arguments),
     /// Search a large log, as legal officers and reviewers do.
     Search(search::Arguments),
     /// Search the contents of many documents, and measure the size of the index.
@@ -55,6 +58,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Append(arguments) => append::run(&arguments, output),
         Command::Pack(arguments) => pack::run(&arguments, output),
+        Command::CombinedPack(arguments) => combined::run(&arguments, output),
         Command::Search(arguments) => search::run(&arguments, output),
         Command::Content(arguments) => content::run(&arguments, output),
         Command::Similar(arguments) => similar::run(&arguments, output),

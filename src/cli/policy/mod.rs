@@ -10,7 +10,7 @@ mod situation;
 
 use std::process::ExitCode;
 
-pub use self::replay::replay_pack;
+pub use self::replay::Replayer;
 
 use super::output::{Failure, Output};
 

@@ -27,7 +27,7 @@ use crate::cli::{
     pin::Caller,
 };
 
-pub use self::pack::replay_pack;
+pub use self::pack::Replayer;
 
 const CODES: &str = "Each decision agrees, differs or is not replayed. A decision is not replayed if its payload \
      was erased, a fact is redacted or its rules are not archived.\n\nExit codes: 0 every \

@@ -4,6 +4,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
+    sync::OnceLock,
 };
 
 use attestry_api::policies::PolicyVersionInfo;
@@ -311,6 +312,12 @@ fn contradictions(
 pub(super) async fn scan_rules(client: &Client) -> Result<RuleSet, Failure> {
     let versions: Vec<PolicyVersionInfo> = client.get("/api/v1/policies").await?;
     let files = versions.into_iter().next().map(|newest| newest.files).unwrap_or_default();
+    // The demonstration and the benchmarks submit many times in one process.
+    static LOADED: OnceLock<(Vec<String>, RuleSet)> = OnceLock::new();
+    let hashes: Vec<String> = files.iter().map(|file| file.sha256.clone()).collect();
+    if let Some((_, rules)) = LOADED.get().filter(|(loaded, _)| *loaded == hashes) {
+        return Ok(rules.clone());
+    }
     let built_in = assets::policies();
     let mut rules = Vec::new();
     for file in files.into_iter().filter(|file| file.path.starts_with(SCAN_FOLDER)) {
@@ -334,7 +341,9 @@ pub(super) async fn scan_rules(client: &Client) -> Result<RuleSet, Failure> {
         rules.push((file.path, bytes));
     }
     let rules = if rules.is_empty() { &built_in } else { &rules };
-    load_scan_rules_trusting(rules, &built_in).map_err(|error| {
+    let rules = load_scan_rules_trusting(rules, &built_in).map_err(|error| {
         Failure::service(format!("the service's scanner rules cannot be used: {error}"))
-    })
+    })?;
+    LOADED.get_or_init(|| (hashes, rules.clone()));
+    Ok(rules)
 }

@@ -3,6 +3,7 @@
 pub mod cases;
 pub mod holds;
 pub mod notices;
+pub mod packs;
 pub mod parties;
 pub mod recipients;
 pub mod register;

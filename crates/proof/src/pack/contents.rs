@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     CUSTODY_CSV, CUSTODY_JSON, FILES, KEYS, KeyHistory, LOAD_FILE, LoadFile, PackFile, PackIndex,
-    erasures, native_path,
+    combined::natives_of,
+    erasures,
+    loadfile::{self, Names},
 };
 use crate::{
     cose::{SignedStatement, Subject},
@@ -140,7 +142,11 @@ pub enum PackFault {
 /// # Errors
 /// [`PackFault::Missing`], [`PackFault::Unlisted`] or [`PackFault::Changed`]: the first in order.
 pub fn check_files(index: &PackIndex, found: &[PackFile]) -> Result<(), PackFault> {
-    let mut listed = index.files.iter().peekable();
+    compare_files(&index.files, found)
+}
+
+pub(super) fn compare_files(listed: &[PackFile], found: &[PackFile]) -> Result<(), PackFault> {
+    let mut listed = listed.iter().peekable();
     for file in found {
         let path = file.path.clone();
         match listed.next_if(|it| it.path <= file.path) {
@@ -193,7 +199,11 @@ impl Evidence {
         let derived = [
             (CUSTODY_CSV, to_csv(&record), &self.custody_csv),
             (KEYS, self.key_history().to_json(), &self.keys_json),
-            (LOAD_FILE, self.load_file_of(index, &record), &self.load_file),
+            (
+                LOAD_FILE,
+                self.load_file_by(Names::of(&self.load_file), index, &record),
+                &self.load_file,
+            ),
         ];
         for (path, required, found) in derived {
             if required != *found {
@@ -215,15 +225,29 @@ impl Evidence {
     /// The load file of these events and file lists.
     #[must_use]
     pub fn load_file_of(&self, index: &PackIndex, record: &CustodyRecord) -> Vec<u8> {
+        self.load_file_by(Names::Escaped, index, record)
+    }
+
+    /// The lines of this submission in the load file of a combined pack.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn combined_load_lines(&self, index: &PackIndex, record: &CustodyRecord) -> String {
+        self.listed(index, record).rows(&natives_of(index.subject), Names::Escaped)
+    }
+
+    fn load_file_by(&self, names: Names, index: &PackIndex, record: &CustodyRecord) -> Vec<u8> {
+        (loadfile::header() + &self.listed(index, record).rows(FILES, names)).into_bytes()
+    }
+
+    fn listed<'a>(&'a self, index: &PackIndex, record: &'a CustodyRecord) -> LoadFile<'a> {
         let own = Subject::Submission(index.subject.0).uri();
         let first = record.events.iter().find(|event| event.subject == own);
-        let file = LoadFile {
+        LoadFile {
             subject: index.subject,
             custodian: first.map_or("", |event| &event.signed_by.key),
             manifests: self.manifests.iter().collect(),
             md5: index.natives.then_some(&self.md5),
-        };
-        file.to_bytes()
+        }
     }
 
     fn check_custody(&self, index: &PackIndex) -> Result<CustodyRecord, PackFault> {
@@ -300,11 +324,12 @@ impl Evidence {
     /// The files in the pack are those of the lists, but for what was erased; none without being
     /// asked for.
     fn check_natives(&self, index: &PackIndex) -> Result<(), PackFault> {
-        let mut required = BTreeMap::new();
+        let (mut required, names) = (BTreeMap::new(), Names::of(&self.load_file));
         for manifest in self.manifests.iter().filter(|_| index.natives) {
             for file in manifest.files() {
                 if index.erased_files.binary_search(&Digest(file.sha256)).is_err() {
-                    let path = native_path(manifest.role().as_str(), &file.path);
+                    let path =
+                        FILES.to_owned() + &names.native(manifest.role().as_str(), &file.path);
                     required.insert(path, (file.size, file.sha256));
                 }
             }

@@ -202,17 +202,7 @@ impl PackIndex {
         if !self.erased_files.is_sorted_by(|a, b| a < b) {
             return Err(IndexError::ErasedFiles);
         }
-        let mut before = "";
-        for PackFile { path, .. } in &self.files {
-            if !is_path(path) || path == super::INDEX || path == super::SIGNATURE {
-                return Err(IndexError::Path { path: path.clone() });
-            }
-            if path.as_str() <= before {
-                return Err(IndexError::Order { path: path.clone() });
-            }
-            before = path;
-        }
-        Ok(())
+        check_paths(&self.files, [super::INDEX, super::SIGNATURE])
     }
 
     /// JSON as it is written and signed: the same index, the same bytes.
@@ -223,6 +213,21 @@ impl PackIndex {
         bytes.push(b'\n');
         bytes
     }
+}
+
+/// The paths are valid, ascend, and are not those of the index and its signature.
+pub(super) fn check_paths(files: &[PackFile], own: [&str; 2]) -> Result<(), IndexError> {
+    let mut before = "";
+    for PackFile { path, .. } in files {
+        if !is_path(path) || own.contains(&path.as_str()) {
+            return Err(IndexError::Path { path: path.clone() });
+        }
+        if path.as_str() <= before {
+            return Err(IndexError::Order { path: path.clone() });
+        }
+        before = path;
+    }
+    Ok(())
 }
 
 /// Longest path, in bytes: one of a manifest, under a directory.

@@ -7,6 +7,8 @@
 //!
 //! Not here: the verdict on the statements, which needs a trust policy.
 
+#[doc(hidden)]
+pub mod combined;
 mod contents;
 mod erasures;
 mod index;

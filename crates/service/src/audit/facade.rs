@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::{
     custody::CustodyEvent,
-    export::{PackContent, PackRequest},
+    export::{CombinedPack, PackContent, PackRequest, PackScope},
     growth::Growth,
     storage::StorageTold,
 };
@@ -40,6 +40,13 @@ delegate! {
         request: PackRequest,
         stated: &'a Stated,
     ) -> Result<PackContent, ServiceError>;
+    async fn combined_pack(
+        &'a self,
+        caller: &'a KeyRecord,
+        scope: PackScope,
+        request: PackRequest,
+        stated: &'a Stated,
+    ) -> Result<CombinedPack, ServiceError>;
     async fn own_statements(
         &'a self,
         caller: &'a KeyRecord,
@@ -54,6 +61,38 @@ delegate! {
 }
 
 impl Service {
+    pub fn send_combined_pack(
+        &self,
+        pack: CombinedPack,
+    ) -> impl Stream<Item = io::Result<Bytes>> + Send + use<> {
+        Arc::clone(&self.audit).send_combined_pack(pack)
+    }
+
+    /// The person with this e-mail address in a legal officer's program, this key or this ID.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`] or [`ServiceError::NotFound`].
+    #[doc(hidden)]
+    pub async fn person_named(&self, caller: &KeyRecord, text: &str) -> Result<Uuid, ServiceError> {
+        self.audit.identity.person_named(caller, text).await
+    }
+
+    /// The ID of a release of a legal officer's program.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`], also for callers who are not legal officers.
+    #[doc(hidden)]
+    pub async fn release_named(
+        &self,
+        caller: &KeyRecord,
+        version: &str,
+    ) -> Result<Uuid, ServiceError> {
+        let (kernel, program) = (&self.audit.kernel, caller.program.as_str());
+        let release = kernel.ledger.releases().release(program, version).await?;
+        let release = release.filter(|_| kernel.handles_cases_of(caller, program));
+        release.map(|it| it.id).ok_or_else(|| crate::releases::no_release(program, version))
+    }
+
     pub fn send_pack(
         self: Arc<Self>,
         pack_content: PackContent,

@@ -9,6 +9,7 @@ pub(crate) mod fingerprint;
 #[doc(hidden)]
 pub mod invitee;
 pub mod members;
+mod personal_data;
 #[doc(hidden)]
 pub mod placeholder;
 pub mod programs;

@@ -249,7 +249,7 @@ impl IdentityService {
         self.kernel.authorize(Some(caller), Action::EndSession, Thing::Key(&target))
     }
 
-    fn moment(&self) -> Moment {
+    pub(super) fn moment(&self) -> Moment {
         let now = self.kernel.now();
         Moment { now, idle_since: now - SESSION_IDLE_SECONDS_MAX }
     }

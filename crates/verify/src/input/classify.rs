@@ -14,6 +14,7 @@ use attestry_proof::log::proof_file::MAX_LOG_PROOF_BYTES;
 use attestry_proof::log::tree::MAX_PATH_HASHES;
 use attestry_proof::log::trust::TrustPolicy;
 use attestry_proof::manifest::{MAX_OPENINGS_BYTES, Manifest};
+use attestry_proof::pack::combined::{self, CombinedIndex};
 use attestry_proof::pack::{INDEX, PackIndex};
 use attestry_proof::size::TreeSize;
 use serde::Deserialize;
@@ -145,7 +146,10 @@ const fn size_limit(head: &[u8]) -> Option<usize> {
 /// What bytes are. The name decides only for bytes that are nothing in particular.
 pub(super) fn classify(name: &str, bytes: &[u8]) -> Content {
     let name = Path::new(name);
-    if name.file_name() == Some(INDEX.as_ref()) && PackIndex::is_one(bytes) {
+    let is_named = |file: &str| name.file_name() == Some(file.as_ref());
+    if (is_named(INDEX) && PackIndex::is_one(bytes))
+        || (is_named(combined::INDEX) && CombinedIndex::is_one(bytes))
+    {
         return Content::PackIndex;
     }
     let named_by_digest = || {

@@ -13,13 +13,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use attestry_proof::hash::Hash;
 use attestry_proof::key::PublicKey;
 use attestry_proof::manifest::Manifest;
-use attestry_proof::pack::{INDEX, SIGNATURE, TIMESTAMPS};
+use attestry_proof::pack::{INDEX, POLICIES, SIGNATURE, TIMESTAMPS, combined};
 
 pub(crate) use classify::ConsistencyPath;
 use classify::{Content, classify};
 use walk::Found;
 
 use crate::arguments::InputError;
+use crate::combined::GivenCombined;
 use crate::evidence::PayloadStore;
 use crate::packs::GivenPack;
 use crate::pool;
@@ -64,6 +65,8 @@ pub(crate) struct Inputs {
     pub(crate) openings: Vec<OpeningsFile>,
     /// Packs with an index.
     pub(crate) packs: Vec<Arc<GivenPack>>,
+    /// Combined packs. Their members are read later, one at a time.
+    pub(crate) combined: Vec<GivenCombined>,
     /// PDFs with statements attached.
     pub(crate) pdfs: Vec<String>,
     /// Indexes of packs that were unpacked.
@@ -112,20 +115,60 @@ impl Inputs {
 
     fn add_pack(&mut self, file: &Found, jobs: NonZeroUsize) -> Result<(), InputError> {
         let found = pack::read(&file.path, &pack::Limits::default())?;
-        let contents = pool::map(jobs, &found.entries, |(name, bytes)| classify(name, bytes));
-        let given = GivenPack::of(&file.name, &found.entries, found.natives, found.md5);
-        for ((name, _), content) in found.entries.into_iter().zip(contents) {
+        if found.is_combined {
+            let is_own = |name: &str| name == combined::INDEX || name == combined::SIGNATURE;
+            for (name, bytes) in &found.entries {
+                if !is_own(name) && !name.starts_with(POLICIES) {
+                    self.add(format!("{}/{name}", file.name), classify(name, bytes), None);
+                }
+            }
+            let place = (file.name.as_str(), file.path.as_path());
+            self.combined.push(GivenCombined::of(place, found.entries, found.natives, found.md5));
+        } else {
+            let given = GivenPack::of(&file.name, &found.entries, found.natives, found.md5);
+            self.add_entries(&file.name, &found.entries, given, jobs);
+        }
+        Ok(())
+    }
+
+    /// One member of a combined pack, completed with the files that the outer archive stores for it.
+    ///
+    /// # Errors
+    /// [`InputError::Pack`] or [`InputError::PackRefused`].
+    pub(crate) fn of_member(
+        name: &str,
+        bytes: &[u8],
+        complete: impl FnOnce(&mut GivenPack),
+    ) -> Result<Self, InputError> {
+        let found = pack::read_bytes(Path::new(name), bytes, &pack::Limits::default())?;
+        let mut given = GivenPack::of(name, &found.entries, found.natives, found.md5);
+        if let Some(given) = &mut given {
+            complete(given);
+        }
+        let mut inputs = Self::default();
+        inputs.add_entries(name, &found.entries, given, NonZeroUsize::MIN);
+        Ok(inputs)
+    }
+
+    fn add_entries(
+        &mut self,
+        archive: &str,
+        entries: &[(String, Vec<u8>)],
+        given: Option<GivenPack>,
+        jobs: NonZeroUsize,
+    ) {
+        let contents = pool::map(jobs, entries, |(name, bytes)| classify(name, bytes));
+        for ((name, _), content) in entries.iter().zip(contents) {
             // An index, its signature and time stamps are judged with the pack.
             let with_pack = name == INDEX || name == SIGNATURE || name.starts_with(TIMESTAMPS);
             if given.is_none() || !with_pack {
-                self.add(format!("{}/{name}", file.name), content, None);
+                self.add(format!("{archive}/{name}"), content, None);
             }
         }
         match given {
             Some(given) => self.packs.push(Arc::new(given)),
-            None => self.unindexed.push(file.name.clone()),
+            None => self.unindexed.push(archive.to_owned()),
         }
-        Ok(())
     }
 
     fn add(&mut self, name: String, content: Content, files: Option<PathBuf>) {

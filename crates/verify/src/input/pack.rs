@@ -4,12 +4,14 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{self, BufReader, Read, Seek, SeekFrom};
+use std::io::{self, BufReader, Cursor, Read, Seek, SeekFrom};
 use std::path::Path;
 
 use attestry_proof::hash::Hash;
 use attestry_proof::manifest::MAX_OPENINGS_BYTES;
-use attestry_proof::pack::{FILES, INDEX, MAX_INDEX_BYTES, PackFile};
+use attestry_proof::pack::{
+    CHECKPOINT, FILES, INDEX, MAX_INDEX_BYTES, PAYLOADS, POLICIES, PackFile, STATEMENTS, combined,
+};
 use attestry_proof::payload::fields::Digest;
 use md5::{Digest as _, Md5};
 use zip::read::ZipFile;
@@ -55,15 +57,36 @@ pub(super) struct Archive {
     pub(super) natives: Vec<PackFile>,
     /// MD5 of the same, by SHA-256.
     pub(super) md5: BTreeMap<Hash, [u8; 16]>,
+    /// Whether it is a combined pack. Then `natives` has all that is not evidence of its own.
+    pub(super) is_combined: bool,
 }
 
 /// Reads all entries; those under [`FILES`] are hashed if there is an index, else left alone.
 pub(super) fn read(path: &Path, limits: &Limits) -> Result<Archive, InputError> {
+    let error = |source| InputError::Read { path: path.to_owned(), source };
+    let (file, headers) = (File::open(path).map_err(error)?, File::open(path).map_err(error)?);
+    read_from(path, BufReader::new(file), headers, limits)
+}
+
+/// As [`read`], for an archive in memory; `path` names it in errors.
+pub(super) fn read_bytes(
+    path: &Path,
+    bytes: &[u8],
+    limits: &Limits,
+) -> Result<Archive, InputError> {
+    read_from(path, Cursor::new(bytes), Cursor::new(bytes), limits)
+}
+
+/// `headers` is a second reader of the same archive.
+fn read_from(
+    path: &Path,
+    reader: impl Read + Seek,
+    mut headers: impl Read + Seek,
+    limits: &Limits,
+) -> Result<Archive, InputError> {
     let refuse = |fault| InputError::PackRefused { path: path.to_owned(), fault };
     let unreadable = |source| InputError::Pack { path: path.to_owned(), source };
-    let file =
-        File::open(path).map_err(|source| InputError::Read { path: path.to_owned(), source })?;
-    let mut archive = ZipArchive::new(BufReader::new(file)).map_err(unreadable)?;
+    let mut archive = ZipArchive::new(reader).map_err(unreadable)?;
     let (found, limit) = (archive.len(), limits.entries);
     if found > limit {
         return Err(refuse(PackFault::Entries { found, limit }));
@@ -74,14 +97,13 @@ pub(super) fn read(path: &Path, limits: &Limits) -> Result<Archive, InputError> 
     if archive.has_overlapping_entries().map_err(unreadable)? {
         return Err(refuse(PackFault::Overlap));
     }
-    let has_index = archive.index_for_name(INDEX).is_some();
+    let is_combined = is_combined(&archive);
+    let has_index = is_combined || archive.index_for_name(INDEX).is_some();
     if has_index && archive.offset() != 0 {
         return Err(refuse(PackFault::Prefix));
     }
-    let mut headers =
-        File::open(path).map_err(|source| InputError::Read { path: path.to_owned(), source })?;
-    let mut found = Archive::default();
-    let length = headers.metadata().map_err(|error| unreadable(error.into()))?.len();
+    let mut found = Archive { is_combined, ..Archive::default() };
+    let length = headers.seek(SeekFrom::End(0)).map_err(|error| unreadable(error.into()))?;
     let total = limits.total.min(ARCHIVE_FREE_BYTES.max(length.saturating_mul(ARCHIVE_RATIO)));
     let mut left = total;
     for number in 0..archive.len() {
@@ -92,7 +114,7 @@ pub(super) fn read(path: &Path, limits: &Limits) -> Result<Archive, InputError> 
         }
         let Some(name) = name_of(&entry, number, has_index).map_err(refuse)? else { continue };
         let most = limits.free.max(entry.compressed_size().saturating_mul(limits.ratio));
-        if name.starts_with(FILES) {
+        if name.starts_with(FILES) || (is_combined && !is_combined_evidence(&name)) {
             if has_index && entry.compression() != CompressionMethod::Stored {
                 return Err(refuse(PackFault::Compressed { entry: number }));
             }
@@ -105,7 +127,8 @@ pub(super) fn read(path: &Path, limits: &Limits) -> Result<Archive, InputError> 
             }
             continue;
         }
-        let longest = if name == INDEX { MAX_INDEX_BYTES } else { MAX_OPENINGS_BYTES } as u64;
+        let is_index = name == INDEX || name == combined::INDEX;
+        let longest = if is_index { MAX_INDEX_BYTES } else { MAX_OPENINGS_BYTES } as u64;
         let require = |size: u64| match size {
             _ if size > most => {
                 Err(refuse(PackFault::Ratio { entry: number, limit: limits.ratio }))
@@ -146,7 +169,7 @@ fn name_of<R: Read + ?Sized>(
 
 /// The name of an entry as it stands before its bytes. A program that reads an archive from front to back
 /// goes by it, so it must be the one that was checked.
-fn local_name(file: &mut File, start: u64) -> io::Result<Vec<u8>> {
+fn local_name(file: &mut (impl Read + Seek), start: u64) -> io::Result<Vec<u8>> {
     const FIXED_BYTES: usize = 30;
     let mut fixed = [0; FIXED_BYTES];
     file.seek(SeekFrom::Start(start))?;
@@ -160,7 +183,19 @@ fn local_name(file: &mut File, start: u64) -> io::Result<Vec<u8>> {
 pub(super) fn has_index(path: &Path) -> bool {
     let opened = File::open(path).ok();
     let archive = opened.and_then(|file| ZipArchive::new(BufReader::new(file)).ok());
-    archive.is_some_and(|archive| archive.index_for_name(INDEX).is_some())
+    archive.is_some_and(|archive| archive.index_for_name(INDEX).is_some() || is_combined(&archive))
+}
+
+/// An archive that lost one of the two files is still judged as a combined pack, and fails.
+fn is_combined(archive: &ZipArchive<impl Read + Seek>) -> bool {
+    let has = |name| archive.index_for_name(name).is_some();
+    !has(INDEX) && (has(combined::SIGNATURE) || (has(combined::INDEX) && has(combined::TABLE)))
+}
+
+/// Whether a file of a combined pack is read into memory.
+fn is_combined_evidence(name: &str) -> bool {
+    [combined::INDEX, combined::SIGNATURE, CHECKPOINT].contains(&name)
+        || [STATEMENTS, PAYLOADS, POLICIES].iter().any(|directory| name.starts_with(directory))
 }
 
 impl Archive {
@@ -175,7 +210,8 @@ impl Archive {
 
     /// Hashes a file; `false` if it has more than `most` bytes.
     fn hash(&mut self, path: String, mut file: impl Read, most: u64) -> io::Result<bool> {
-        let (mut sha256, mut md5) = (ContentHasher::default(), Md5::new());
+        let mut sha256 = ContentHasher::default();
+        let mut md5 = path.starts_with(FILES).then(Md5::new);
         let mut piece = vec![0; PIECE_BYTES];
         let mut size = 0;
         loop {
@@ -185,10 +221,10 @@ impl Archive {
             }
             size += read as u64;
             sha256.update(&piece[..read]);
-            md5.update(&piece[..read]);
+            md5.iter_mut().for_each(|md5| md5.update(&piece[..read]));
         }
         let sha256 = sha256.finish();
-        self.md5.insert(sha256, md5.finalize().into());
+        self.md5.extend(md5.map(|md5| (sha256, md5.finalize().into())));
         self.natives.push(PackFile { path, size, sha256: Digest(sha256) });
         Ok(size <= most)
     }

@@ -39,15 +39,15 @@ impl Progress {
         self.bytes.load(Ordering::Relaxed)
     }
 
-    pub(super) fn begin(&self, members: u64) {
+    pub(crate) fn begin(&self, members: u64) {
         self.members_total.fetch_add(members, Ordering::Relaxed);
     }
 
-    pub(super) fn member(&self) {
+    pub(crate) fn member(&self) {
         self.members.fetch_add(1, Ordering::Relaxed);
     }
 
-    pub(super) fn file(&self, bytes: u64) {
+    pub(crate) fn file(&self, bytes: u64) {
         self.files.fetch_add(1, Ordering::Relaxed);
         self.bytes.fetch_add(bytes, Ordering::Relaxed);
     }

@@ -1,9 +1,15 @@
 //! Whether a logged decision is the one that the rules make of the logged facts, and whether the
 //! facts are what the statements say.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::OnceLock,
+};
 
-use attestry_policy::clearance::{ClearanceDecision, Flags, RecordedFacts, Replay, replay_flagged};
+use attestry_policy::{
+    clearance::{ClearanceDecision, Flags, RecordedFacts},
+    engine::PolicyEngine,
+};
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
@@ -77,14 +83,38 @@ impl Record {
 }
 
 /// The rules that a decision names.
-#[derive(Debug)]
 pub enum Rules {
     /// Their files, which have the digest named.
-    Archived(Vec<(String, Vec<u8>)>),
+    Archived(Bundle),
     /// The files that the log names do not make the bundle that the log names.
     Contradicted,
     /// They cannot be had; why.
     Missing(String),
+}
+
+/// The files of a policy bundle, and its engine once a decision needs it.
+pub struct Bundle {
+    pub(super) files: Vec<(String, Vec<u8>)>,
+    engine: OnceLock<Result<Box<PolicyEngine>, String>>,
+}
+
+impl From<Vec<(String, Vec<u8>)>> for Bundle {
+    fn from(files: Vec<(String, Vec<u8>)>) -> Self {
+        Self { files, engine: OnceLock::new() }
+    }
+}
+
+impl Bundle {
+    fn engine(&self) -> Result<&PolicyEngine, String> {
+        let load = || {
+            let named: Vec<(&str, &[u8])> =
+                self.files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
+            PolicyEngine::load(&named).map(Box::new).map_err(|error| {
+                format!("its rules are rejected by this version's policy engine: {error}")
+            })
+        };
+        self.engine.get_or_init(load).as_deref().map_err(String::clone)
+    }
 }
 
 /// Something that is not as it was logged.
@@ -134,24 +164,20 @@ fn decide_again(
     flags: &Flags,
     rules: &Rules,
 ) -> Result<Vec<Difference>, String> {
-    let files = match rules {
-        Rules::Archived(files) => files,
+    let bundle = match rules {
+        Rules::Archived(bundle) => bundle,
         Rules::Missing(reason) => return Err(reason.clone()),
         Rules::Contradicted => {
             let found = "the files that the log names make another bundle";
             return Ok(vec![difference("policy bundle", clearance.policy_sha256, found)]);
         }
     };
-    let named: Vec<(&str, &[u8])> =
-        files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
     let facts =
         restored(clearance).map_err(|error| format!("its facts are not readable: {error}"))?;
-    let again = replay_flagged(&named, facts, flags).map_err(|error| {
-        format!("its rules are rejected by this version's policy engine: {error}")
-    })?;
-    match again {
-        Replay::Decided(decision) => Ok(compare(clearance, &decision)),
-        Replay::NotReplayed { gone } => {
+    let engine = bundle.engine()?;
+    match facts.restore() {
+        Ok(facts) => Ok(compare(clearance, &engine.clear_flagged(&facts, flags))),
+        Err(gone) => {
             let gone: Vec<&str> = gone.iter().map(|fact| fact.as_str()).collect();
             Err(format!("facts are redacted: {}", gone.join(", ")))
         }

@@ -226,7 +226,7 @@ impl Archive {
         let named: Vec<(&str, &[u8])> =
             files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
         Ok(match bundle_digest(&named) {
-            Ok(found) if Hash(found) == bundle => Rules::Archived(files),
+            Ok(found) if Hash(found) == bundle => Rules::Archived(files.into()),
             _ => Rules::Contradicted,
         })
     }

@@ -56,7 +56,7 @@ pub(super) fn check(at: u64, rules: &Rules, record: &Record) -> Vec<Difference> 
 }
 
 fn asks_for_flags(rules: &Rules) -> bool {
-    let Rules::Archived(files) = rules else { return false };
-    let schema = files.iter().find(|(path, _)| path == SCHEMA_PATH);
+    let Rules::Archived(bundle) = rules else { return false };
+    let schema = bundle.files.iter().find(|(path, _)| path == SCHEMA_PATH);
     schema.is_some_and(|(_, text)| String::from_utf8_lossy(text).contains("adverseAnswers"))
 }

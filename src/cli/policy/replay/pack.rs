@@ -1,5 +1,10 @@
 //! Deciding again what a verified pack says was decided, by nothing but what is in it.
 
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex, PoisonError},
+};
+
 use attestry_policy::bundle::bundle_digest;
 use attestry_proof::{
     cose::Subject,
@@ -11,8 +16,33 @@ use attestry_verify::{GivenPack, ReplayOutcome};
 
 use super::compare::{Outcome, Record, Rules, Told, judge};
 
-/// Makes every decision of a pack again. Its statements must be verified.
-pub fn replay_pack(pack: &GivenPack) -> ReplayOutcome {
+/// Replays the decisions of packs, and loads each policy bundle once.
+#[derive(Default)]
+pub struct Replayer {
+    /// Bundles whose files were found to have this digest.
+    bundles: Mutex<HashMap<Hash, Arc<Rules>>>,
+}
+
+impl Replayer {
+    /// Makes every decision of a pack again. Its statements must be verified.
+    pub fn replay(&self, pack: &GivenPack) -> ReplayOutcome {
+        replay_pack(pack, self)
+    }
+
+    fn rules(&self, bundle: Hash, pack: &GivenPack) -> Arc<Rules> {
+        let mut bundles = self.bundles.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(known) = bundles.get(&bundle) {
+            return Arc::clone(known);
+        }
+        let rules = Arc::new(rules_of(bundle, pack));
+        if matches!(*rules, Rules::Archived(_)) {
+            bundles.insert(bundle, Arc::clone(&rules));
+        }
+        rules
+    }
+}
+
+fn replay_pack(pack: &GivenPack, replayer: &Replayer) -> ReplayOutcome {
     let (Some(index), Some(evidence)) = (pack.index(), pack.evidence()) else {
         return ReplayOutcome::Unreadable;
     };
@@ -22,7 +52,12 @@ pub fn replay_pack(pack: &GivenPack) -> ReplayOutcome {
         let Payload::Clearance(said) = &told.payload else { continue };
         let held_against_all = record.erased_facts(said.body()).is_empty();
         let outcome = match in_force_at(*at, evidence) == Some(said.body().policy_sha256.0) {
-            true => decide(*at, said.body(), pack, &record),
+            true => decide(
+                *at,
+                said.body(),
+                &replayer.rules(said.body().policy_sha256.0, pack),
+                &record,
+            ),
             false => ReplayOutcome::Differs,
         };
         let outcome = match outcome {
@@ -37,8 +72,8 @@ pub fn replay_pack(pack: &GivenPack) -> ReplayOutcome {
     }
 }
 
-fn decide(at: u64, clearance: &Clearance, pack: &GivenPack, record: &Record) -> ReplayOutcome {
-    match judge((at, clearance), &rules_of(clearance.policy_sha256.0, pack), record) {
+fn decide(at: u64, clearance: &Clearance, rules: &Rules, record: &Record) -> ReplayOutcome {
+    match judge((at, clearance), rules, record) {
         Outcome::Agrees => ReplayOutcome::Agrees,
         Outcome::Differs(_) => ReplayOutcome::Differs,
         Outcome::NotReplayed(_) => ReplayOutcome::Unreadable,
@@ -102,7 +137,7 @@ fn rules_of(bundle: Hash, pack: &GivenPack) -> Rules {
     let named: Vec<(&str, &[u8])> =
         files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
     match bundle_digest(&named) {
-        Ok(found) if Hash(found) == bundle => Rules::Archived(files),
+        Ok(found) if Hash(found) == bundle => Rules::Archived(files.into()),
         _ => Rules::Contradicted,
     }
 }

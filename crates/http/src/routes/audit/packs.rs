@@ -1,12 +1,15 @@
 //! Audit packs.
 
-use attestry_api::problem::Problem;
+use attestry_api::{
+    legal::packs::{CombinedPackRequest, PackSubject, SUBMISSIONS_HEADER},
+    problem::Problem,
+};
 use attestry_proof::{pack::Reader, size::TreeSize};
-use attestry_service::audit::export::PackRequest;
+use attestry_service::audit::export::{PackRequest, PackScope};
 use axum::{
     body::Body,
     extract::{Path, Query, State},
-    http::{HeaderValue, header},
+    http::{HeaderName, HeaderValue, header},
     response::{IntoResponse, Response},
 };
 use serde::Deserialize;
@@ -14,11 +17,14 @@ use utoipa::IntoParams;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use crate::{
-    App, AppState, auth::Caller, purpose::PurposeQuery, routes::intake::submissions::submission_id,
+    App, AppState,
+    auth::{Caller, SignedBody},
+    purpose::PurposeQuery,
+    routes::{intake::submissions::submission_id, registration::statements::json_body},
 };
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(pack))
+    OpenApiRouter::new().routes(routes!(pack)).routes(routes!(combined_pack))
 }
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
@@ -71,14 +77,57 @@ async fn pack(
     let (id, request) = (submission_id(&id)?, query.request()?);
     let stated = purpose.stated(&caller)?;
     let pack = app.service.audit_pack(&caller.key, id, request, &stated).await?;
-    let name = format!("attachment; filename=\"pack-{id}-{}.zip\"", pack.dossier().size());
-    let name = HeaderValue::from_str(&name)
-        .map_err(|_| Problem::malformed("no file name can be derived for the submission"))?;
+    let name = format!("pack-{id}-{}.zip", pack.dossier().size());
+    archive(&name, Body::from_stream(std::sync::Arc::clone(&app.service).send_pack(pack)))
+}
+
+/// Export one audit pack for a case, legal hold, person, release or selection, with one index, report
+/// and load file. An access record is logged for each submission.
+#[utoipa::path(
+    post, path = "/api/v1/packs", operation_id = "export_combined_pack", tag = "Takedown",
+    params(PurposeQuery), request_body = CombinedPackRequest,
+    responses(
+        (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The audit pack",
+            headers(("Attestry-Submissions" = u64, description = "The number of submissions"))),
+        (status = 400, body = Problem, description = "Purpose missing, unknown audience, too many submissions, or some that the caller may not export"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "Not found or not visible to the caller, or no such position"),
+    ),
+    security(("request-token" = []))
+)]
+async fn combined_pack(
+    State(app): App,
+    Query(purpose): Query<PurposeQuery>,
+    body: SignedBody,
+) -> Result<Response, Problem> {
+    let stated = purpose.stated_in(body.session.as_ref())?;
+    let CombinedPackRequest { of, reader, natives, at } = json_body(&body.bytes)?;
+    let request = PackQuery { natives, redact_for: Some(reader), at }.request()?;
+    let (service, caller) = (&app.service, &body.key);
+    let scope = match of {
+        PackSubject::Case(id) => PackScope::Case(id),
+        PackSubject::Hold(id) => PackScope::Hold(id),
+        PackSubject::Person(who) => PackScope::Person(service.person_named(caller, &who).await?),
+        PackSubject::Release(version) => {
+            PackScope::Release(service.release_named(caller, &version).await?)
+        }
+        PackSubject::Submissions(ids) => PackScope::Submissions(ids),
+    };
+    let pack = service.combined_pack(caller, scope, request, &stated).await?;
+    let (name, count) = (pack.file_name(), pack.submissions());
+    let mut response = archive(&name, Body::from_stream(service.send_combined_pack(pack)))?;
+    response.headers_mut().insert(HeaderName::from_static(SUBMISSIONS_HEADER), count.into());
+    Ok(response)
+}
+
+fn archive(name: &str, body: Body) -> Result<Response, Problem> {
+    let name = HeaderValue::from_str(&format!("attachment; filename=\"{name}\""))
+        .map_err(|_| Problem::malformed("no file name can be derived for the pack"))?;
     let headers = [
         (header::CONTENT_TYPE, HeaderValue::from_static("application/zip")),
         (header::CACHE_CONTROL, HeaderValue::from_static("private, no-store")),
         (header::CONTENT_DISPOSITION, name),
     ];
-    Ok((headers, Body::from_stream(std::sync::Arc::clone(&app.service).send_pack(pack)))
-        .into_response())
+    Ok((headers, body).into_response())
 }

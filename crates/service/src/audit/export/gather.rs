@@ -1,17 +1,18 @@
 //! What a pack is made of, read from the stores.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
 
 use attestry_export::{Dossier, TimeStamp, shows_file_lists, shows_payload};
 use attestry_log::Snapshot;
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+use attestry_policy::takedown::Rules;
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     custody::{CustodyEvent, CustodyRecord, PayloadState},
     hash::Hash,
     key::Thumbprint,
     manifest::{Manifest, Role},
-    pack::{Evidence, MAX_PACK_FILES, PACK_SCHEMA, PackIndex, Reader},
+    pack::{Evidence, MAX_PACK_FILES, PACK_SCHEMA, PAYLOADS, PackIndex, Reader, statement_path},
     payload::{
         Payload,
         fields::{Digest, SubmissionId, Timestamp},
@@ -58,26 +59,93 @@ impl Gathered {
 /// What was found so far, by position.
 type Found = BTreeMap<u64, Gathered>;
 
+/// What the packs of one request share.
+pub(super) struct Gathering {
+    pub(super) request: PackRequest,
+    pub(super) snapshot: Snapshot,
+    pub(super) origin: String,
+    pub(super) as_of: Timestamp,
+    /// The takedown rules at that size, for a reader from whom some cases are withheld.
+    rules: Option<Rules>,
+    /// The policy bundles that were read, by digest.
+    bundles: HashMap<Hash, Vec<PolicyFile>>,
+}
+
+/// The statements of a combined pack that belong to no member.
+pub(super) struct OwnEvidence {
+    pub(super) files: BTreeMap<String, Vec<u8>>,
+    /// The events of its case, hold or release, with their signers.
+    pub(super) events: Vec<(CustodyEvent, Thumbprint)>,
+}
+
+/// A policy file: its path in a pack's directory of policies, its bytes and their hash.
+type PolicyFile = (String, Vec<u8>, Hash);
+/// Policy files by path.
+type PolicyFiles = BTreeMap<String, (Vec<u8>, Hash)>;
+
 impl AuditService {
+    pub(super) async fn begin_gathering(
+        &self,
+        request: PackRequest,
+        snapshot: Snapshot,
+    ) -> Result<Gathering, ServiceError> {
+        let (size, log) = (snapshot.head.size, &self.kernel.log);
+        // What authorities and witnesses sign from now on is for packs of later positions.
+        self.kernel.ledger.timestamps().settle_packs(size).await?;
+        Ok(Gathering {
+            request,
+            snapshot: self.transparency.cosigned_for_packs(snapshot).await?,
+            origin: log.lineage().origin_at(log.origin(), size.0).to_owned(),
+            as_of: self.logged_at(LeafIndex(size.0.saturating_sub(1))).await?,
+            rules: match request.reader.is_shown_all() {
+                true => None,
+                false => self.kernel.takedown_rules_at(size).await?,
+            },
+            bundles: HashMap::new(),
+        })
+    }
+
+    /// Genesis, the statements about a case, hold or release, and the history of their signers and of `keys`.
+    pub(super) async fn gather_own(
+        &self,
+        matter: Option<Uuid>,
+        keys: &[Thumbprint],
+        Gathering { request, snapshot, .. }: &Gathering,
+    ) -> Result<OwnEvidence, ServiceError> {
+        let (size, mut found, mut events) = (snapshot.head.size, Found::new(), Vec::new());
+        if let Some(id) = matter {
+            self.add_about(id, (size, *request), &mut found).await?;
+            let all: Vec<u64> = found.keys().copied().collect();
+            let signers = found.values().map(|it| it.statement.header().issuer);
+            events.extend(custody_of(id, size, &all, &found).events.into_iter().zip(signers));
+        }
+        self.add_keys(size, keys, &mut found).await?;
+        self.add_public(&self.kernel.introductions(size), &mut found).await?;
+        let statements = self.transparent(&found, snapshot).await?.into_iter();
+        let mut files: BTreeMap<_, _> =
+            statements.map(|(at, bytes)| (statement_path(at), bytes)).collect();
+        for (bytes, _) in found.into_values().filter_map(|it| it.payload.ok()) {
+            files.insert(format!("{PAYLOADS}{}.json", Hash::of(&bytes)), bytes);
+        }
+        Ok(OwnEvidence { files, events })
+    }
+
     pub(super) async fn gather(
         &self,
         submission: Uuid,
-        request: PackRequest,
-        snapshot: Snapshot,
+        gathering: &mut Gathering,
     ) -> Result<PackContent, ServiceError> {
-        let size = snapshot.head.size;
-        // What authorities and witnesses sign from now on is for packs of later positions.
-        self.kernel.ledger.timestamps().settle_packs(size).await?;
-        let snapshot = self.transparency.cosigned_for_packs(snapshot).await?;
+        let Gathering { request, snapshot, origin, as_of, rules, bundles } = gathering;
+        let (request, size) = (*request, snapshot.head.size);
         let mut found = Found::new();
         self.add_about(submission, (size, request), &mut found).await?;
         let Some(first) = found.keys().next().copied() else {
             return Err(ServiceError::NoSuchPosition { size });
         };
-        self.add_matters(submission, (size, request, first), &mut found).await?;
+        self.add_matters(submission, (size, request, first), rules.as_ref(), &mut found).await?;
         let events: Vec<u64> = found.keys().copied().collect();
-        self.add_keys(size, &mut found).await?;
-        let policies = self.add_policies(&events, size, &mut found).await?;
+        self.add_keys(size, &[], &mut found).await?;
+        let policies = self.add_policies(&events, (size, bundles), &mut found).await?;
         self.add_public(&self.kernel.introductions(size), &mut found).await?;
 
         let first_size = self.kernel.log.size_with(LeafIndex(first)).await?;
@@ -85,15 +153,9 @@ impl AuditService {
         let earlier = earlier.ok_or(ServiceError::NoSuchPosition { size: first_size })?;
         let earlier = self.transparency.cosigned_for_packs(earlier).await?;
         let (openings, turn) = self.file_lists(submission, request, &found).await?;
-        let as_of = self.logged_at(LeafIndex(size.0.saturating_sub(1))).await?;
         let index = PackIndex {
             schema: PACK_SCHEMA.to_owned(),
-            origin: self
-                .kernel
-                .log
-                .lineage()
-                .origin_at(self.kernel.log.origin(), size.0)
-                .to_owned(),
+            origin: origin.clone(),
             subject: SubmissionId(submission),
             size: size.0,
             root: Digest(snapshot.head.root),
@@ -104,8 +166,8 @@ impl AuditService {
             files: Vec::new(),
         };
         let custody = custody_of(submission, size, &events, &found);
-        let statements = self.transparent(&found, &snapshot).await?;
-        let digests = policies.iter().map(|(path, bytes)| (path.clone(), Hash::of(bytes)));
+        let statements = self.transparent(&found, snapshot).await?;
+        let digests = policies.iter().map(|(path, (_, digest))| (path.clone(), *digest));
         let mut evidence = Evidence { policies: digests.collect(), ..Evidence::default() };
         let mut payloads = BTreeMap::new();
         for (at, it) in found {
@@ -118,14 +180,14 @@ impl AuditService {
         evidence.manifests = openings.iter().map(|(manifest, _)| manifest.clone()).collect();
         let dossier = Dossier {
             index,
-            as_of,
-            checkpoints: [snapshot.note, earlier.note],
+            as_of: *as_of,
+            checkpoints: [snapshot.note.clone(), earlier.note],
             consistency: self.kernel.log.consistency(first_size, size).await?,
             timestamps: self.timestamps(&events, size).await?,
             statements,
             payloads,
             openings,
-            policies,
+            policies: policies.into_iter().map(|(path, (bytes, _))| (path, bytes)).collect(),
             evidence,
             custody,
         };
@@ -137,24 +199,40 @@ impl AuditService {
         &self,
         submission: Uuid,
         (size, request, first): (TreeSize, PackRequest, u64),
+        rules: Option<&Rules>,
         found: &mut Found,
     ) -> Result<(), ServiceError> {
         // What began and ended before there was anything about the submission was never on it.
         for hold in self.kernel.ledger.legal().holds_about(submission).await? {
+            // A hold by search covers a later match from the record of that match on.
+            if let Some(store) = self.kernel.ledger.legal().coverage()
+                && store.matched_at(hold, submission).await?.is_some_and(|at| at.0 >= size.0)
+            {
+                continue;
+            }
             let record = self.kernel.ledger.legal().hold(hold).await?;
             let released = record.and_then(|hold| hold.released);
             if released.is_none_or(|released| released.0 > first) {
                 self.add_about(hold, (size, request), found).await?;
             }
         }
+        // The record of a match is logged just before the hold lists the submission.
+        let matched = |it: &Gathered| match &it.payload {
+            Ok((_, Payload::Access(said))) => {
+                said.body().matched_hold(it.statement.header().issuer)
+            }
+            _ => None,
+        };
+        for hold in found.values().filter_map(matched).collect::<BTreeSet<Uuid>>() {
+            self.add_about(hold, (size, request), found).await?;
+        }
         // A case is here as far as it had the submission in its list by then, and as the rules of then
         // have it: whatever became of that later, the same position has the same pack.
         let reads_all = matches!(request.reader, Reader::Legal | Reader::Auditor);
-        let rules = if reads_all { None } else { self.kernel.takedown_rules_at(size).await? };
         for span in self.kernel.ledger.parties().cases_until(submission, size).await? {
             if !reads_all {
                 let case = self.kernel.ledger.legal().case(span.case).await?;
-                let ground = case.and_then(|case| rules.as_ref()?.ground(&case.ground));
+                let ground = case.and_then(|case| rules?.ground(&case.ground));
                 if ground.is_none_or(|ground| ground.is_silent) {
                     continue;
                 }
@@ -228,11 +306,17 @@ impl AuditService {
 
     /// Adds how each key that spoke or was given something came into the log and left it, and the keys
     /// before it: so it can be told in which roles.
-    async fn add_keys(&self, size: TreeSize, found: &mut Found) -> Result<(), ServiceError> {
+    async fn add_keys(
+        &self,
+        size: TreeSize,
+        also: &[Thumbprint],
+        found: &mut Found,
+    ) -> Result<(), ServiceError> {
         let service = self.kernel.log.signers().service.public_key().thumbprint();
         let mut due: BTreeSet<Thumbprint> =
             found.values().map(|it| it.statement.header().issuer).collect();
         due.extend(found.values().filter_map(Gathered::received_by));
+        due.extend(also);
         let mut done = BTreeSet::from([service]);
         while let Some(key) = due.pop_first() {
             if !done.insert(key) {
@@ -267,26 +351,25 @@ impl AuditService {
     async fn add_policies(
         &self,
         events: &[u64],
-        size: TreeSize,
+        (size, bundles): (TreeSize, &mut HashMap<Hash, Vec<PolicyFile>>),
         found: &mut Found,
-    ) -> Result<BTreeMap<String, Vec<u8>>, ServiceError> {
+    ) -> Result<PolicyFiles, ServiceError> {
         let mut versions = self.kernel.ledger.people().policies(u32::MAX).await?;
         versions.retain(|version| version.index.0 < size.0);
         versions.sort_by_key(|version| version.index);
         let statements: Vec<LeafIndex> = versions.iter().map(|version| version.index).collect();
         self.add_public(&statements, found).await?;
-        let mut files = BTreeMap::new();
-        let mut texts = BTreeSet::new();
+        let mut files = PolicyFiles::new();
         for version in in_force(&versions, events) {
-            self.add_bundle(version, &mut files, &mut texts).await?;
+            self.add_bundle(version, bundles, &mut files).await?;
         }
         // A text may be signed for a while after another one came into force.
         for text in named_texts(found) {
             for version in versions.iter().rev() {
-                if texts.contains(&text) {
+                if files.values().any(|(_, digest)| *digest == text) {
                     break;
                 }
-                self.add_bundle(version, &mut files, &mut texts).await?;
+                self.add_bundle(version, bundles, &mut files).await?;
             }
         }
         Ok(files)
@@ -295,15 +378,22 @@ impl AuditService {
     async fn add_bundle(
         &self,
         version: &PolicyRecord,
-        files: &mut BTreeMap<String, Vec<u8>>,
-        texts: &mut BTreeSet<Hash>,
+        bundles: &mut HashMap<Hash, Vec<PolicyFile>>,
+        files: &mut PolicyFiles,
     ) -> Result<(), ServiceError> {
-        // A bundle that is not archived is missed by the check that follows, where it matters.
-        let archived = self.kernel.archived_policies(version.digest).await?;
-        for (path, bytes) in archived.into_iter().flatten() {
-            texts.insert(Hash::of(&bytes));
-            files.insert(format!("{}/{path}", version.digest), bytes);
-        }
+        let bundle = match bundles.entry(version.digest) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(new) => {
+                // A bundle that is not archived is missed by the check that follows, where it matters.
+                let archived = self.kernel.archived_policies(version.digest).await?;
+                let file = |(path, bytes): (String, Vec<u8>)| {
+                    let digest = Hash::of(&bytes);
+                    (format!("{}/{path}", version.digest), bytes, digest)
+                };
+                new.insert(archived.into_iter().flatten().map(file).collect())
+            }
+        };
+        files.extend(bundle.iter().cloned().map(|(path, bytes, digest)| (path, (bytes, digest))));
         Ok(())
     }
 

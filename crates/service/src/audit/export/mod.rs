@@ -1,17 +1,20 @@
 //! Audit packs: everything about one submission, gathered as of one position of the log.
 
+mod combined;
 mod gather;
 mod own;
 mod people;
+mod scope;
 mod stream;
 
 use attestry_export::Dossier;
 use attestry_proof::{
     cose::{ContentType, Header, Subject, UnsignedStatement, statement::Algorithm},
     hash::Hash,
-    pack::{PackIndex, Reader},
+    pack::Reader,
     payload::{
         access::{AccessAct, AccessObject},
+        fields::SubmissionId,
         text::Line,
     },
     size::TreeSize,
@@ -19,6 +22,7 @@ use attestry_proof::{
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
+pub use self::{combined::CombinedPack, scope::PackScope};
 use super::AuditService;
 use crate::{
     ServiceError,
@@ -39,9 +43,9 @@ pub struct PackRequest {
 
 impl PackRequest {
     /// What is logged of it: for whom, whether the files go along, and what whoever asked says.
-    fn note(&self, said: Option<&Line>) -> Result<Line, ServiceError> {
+    fn note(&self, pack: &str, said: Option<&Line>) -> Result<Line, ServiceError> {
         let files = if self.natives { "with" } else { "without" };
-        let mut note = format!("pack for {}, {files} files", self.reader.as_str());
+        let mut note = format!("{pack} for {}, {files} files", self.reader.as_str());
         if let Some(said) = said {
             note.push_str(": ");
             note.push_str(said.as_str());
@@ -81,32 +85,33 @@ impl AuditService {
         // The position first: that somebody exported is no part of what they export.
         let snapshot = self.kernel.position(request.at).await?;
         let opened = (AccessAct::Export, AccessObject::Record);
-        let stated = Stated { note: Some(request.note(stated.note.as_ref())?), ..stated.clone() };
+        let stated =
+            Stated { note: Some(request.note("pack", stated.note.as_ref())?), ..stated.clone() };
         self.kernel.open_sealed(caller, Action::ExportContent, submission, opened, &stated).await?;
-        let mut gathered = self.gather(submission, request, snapshot).await?;
+        let mut gathering = self.begin_gathering(request, snapshot).await?;
+        let mut gathered = self.gather(submission, &mut gathering).await?;
         gathered.dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
         Ok(gathered)
     }
 
-    /// Signs the index of a pack.
+    /// Signs the digest of a pack's index, for its log and subject.
     ///
     /// # Errors
     /// [`ServiceError::Sign`].
-    pub(super) fn sign_index(
+    pub(super) fn sign_digest(
         &self,
-        index: &PackIndex,
+        (origin, subject, digest): (&str, SubmissionId, Hash),
         issued_at: i64,
     ) -> Result<Vec<u8>, ServiceError> {
         let service = &*self.kernel.log.signers().service;
         let header = Header {
             algorithm: Algorithm::EdDsa,
             issuer: service.public_key().thumbprint(),
-            subject: Subject::Submission(index.subject.0),
-            audience: index.origin.clone(),
+            subject: Subject::Submission(subject.0),
+            audience: origin.to_owned(),
             issued_at,
             content_type: ContentType::Pack,
         };
-        let digest = Hash::of(&index.to_json());
         let unsigned = UnsignedStatement::new(header, digest)?;
         let signature = service.sign(&unsigned.to_be_signed())?;
         Ok(unsigned.attach(signature).entry_bytes())

@@ -8,7 +8,10 @@ use std::{
 
 use attestry_export::{Dossier, Native, archive::PackWriter};
 use attestry_policy::words::State;
-use attestry_proof::{hash::Hash, pack};
+use attestry_proof::{
+    hash::Hash,
+    pack::{self, PackFile},
+};
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _};
 use md5::{Digest as _, Md5};
@@ -47,18 +50,30 @@ impl AuditService {
             md5.insert(native.sha256, self.write_native(&dossier, &native, &mut pack, runtime)?);
         }
         runtime.block_on(self.require_same(&dossier)).map_err(io::Error::other)?;
-        let load_file = dossier.load_file(md5);
-        pack.add(pack::LOAD_FILE, &load_file)?;
-        dossier.index.files = pack.written();
-        let issued_at = dossier.as_of.unix_seconds();
-        let signature = self.sign_index(&dossier.index, issued_at).map_err(io::Error::other)?;
-        pack.add(pack::SIGNATURE, &signature)?;
-        pack.add(pack::INDEX, &dossier.index.to_json())?;
-        pack.finish().map(drop)
+        self.finish_pack(&mut dossier, pack, (md5, Vec::new())).map(drop)
+    }
+
+    /// Ends a pack with its load file, signature and index. The index also lists the files stored `elsewhere`.
+    pub(super) fn finish_pack<W: Write>(
+        &self,
+        dossier: &mut Dossier,
+        mut pack: PackWriter<W>,
+        (md5, elsewhere): (BTreeMap<Hash, [u8; 16]>, Vec<PackFile>),
+    ) -> io::Result<W> {
+        pack.add(pack::LOAD_FILE, &dossier.load_file(md5))?;
+        let index = &mut dossier.index;
+        index.files = [pack.written(), elsewhere].concat();
+        index.files.sort_by(|a, b| a.path.cmp(&b.path));
+        let json = index.to_json();
+        let signed = (index.origin.as_str(), index.subject, Hash::of(&json));
+        let signature = self.sign_digest(signed, dossier.as_of.unix_seconds());
+        pack.add(pack::SIGNATURE, &signature.map_err(io::Error::other)?)?;
+        pack.add(pack::INDEX, &json)?;
+        pack.finish()
     }
 
     /// Refuses to end a pack of what was erased while it was written.
-    async fn require_same(&self, dossier: &Dossier) -> Result<(), ServiceError> {
+    pub(super) async fn require_same(&self, dossier: &Dossier) -> Result<(), ServiceError> {
         let submission = dossier.index.subject.0;
         let record = self.kernel.ledger.submission(submission).await?;
         let erased = record.is_some_and(|record| record.state() == State::Erased);
@@ -69,7 +84,7 @@ impl AuditService {
     }
 
     /// Copies a file of the submission into the pack; answers with its MD5.
-    fn write_native(
+    pub(super) fn write_native(
         &self,
         dossier: &Dossier,
         native: &Native,

@@ -125,7 +125,7 @@ fn cleared() -> Clearance {
 }
 
 fn rules() -> Rules {
-    Rules::Archived(assets::policies())
+    Rules::Archived(assets::policies().into())
 }
 
 /// What differs, by name.
@@ -242,7 +242,7 @@ fn what_is_gone_gives_no_verdict() {
     let missing = Rules::Missing("its bundle is not archived".into());
     let gone = judge((AT, &cleared()), &missing, &record());
     assert_eq!(gone, Outcome::NotReplayed("its bundle is not archived".into()));
-    let broken = Rules::Archived(vec![("access.cedar".into(), b"permit".to_vec())]);
+    let broken = Rules::Archived(vec![("access.cedar".into(), b"permit".to_vec())].into());
     let refused = judge((AT, &cleared()), &broken, &record());
     assert!(matches!(refused, Outcome::NotReplayed(reason) if reason.contains("rejected")));
     // What is known to be wrong is said all the same.
@@ -262,7 +262,7 @@ fn other_rules_make_another_decision() {
             *bytes = text.replace("\"standard\"", "\"strict\"").into_bytes();
         }
     }
-    let outcome = judge((AT, &cleared()), &Rules::Archived(files), &record());
+    let outcome = judge((AT, &cleared()), &Rules::Archived(files.into()), &record());
     let Outcome::Differs(differences) = outcome else { panic!("{outcome:?}") };
     assert_eq!(differences[0].found, "not granted");
 }

@@ -1,0 +1,317 @@
+//! Combined packs: authorized as a whole, then gathered, logged and written one submission at a time.
+
+use std::{
+    collections::BTreeMap,
+    io::{self, Write},
+    sync::Arc,
+};
+
+use attestry_export::{
+    Dossier,
+    archive::PackWriter,
+    combined::{DETAILED_MAX, Report, Summary, readme},
+    verifier,
+};
+use attestry_proof::{
+    hash::Hash,
+    pack::{
+        self, MAX_PACK_FILES, PackFile, Reader,
+        combined::{self, CombinedIndex, Scope, member_path, natives_of},
+    },
+    payload::{
+        access::{AccessAct, AccessObject},
+        fields::{Digest, SubmissionId},
+    },
+};
+use attestry_store::ledger::KeyRecord;
+use bytes::Bytes;
+use futures_util::{Stream, future::try_join_all};
+use tokio::runtime::Handle;
+use uuid::Uuid;
+
+use super::{
+    PackContent, PackRequest, PackScope,
+    gather::Gathering,
+    scope::{Chosen, refused},
+};
+use crate::{
+    ServiceError,
+    audit::AuditService,
+    kernel::{access::Stated, authorize::Action, pieces},
+};
+
+/// Submissions that are authorized together, and whose access records share a commit.
+const TOGETHER: usize = 64;
+/// Most files in the load file: half of what an index may name.
+const LISTED_MAX: u64 = MAX_PACK_FILES as u64 / 2;
+
+/// A combined pack that was authorized and is ready to be sent.
+pub struct CombinedPack {
+    officer: KeyRecord,
+    stated: Stated,
+    chosen: Chosen,
+    gathering: Gathering,
+}
+
+impl CombinedPack {
+    /// The number of submissions.
+    #[must_use]
+    pub fn submissions(&self) -> usize {
+        self.chosen.submissions.len()
+    }
+
+    /// A name to save it under, in ASCII. It reveals no more than the pack.
+    #[must_use]
+    pub fn file_name(&self) -> String {
+        let size = self.gathering.snapshot.head.size;
+        match self.chosen.named {
+            Some((scope, id)) => format!("pack-{}-{id}-{size}.zip", scope.as_str()),
+            None => format!("pack-selection-{size}.zip"),
+        }
+    }
+}
+
+impl AuditService {
+    /// Chooses and authorizes the submissions of a combined pack. Each access is logged as the pack is sent.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`] for a scope that is not the caller's, [`ServiceError::Malformed`] for one that is
+    /// empty, too large or not theirs in part, and those of [`crate::Service::audit_pack`].
+    pub(in crate::audit) async fn combined_pack(
+        &self,
+        caller: &KeyRecord,
+        scope: PackScope,
+        request: PackRequest,
+        stated: &Stated,
+    ) -> Result<CombinedPack, ServiceError> {
+        let mut chosen = self.choose(caller, &scope, request.reader).await?;
+        let snapshot = self.kernel.position(request.at).await?;
+        let (mut listed, ids) = (0, Vec::from_iter(std::mem::take(&mut chosen.submissions)));
+        for some in ids.chunks(TOGETHER) {
+            let checked = some.iter().map(|id| self.exportable(caller, &scope, *id));
+            for (id, (opened, files)) in some.iter().zip(try_join_all(checked).await?) {
+                if opened < snapshot.head.size.0 {
+                    chosen.submissions.insert(*id);
+                    listed += files;
+                }
+            }
+        }
+        stated.purpose.ok_or(ServiceError::PurposeMissing)?;
+        if chosen.submissions.is_empty() && chosen.named.is_none() {
+            return Err(refused("there are no submissions to export".to_owned()));
+        }
+        if listed > LISTED_MAX {
+            return Err(refused(format!(
+                "the submissions have {listed} files, and a pack can list at most {LISTED_MAX}; \
+                 export several selections"
+            )));
+        }
+        let of = format!("pack of {}", scope.description());
+        let stated =
+            Stated { note: Some(request.note(&of, stated.note.as_ref())?), ..stated.clone() };
+        let gathering = self.begin_gathering(request, snapshot).await?;
+        Ok(CombinedPack { officer: caller.clone(), stated, chosen, gathering })
+    }
+
+    /// The first entry of a submission that the caller may export, and the most files that its pack can list.
+    async fn exportable(
+        &self,
+        caller: &KeyRecord,
+        scope: &PackScope,
+        id: Uuid,
+    ) -> Result<(u64, u64), ServiceError> {
+        let (record, _) = match self.kernel.submission_for(caller, Action::ExportContent, id).await
+        {
+            Err(ServiceError::NotFound { .. } | ServiceError::Forbidden(_))
+                if !matches!(scope, PackScope::Submissions(_)) =>
+            {
+                return Err(refused(
+                    "you may not export some of these submissions, because they are your own or \
+                     another program's; ask another legal officer, or export a selection"
+                        .to_owned(),
+                ));
+            }
+            found => found?,
+        };
+        let mut largest: BTreeMap<&str, u64> = BTreeMap::new();
+        for list in self.kernel.ledger.manifests_of(id).await? {
+            let files = largest.entry(list.role.as_str()).or_default();
+            *files = list.files.max(*files);
+        }
+        Ok((record.opened.0, largest.values().sum()))
+    }
+
+    /// Writes a combined pack into a stream, which ends with an error if anything fails.
+    pub(in crate::audit) fn send_combined_pack(
+        self: Arc<Self>,
+        pack: CombinedPack,
+    ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
+        let runtime = Handle::current();
+        pieces::send(self.kernel.streams.clone(), move |sink| {
+            let writer = Writer {
+                service: &self,
+                runtime: &runtime,
+                pack,
+                archive: PackWriter::new(sink),
+                load_file: combined::load_file_header(),
+                policies: BTreeMap::new(),
+            };
+            writer.write()
+        })
+    }
+}
+
+/// A combined pack while it is written, on a thread of its own.
+struct Writer<'a, W: Write> {
+    service: &'a AuditService,
+    runtime: &'a Handle,
+    pack: CombinedPack,
+    archive: PackWriter<W>,
+    load_file: String,
+    /// The policy files that were written, by path below their directory.
+    policies: BTreeMap<String, PackFile>,
+}
+
+impl<W: Write> Writer<'_, W> {
+    fn wait<T>(&self, work: impl Future<Output = Result<T, ServiceError>>) -> io::Result<T> {
+        self.runtime.block_on(work).map_err(io::Error::other)
+    }
+
+    fn gather(&mut self, id: Uuid) -> io::Result<PackContent> {
+        let gathered = self.service.gather(id, &mut self.pack.gathering);
+        self.runtime.block_on(gathered).map_err(io::Error::other)
+    }
+
+    fn write(mut self) -> io::Result<()> {
+        let ids: Vec<Uuid> = self.pack.chosen.submissions.iter().copied().collect();
+        let mut summary = Summary::new()?;
+        for some in ids.chunks(TOGETHER) {
+            self.log_access(some)?;
+            for id in some {
+                let mut content = self.gather(*id)?;
+                let dossier = &mut content.dossier;
+                dossier.check().map_err(io::Error::other)?;
+                summary.add(dossier, &self.wait(self.service.people_of(dossier))?)?;
+                self.write_member(dossier)?;
+            }
+        }
+        self.write_own_evidence()?;
+        let mut index = self.index();
+        let as_of = self.pack.gathering.as_of;
+        let report = Report::begin((&index, as_of), &self.pack.chosen.about, &summary);
+        let mut report = report.map_err(io::Error::other)?;
+        // Gathered again, so that only one is ever in memory.
+        for id in ids.iter().filter(|_| ids.len() <= DETAILED_MAX) {
+            let content = self.gather(*id)?;
+            report.add(&content.dossier, &self.wait(self.service.people_of(&content.dossier))?);
+        }
+        let (about, archive) = (&self.pack.chosen.about, &mut self.archive);
+        archive.add(pack::REPORT, &report.finish().map_err(io::Error::other)?)?;
+        archive.add(combined::TABLE, &summary.into_csv()?)?;
+        if let Some(person) = &about.person {
+            archive.add(combined::PERSON, &person.to_json())?;
+        }
+        archive.add(pack::LOAD_FILE, self.load_file.as_bytes())?;
+        archive.add(pack::README, readme(&index, about, ids.len()).as_bytes())?;
+        archive.add(pack::VERIFIER, verifier::page().as_bytes())?;
+        index.files = archive.written();
+        let subject =
+            index.signed_subject().ok_or_else(|| io::Error::other("the pack is empty"))?;
+        let json = index.to_json();
+        let signed = (index.origin.as_str(), subject, Hash::of(&json));
+        let signature = self.service.sign_digest(signed, as_of.unix_seconds());
+        archive.add(combined::SIGNATURE, &signature.map_err(io::Error::other)?)?;
+        archive.add(combined::INDEX, &json)?;
+        self.archive.finish().map(drop)
+    }
+
+    fn log_access(&self, submissions: &[Uuid]) -> io::Result<()> {
+        let CombinedPack { officer, stated, .. } = &self.pack;
+        let (kernel, act) = (&self.service.kernel, (AccessAct::Export, AccessObject::Record));
+        let open = |id: &Uuid| kernel.open_sealed(officer, Action::ExportContent, *id, act, stated);
+        self.wait(try_join_all(submissions.iter().map(open))).map(drop)
+    }
+
+    fn write_member(&mut self, dossier: &mut Dossier) -> io::Result<()> {
+        let (service, id) = (self.service, dossier.index.subject);
+        let mut listed = Vec::new();
+        for (name, bytes) in &dossier.policies {
+            if !self.policies.contains_key(name) {
+                let (path, size) = (format!("{}{name}", pack::POLICIES), bytes.len() as u64);
+                self.archive.add(&path, bytes)?;
+                let file = PackFile { path, size, sha256: Digest(Hash::of(bytes)) };
+                self.policies.insert(name.clone(), file);
+            }
+            listed.extend(self.policies.get(name).cloned());
+        }
+        let mut md5 = BTreeMap::new();
+        for mut native in dossier.natives() {
+            let stored = native.path.replacen(pack::FILES, &natives_of(id), 1);
+            let path = std::mem::replace(&mut native.path, stored);
+            let digest = service.write_native(dossier, &native, &mut self.archive, self.runtime)?;
+            md5.insert(native.sha256, digest);
+            listed.push(PackFile { path, size: native.size, sha256: Digest(native.sha256) });
+        }
+        self.wait(service.require_same(dossier))?;
+        let mut member = PackWriter::new(Vec::new());
+        for (path, bytes) in dossier.evidence_files() {
+            member.add(&path, &bytes)?;
+        }
+        let bytes = service.finish_pack(dossier, member, (md5, listed))?;
+        self.load_file += &dossier.evidence.combined_load_lines(&dossier.index, &dossier.custody);
+        self.archive.add(&member_path(id), &bytes)
+    }
+
+    /// Genesis and the checkpoint, and the statements about the case, hold, release or the person's keys.
+    fn write_own_evidence(&mut self) -> io::Result<()> {
+        let CombinedPack { chosen, gathering, .. } = &self.pack;
+        let reader = gathering.request.reader;
+        let matter =
+            chosen.named.filter(|(scope, _)| *scope != Scope::Person && reader.is_shown_all());
+        let own = self.service.gather_own(matter.map(|(_, id)| id), &chosen.keys, gathering);
+        let own = self.wait(own)?;
+        self.archive.add(pack::CHECKPOINT, &gathering.snapshot.note)?;
+        for (path, bytes) in &own.files {
+            self.archive.add(path, bytes)?;
+        }
+        let mut history = Vec::new();
+        for (event, signer) in own.events {
+            let name = match reader {
+                Reader::Legal => self.wait(self.service.name_of(signer))?,
+                _ => None,
+            };
+            history.push((event, name));
+        }
+        self.pack.chosen.about.history = history;
+        Ok(())
+    }
+
+    /// The index without its files.
+    fn index(&self) -> CombinedIndex {
+        let Gathering { request, snapshot, origin, .. } = &self.pack.gathering;
+        let (scope, subject) = self.pack.chosen.named.unzip();
+        CombinedIndex {
+            schema: combined::SCHEMA.to_owned(),
+            origin: origin.clone(),
+            scope: scope.unwrap_or(Scope::Selection),
+            subject: subject.map(SubmissionId),
+            size: snapshot.head.size.0,
+            root: Digest(snapshot.head.root),
+            reader: request.reader,
+            natives: request.natives,
+            files: Vec::new(),
+        }
+    }
+}
+
+impl AuditService {
+    async fn name_of(
+        &self,
+        key: attestry_proof::key::Thumbprint,
+    ) -> Result<Option<String>, ServiceError> {
+        match self.kernel.ledger.key(key).await?.and_then(|record| record.person) {
+            Some(person) => Ok(self.identity.profile(person).await?.map(|profile| profile.name)),
+            None => Ok(None),
+        }
+    }
+}

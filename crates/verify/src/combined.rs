@@ -1,0 +1,353 @@
+//! Combined packs: the index and its signature, then each member as a pack of its own, a few at a time.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{BufReader, Read as _};
+use std::num::NonZeroUsize;
+use std::path::{Path, PathBuf};
+
+use attestry_proof::hash::Hash;
+use attestry_proof::pack::combined::{self, CombinedIndex, Scope, natives_of};
+use attestry_proof::pack::{
+    CHECKPOINT, FILES, IndexError, LOAD_FILE, POLICIES, PackFault, PackFile, Reader,
+};
+use attestry_proof::payload::fields::{Digest, SubmissionId};
+use serde::Serialize;
+use zip::ZipArchive;
+
+use crate::arguments::InputError;
+use crate::checkpoints::Judged;
+use crate::digest::ContentHasher;
+use crate::input::Inputs;
+use crate::packs::{GivenPack, PackProblem, check_signature};
+use crate::pool;
+use crate::release::Progress;
+use crate::report::Report;
+use crate::verdict::Verdict;
+use crate::verifier::Verifier;
+
+/// Members in memory at once, unless they reach [`BATCH_BYTES`] first.
+const BATCH: usize = 32;
+const BATCH_BYTES: u64 = 32 << 20;
+/// Largest member, in bytes.
+const MEMBER_BYTES_MAX: u64 = 2 << 30;
+/// Most failed members that a report lists.
+const FAILURES_MAX: usize = 100;
+
+/// A combined pack as it was given. Only its own evidence and the policies are in memory.
+#[derive(Debug)]
+pub(crate) struct GivenCombined {
+    name: String,
+    path: PathBuf,
+    entries: BTreeMap<String, Vec<u8>>,
+    /// Every file but the index and its signature, in the order of the paths.
+    found: Vec<PackFile>,
+    md5: BTreeMap<Hash, [u8; 16]>,
+}
+
+/// What was found about a combined pack.
+#[derive(Clone, Debug, Serialize)]
+pub struct CombinedReport {
+    /// The file.
+    pub file: String,
+    /// The worst verdict on the index and the members.
+    pub verdict: Verdict,
+    /// How the service says that the submissions were chosen.
+    pub scope: Option<Scope>,
+    /// The case, hold, person or release.
+    pub subject: Option<SubmissionId>,
+    /// The size of the log.
+    pub size: u64,
+    /// For whom payloads were withheld.
+    pub reader: Option<Reader>,
+    /// Number of submissions.
+    pub submissions: usize,
+    /// Statements in their packs.
+    pub statements: usize,
+    /// Withdrawals among them.
+    pub withdrawals: usize,
+    /// No member omits an entry up to this one; `None` if that was not checked.
+    pub complete_up_to: Option<u64>,
+    /// Which fault it is; stable.
+    pub code: Option<&'static str>,
+    /// The first thing that fails.
+    pub fault: Option<String>,
+    /// Number of members that did not verify.
+    pub failed: usize,
+    /// The first of them, with the reason.
+    pub failures: Vec<(SubmissionId, String)>,
+}
+
+/// Judges the inputs of one member.
+pub(crate) type Examine<'a> = &'a (dyn Fn(Inputs) -> Result<Report, InputError> + Sync);
+
+/// A verdict other than `verified`, its code and its reason.
+struct Problem(Verdict, &'static str, String);
+
+/// What is kept of a member that verified.
+struct Member {
+    statements: usize,
+    withdrawals: usize,
+    natives: usize,
+    complete_up_to: Option<u64>,
+    load_lines: String,
+}
+
+impl GivenCombined {
+    pub(crate) fn of(
+        (name, path): (&str, &Path),
+        entries: Vec<(String, Vec<u8>)>,
+        mut found: Vec<PackFile>,
+        md5: BTreeMap<Hash, [u8; 16]>,
+    ) -> Self {
+        let is_listed = |path: &str| path != combined::INDEX && path != combined::SIGNATURE;
+        found.extend(entries.iter().filter(|(path, _)| is_listed(path)).map(|(path, bytes)| {
+            PackFile {
+                path: path.clone(),
+                size: bytes.len() as u64,
+                sha256: Digest(Hash::of(bytes)),
+            }
+        }));
+        found.sort_unstable_by(|a, b| a.path.cmp(&b.path));
+        let entries = entries.into_iter().collect();
+        Self { name: name.to_owned(), path: path.to_owned(), entries, found, md5 }
+    }
+
+    /// `verifier` has judged the pack's own statements.
+    pub(crate) fn judge(
+        &self,
+        verifier: &Verifier,
+        examine: Examine<'_>,
+        (jobs, progress): (NonZeroUsize, &Progress),
+    ) -> CombinedReport {
+        let mut report = CombinedReport {
+            file: self.name.clone(),
+            verdict: Verdict::Verified,
+            scope: None,
+            subject: None,
+            size: 0,
+            reader: None,
+            submissions: 0,
+            statements: 0,
+            withdrawals: 0,
+            complete_up_to: None,
+            code: None,
+            fault: None,
+            failed: 0,
+            failures: Vec::new(),
+        };
+        let checked = self.index(verifier).and_then(|index| {
+            (report.scope, report.subject) = (Some(index.scope), index.subject);
+            (report.size, report.reader) = (index.size, Some(index.reader));
+            self.check_members(&index, examine, (jobs, progress), &mut report)
+        });
+        if let Err(Problem(verdict, code, fault)) = checked {
+            (report.verdict, report.code, report.fault) = (verdict, Some(code), Some(fault));
+            report.complete_up_to = None;
+        }
+        report
+    }
+
+    /// The index, if it is the service's and names exactly these files and a trusted checkpoint.
+    fn index(&self, verifier: &Verifier) -> Result<CombinedIndex, Problem> {
+        let entry = |path: &str| self.entries.get(path).map(Vec::as_slice);
+        let problem = |problem: PackProblem| {
+            let reason = problem.to_string().replace("pack.json", combined::INDEX);
+            let reason = reason.replace("pack.cose", combined::SIGNATURE);
+            Problem(problem.verdict(), problem.code(), reason)
+        };
+        let unusable = |error| problem(PackProblem::Index(error));
+        let bytes = entry(combined::INDEX).ok_or_else(|| unusable(IndexError::Missing))?;
+        let index = CombinedIndex::parse(bytes).map_err(unusable)?;
+        index.check_files(&self.found).map_err(contents)?;
+        let judged = verifier.checkpoints.judge(entry(CHECKPOINT).unwrap_or_default());
+        let named = (index.origin.as_str(), index.size, index.root.0);
+        let is_named = matches!(judged.as_ref(), Judged::Trusted(trusted) if {
+            let checkpoint = trusted.checkpoint();
+            (checkpoint.origin(), checkpoint.size().0, checkpoint.root()) == named
+        });
+        if !is_named {
+            return Err(problem(PackProblem::Checkpoint { path: CHECKPOINT }));
+        }
+        let subject = index.signed_subject();
+        let subject =
+            subject.ok_or_else(|| problem(PackProblem::Signature("it has no subject")))?;
+        let signed = (index.origin.as_str(), subject, Hash::of(bytes));
+        check_signature(entry(combined::SIGNATURE), signed, verifier).map_err(problem)?;
+        Ok(index)
+    }
+
+    fn check_members(
+        &self,
+        index: &CombinedIndex,
+        examine: Examine<'_>,
+        (jobs, progress): (NonZeroUsize, &Progress),
+        report: &mut CombinedReport,
+    ) -> Result<(), Problem> {
+        let file = File::open(&self.path).map_err(|error| unreadable(&self.name, &error))?;
+        let mut archive = ZipArchive::new(BufReader::new(file))
+            .map_err(|error| unreadable(&self.name, &error))?;
+        report.submissions = index.members().count();
+        progress.begin(report.submissions as u64);
+        let mut load_file = ContentHasher::default();
+        load_file.update(combined::load_file_header().as_bytes());
+        let (mut members, mut natives) = (index.members().peekable(), 0);
+        let (mut worst, mut complete) = (None::<Problem>, Vec::new());
+        while members.peek().is_some() {
+            let (mut batch, mut bytes) = (Vec::new(), 0);
+            while batch.len() < BATCH && bytes < BATCH_BYTES {
+                let Some((id, file)) = members.next() else { break };
+                batch.push((id, read_member(&mut archive, file)?));
+                bytes += file.size;
+            }
+            let check = |(id, bytes): &(SubmissionId, Vec<u8>)| {
+                let checked = self.check_member(index, *id, bytes, examine);
+                progress.member();
+                progress.file(bytes.len() as u64);
+                checked
+            };
+            for ((id, _), checked) in batch.iter().zip(pool::map(jobs, &batch, check)) {
+                match checked {
+                    Ok(member) => {
+                        report.statements += member.statements;
+                        report.withdrawals += member.withdrawals;
+                        natives += member.natives;
+                        complete.push(member.complete_up_to);
+                        load_file.update(member.load_lines.as_bytes());
+                    }
+                    Err(Problem(verdict, code, reason)) => {
+                        report.failed += 1;
+                        if worst.as_ref().is_none_or(|worst| verdict > worst.0) {
+                            let fault = format!("submission {id}: {reason}");
+                            worst = Some(Problem(verdict, code, fault));
+                        }
+                        if report.failures.len() < FAILURES_MAX {
+                            report.failures.push((*id, reason));
+                        }
+                    }
+                }
+            }
+        }
+        if let Some(problem) = worst {
+            return Err(problem);
+        }
+        if natives != index.files_under(FILES).len() {
+            let reason = format!("{FILES} has files that belong to no submission in the pack");
+            return Err(Problem(Verdict::Failed, "pack-contents", reason));
+        }
+        let required = Digest(load_file.finish());
+        if !index.files.iter().any(|file| file.path == LOAD_FILE && file.sha256 == required) {
+            return Err(contents(PackFault::Derived { path: LOAD_FILE }));
+        }
+        // `None` is the least.
+        report.complete_up_to = complete.into_iter().min().flatten();
+        Ok(())
+    }
+
+    fn check_member(
+        &self,
+        index: &CombinedIndex,
+        id: SubmissionId,
+        bytes: &[u8],
+        examine: Examine<'_>,
+    ) -> Result<Member, Problem> {
+        let name = combined::member_path(id);
+        let inputs = Inputs::of_member(&name, bytes, |pack| self.complete(index, id, pack));
+        let report = inputs.and_then(examine).map_err(|error| unreadable(&name, &error))?;
+        let other = |reason: &str| Problem(Verdict::Failed, "pack-contents", reason.to_owned());
+        let [pack] = report.packs.as_slice() else { return Err(other("it is not an audit pack")) };
+        if let (Some(code), Some(fault)) = (pack.code, &pack.fault) {
+            return Err(Problem(pack.verdict, code, fault.clone()));
+        }
+        let (true, Some(own), Some(evidence)) =
+            (report.verified, pack.given.index(), pack.given.evidence())
+        else {
+            return Err(other("its pack has evidence that does not verify"));
+        };
+        if (own.subject, &own.origin, own.size, own.root, own.reader)
+            != (id, &index.origin, index.size, index.root, index.reader)
+        {
+            return Err(other("its pack is for another submission, checkpoint or reader"));
+        }
+        let natives = index.files_under(&natives_of(id)).len();
+        if natives != own.files.iter().filter(|file| file.path.starts_with(FILES)).count() {
+            return Err(other("its files are not where the load file links to"));
+        }
+        let custody = serde_json::from_slice(&evidence.custody_json);
+        let custody = custody.map_err(|error| unreadable(&name, &error))?;
+        Ok(Member {
+            statements: report.summary.statements,
+            withdrawals: report.summary.withdrawals,
+            natives,
+            complete_up_to: report.completeness.first().and_then(|found| found.complete_up_to),
+            load_lines: evidence.combined_load_lines(own, &custody),
+        })
+    }
+
+    /// Gives a member the policies that it lists, and its natives.
+    fn complete(&self, index: &CombinedIndex, id: SubmissionId, pack: &mut GivenPack) {
+        let listed = pack.index().map(|own| own.files.as_slice()).unwrap_or_default();
+        let is_listed =
+            |file: &&PackFile| listed.binary_search_by(|other| other.path.cmp(&file.path)).is_ok();
+        let policies = index.files_under(POLICIES).iter().filter(is_listed);
+        let policies: Vec<_> =
+            policies.filter_map(|file| Some((file, self.entries.get(&file.path)?))).collect();
+        let directory = natives_of(id);
+        let natives = index.files_under(&directory).iter().filter_map(|file| {
+            let path = format!("{FILES}{}", &file.path[directory.len()..]);
+            Some((PackFile { path, ..file.clone() }, *self.md5.get(&file.sha256.0)?))
+        });
+        pack.complete_with(policies.into_iter(), natives);
+    }
+}
+
+/// Reads a member, and compares it with the index again: the archive is opened a second time.
+fn read_member(
+    archive: &mut ZipArchive<BufReader<File>>,
+    file: &PackFile,
+) -> Result<Vec<u8>, Problem> {
+    let path = file.path.as_str();
+    if file.size > MEMBER_BYTES_MAX {
+        return Err(unreadable(path, &format!("it is larger than {MEMBER_BYTES_MAX} bytes")));
+    }
+    let entry = archive.by_name(path).map_err(|error| unreadable(path, &error))?;
+    let mut bytes = Vec::new();
+    entry.take(file.size + 1).read_to_end(&mut bytes).map_err(|error| unreadable(path, &error))?;
+    match Digest(Hash::of(&bytes)) {
+        found if found == file.sha256 => Ok(bytes),
+        found => Err(contents(PackFault::Changed { path: path.to_owned(), found })),
+    }
+}
+
+fn contents(fault: PackFault) -> Problem {
+    Problem(Verdict::Failed, "pack-contents", fault.to_string())
+}
+
+fn unreadable(path: &str, reason: &dyn std::fmt::Display) -> Problem {
+    contents(PackFault::Unreadable { path: path.to_owned(), reason: reason.to_string() })
+}
+
+impl CombinedReport {
+    /// What the pack is of, for people.
+    pub(crate) fn description(&self) -> String {
+        let of = match (self.scope, self.subject) {
+            (Some(scope), Some(subject)) => format!(" of {} {subject}", scope.as_str()),
+            _ => String::new(),
+        };
+        let Self { submissions, statements, size, .. } = self;
+        let noun = if *submissions == 1 { "submission" } else { "submissions" };
+        format!("{submissions} {noun}{of} as of size {size}, with {statements} statements")
+    }
+
+    /// What the verdict line says about completeness.
+    pub(crate) fn completeness(&self) -> String {
+        let each = match self.complete_up_to {
+            Some(last) => format!(
+                "each submission is complete up to entry {last}; the log cannot rule out other holds or cases"
+            ),
+            None if self.submissions == 0 => "the pack has no submissions".to_owned(),
+            None => "completeness was not checked; use --status with a current state file".into(),
+        };
+        format!("{each}; which submissions belong in the pack rests on the service's word")
+    }
+}

@@ -1,0 +1,149 @@
+//! `attestry bench combined-pack`: one pack of many submissions, and of many times as many.
+
+use std::{
+    fs,
+    ops::Range,
+    path::Path,
+    process::ExitCode,
+    time::{Duration, Instant},
+};
+
+use attestry_api::{
+    legal::packs::{CombinedPackRequest, PackSubject},
+    releases::ReleaseRequest,
+};
+use attestry_client::Client;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use serde::Serialize;
+use uuid::Uuid;
+
+use super::{
+    child::{ServiceProcess, peak_of},
+    machine::Machine,
+    members::Join,
+    pack::submit_all,
+};
+use crate::cli::{
+    block_on,
+    output::{Failure, Output},
+    verify::judge,
+};
+
+/// Submissions under way at once.
+const CONCURRENCY: usize = 8;
+/// Longest wait for the next submission to be cleared.
+const CLEARED_WITHIN: Duration = Duration::from_secs(120);
+
+/// How many submissions there are.
+#[derive(clap::Args)]
+pub struct Arguments {
+    /// Number of submissions in the first pack.
+    #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=25_000))]
+    submissions: u32,
+    /// The second pack has this many times as many; 1 omits it.
+    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=100))]
+    times: u32,
+}
+
+#[derive(Debug, Serialize)]
+struct Measured {
+    submissions: usize,
+    statements: usize,
+    pack_bytes: u64,
+    export_seconds: f64,
+    verify_and_replay_seconds: f64,
+    service_memory_peak_bytes: Option<u64>,
+    client_memory_peak_bytes: Option<u64>,
+}
+
+/// Measures and prints.
+///
+/// # Errors
+/// A service that does not start or refuses, or a pack that does not verify.
+pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let directory = tempfile::tempdir().map_err(Failure::service)?;
+    let service = ServiceProcess::start(&directory.path().join("data"))?;
+    let packs = block_on(measure(arguments, &service, directory.path(), output))?;
+    service.stop()?;
+    output.json(&serde_json::json!({ "packs": packs, "machine": Machine::this() }));
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn measure(
+    arguments: &Arguments,
+    service: &ServiceProcess,
+    directory: &Path,
+    output: &Output,
+) -> Result<Vec<Measured>, Failure> {
+    let (trust, pack) = (directory.join("trust.policy"), directory.join("pack.zip"));
+    let (join, admin) = Join::first(service, &trust).await?;
+    let contractor = join.member(&admin, "contractor", "cara").await?;
+    let keeper = join.member(&admin, "admin", "eve").await?;
+    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let mut sizes = vec![arguments.submissions, arguments.submissions * arguments.times];
+    sizes.dedup();
+    let (mut packs, mut submitted) = (Vec::new(), 0);
+    for size in sizes {
+        submit_cleared(submitted..size, &contractor, directory).await?;
+        submitted = size;
+        let (version, purpose) = (size.to_string(), "evaluation".to_owned());
+        let of = PackSubject::Release(version.clone());
+        let release =
+            ReleaseRequest { version, purpose, name: None, select: None, submissions: None };
+        keeper.create_release("main", &release).await?;
+        let request = CombinedPackRequest { of, reader: "legal".into(), natives: false, at: None };
+        let file = fs::File::create(&pack).map_err(Failure::service)?;
+        let started = Instant::now();
+        let pack_bytes = officer.combined_pack(&request, &file, |_, _| {}).await?;
+        let export_seconds = started.elapsed().as_secs_f64();
+        let report = judge(&attestry_verify::Arguments::of(vec![pack.clone()], trust.clone()))?;
+        let (true, [found]) = (report.verified, &report.combined_packs[..]) else {
+            return Err(Failure::refused(report.to_text(false)));
+        };
+        let own = fs::read_to_string("/proc/self/status").unwrap_or_default();
+        let measured = Measured {
+            submissions: found.submissions,
+            statements: found.statements,
+            pack_bytes,
+            export_seconds,
+            verify_and_replay_seconds: started.elapsed().as_secs_f64() - export_seconds,
+            service_memory_peak_bytes: service.memory_peak_bytes(),
+            client_memory_peak_bytes: peak_of(&own),
+        };
+        show(&measured, output);
+        packs.push(measured);
+    }
+    Ok(packs)
+}
+
+/// Makes whole submissions of one small file, and waits until each is scanned and cleared.
+async fn submit_cleared(numbers: Range<u32>, client: &Client, into: &Path) -> Result<(), Failure> {
+    let submit = async |number: u32| -> Result<Uuid, Failure> {
+        let folder = into.join(number.to_string());
+        let id = submit_all((1, 1), client, &folder).await?;
+        fs::remove_dir_all(&folder).map_err(Failure::service)?;
+        Ok(id)
+    };
+    let submitted = stream::iter(numbers).map(submit).buffered(CONCURRENCY);
+    for id in submitted.try_collect::<Vec<Uuid>>().await? {
+        let started = Instant::now();
+        while client.submission(id).await?.cleared_for.is_empty() {
+            if started.elapsed() > CLEARED_WITHIN {
+                return Err(Failure::service(format!("submission {id} was not cleared")));
+            }
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    }
+    Ok(())
+}
+
+fn show(measured: &Measured, output: &Output) {
+    let mebibytes = |bytes: Option<u64>| bytes.unwrap_or_default() >> 20;
+    output.heading(format_args!("{} submissions", measured.submissions));
+    output.line(format_args!("  {}; memory peaks include the submitting", Machine::this()));
+    output.row("export, s", measured.export_seconds, 1);
+    output.row("verify and replay, s", measured.verify_and_replay_seconds, 1);
+    output.row("pack, MiB", mebibytes(Some(measured.pack_bytes)), 0);
+    output.row("service memory, MiB", mebibytes(measured.service_memory_peak_bytes), 0);
+    output.row("client memory, MiB", mebibytes(measured.client_memory_peak_bytes), 0);
+}
