@@ -130,6 +130,74 @@ async fn erased_bytes_stay_out_of_releases_whatever_was_waived_before() {
     fsck(it.office.scene.server).await;
 }
 
+/// These runs of distinct words, without every `nth`.
+fn text(runs: &[std::ops::Range<u32>], nth: u32) -> Vec<u8> {
+    let words = runs.iter().cloned().flatten().filter(|word| (word + 1) % nth != 0);
+    words.map(|word| format!("word{word} ")).collect::<String>().into_bytes()
+}
+
+/// No background job runs before the reviews, so each decision has to index the files itself.
+#[tokio::test]
+async fn an_edited_copy_is_a_duplicate_and_a_shared_template_is_not() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let first = it.accepted(ann, ("report.txt", &text(&[0..600, 1_000..1_400], u32::MAX))).await;
+    let other = it.accepted(ben, ("report.txt", &text(&[0..600, 2_000..2_400], u32::MAX))).await;
+    let template = text(&[5_000..5_500, 5_500..6_000], u32::MAX);
+    for (by, own) in [(ann, 7_000..7_050), (ben, 8_000..8_050)] {
+        let filled = text(&[5_000..6_000, own], u32::MAX);
+        let sides: [Files<'_>; 2] = [&[("form.txt", &template)], &[("form.txt", &filled)]];
+        let work = Work::with_files(it.server(), by, sides).await.unwrap();
+        work.attest(it.server(), by).await;
+        office.accept(&work, by).await;
+        assert!(office.is_cleared(&work).await, "the form is from the task request");
+    }
+    assert!(office.is_cleared(&first).await && office.is_cleared(&other).await);
+
+    let copy = it.accepted(ben, ("mine.md", &text(&[0..600, 1_000..1_400], 10))).await;
+    assert!(!office.is_cleared(&first).await && !office.is_cleared(&copy).await);
+    assert_eq!(office.flags(&copy).await["flags"][0]["others"], json!([first.id]));
+    office.waive(&office.scene.first, (&copy, ben), &["duplicate"]).await.status(201);
+    assert_eq!(office.blocking(&first).await, ["duplicate"]);
+    assert!(office.is_cleared(&copy).await, "comparing again keeps the waiver");
+
+    let sides = [BRIEF, &[("own.txt", &[b'b'; 2000][..])]];
+    let corrected = Work::under(copy.id, it.server(), ben, sides).await.unwrap();
+    corrected.attest(it.server(), ben).await;
+    office.accept(&corrected, ben).await;
+    assert!(office.is_cleared(&first).await && office.is_cleared(&other).await);
+}
+
+#[tokio::test]
+async fn edited_copies_of_erased_work_are_flagged_until_the_ban_is_lifted() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, ben } = &it;
+    let report = |nth| text(&[0..500, 1_000..1_500], nth);
+    let erased = it.accepted(ann, ("report.txt", &report(u32::MAX))).await;
+    let earlier = it.accepted(ann, ("report.txt", &report(23))).await;
+    assert!(office.is_cleared(&earlier).await);
+    it.erase(&[erased.id.to_string()]).await;
+
+    let later = it.accepted(ann, ("new.md", &report(17))).await;
+    let request = report(19);
+    let sides: [Files<'_>; 2] = [&[("brief.txt", &request)], &[("reply.txt", b"Done.")]];
+    let as_request = Work::with_files(it.server(), ben, sides).await.unwrap();
+    as_request.attest(it.server(), ben).await;
+    office.accept(&as_request, ben).await;
+    for work in [&earlier, &later, &as_request] {
+        assert_eq!(office.blocking(work).await, ["erased-content"]);
+        assert!(!office.is_cleared(work).await);
+    }
+    let other = it.accepted(ben, ("report.txt", &text(&[0..500, 2_000..2_500], u32::MAX))).await;
+    assert!(office.is_cleared(&other).await, "it shares only the template");
+
+    it.lift(&office.scene.first, &report(u32::MAX)).await.status(201);
+    for work in [&earlier, &later, &as_request] {
+        assert!(office.is_cleared(work).await);
+    }
+    fsck(it.office.scene.server).await;
+}
+
 #[tokio::test]
 async fn a_withdrawal_flags_the_copy_of_another_contractor_and_not_ones_own() {
     let it = Rivals::new().await;

@@ -1,17 +1,32 @@
 //! `attestry bench content`: searching the text of many documents, and what the index takes.
 
-use std::{fs, path::Path, process::ExitCode, time::Instant};
+use std::{
+    cell::Cell,
+    fs,
+    path::Path,
+    process::ExitCode,
+    sync::LazyLock,
+    time::{Duration, Instant},
+};
 
 use attestry_api::legal::searches::{ContentSearchRequest, SearchRequest};
-use attestry_client::write;
+use attestry_client::Client;
+use attestry_platform::entropy::{OsEntropy, random_bytes, random_uuid};
+use attestry_proof::{
+    hash::Hash,
+    manifest::{FileRecord, Manifest, Role},
+};
+use attestry_service::intake::sketch::Sketch;
+use coset::cbor::{Value, ser::into_writer};
+use futures_util::{StreamExt as _, TryStreamExt as _, future::try_join, stream};
 use serde::Serialize;
 
 use super::{
     child::ServiceProcess,
     machine::Machine,
     members::Join,
-    pack::submit_work,
     search::{Searched, time},
+    statements::Template,
 };
 use crate::cli::{
     block_on,
@@ -22,6 +37,10 @@ use crate::cli::{
 const VOCABULARY: f64 = 50_000.0;
 /// Words of a document.
 const WORDS: usize = 1_500;
+/// Submissions under way at once, and files in one request.
+const AT_ONCE: usize = 8;
+const FILES_AT_ONCE: usize = 100;
+const INDEX_POLL: Duration = Duration::from_millis(200);
 
 /// How much there is.
 #[derive(clap::Args)]
@@ -30,7 +49,7 @@ pub struct Arguments {
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(1..))]
     documents: u32,
     /// Number of documents in one submission.
-    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=200))]
     files: u32,
     /// Number of sequential searches of each kind.
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..))]
@@ -43,6 +62,8 @@ struct Report {
     text_bytes: u64,
     /// All of `search.db`, with the terms of statements.
     index_bytes: u64,
+    submit_seconds: f64,
+    /// Until everything is indexed too.
     fill_seconds: f64,
     searches: Vec<Searched>,
     machine: Machine,
@@ -66,12 +87,13 @@ impl Draws {
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let directory = tempfile::tempdir().map_err(Failure::service)?;
     let data = directory.path().join("data");
-    let service = ServiceProcess::start(&data)?;
+    let service = ServiceProcess::start_with(&data, None, &["--no-scan"])?;
     let mut report = block_on(measure(arguments, &service, directory.path()))?;
     service.stop()?;
     report.index_bytes = fs::metadata(data.join("search.db")).map_err(Failure::service)?.len();
     output.heading(format_args!("{} documents", report.documents));
     output.line(format_args!("  {}, client and service together", report.machine));
+    output.row("submitted, seconds", report.submit_seconds, 0);
     output.row("submitted and indexed, seconds", report.fill_seconds, 0);
     output.row("text, bytes", report.text_bytes, 0);
     output.row("index, bytes", report.index_bytes, 0);
@@ -93,32 +115,93 @@ async fn measure(
     let (join, admin) = Join::first(service, &trust).await?;
     let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
     let contractor = join.member(&admin, "contractor", "cara").await?;
-    let (started, mut draws, mut text_bytes) = (Instant::now(), Draws(1), 0);
-    for first in (0..documents).step_by(files as usize) {
-        let folder = directory.join(first.to_string());
-        for number in first..documents.min(first.saturating_add(files)) {
-            let text = document(number, &mut draws);
-            text_bytes += text.len() as u64;
-            write(&folder.join(format!("work/{number}.txt")), text.as_bytes())?;
+    let about = contractor.about().await?;
+    let template = Template::under("manifest", &about.clause_sets, &about.origin)?;
+    let (started, submitted) = (Instant::now(), Cell::new(None));
+    let submitting = async {
+        let groups = (0..documents).step_by(files as usize);
+        let groups = groups.map(|first| first..documents.min(first.saturating_add(files)));
+        let sent = stream::iter(groups).map(|group| submit(&contractor, &template, group));
+        let sizes: Vec<u64> = sent.buffer_unordered(AT_ONCE).try_collect().await?;
+        submitted.set(Some(started.elapsed().as_secs_f64()));
+        Ok::<u64, Failure>(sizes.iter().sum())
+    };
+    // A search indexes what is due, without the pauses of the background job.
+    let indexing = async {
+        let nowhere = request("nowhere".into());
+        loop {
+            let submit_seconds = submitted.get();
+            if officer.search_content(&nowhere).await?.search.unsearched == 0 {
+                match submit_seconds {
+                    Some(seconds) => return Ok::<f64, Failure>(seconds),
+                    None => tokio::time::sleep(INDEX_POLL).await,
+                }
+            }
         }
-        submit_work(1, &contractor, &folder).await?;
-        fs::remove_dir_all(&folder).map_err(Failure::service)?;
-    }
-    let nowhere = request("nowhere".into());
-    while officer.search_content(&nowhere).await?.search.unsearched > 0 {}
+    };
+    let (text_bytes, submit_seconds) = try_join(submitting, indexing).await?;
     let fill_seconds = started.elapsed().as_secs_f64();
     let found = async |words: String| -> Result<usize, Failure> {
         Ok(officer.search_content(&request(words)).await?.search.found.len())
     };
-    let rare = |query: usize| own_word((query as u64 * 7_919 % u64::from(documents)) as u32);
+    let one_of = |query: usize| (query as u64 * 7_919 % u64::from(documents)) as u32;
+    let rare = |query: usize| own_word(one_of(query));
+    let like = async |query: usize| -> Result<usize, Failure> {
+        let text = format!("Another heading\n{}", document(one_of(query)));
+        let file = Some(Hash::of(text.as_bytes()).to_hex());
+        let search = SearchRequest { file, ..SearchRequest::default() };
+        let request = ContentSearchRequest::new(search, Some(Sketch::of(&text).marks().to_vec()));
+        Ok(officer.search_content(&request).await?.search.found.len())
+    };
     let common = word(1);
     let searches = vec![
         time("a word in one document", queries, async |at| found(rare(at)).await).await?,
         time("a word in every document", queries, async |_| found(common.clone()).await).await?,
         time("both", queries, async |at| found(format!("{common} {}", rare(at))).await).await?,
+        time("an example", queries, like).await?,
     ];
-    let machine = Machine::this();
-    Ok(Report { documents, text_bytes, index_bytes: 0, fill_seconds, searches, machine })
+    let (index_bytes, machine) = (0, Machine::this());
+    Ok(Report {
+        documents,
+        text_bytes,
+        index_bytes,
+        submit_seconds,
+        fill_seconds,
+        searches,
+        machine,
+    })
+}
+
+/// Uploads these documents and signs their list, which is all that the index needs; returns their size.
+async fn submit(
+    contractor: &Client,
+    template: &Template,
+    numbers: std::ops::Range<u32>,
+) -> Result<u64, Failure> {
+    let (mut records, mut files) = (Vec::new(), Vec::new());
+    for number in numbers {
+        let text = document(number).into_bytes();
+        let (path, sha256) = (format!("{number}.txt"), Hash::of(&text));
+        let (media_type, salt) = ("text/plain".to_owned(), random_bytes(&OsEntropy));
+        records.push(FileRecord { path, size: text.len() as u64, media_type, sha256, salt });
+        files.push((sha256, text));
+    }
+    let list = Manifest::new(Role::Deliverable, records).map_err(Failure::service)?;
+    let openings = list.to_openings();
+    let (id, openings_sha256) = (random_uuid(&OsEntropy), Hash::of(&openings));
+    files.push((openings_sha256, openings));
+    for some in files.chunks_mut(FILES_AT_ONCE) {
+        let mut body = Vec::new();
+        for (sha256, content) in some {
+            for item in [sha256.0.to_vec(), std::mem::take(content)] {
+                into_writer(&Value::Bytes(item), &mut body).map_err(Failure::service)?;
+            }
+        }
+        contractor.send_files(id, body).await?;
+    }
+    contractor.put_manifest(id, list.commitment(), openings_sha256).await?;
+    contractor.register(template.listing(id, &list, contractor.signer()?)?.bytes.to_vec()).await?;
+    Ok(list.total_size())
 }
 
 fn request(words: String) -> ContentSearchRequest {
@@ -127,10 +210,12 @@ fn request(words: String) -> ContentSearchRequest {
 }
 
 /// Words as frequent as Zipf's law has it, and one that no other document has.
-fn document(number: u32, draws: &mut Draws) -> String {
-    let mut text = String::new();
+fn document(number: u32) -> String {
+    static BY_RANK: LazyLock<Vec<String>> =
+        LazyLock::new(|| (0..=VOCABULARY as u32).map(word).collect());
+    let (mut text, mut draws) = (String::new(), Draws(u64::from(number)));
     for at in 1..=WORDS {
-        text.push_str(&word(VOCABULARY.powf(draws.unit()) as u32));
+        text.push_str(&BY_RANK[VOCABULARY.powf(draws.unit()) as usize]);
         text.push(if at % 12 == 0 { '\n' } else { ' ' });
     }
     text + &own_word(number)

@@ -1,9 +1,17 @@
 //! `attestry bench similar`: how well an example finds its edited copy, and nothing else.
 
-use std::{fs, path::PathBuf, process::ExitCode};
+use std::{
+    collections::{BTreeSet, HashMap},
+    fs,
+    path::PathBuf,
+    process::ExitCode,
+};
 
 use attestry_scrub::Scanner;
-use attestry_service::intake::sketch::Sketch;
+use attestry_service::intake::{
+    example::{Example, HOLDERS_SAMPLED},
+    sketch::Sketch,
+};
 use serde::Serialize;
 use walkdir::WalkDir;
 
@@ -36,6 +44,9 @@ struct Report {
     with_unrelated_match: f64,
     /// The share of all pairs of an original and another's copy that match.
     unrelated_pairs: f64,
+    /// The share of originals that are flagged as duplicates of their copy, and of another document's.
+    duplicate_recall: f64,
+    with_unrelated_duplicate: f64,
 }
 
 /// Measures and prints.
@@ -57,35 +68,75 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         if original.marks().is_empty() {
             too_short += 1;
         } else {
-            pairs.push((original, Sketch::of(&derived(&text, &mut draws))));
+            pairs.push((original, Sketch::of(&derived(&text, &mut draws)).stored()));
         }
     }
     let documents = pairs.len();
     if documents < 2 {
         return Err(Failure::usage("the folder needs at least two documents with text"));
     }
-    let (mut found, mut misled, mut unrelated) = (0, 0, 0);
-    for (original, copy) in &pairs {
-        let own = usize::from(original.finds(copy));
-        let others = pairs.iter().filter(|(_, other)| original.finds(other)).count() - own;
-        found += own;
-        misled += usize::from(others > 0);
-        unrelated += others;
+    let mut index: HashMap<u64, Vec<usize>> = HashMap::new();
+    for (at, (_, copy)) in pairs.iter().enumerate() {
+        copy.indexed().for_each(|hash| index.entry(hash).or_default().push(at));
+    }
+    let (mut search, mut flag) = (Tally::default(), Tally::default());
+    for (own, (original, _)) in pairs.iter().enumerate() {
+        let (example, files) = candidates(original, &index, &pairs);
+        search.add(own, files.iter().filter(|at| example.finds(&pairs[**at].1)));
+        let (example, files) = candidates(&original.stored(), &index, &pairs);
+        flag.add(own, files.iter().filter(|at| example.is_duplicate(&pairs[**at].1)));
     }
     let share = |part: usize, all: usize| part as f64 / all as f64;
     let report = Report {
         documents,
         too_short,
-        recall: share(found, documents),
-        with_unrelated_match: share(misled, documents),
-        unrelated_pairs: share(unrelated, documents * (documents - 1)),
+        recall: share(search.found, documents),
+        with_unrelated_match: share(search.misled, documents),
+        unrelated_pairs: share(search.unrelated, documents * (documents - 1)),
+        duplicate_recall: share(flag.found, documents),
+        with_unrelated_duplicate: share(flag.misled, documents),
     };
     output.heading(format_args!("{documents} documents; {too_short} more are too short"));
     output.row("recall", report.recall, 4);
     output.row("examples with an unrelated match", report.with_unrelated_match, 4);
     output.row("unrelated pairs that match", report.unrelated_pairs, 6);
+    output.row("duplicate flag: recall", report.duplicate_recall, 4);
+    output.row("duplicate flag: originals flagged wrongly", report.with_unrelated_duplicate, 4);
     output.json(&report);
     Ok(ExitCode::SUCCESS)
+}
+
+#[derive(Default)]
+struct Tally {
+    /// Originals that match their copy.
+    found: usize,
+    /// Originals that match another's copy, and all such matches.
+    misled: usize,
+    unrelated: usize,
+}
+
+impl Tally {
+    fn add<'a>(&mut self, own: usize, matches: impl Iterator<Item = &'a usize>) {
+        let (own, others): (Vec<usize>, Vec<usize>) = matches.partition(|at| **at == own);
+        self.found += own.len();
+        self.misled += usize::from(!others.is_empty());
+        self.unrelated += others.len();
+    }
+}
+
+/// The example without its boilerplate, and the copies that the service's index would offer for it.
+fn candidates(
+    original: &Sketch,
+    index: &HashMap<u64, Vec<usize>>,
+    pairs: &[(Sketch, Sketch)],
+) -> (Example, BTreeSet<usize>) {
+    let holders = |hash: u64| index.get(&hash).into_iter().flatten().copied();
+    let mut files: BTreeSet<usize> =
+        original.hashes().flat_map(|hash| holders(hash).take(HOLDERS_SAMPLED as usize)).collect();
+    let mut example = Example::new(original.clone());
+    example.discount_common(files.iter().map(|at| (*at, &pairs[*at].1)));
+    files.extend(example.distinctive().flat_map(holders));
+    (example, files)
 }
 
 /// Stands in for anonymizing by replacing addresses, numbers and capitalized words within sentences; then deletes,

@@ -109,9 +109,18 @@ pub(super) struct Template {
 
 impl Template {
     pub(super) fn new(clause_sets: &[ClauseSetInfo], origin: &str) -> Result<Self, Failure> {
-        let clauses = clause_sets.iter().rev().find(|text| text.set == "effort");
+        Self::under("effort", clause_sets, origin)
+    }
+
+    /// For statements under this clause set.
+    pub(super) fn under(
+        set: &str,
+        clause_sets: &[ClauseSetInfo],
+        origin: &str,
+    ) -> Result<Self, Failure> {
+        let clauses = clause_sets.iter().rev().find(|text| text.set == set);
         let clauses =
-            clauses.ok_or_else(|| Failure::service("the log has no text for `effort`"))?;
+            clauses.ok_or_else(|| Failure::service(format!("the log has no text for `{set}`")))?;
         let now = Utc::now();
         Ok(Self {
             envelope: envelope(clauses, now)?,
@@ -151,6 +160,19 @@ impl Template {
         payloads
             .map(|payload| Ok(self.sign_payload(&payload.map_err(Failure::service)?, signer, 0)?.0))
             .collect()
+    }
+
+    /// The statement that lists one side of a submission.
+    pub(super) fn listing(
+        &self,
+        submission: uuid::Uuid,
+        side: &attestry_proof::manifest::Manifest,
+        signer: &LocalSigner,
+    ) -> Result<Prepared, Failure> {
+        let (subject, manifests) = (SubmissionId(submission), vec![ManifestCommitment::of(side)]);
+        let envelope = Envelope { subject, manifests, ..self.envelope.clone() };
+        let said = Attestation::new(Salt(random_bytes(&OsEntropy)), envelope, Manifest::of(side));
+        Ok(self.sign_payload(&said.map_err(Failure::service)?.into(), signer, 0)?.0)
     }
 
     /// A statement that claims to be `age_s` seconds old; bytes of its payload; bytes signed.

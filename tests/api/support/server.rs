@@ -84,6 +84,11 @@ impl Server {
         Self { admin, ..server }
     }
 
+    /// Starts the service again on the directory that [`stopped`] returned.
+    pub async fn restart(directory: TempDir, admin: Member) -> Self {
+        Self { admin, ..Self::serve(directory, EntriesAccess::Members, None, None).await.0 }
+    }
+
     /// Serves what is in a directory; answers with the code for the first administrator, while there is none.
     async fn serve(
         directory: TempDir,

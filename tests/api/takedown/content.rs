@@ -3,12 +3,18 @@
 use attestry_proof::hash::Hash;
 use attestry_service::intake::sketch::Sketch;
 use serde_json::{Value, json};
+use sqlx::{Connection as _, SqliteConnection};
 use uuid::Uuid;
 
 use super::Scene;
-use crate::support::{Member, Work};
+use crate::support::{Member, Server, Work, stopped};
 
 const SHEET: &[u8] = include_bytes!("../../../crates/scrub/tests/files/cases/hidden-rates.xlsx");
+const MEMO: &[u8] = include_bytes!(
+    "../../../docs/samples/01-board-memo/deliverable/Board memo - cold storage.docx"
+);
+/// The same memo, converted by LibreOffice.
+const MEMO_PDF: &[u8] = include_bytes!("board-memo.pdf");
 /// The head of a program, for which there is no reader.
 const OPAQUE: &[u8] = b"\x7fELF\x02\x01\x01\0\0\0\0\0\0\0\0\0\x02\0\x3e\0\x01\0\0\0";
 
@@ -61,10 +67,68 @@ async fn words_in_files_are_found_with_a_snippet_and_what_is_unreadable_is_named
     let everywhere = scene.server.person_in("operations", &["legal"], "op@example.org").await;
     let answer = search(&scene, &everywhere, json!({ "search": { "words": "zurchner" } })).await;
     assert_eq!((ids(&answer), &answer["snippets"]), (vec![memo.id], &json!([])));
+    let answer =
+        search(&scene, &everywhere, json!({ "search": { "words": "kai@example.org" } })).await;
+    assert_eq!(ids(&answer), [sheet.id], "contractors of every program are searched");
     let elsewhere = scene.server.person_in("main", &["legal"], "other@example.org").await;
     let answer = search(&scene, &elsewhere, json!({ "search": { "words": "zurchner" } })).await;
     assert_eq!((ids(&answer), &answer["unread"]), (Vec::<Uuid>::new(), &json!([])));
+    let answer =
+        search(&scene, &elsewhere, json!({ "search": { "words": "kai@example.org" } })).await;
+    assert!(ids(&answer).is_empty());
     crate::support::fsck(scene.server).await;
+}
+
+async fn like(scene: &Scene, name: &str, file: &[u8]) -> Vec<Uuid> {
+    let sketch = scene.server.service.sketch_of(name.into(), file.to_vec()).await.unwrap();
+    let file = Hash::of(file).to_hex();
+    let request = json!({ "search": { "file": file }, "example": sketch.marks() });
+    ids(&search(scene, &scene.first, request).await)
+}
+
+#[tokio::test]
+async fn files_from_before_the_text_index_are_found_by_words_and_by_an_example_in_another_format() {
+    /// Leaves the index as version 0.1.0 had it: up to date with the log, and without text.
+    const DOWNGRADE: &str =
+        "DROP TABLE texts; DROP TABLE words; DROP TABLE marks; DROP TABLE sketches;
+        DELETE FROM _sqlx_migrations WHERE version > 3";
+    let scene = Scene::new().await;
+    let memo = work(&scene, &scene.owner, &[("memo.pdf", MEMO_PDF)]).await;
+    let notes = work(&scene, &scene.owner, &[("notes.txt", b"Heronsgate".as_slice())]).await;
+    while scene.server.service.follow_log().await.unwrap() {}
+    let Scene { server, owner, first, second } = scene;
+    let (admin, directory) = (server.admin.clone(), stopped(server).await);
+    let url = format!("sqlite:{}", directory.path().join("data/search.db").display());
+    let mut index = SqliteConnection::connect(&url).await.unwrap();
+    sqlx::raw_sql(DOWNGRADE).execute(&mut index).await.unwrap();
+    index.close().await.unwrap();
+
+    let scene = Scene { server: Server::restart(directory, admin).await, owner, first, second };
+    let texts = scene.server.service.ledger().search().texts().unwrap();
+    assert!(texts.count_due().await.unwrap() >= 2);
+    let is_indexed = async || (texts.count_due().await.unwrap() == 0).then_some(());
+    scene.until("the background job has read the files", is_indexed).await;
+    assert_eq!(ids(&by_words(&scene, "heronsgate").await), [notes.id]);
+    assert_eq!(like(&scene, "original.docx", MEMO).await, [memo.id]);
+}
+
+#[tokio::test]
+async fn an_example_finds_every_copy_and_nothing_that_only_has_its_boilerplate() {
+    let scene = Scene::new().await;
+    let text = |author: u32, ending: u32| {
+        let words = (0..200).chain(author * 1_000..author * 1_000 + 200).chain([90_000 + ending]);
+        words.map(|it| format!("word{it} ")).collect::<String>()
+    };
+    for author in [1, 2] {
+        work(&scene, &scene.owner, &[("other.txt", text(author, 0).as_bytes())]).await;
+    }
+    // More copies than are sampled for boilerplate come before the last one.
+    let copies: Vec<_> = (1..=9).map(|at| (format!("{at}.txt"), text(3, at))).collect();
+    let copies: Vec<_> = copies.iter().map(|(path, it)| (path.as_str(), it.as_bytes())).collect();
+    let many = work(&scene, &scene.owner, &copies).await;
+    assert_eq!(like(&scene, "original.txt", text(3, 0).as_bytes()).await, [many.id]);
+    let last = work(&scene, &scene.owner, &[("copy.txt", text(3, 10).as_bytes())]).await;
+    assert_eq!(like(&scene, "original.txt", text(3, 0).as_bytes()).await, [many.id, last.id]);
 }
 
 #[tokio::test]

@@ -63,6 +63,8 @@ struct Matter {
     flags: FlagFacts,
     /// Other submissions whose flags changed because of this one.
     affected: Vec<Uuid>,
+    /// Whether its text could not be compared with other submissions yet.
+    is_partial: bool,
 }
 
 impl ClearanceService {
@@ -164,7 +166,8 @@ impl ClearanceService {
         let about = self.kernel.statements_about(submission).await?;
         let compared = self.compare_with_others(&record, &about).await?;
         let flags = flags::facts(&flags::raised(&about, &compared));
-        Ok(Matter { policy_version, record, matters, about, flags, affected: compared.affected })
+        let (affected, is_partial) = (compared.affected, compared.is_partial);
+        Ok(Matter { policy_version, record, matters, about, flags, affected, is_partial })
     }
 
     /// Decides about every purpose that the contractor consents to, or that is cleared now.
@@ -187,13 +190,19 @@ impl ClearanceService {
     ) -> Result<Vec<Decided>, ServiceError> {
         let mut decided = Vec::new();
         for purpose in purposes.iter() {
-            decided.push(self.decide(matter, purpose).await?);
+            decided.extend(self.decide(matter, purpose).await?);
         }
         self.publish_status(matter.record.id).await?;
-        Ok(decided)
+        // The decision stays due.
+        if matter.is_partial { Err(ServiceError::Busy) } else { Ok(decided) }
     }
 
-    async fn decide(&self, matter: &Matter, purpose: Purpose) -> Result<Decided, ServiceError> {
+    /// Until the text is compared, a clearance can only end: any other decision is `None`, and is not logged.
+    async fn decide(
+        &self,
+        matter: &Matter,
+        purpose: Purpose,
+    ) -> Result<Option<Decided>, ServiceError> {
         let Matter { policy_version, record, matters, about, flags, .. } = matter;
         let submission = record.id;
         let owner = self.kernel.key(record.owner).await?;
@@ -202,6 +211,9 @@ impl ClearanceService {
         let whose = (record, &*owner, &program);
         let facts = self.clearance_facts(whose, (about, *matters), &policies, purpose).await?;
         let decision = policies.engine().clear_flagged(&facts, &weighed(flags));
+        if matter.is_partial && (decision.cleared || !record.cleared.contains(purpose)) {
+            return Ok(None);
+        }
         let now = self.kernel.clock.now();
         let body = Clearance {
             subject: SubmissionId(submission),
@@ -249,7 +261,7 @@ impl ClearanceService {
         {
             self.kernel.forget_key(*thumbprint);
         }
-        Ok(Decided { purpose, decision, logged: logged? })
+        Ok(Some(Decided { purpose, decision, logged: logged? }))
     }
 
     /// Who holds the keys of owner and reviewer is a fact of the decision.

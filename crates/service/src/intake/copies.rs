@@ -53,14 +53,15 @@ impl IntakeService {
         Ok(store.unflag(&named).await?)
     }
 
-    /// Removes a ban and the flags that it caused, and makes decisions due; returns the submissions concerned.
+    /// Removes a ban, the flags on exact copies and these further flags, and makes decisions due; returns the
+    /// submissions concerned.
     pub(crate) async fn lift(
         &self,
         fingerprint: Hash,
         sha256: Hash,
+        mut flags: Vec<FlaggedFile>,
     ) -> Result<Vec<Uuid>, ServiceError> {
         let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
-        let mut flags = Vec::new();
         // No submission has an ID of the service's own, so none is left out.
         for (submission, _) in
             self.holders(super::banned::REFUSED_FILES, &[sha256], u32::MAX).await?

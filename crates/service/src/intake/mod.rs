@@ -7,6 +7,8 @@ pub mod beforehand;
 pub mod common;
 mod copies;
 pub mod drafts;
+#[doc(hidden)]
+pub mod example;
 mod facade;
 mod grouped;
 mod index;
@@ -15,6 +17,7 @@ pub mod names;
 #[doc(hidden)]
 pub mod removals;
 pub mod scan;
+mod similar;
 #[doc(hidden)]
 pub mod sketch;
 pub(crate) mod texts;

@@ -1,45 +1,53 @@
 //! Similarity sketches: a sample of a text's three-word sequences, chosen by their hashes, so that two texts sample
 //! the sequences they share alike. The index holds only keyed fingerprints of the hashes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_scrub::Scanner;
+use attestry_store::legal::search::{INDEXED_MARKS, POSITION_BITS};
 
-use super::{texts::TEXT_BYTES_MAX, words::each_word};
+use super::{example::Example, texts::TEXT_BYTES_MAX, words::each_word};
 
 /// Marks that the index keeps of a file.
-const STORED: usize = 32;
-/// Of these, how many an example must have for the file to match.
-pub(crate) const SHARED_MIN: u32 = 12;
+pub(super) const STORED: usize = 120;
 /// Marks of an example. There are more, so that a part of it is found too.
 pub const EXAMPLE_MARKS_MAX: usize = 256;
 /// A text with fewer distinct sequences resembles too many others, and has no sketch.
 const SEQUENCES_MIN: usize = 64;
+/// With its position a mark has 53 bits, so JSON holds it exactly.
+const HASH_BITS: u32 = 53 - POSITION_BITS;
 
-/// The smallest hashes of a text's sequences, ascending. Each has 47 bits, so JSON holds it exactly.
+/// The marks of a text: the smallest hashes of its sequences, smallest first, each with its position in the low bits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sketch(Vec<u64>);
+pub struct Sketch(pub(super) Vec<u64>);
 
 impl Sketch {
     /// The sketch of a text; empty if it is too short.
     #[must_use]
     pub fn of(text: &str) -> Self {
-        let mut smallest = BTreeSet::new();
-        let mut before = [None::<u64>; 2];
+        let mut smallest = BTreeMap::new();
+        let (mut before, mut words, mut ceiling) = ([None::<u64>; 2], 0_u64, u64::MAX);
         each_word(text, |word| {
-            let word = fnv(&word);
+            let word = fnv(word);
             if let [Some(first), Some(second)] = before {
-                smallest.insert(mix(mix(mix(first) ^ second) ^ word) >> 17);
+                let hash = mix(mix(mix(first) ^ second) ^ word) >> (u64::BITS - HASH_BITS);
+                if hash < ceiling {
+                    smallest.entry(hash).or_insert(words);
+                }
                 if smallest.len() > EXAMPLE_MARKS_MAX {
-                    smallest.pop_last();
+                    ceiling = smallest.pop_last().map_or(ceiling, |(hash, _)| hash);
                 }
             }
             before = [before[1], Some(word)];
+            words += 1;
         });
         if smallest.len() < SEQUENCES_MIN {
             return Self::default();
         }
-        Self(Vec::from_iter(smallest))
+        // Positions count words; in a long text, groups of them.
+        let group = words.div_ceil(1 << POSITION_BITS);
+        let mark = |(hash, word): (u64, u64)| (hash << POSITION_BITS) | (word / group);
+        Self(smallest.into_iter().map(mark).collect())
     }
 
     /// The sketch of the text in a file.
@@ -61,17 +69,41 @@ impl Sketch {
         &self.0
     }
 
-    /// The marks that the index keeps.
-    pub(super) fn stored(&self) -> &[u64] {
-        &self.0[..self.0.len().min(STORED)]
+    /// The hashes of its marks, in their order.
+    pub fn hashes(&self) -> impl Iterator<Item = u64> {
+        self.0.iter().copied().map(hash_of)
     }
 
-    /// Whether this example finds a file with that sketch.
+    /// The hashes by which the index finds it.
+    pub fn indexed(&self) -> impl Iterator<Item = u64> {
+        self.hashes().take(INDEXED_MARKS)
+    }
+
+    /// The part that the index keeps.
+    #[must_use]
+    pub fn stored(&self) -> Self {
+        Self(self.0.iter().copied().take(STORED).collect())
+    }
+
+    /// The same marks in the same order, with each hash replaced.
+    pub(super) fn keyed(&self, fingerprint: impl Fn(u64) -> u64) -> Self {
+        let keyed = |mark: &u64| (fingerprint(hash_of(*mark)) << POSITION_BITS) | position(*mark);
+        Self(self.0.iter().map(keyed).collect())
+    }
+
+    /// Whether the two share enough text, boilerplate included.
     #[must_use]
     pub fn finds(&self, file: &Self) -> bool {
-        let shared = file.stored().iter().filter(|mark| self.0.binary_search(mark).is_ok());
-        shared.count() >= SHARED_MIN as usize
+        Example::new(self.clone()).finds(&file.stored())
     }
+}
+
+pub(super) const fn hash_of(mark: u64) -> u64 {
+    mark >> POSITION_BITS
+}
+
+pub(super) const fn position(mark: u64) -> u64 {
+    mark & ((1 << POSITION_BITS) - 1)
 }
 
 /// FNV-1a. Clients and the index must agree on it in every version, which rules out the standard hasher.
@@ -96,13 +128,15 @@ mod tests {
     }
 
     #[test]
-    fn an_example_finds_edited_copies_and_parts_but_no_other_text() {
+    fn an_example_finds_edited_copies_parts_and_wholes_but_no_other_text() {
         let example = sketch(0..900, " ");
         assert_eq!(sketch(0..900, ",\n"), example, "layout does not count");
         assert!(example.finds(&sketch((0..900).filter(|it| it % 10 != 0), " ")));
         assert!(example.finds(&sketch(300..550, " ")));
+        assert!(example.finds(&sketch(0..3_000, " ")));
         assert!(!example.finds(&sketch((0..900).rev(), " ")));
-        assert!(!example.finds(&sketch(870..1_800, " ")));
+        assert!(!example.finds(&sketch(780..1_800, " ")));
+        assert!(sketch(0..20_000, " ").marks().iter().all(|mark| *mark < 1 << 53));
     }
 
     #[test]

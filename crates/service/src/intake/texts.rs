@@ -1,4 +1,4 @@
-//! Indexes the text in files. It follows the index of the log at its own pace, so that no decision waits for it.
+//! Indexes the text in files. It follows the index of the log at its own pace.
 
 use std::{
     collections::{BTreeMap, HashSet},
@@ -8,15 +8,16 @@ use std::{
 
 use attestry_proof::hash::Hash;
 use attestry_scrub::{Scanner, Transcript};
-use attestry_store::legal::search::{Term, TextTerms, Texts};
-use attestry_vault::{KeysError, SubmissionKey, VaultError};
+use attestry_store::legal::search::{FileSketch, Term, TextTerms, Texts};
+use attestry_vault::{KeysError, VaultError};
 use uuid::Uuid;
 
 use super::{
     IntakeService,
-    index::{TERMS, short, word_term},
+    index::{TERMS, word_term},
     scan::malformed,
-    sketch::{SHARED_MIN, Sketch},
+    similar::keyed,
+    sketch::Sketch,
     words::each_word,
 };
 use crate::ServiceError;
@@ -29,8 +30,13 @@ pub(super) const TEXT_BYTES_MAX: usize = 16 << 20;
 const WORDS_MAX: usize = 500_000;
 /// Time after which the background job begins no other submission in one round.
 const ROUND: Duration = Duration::from_secs(1);
-/// How long a search waits for files that are not read yet.
-const SEARCH_WAITS: Duration = Duration::from_secs(2);
+/// Submissions of one round, which share a commit.
+const ROUND_SUBMISSIONS: u32 = 64;
+/// How long a search waits for files that are not read yet, and how long a clearance decision does.
+const SEARCH_WAITS: Duration = Duration::from_secs(3);
+const DECISION_WAITS: Duration = Duration::from_secs(10);
+/// With more submissions than this to read, a decision is left for later.
+const BACKLOG: u64 = 200;
 
 /// A stored file of a submission.
 pub(crate) struct ListedFile {
@@ -51,14 +57,14 @@ impl FileText {
         let (mut words, mut is_partial) = (HashSet::new(), transcript.is_partial);
         for text in [&transcript.body, &transcript.rest] {
             each_word(text, |word| {
-                if words.len() < WORDS_MAX {
-                    words.insert(word);
-                } else {
+                if words.len() >= WORDS_MAX {
                     is_partial = true;
+                } else if !words.contains(word) {
+                    words.insert(word.to_owned());
                 }
             });
         }
-        Self { words, sketch: Sketch::of(&transcript.body), is_partial }
+        Self { words, sketch: Sketch::of(&transcript.body).stored(), is_partial }
     }
 }
 
@@ -67,19 +73,20 @@ impl IntakeService {
         self.kernel.ledger.search().texts()
     }
 
-    /// Reads files for a moment; returns whether there are more.
+    /// Reads files for a moment; returns whether there were any.
     ///
     /// # Errors
     /// A failing store or vault.
     pub(crate) async fn read_texts(&self) -> Result<bool, ServiceError> {
         let Some(texts) = self.texts() else { return Ok(false) };
-        if texts.next_due().await?.is_none() {
+        let _alone = self.reading.lock().await;
+        let due = texts.due(ROUND_SUBMISSIONS).await?;
+        if due.is_empty() {
             return Ok(false);
         }
         let (started, scanner) = (Instant::now(), self.transcriber(true)?);
-        while started.elapsed() < ROUND {
-            let _alone = self.reading.lock().await;
-            let Some(due) = texts.next_due().await? else { return Ok(false) };
+        let (mut round, mut terms) = (Vec::new(), 0);
+        for due in due {
             let submission = due.submission;
             let read = self.text_of(submission, &scanner).await;
             let mut text = unless_damaged(submission, read)?
@@ -88,8 +95,14 @@ impl IntakeService {
                 let record = self.kernel.ledger.submission(submission).await?;
                 text.program = record.map(|record| record.program);
             }
-            texts.keep_text(due, &text).await?;
+            terms +=
+                text.words.len() + text.sketches.iter().map(|it| it.marks.len()).sum::<usize>();
+            round.push((due, text));
+            if terms >= WORDS_MAX || started.elapsed() >= ROUND {
+                break;
+            }
         }
+        texts.keep_texts(&round).await?;
         Ok(true)
     }
 
@@ -102,11 +115,35 @@ impl IntakeService {
     /// The same before a search, which does not wait long; returns how many submissions are left.
     pub(crate) async fn read_newest_texts(&self) -> Result<u64, ServiceError> {
         let Some(texts) = self.texts() else { return Ok(0) };
-        let read = tokio::time::timeout(SEARCH_WAITS, self.read_all_texts()).await;
-        if let Ok(Err(error)) = read {
+        let started = Instant::now();
+        // A round that is cut off is lost, so none begins late.
+        let read = async {
+            while started.elapsed() < ROUND && Box::pin(self.read_texts()).await? {}
+            Ok::<_, ServiceError>(())
+        };
+        if let Ok(Err(error)) = tokio::time::timeout(SEARCH_WAITS, read).await {
             tracing::warn!(%error, "files could not be indexed before a search");
         }
         Ok(texts.count_due().await?)
+    }
+
+    /// Returns once the index has the text of every file that is logged now, however long that takes.
+    pub(crate) async fn complete_texts(&self) -> Result<(), ServiceError> {
+        self.catch_up().await?;
+        self.read_all_texts().await
+    }
+
+    /// The same for a limited time; returns whether the index is complete.
+    pub(crate) async fn await_texts(&self) -> Result<bool, ServiceError> {
+        let Some(texts) = self.texts() else { return Ok(true) };
+        self.catch_up().await?;
+        if texts.count_due().await? > BACKLOG {
+            // Callers retry, and would take the processor from the job that they wait for.
+            tokio::time::sleep(ROUND).await;
+            return Ok(false);
+        }
+        let read = tokio::time::timeout(DECISION_WAITS, self.read_all_texts()).await;
+        read.map_or(Ok(false), |read| read.map(|()| true))
     }
 
     /// Removes the text of erased files from the index; the other files of these submissions are read again.
@@ -115,13 +152,6 @@ impl IntakeService {
             Some(texts) if !submissions.is_empty() => Ok(texts.reread(submissions).await?),
             _ => Ok(()),
         }
-    }
-
-    /// The submissions, of any program, with a file that resembles the example.
-    pub(crate) async fn similar_to(&self, example: &Sketch) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(Vec::new()) };
-        let key = self.kernel.vault.submission_key(TERMS).await?;
-        Ok(texts.similar(&mark_terms(&key, example.marks()), SHARED_MIN).await?)
     }
 
     /// The sketch of an uploaded example, which is not stored.
@@ -199,8 +229,11 @@ impl IntakeService {
             Err(error) => return Err(error.into()),
         }
         let key = self.kernel.vault.submission_key(TERMS).await?;
+        let sketch_key = self.sketch_key().await?;
+        let files = self.listed_files(submission).await?;
+        let digests: Vec<Hash> = files.iter().map(|file| file.sha256).collect();
         let mut words = HashSet::new();
-        for file in self.listed_files(submission).await? {
+        for (file, id) in files.into_iter().zip(self.file_ids(&digests).await?) {
             if file.size > FILE_BYTES_MAX || words.len() >= WORDS_MAX {
                 text.unread += 1;
                 continue;
@@ -213,7 +246,8 @@ impl IntakeService {
             text.unread += u32::from(read.is_partial);
             words.extend(read.words);
             if !read.sketch.marks().is_empty() {
-                text.sketches.push(mark_terms(&key, read.sketch.stored()));
+                let marks = keyed(&sketch_key, &read.sketch).0;
+                text.sketches.push(FileSketch { file: id, marks });
             }
         }
         let terms =
@@ -241,9 +275,4 @@ fn unless_damaged<T>(
             Ok(None)
         }
     }
-}
-
-fn mark_terms(key: &SubmissionKey, marks: &[u64]) -> Vec<Term> {
-    let term = |mark: &u64| short(key.fingerprint("attestry/search-mark/v1", &mark.to_string()));
-    marks.iter().map(term).collect()
 }

@@ -9,27 +9,34 @@ const LETTERS: std::ops::RangeInclusive<usize> = 2..=40;
 /// letters that stand together is one.
 pub(crate) fn words(text: &str) -> Vec<String> {
     let mut words = Vec::new();
-    each_word(text, |word| words.push(word));
+    each_word(text, |word| words.push(word.to_owned()));
     words.sort_unstable();
     words.dedup();
     words
 }
 
 /// Visits the same words in the order of the text.
-pub(super) fn each_word(text: &str, mut visit: impl FnMut(String)) {
-    let plain: String = text
-        .nfkd()
-        .filter(|letter| !is_combining_mark(*letter))
-        .flat_map(char::to_lowercase)
-        .collect();
+pub(super) fn each_word(text: &str, mut visit: impl FnMut(&str)) {
+    let plain: String = if text.is_ascii() {
+        text.to_ascii_lowercase()
+    } else {
+        let letters = text.nfkd().filter(|letter| !is_combining_mark(*letter));
+        letters.flat_map(char::to_lowercase).collect()
+    };
     for run in plain.split(|letter: char| !letter.is_alphanumeric()) {
+        if run.is_ascii() {
+            if LETTERS.contains(&run.len()) {
+                visit(run);
+            }
+            continue;
+        }
         let letters: Vec<char> = run.chars().collect();
         for part in letters.chunk_by(|a, b| is_unspaced(*a) == is_unspaced(*b)) {
             match part {
                 [first, _, _, ..] if is_unspaced(*first) => {
-                    part.windows(2).for_each(|pair| visit(pair.iter().collect()));
+                    part.windows(2).for_each(|pair| visit(&String::from_iter(pair)));
                 }
-                _ if LETTERS.contains(&part.len()) => visit(part.iter().collect()),
+                _ if LETTERS.contains(&part.len()) => visit(&String::from_iter(part)),
                 _ => {}
             }
         }

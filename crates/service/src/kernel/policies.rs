@@ -72,6 +72,7 @@ pub struct Policies {
     letters: Option<Letters>,
     /// Read when they are first asked for: checking them takes longer than the rest.
     scan_rules: OnceLock<Result<RuleSet, RuleError>>,
+    reading_rules: OnceLock<Result<RuleSet, RuleError>>,
 }
 
 impl Policies {
@@ -109,6 +110,7 @@ impl Policies {
             takedown,
             letters,
             scan_rules: OnceLock::new(),
+            reading_rules: OnceLock::new(),
         })
     }
 
@@ -154,7 +156,10 @@ impl Policies {
             .filter(is_notice)
             .map(|(path, bytes)| (path.as_str(), bytes.as_slice()))
             .collect();
-        RuleSet::load(&named).map_err(PoliciesError::Scan)
+        self.reading_rules
+            .get_or_init(|| RuleSet::load(&named))
+            .clone()
+            .map_err(PoliciesError::Scan)
     }
 
     /// Whether the bundle has rules that files are searched by. Without them nothing is searched.

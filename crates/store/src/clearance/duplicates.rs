@@ -30,6 +30,30 @@ pub struct Ban {
     pub case: Option<Uuid>,
 }
 
+/// What recognizes edited copies of a banned file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TextBan {
+    /// Keyed fingerprint of the file.
+    pub fingerprint: Hash,
+    /// The submission that it is erased from.
+    pub submission: Uuid,
+    /// Keyed hashes of samples of its text.
+    pub marks: Vec<i64>,
+}
+
+/// One mark of a [`TextBan`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BannedMark {
+    /// The mark.
+    pub mark: i64,
+    /// Keyed fingerprint of the file.
+    pub fingerprint: Hash,
+    /// The submission that it was erased from.
+    pub submission: Uuid,
+    /// How many marks the ban has.
+    pub total: usize,
+}
+
 type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 
 /// What the database must do about duplicates and bans. Every change is atomic and idempotent.
@@ -65,6 +89,15 @@ pub trait Duplicates: Send + Sync {
 
     /// The bans on these fingerprints.
     fn bans<'a>(&'a self, fingerprints: &'a [Hash]) -> Answer<'a, Vec<Ban>>;
+
+    /// Extends bans to edited copies.
+    fn ban_texts<'a>(&'a self, bans: &'a [TextBan]) -> Answer<'a, ()>;
+
+    /// Those of these marks that a ban has.
+    fn banned_marks<'a>(&'a self, marks: &'a [i64]) -> Answer<'a, Vec<BannedMark>>;
+
+    /// The submissions that a file was erased from, if its ban extends to edited copies.
+    fn erased_from(&self, fingerprint: Hash) -> Answer<'_, Vec<Uuid>>;
 
     /// Removes a ban and the flags that it caused, and makes decisions due; returns the submissions concerned.
     fn lift<'a>(&'a self, fingerprint: Hash, flags: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>>;

@@ -79,13 +79,27 @@ pub struct DueText {
     pub version: i64,
 }
 
+/// The low bits of a mark, which give its position in the text. The others are its hash.
+pub const POSITION_BITS: u32 = 13;
+/// How many of its first marks a sketch is found by.
+pub const INDEXED_MARKS: usize = 32;
+
+/// The similarity sketch of a file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FileSketch {
+    /// A keyed fingerprint of the file's digest.
+    pub file: u64,
+    /// Its marks, each with a keyed hash.
+    pub marks: Vec<u64>,
+}
+
 /// What was read in the files of a submission.
 #[derive(Clone, Debug, Default)]
 pub struct TextTerms {
     /// Every word.
     pub words: Vec<Term>,
-    /// The marks of each file that is long enough to have a sketch.
-    pub sketches: Vec<Vec<Term>>,
+    /// The sketch of each file that is long enough to have one.
+    pub sketches: Vec<FileSketch>,
     /// How many files could not be read in full.
     pub unread: u32,
     /// The submission's program; needed only if there are such files.
@@ -106,17 +120,16 @@ pub trait Texts: Send + Sync {
     /// Notes that a submission has new files.
     fn note_due(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>>;
 
-    /// The newest submission whose files are still to be read.
-    fn next_due(&self) -> BoxFuture<'_, Result<Option<DueText>, StoreError>>;
+    /// The newest submissions whose files are still to be read.
+    fn due(&self, limit: u32) -> BoxFuture<'_, Result<Vec<DueText>, StoreError>>;
 
     /// How many submissions have files that are still to be read.
     fn count_due(&self) -> BoxFuture<'_, Result<u64, StoreError>>;
 
-    /// Keeps what was read, unless files were added or erased since it was due.
-    fn keep_text<'a>(
+    /// Keeps what was read in each submission, unless files were added or erased since it was due.
+    fn keep_texts<'a>(
         &'a self,
-        due: DueText,
-        text: &'a TextTerms,
+        read: &'a [(DueText, TextTerms)],
     ) -> BoxFuture<'a, Result<(), StoreError>>;
 
     /// Deletes and overwrites what was read in these submissions, and makes them due again.
@@ -131,12 +144,19 @@ pub trait Texts: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>>;
 
-    /// Submissions with a file that has at least `shared` of these marks.
-    fn similar<'a>(
+    /// The sketches of these files of a submission.
+    fn sketches_of<'a>(
         &'a self,
-        marks: &'a [Term],
-        shared: u32,
-    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>>;
+        submission: Uuid,
+        files: &'a [u64],
+    ) -> BoxFuture<'a, Result<Vec<FileSketch>, StoreError>>;
+
+    /// The sketches that are found by one of these hashes, at most `limit` for each hash, with their submissions.
+    fn sketches_with<'a>(
+        &'a self,
+        hashes: &'a [u64],
+        limit: u32,
+    ) -> BoxFuture<'a, Result<Vec<(Uuid, FileSketch)>, StoreError>>;
 
     /// What could not be read in one program or in all, with at most `limit` submissions listed.
     fn unread<'a>(

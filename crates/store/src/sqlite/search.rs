@@ -1,5 +1,6 @@
 //! By which words submissions are found, in a SQLite file of its own that no backup needs.
 
+mod sketches;
 mod texts;
 
 use std::{
@@ -305,7 +306,8 @@ impl Search for SearchTerms {
     fn begin_again(&self) -> BoxFuture<'_, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin().await?;
-            for table in ["progress", "terms", "words", "marks", "texts", "submissions"] {
+            for table in ["progress", "terms", "words", "marks", "sketches", "texts", "submissions"]
+            {
                 let sql = sqlx::AssertSqlSafe(format!("DELETE FROM {table}"));
                 db::query(sql).execute(&mut *transaction).await?;
             }

@@ -15,7 +15,10 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{Contents, DISTINCTIVE_BYTES_MIN};
+use super::{
+    Contents, DISTINCTIVE_BYTES_MIN,
+    similar::{Examined, Reach},
+};
 use crate::{ServiceError, clearance::ClearanceService, intake::common::is_common};
 
 /// A submission outside a case that has content which the case is about.
@@ -32,6 +35,13 @@ pub struct CaseDuplicate {
     pub files: usize,
     /// Whether it is cleared for any purpose.
     pub is_cleared: bool,
+}
+
+/// What an erasure is about.
+struct Erased<'a> {
+    contents: &'a Contents,
+    bannable: &'a [Hash],
+    examined: &'a [Examined],
 }
 
 impl ClearanceService {
@@ -51,8 +61,20 @@ impl ClearanceService {
         if !fingerprints.is_empty() {
             store.ban(order.case, &fingerprints).await?;
         }
-        let (other, since) = (Some(order.target.submission), LeafIndex(order.ordered.0 + 1));
-        let copies = self.copies_of(&order.target, is_objection, &bannable).await?.into_iter();
+        let reach = Reach::of_erasure(is_objection);
+        let (contents, files) = self.files_to_compare(&order.target, reach).await?;
+        let id = order.target.submission;
+        if !files.is_empty() {
+            // A copy that is indexed later would stay cleared.
+            self.intake.complete_texts().await?;
+        }
+        let examined = self.examine((id, &contents), &files, reach).await?;
+        let banned = examined.iter().filter(|it| bannable.binary_search(&it.file).is_ok());
+        let banned: Vec<_> = banned.map(|it| (it.file, &it.text)).collect();
+        self.intake.ban_texts(id, &banned).await?;
+        let (other, since) = (Some(id), LeafIndex(order.ordered.0 + 1));
+        let erased = Erased { contents: &contents, bannable: &bannable, examined: &examined };
+        let copies = self.copies_of(&order.target, is_objection, erased).await?.into_iter();
         let flag = Flag::ErasedContent;
         let flagged = |(submission, sha256)| FlaggedFile { submission, sha256, flag, other, since };
         let flags: Vec<FlaggedFile> = copies.map(flagged).collect();
@@ -96,26 +118,44 @@ impl ClearanceService {
         Ok(Vec::from_iter(files))
     }
 
-    /// Other submissions that would still have what is erased, with the files. Contractors who withdraw one
+    /// A submission's contents, and the files in them whose text is compared with other submissions when they are
+    /// erased.
+    async fn files_to_compare(
+        &self,
+        target: &ConcernedSubmission,
+        reach: Reach,
+    ) -> Result<(Contents, Vec<Hash>), ServiceError> {
+        let contents = self.contents_of(target.submission).await?;
+        let files = target.files.clone().unwrap_or_else(|| reach.largest(&contents.work));
+        Ok((contents, files))
+    }
+
+    /// Submissions that would still have what is erased, with the files. Contractors who withdraw one
     /// submission keep their others.
     async fn copies_of(
         &self,
         target: &ConcernedSubmission,
         is_objection: bool,
-        bannable: &[Hash],
+        erased: Erased<'_>,
     ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
         let id = target.submission;
-        let mut copies = BTreeSet::from_iter(self.intake.holders(id, bannable, u32::MAX).await?);
+        let mut copies =
+            BTreeSet::from_iter(self.intake.holders(id, erased.bannable, u32::MAX).await?);
+        if let Some(record) = self.kernel.ledger.submission(id).await? {
+            let mut overlaps = self
+                .similar_overlaps(&record, erased.examined, Reach::of_erasure(is_objection))
+                .await?;
+            if target.files.is_none() {
+                overlaps.extend(self.overlaps(&record, erased.contents).await?);
+            }
+            for overlap in overlaps.iter().filter(|it| is_objection || !it.is_same_person) {
+                copies.extend(overlap.their_files.iter().map(|file| (overlap.other.id, *file)));
+            }
+        }
         if let Some(named) = &target.files {
             copies.extend(self.intake.holders(id, named, u32::MAX).await?);
             copies.retain(|(_, file)| *file != Hash::of(b""));
             return Ok(copies);
-        }
-        let Some(record) = self.kernel.ledger.submission(id).await? else { return Ok(copies) };
-        for overlap in self.overlaps(&record, &self.contents_of(id).await?).await? {
-            if is_objection || !overlap.is_same_person {
-                copies.extend(overlap.files.iter().map(|file| (overlap.other.id, *file)));
-            }
         }
         let flagged = self.intake.flagged_for(id).await?;
         copies.extend(flagged.iter().map(|file| (file.submission, file.sha256)));
@@ -128,7 +168,31 @@ impl ClearanceService {
         is_objection: bool,
     ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
         let bannable = if is_objection { self.bannable(target).await? } else { Vec::new() };
-        self.copies_of(target, is_objection, &bannable).await
+        let reach = Reach::of_erasure(is_objection);
+        let (contents, files) = self.files_to_compare(target, reach).await?;
+        let examined = self.examine((target.submission, &contents), &files, reach).await?;
+        let erased = Erased { contents: &contents, bannable: &bannable, examined: &examined };
+        self.copies_of(target, is_objection, erased).await
+    }
+
+    /// Those of these files that are copies of banned text and not flagged as erased yet, each with the submission
+    /// that the text was erased from. Flagging one again would end its waiver.
+    pub(super) async fn copies_of_erased(
+        &self,
+        submission: Uuid,
+        examined: &[Examined],
+    ) -> Result<Vec<(Hash, Uuid)>, ServiceError> {
+        let mut copies = Vec::new();
+        for Examined { file, text, .. } in examined {
+            let bans = self.intake.text_bans_on(text).await?;
+            copies.extend(bans.first().map(|(_, erased)| (*file, *erased)));
+        }
+        if !copies.is_empty() {
+            let mut flagged = self.intake.flagged(submission).await?;
+            flagged.retain(|it| it.flag == Flag::ErasedContent);
+            copies.retain(|(file, _)| flagged.iter().all(|it| it.sha256 != *file));
+        }
+        Ok(copies)
     }
 
     /// The banned files of a submission that exists.

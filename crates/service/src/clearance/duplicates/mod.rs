@@ -1,8 +1,9 @@
 //! Finds submissions that have the same deliverable, and flags them for a legal officer.
 //!
-//! Files are compared by SHA-256. Common files and the files of the task request do not count.
+//! Files are compared by SHA-256 and by the sketches of their text. Common files and the files of the task request do not count.
 
 mod bans;
+mod similar;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,6 +12,7 @@ use attestry_store::{clearance::duplicates::FlaggedFile, ledger::SubmissionRecor
 use attestry_vault::{KeysError, VaultError};
 use uuid::Uuid;
 
+use self::similar::Reach;
 use super::ClearanceService;
 use crate::{
     ServiceError,
@@ -35,6 +37,8 @@ pub(crate) struct Contents {
     pub paths: BTreeMap<Hash, String>,
     /// Sizes of the deliverable's files that are not empty, not common and not in the request.
     work: BTreeMap<Hash, u64>,
+    /// Sizes of the task request's files.
+    request: BTreeMap<Hash, u64>,
 }
 
 impl Contents {
@@ -52,6 +56,8 @@ pub(super) struct Overlap {
     other: SubmissionRecord,
     is_same_person: bool,
     files: Vec<Hash>,
+    /// What these files match in the other submission.
+    their_files: Vec<Hash>,
 }
 
 /// What comparing a submission with all others came to.
@@ -61,6 +67,8 @@ pub(crate) struct Compared {
     pub flagged: Vec<(FlaggedFile, String)>,
     /// Other submissions whose flags changed.
     pub affected: Vec<Uuid>,
+    /// Whether text could not be compared, because the index is behind.
+    pub is_partial: bool,
 }
 
 impl ClearanceService {
@@ -84,14 +92,29 @@ impl ClearanceService {
             other,
             since,
         };
+        let [work, request] =
+            [&contents.work, &contents.request].map(|it| Reach::REVIEW.largest(it));
+        let is_partial = work.len() + request.len() > 0 && !self.intake.await_texts().await?;
+        let (mut examined, mut request_examined) = (Vec::new(), Vec::new());
+        if !is_partial {
+            examined = self.examine((record.id, &contents), &work, Reach::REVIEW).await?;
+            request_examined =
+                self.examine((record.id, &contents), &request, Reach::REVIEW).await?;
+        }
         let banned = self.banned_among(&contents).await?.into_iter();
         let mut new: Vec<_> =
             banned.map(|file| flagged(record.id, Flag::ErasedContent, None, file)).collect();
+        for side in [&examined, &request_examined] {
+            for (file, erased) in self.copies_of_erased(record.id, side).await? {
+                new.push(flagged(record.id, Flag::ErasedContent, Some(erased), file));
+            }
+        }
         let is_accepted = |it: &SubmissionRecord| it.current_review().is_some_and(|it| it.accepted);
         let mut overlaps = self.overlaps(record, &contents).await?;
+        overlaps.extend(self.similar_overlaps(record, &examined, Reach::REVIEW).await?);
         overlaps.retain(|it| !it.is_same_person);
-        for Overlap { other, files, .. } in &overlaps {
-            for (this, that) in [(record, other), (other, record)] {
+        for Overlap { other, files, their_files, .. } in &overlaps {
+            for (this, that, files) in [(record, other, files), (other, record, their_files)] {
                 if is_accepted(that) || (this.id == record.id && this.cleared.is_empty()) {
                     let duplicate =
                         |file: &Hash| flagged(this.id, Flag::Duplicate, Some(that.id), *file);
@@ -100,17 +123,31 @@ impl ClearanceService {
             }
         }
         let mut gone = self.intake.flagged_for(record.id).await?;
-        gone.retain(|it| it.flag == Flag::Duplicate && !contents.work.contains_key(&it.sha256));
+        gone.retain(|it| !contents.work.contains_key(&it.sha256));
+        let gone = self.no_longer_duplicates(gone, is_partial).await?;
         let mut affected = self.intake.unflag(gone).await?;
         affected.extend(self.intake.flag(new).await?);
         let standing = self.intake.flagged(record.id).await?;
         affected.retain(|it| *it != record.id);
         // The other side may have been corrected since a duplicate was flagged.
         let shared: BTreeSet<&Hash> = overlaps.iter().flat_map(|it| &it.files).collect();
-        let stands = |it: &FlaggedFile| it.flag != Flag::Duplicate || shared.contains(&it.sha256);
+        let unshared = standing.iter().filter(|it| !shared.contains(&it.sha256)).copied().collect();
+        let ended = self.no_longer_duplicates(unshared, is_partial).await?;
         let with_path = |it: FlaggedFile| Some((it, contents.paths.get(&it.sha256)?.clone()));
-        let flagged = standing.into_iter().filter(stands);
-        Ok(Compared { flagged: flagged.filter_map(with_path).collect(), affected })
+        let flagged = standing.into_iter().filter(|it| !ended.contains(it));
+        Ok(Compared { flagged: flagged.filter_map(with_path).collect(), affected, is_partial })
+    }
+
+    /// Of flags that no exact copy upholds, the duplicate flags that no similar text upholds either.
+    async fn no_longer_duplicates(
+        &self,
+        mut flags: Vec<FlaggedFile>,
+        is_partial: bool,
+    ) -> Result<Vec<FlaggedFile>, ServiceError> {
+        flags.retain(|it| it.flag == Flag::Duplicate && !is_partial);
+        let similar = self.still_similar(&flags).await?;
+        flags.retain(|it| !similar.contains(&(it.submission, it.sha256)));
+        Ok(flags)
     }
 
     pub(super) async fn overlaps(
@@ -131,7 +168,8 @@ impl ClearanceService {
             let files = contents.shared_with(&self.contents_of(id).await?);
             if !files.is_empty() {
                 let is_same_person = self.have_one_owner(record, &other).await?;
-                overlaps.push(Overlap { other, is_same_person, files });
+                let their_files = files.clone();
+                overlaps.push(Overlap { other, is_same_person, files, their_files });
             }
         }
         Ok(overlaps)
@@ -169,7 +207,6 @@ impl ClearanceService {
         about: &StatementsAbout,
     ) -> Result<Contents, ServiceError> {
         let mut contents = Contents::default();
-        let mut in_request = BTreeSet::new();
         for commitment in super::review::current_lists(about) {
             let Some(stored) = self.kernel.ledger.manifest(submission, commitment).await? else {
                 continue;
@@ -180,13 +217,13 @@ impl ClearanceService {
             for file in list.files() {
                 contents.paths.insert(file.sha256, file.path.clone());
                 if list.role() == Role::Request {
-                    in_request.insert(file.sha256);
+                    contents.request.insert(file.sha256, file.size);
                 } else if file.size > 0 && !is_common(&file.path) {
                     contents.work.insert(file.sha256, file.size);
                 }
             }
         }
-        contents.work.retain(|file, _| !in_request.contains(file));
+        contents.work.retain(|file, _| !contents.request.contains_key(file));
         Ok(contents)
     }
 

@@ -95,8 +95,7 @@ impl LegalService {
         self.kernel
             .note_access(caller, record, (AccessAct::View, AccessObject::Record), &stated)
             .await?;
-        self.clearance.decide_again(self.intake.lift(ban.fingerprint, sha256).await?).await;
-        Ok(())
+        self.clearance.lift(ban.fingerprint, sha256).await
     }
 }
 

@@ -13,7 +13,6 @@ mod query;
 #[doc(hidden)]
 pub use self::content::{ContentSearched, Snippet};
 pub use self::find::{Found, LookedFor, Place, Searched, findable_states};
-pub(super) use self::query::keywords;
 use super::LegalService;
 use crate::ServiceError;
 

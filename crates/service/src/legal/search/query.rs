@@ -7,9 +7,15 @@ use uuid::Uuid;
 use crate::{
     ServiceError,
     intake::words::words,
-    kernel::authorize::{Action, Thing},
+    kernel::{
+        authorize::{Action, Thing},
+        case_access::OPERATIONS,
+    },
     legal::{LegalService, causes},
 };
+
+/// Programs in one query.
+const PROGRAMS_PAGE: u32 = 200;
 
 /// The words that must all appear. Quotes and `AND` are dropped, which loses no result.
 ///
@@ -35,22 +41,48 @@ pub(in crate::legal) fn keywords(query: &str) -> Result<String, ServiceError> {
 }
 
 impl LegalService {
-    /// The submissions of everybody whose name has all the words, or whose address or external ID they are; none
-    /// if the officer may not see the program's members.
-    pub(super) async fn work_of_people(
+    /// Every submission that a search for these keywords finds in the index as it is now, with those of other programs
+    /// and erased ones. Nothing is logged. An operator is taken as a word.
+    pub(in crate::legal) async fn all_matching(
         &self,
         officer: &KeyRecord,
         program: &str,
+        words: &str,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let words = keywords(words).unwrap_or_else(|_| words.to_owned());
+        let terms = self.intake.terms_of(Some(&words), None).await?;
+        let mut found = self.kernel.ledger.search().find(&terms, None, u32::MAX).await?;
+        found.extend(self.work_of_people(officer, Some(program), &words).await?);
+        found.sort_unstable();
+        found.dedup();
+        Ok(found)
+    }
+
+    /// The submissions of everybody in one program, or in all, whose name has all the words, or whose address or
+    /// external ID they are; none if the officer may not see members.
+    pub(super) async fn work_of_people(
+        &self,
+        officer: &KeyRecord,
+        program: Option<&str>,
         query: &str,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let may =
-            self.kernel.authorize(Some(officer), Action::ReadMembers, Thing::Program(program));
+        // Officers of `operations` search every program, with the rights that they have in their own.
+        let within = program.filter(|_| officer.program != OPERATIONS).unwrap_or(OPERATIONS);
+        let may = self.kernel.authorize(Some(officer), Action::ReadMembers, Thing::Program(within));
         let sought = words(query);
         if may.is_err() || sought.is_empty() || self.kernel.ledger.directory().is_none() {
             return Ok(Vec::new());
         }
+        let programs = match program {
+            Some(program) => vec![program.to_owned()],
+            None => self.program_names().await?,
+        };
+        let mut people = Vec::new();
+        for program in &programs {
+            people.extend(self.identity.people(program).await?);
+        }
         let mut keys = Vec::new();
-        for person in self.identity.people(program).await? {
+        for person in people {
             let details = &person.details;
             let name = words(&details.name);
             if sought.iter().all(|word| name.contains(word))
@@ -67,6 +99,19 @@ impl LegalService {
             work.extend(records.iter().map(|record| record.id));
         }
         Ok(work)
+    }
+
+    async fn program_names(&self) -> Result<Vec<String>, ServiceError> {
+        let mut names: Vec<String> = Vec::new();
+        loop {
+            let after = names.last().map_or("", String::as_str);
+            let page = self.kernel.ledger.people().programs(after, PROGRAMS_PAGE).await?;
+            let is_last = page.len() < PROGRAMS_PAGE as usize;
+            names.extend(page.into_iter().map(|program| program.name));
+            if is_last {
+                return Ok(names);
+            }
+        }
     }
 }
 

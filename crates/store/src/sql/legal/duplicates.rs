@@ -12,11 +12,14 @@ use super::super::{
     read::{corrupt, index_of, number},
 };
 use crate::{
-    clearance::duplicates::{Ban, Duplicates, FlaggedFile},
+    clearance::duplicates::{Ban, BannedMark, Duplicates, FlaggedFile, TextBan},
     db::{self, Connection},
     ledger::{Ledger, StoreError},
     legal::search::Term,
 };
+
+/// Marks in one query: about as many as a file has.
+const MARKS_AT_ONCE: usize = 512;
 
 type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 type FlaggedRow = (Vec<u8>, Vec<u8>, String, Option<Vec<u8>>, i64);
@@ -110,11 +113,67 @@ impl Duplicates for SqlLedger {
         .boxed()
     }
 
-    fn lift<'a>(&'a self, fingerprint: Hash, flags: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>> {
-        const UNBAN: &str = "DELETE FROM refused_files WHERE fingerprint = ?";
+    fn ban_texts<'a>(&'a self, bans: &'a [TextBan]) -> Answer<'a, ()> {
+        const INTO: (&str, &str) = (
+            "INSERT INTO banned_marks (mark, fingerprint, submission, total) VALUES ",
+            " ON CONFLICT DO NOTHING",
+        );
         async move {
             let mut transaction = self.writer.begin().await?;
-            db::query(UNBAN).bind(fingerprint.0.to_vec()).execute(&mut *transaction).await?;
+            for TextBan { fingerprint, submission, marks } in bans {
+                upsert_rows(&mut transaction, INTO, 4, marks, |query, mark| {
+                    let query = query.bind(*mark).bind(fingerprint.as_bytes().as_slice());
+                    query.bind(submission.as_bytes().as_slice()).bind(number(marks.len() as u64))
+                })
+                .await?;
+            }
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+
+    fn banned_marks<'a>(&'a self, marks: &'a [i64]) -> Answer<'a, Vec<BannedMark>> {
+        async move {
+            let mut found = Vec::new();
+            for group in marks.chunks(MARKS_AT_ONCE) {
+                let sql = format!(
+                    "SELECT mark, fingerprint, submission, total FROM banned_marks WHERE mark IN {}",
+                    placeholders(group.len(), 1)
+                );
+                let query = db::query_as(sqlx::AssertSqlSafe(sql));
+                let query = group.iter().fold(query, |query, mark| query.bind(*mark));
+                let rows: Vec<(i64, Vec<u8>, Vec<u8>, i64)> = query.fetch_all(&self.readers).await?;
+                for (mark, fingerprint, submission, total) in rows {
+                    let (fingerprint, submission) = (digest(&fingerprint)?, id(&submission)?);
+                    let total = usize::try_from(total).map_err(|_| corrupt("ban", 0))?;
+                    found.push(BannedMark { mark, fingerprint, submission, total });
+                }
+            }
+            Ok(found)
+        }
+        .boxed()
+    }
+
+    fn erased_from(&self, fingerprint: Hash) -> Answer<'_, Vec<Uuid>> {
+        const SQL: &str = "SELECT DISTINCT submission FROM banned_marks WHERE fingerprint = ?";
+        async move {
+            let query = db::query_scalar(SQL).bind(fingerprint.0.to_vec());
+            let rows: Vec<Vec<u8>> = query.fetch_all(&self.readers).await?;
+            rows.iter().map(|row| id(row)).collect()
+        }
+        .boxed()
+    }
+
+    fn lift<'a>(&'a self, fingerprint: Hash, flags: &'a [FlaggedFile]) -> Answer<'a, Vec<Uuid>> {
+        const UNBAN: [&str; 2] = [
+            "DELETE FROM refused_files WHERE fingerprint = ?",
+            "DELETE FROM banned_marks WHERE fingerprint = ?",
+        ];
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            for sql in UNBAN {
+                db::query(sql).bind(fingerprint.0.to_vec()).execute(&mut *transaction).await?;
+            }
             let due = unflag(&mut transaction, flags).await?;
             transaction.commit().await?;
             Ok(due)

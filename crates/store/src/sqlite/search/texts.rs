@@ -1,15 +1,16 @@
-//! The words in files, and their similarity sketches.
+//! The words in files.
 
 use std::collections::BTreeSet;
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use uuid::Uuid;
 
-use super::{BLOCK, Number, SearchTerms, by_block, id_in, ids_of, numbers_of};
+use super::{BLOCK, Number, SearchTerms, by_block, id_in, ids_of, numbers_of, sketches};
 use crate::{
     db::{self, Connection},
     ledger::StoreError,
-    legal::search::{DueText, Term, TextTerms, Texts, UnreadTexts},
+    legal::search::{DueText, FileSketch, Term, TextTerms, Texts, UnreadTexts},
+    sql::append::upsert_rows,
     sqlite::pool,
 };
 
@@ -19,7 +20,7 @@ fn short(term: &Term) -> i64 {
 }
 
 /// A JSON array for `json_each`, ascending and without repeats.
-fn array(values: impl Iterator<Item = i64>) -> String {
+pub(super) fn array(values: impl Iterator<Item = i64>) -> String {
     serde_json::Value::from_iter(values.collect::<BTreeSet<i64>>()).to_string()
 }
 
@@ -38,7 +39,7 @@ fn having(terms: usize) -> String {
     )
 }
 
-/// Deletes the words and marks of submissions, then runs `then` on the array of their numbers.
+/// Deletes the words and sketches of submissions, then runs `then` on the array of their numbers.
 async fn wipe(
     connection: &mut Connection,
     numbers: &[Number],
@@ -53,10 +54,8 @@ async fn wipe(
             query.execute(&mut *connection).await?;
         }
     }
-    let numbers = array(numbers.iter().map(|number| number.0));
-    for sql in ["DELETE FROM marks WHERE number IN (SELECT value FROM json_each(?))", then] {
-        db::query(sql).bind(numbers.as_str()).execute(&mut *connection).await?;
-    }
+    sketches::delete(connection, numbers).await?;
+    db::query(then).bind(array(numbers.iter().map(|number| number.0))).execute(connection).await?;
     Ok(())
 }
 
@@ -110,13 +109,15 @@ impl Texts for SearchTerms {
         .boxed()
     }
 
-    fn next_due(&self) -> BoxFuture<'_, Result<Option<DueText>, StoreError>> {
-        const NEXT: &str = "SELECT id, version FROM texts CROSS JOIN submissions USING (number)
-             WHERE is_due ORDER BY texts.number DESC LIMIT 1";
+    fn due(&self, limit: u32) -> BoxFuture<'_, Result<Vec<DueText>, StoreError>> {
+        const DUE: &str = "SELECT id, version FROM texts CROSS JOIN submissions USING (number)
+             WHERE is_due ORDER BY texts.number DESC LIMIT ?";
         async move {
-            let row = db::query(NEXT).fetch_optional(&self.readers).await?;
-            let Some(row) = row else { return Ok(None) };
-            Ok(Some(DueText { submission: id_in(&row)?, version: row.try_get(1)? }))
+            let mut due = Vec::new();
+            for row in db::query(DUE).bind(limit).fetch_all(&self.readers).await? {
+                due.push(DueText { submission: id_in(&row)?, version: row.try_get(1)? });
+            }
+            Ok(due)
         }
         .boxed()
     }
@@ -131,38 +132,49 @@ impl Texts for SearchTerms {
         .boxed()
     }
 
-    fn keep_text<'a>(
+    fn keep_texts<'a>(
         &'a self,
-        due: DueText,
-        text: &'a TextTerms,
+        read: &'a [(DueText, TextTerms)],
     ) -> BoxFuture<'a, Result<(), StoreError>> {
         const DONE: &str =
             "UPDATE texts SET is_due = 0, unread = ?, program = ? WHERE number = ? AND version = ?";
-        const WORDS: &str =
-            "INSERT INTO words (block, members, word) SELECT ?, ?, value FROM json_each(?) WHERE true
-             ON CONFLICT DO UPDATE SET members = members | excluded.members";
-        const MARKS: &str =
-            "INSERT INTO marks (number, file, mark) SELECT ?, ?, value FROM json_each(?)";
+        // Words only accumulate, since an erasure wipes them.
+        const WORDS: (&str, &str) = (
+            "INSERT INTO words (block, word, members) VALUES ",
+            " ON CONFLICT DO UPDATE SET members = members | excluded.members",
+        );
         async move {
-            let words = array(text.words.iter().map(short));
+            let ids: Vec<Uuid> = read.iter().map(|(due, _)| due.submission).collect();
             let mut transaction = self.writer.begin().await?;
-            let numbers = numbers_of(&mut transaction, &[due.submission]).await?;
-            let Some(number) = numbers.get(&due.submission).copied() else { return Ok(()) };
-            let done = db::query(DONE).bind(text.unread).bind(text.program.as_deref());
-            let done = done.bind(number.0).bind(due.version).execute(&mut *transaction).await?;
-            if done.rows_affected() == 0 {
-                return Ok(transaction.commit().await?);
+            let numbers = numbers_of(&mut transaction, &ids).await?;
+            let (mut kept, mut files) = (Vec::new(), Vec::new());
+            let mut words: Vec<(i64, i64, i64)> = Vec::new();
+            for (due, text) in read {
+                let Some(number) = numbers.get(&due.submission).copied() else { continue };
+                let done = db::query(DONE).bind(text.unread).bind(text.program.as_deref());
+                let done = done.bind(number.0).bind(due.version).execute(&mut *transaction).await?;
+                if done.rows_affected() > 0 {
+                    kept.push(number);
+                    files.extend(text.sketches.iter().map(|sketch| (number, sketch)));
+                    let (block, bit) = (number.0 / BLOCK, number.bit());
+                    words.extend(text.words.iter().map(|word| (block, short(word), bit)));
+                }
             }
-            // Words only accumulate, since an erasure wipes them.
-            let query = db::query(WORDS).bind(number.0 / BLOCK).bind(number.bit()).bind(words);
-            query.execute(&mut *transaction).await?;
-            let query = db::query("DELETE FROM marks WHERE number = ?").bind(number.0);
-            query.execute(&mut *transaction).await?;
-            for (file, marks) in (0_i64..).zip(&text.sketches) {
-                let marks = array(marks.iter().map(short));
-                let query = db::query(MARKS).bind(number.0).bind(file).bind(marks);
-                query.execute(&mut *transaction).await?;
-            }
+            // One row for each word of a block, in the order of the table.
+            words.sort_unstable();
+            words.dedup_by(|next, row| {
+                let is_same = (next.0, next.1) == (row.0, row.1);
+                if is_same {
+                    row.2 |= next.2;
+                }
+                is_same
+            });
+            upsert_rows(&mut transaction, WORDS, 3, &words, |query, row| {
+                query.bind(row.0).bind(row.1).bind(row.2)
+            })
+            .await?;
+            sketches::delete(&mut transaction, &kept).await?;
+            sketches::insert(&mut transaction, &files).await?;
             Ok(transaction.commit().await?)
         }
         .boxed()
@@ -206,21 +218,20 @@ impl Texts for SearchTerms {
         .boxed()
     }
 
-    fn similar<'a>(
+    fn sketches_of<'a>(
         &'a self,
-        marks: &'a [Term],
-        shared: u32,
-    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>> {
-        const SIMILAR: &str = "SELECT id FROM submissions WHERE number IN (
-                 SELECT number FROM marks WHERE mark IN (SELECT value FROM json_each(?))
-                 GROUP BY +number, file HAVING count(*) >= ?
-             )";
-        async move {
-            let marks = array(marks.iter().map(short));
-            let rows = db::query(SIMILAR).bind(marks).bind(shared).fetch_all(&self.readers).await?;
-            rows.iter().map(id_in).collect()
-        }
-        .boxed()
+        submission: Uuid,
+        files: &'a [u64],
+    ) -> BoxFuture<'a, Result<Vec<FileSketch>, StoreError>> {
+        self.read_sketches_of(submission, files).boxed()
+    }
+
+    fn sketches_with<'a>(
+        &'a self,
+        hashes: &'a [u64],
+        limit: u32,
+    ) -> BoxFuture<'a, Result<Vec<(Uuid, FileSketch)>, StoreError>> {
+        self.read_sketches_with(hashes, limit).boxed()
     }
 
     fn unread<'a>(
@@ -248,16 +259,20 @@ impl Texts for SearchTerms {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::legal::search::Search as _;
+    use crate::legal::search::{POSITION_BITS, Search as _};
 
     const NONE: [Uuid; 0] = [];
 
+    fn sketch() -> FileSketch {
+        FileSketch { file: 7, marks: vec![(5 << POSITION_BITS) | 9, 6 << POSITION_BITS] }
+    }
+
     async fn read(search: &SearchTerms, submission: Uuid, words: &[Term]) {
         search.note_due(submission).await.unwrap();
-        let due = search.next_due().await.unwrap().unwrap();
-        let (words, sketches) = (words.to_vec(), vec![words.to_vec()]);
+        let due = search.due(1).await.unwrap()[0];
+        let (words, sketches) = (words.to_vec(), vec![sketch()]);
         let text = TextTerms { words, sketches, unread: 1, program: Some("pilot".into()) };
-        search.keep_text(due, &text).await.unwrap();
+        search.keep_texts(&[(due, text)]).await.unwrap();
     }
 
     #[tokio::test]
@@ -276,8 +291,10 @@ mod tests {
         assert_eq!(first, [ids[5], ids[62]]);
         let second = search.find_with(&terms, &also, Some(ids[62]), 2).await.unwrap();
         assert_eq!(second, [ids[70], ids[140]]);
-        assert_eq!(search.similar(&[written, other], 2).await.unwrap().len(), 3);
-        assert_eq!(search.similar(&[written, stated], 2).await.unwrap(), NONE);
+        let first_two = [(ids[5], sketch()), (ids[62], sketch())];
+        assert_eq!(search.sketches_with(&[5, 6], 2).await.unwrap(), first_two);
+        assert_eq!(search.sketches_with(&[4, 6], u32::MAX).await.unwrap().len(), 3);
+        assert_eq!(search.sketches_of(ids[5], &[7, 8]).await.unwrap(), [sketch()]);
         let unread = search.unread(Some("pilot"), 1).await.unwrap();
         assert_eq!(unread, UnreadTexts { total: 3, newest: vec![(ids[140], 1)] });
         assert_eq!(search.unread(Some("main"), 1).await.unwrap().total, 0);
@@ -289,18 +306,21 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let search = SearchTerms::beside(&directory.path().join("ledger.db")).await.unwrap();
         let (id, word) = (Uuid::from_u128(1), [2; 16]);
-        let text = TextTerms { words: vec![word], ..TextTerms::default() };
+        let text =
+            TextTerms { words: vec![word], sketches: vec![sketch()], ..TextTerms::default() };
         for is_whole in [false, true] {
             read(&search, id, &[word]).await;
             search.note_due(id).await.unwrap();
-            let due = search.next_due().await.unwrap().unwrap();
+            let due = search.due(1).await.unwrap()[0];
             match is_whole {
                 true => search.forget(&[id]).await.unwrap(),
                 false => search.reread(&[id]).await.unwrap(),
             }
-            search.keep_text(due, &text).await.unwrap();
+            search.keep_texts(&[(due, text.clone())]).await.unwrap();
             assert_eq!(search.find(&[word], None, 9).await.unwrap(), NONE);
-            assert_eq!(search.similar(&[word], 1).await.unwrap(), NONE);
+            let left = "SELECT (SELECT count(*) FROM marks) + (SELECT count(*) FROM sketches)";
+            let left: i64 = db::query_scalar(left).fetch_one(&search.readers).await.unwrap();
+            assert_eq!(left, 0);
             assert_eq!(search.count_due().await.unwrap(), u64::from(!is_whole));
         }
         search.close().await;

@@ -1,0 +1,151 @@
+//! Finding files in the index by their sketches, and recognizing erased text.
+
+use std::collections::{BTreeMap, HashMap};
+
+use attestry_proof::hash::Hash;
+use attestry_store::{
+    clearance::duplicates::{BannedMark, TextBan},
+    legal::search::FileSketch,
+};
+use attestry_vault::SubmissionKey;
+use uuid::Uuid;
+
+use super::{
+    IntakeService,
+    banned::REFUSED_FILES,
+    example::{Example, HOLDERS_SAMPLED, Pair},
+    sketch::Sketch,
+};
+use crate::ServiceError;
+
+/// A file in the index.
+pub(crate) struct Candidate {
+    pub submission: Uuid,
+    /// See [`IntakeService::file_ids`].
+    pub file: u64,
+    pub sketch: Sketch,
+}
+
+impl IntakeService {
+    /// The submissions, of any program, with a file that resembles the example.
+    pub(crate) async fn similar_to(&self, example: &Sketch) -> Result<Vec<Uuid>, ServiceError> {
+        let mut example = Example::new(keyed(&self.sketch_key().await?, example));
+        let candidates = self.candidates(&mut example, u32::MAX).await?;
+        let found = candidates.iter().filter(|it| example.finds(&it.sketch));
+        Ok(found.map(|it| it.submission).collect())
+    }
+
+    /// Learns the example's boilerplate, and returns the files that may match it: at most `limit` for each mark. The
+    /// work does not grow with the number of files that have the boilerplate.
+    pub(crate) async fn candidates(
+        &self,
+        example: &mut Example,
+        limit: u32,
+    ) -> Result<Vec<Candidate>, ServiceError> {
+        let hashes: Vec<u64> = example.distinctive().collect();
+        let mut found = self.having_marks(&hashes, HOLDERS_SAMPLED).await?;
+        example.discount_common(found.iter().map(|it| (it.submission, &it.sketch)));
+        let mut holders: HashMap<u64, u32> = HashMap::new();
+        for hash in found.iter().flat_map(|it| it.sketch.indexed()) {
+            *holders.entry(hash).or_default() += 1;
+        }
+        let has_more = |hash: &u64| holders.get(hash).is_some_and(|it| *it >= HOLDERS_SAMPLED);
+        let frequent: Vec<u64> = example.distinctive().filter(has_more).collect();
+        found.extend(self.having_marks(&frequent, limit).await?);
+        found.sort_unstable_by_key(|it| (it.submission, it.file));
+        found.dedup_by_key(|it| (it.submission, it.file));
+        Ok(found)
+    }
+
+    async fn having_marks(
+        &self,
+        hashes: &[u64],
+        limit: u32,
+    ) -> Result<Vec<Candidate>, ServiceError> {
+        let Some(texts) = self.texts().filter(|_| !hashes.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        let candidate = |(submission, FileSketch { file, marks })| Candidate {
+            submission,
+            file,
+            sketch: Sketch(marks),
+        };
+        Ok(texts.sketches_with(hashes, limit).await?.into_iter().map(candidate).collect())
+    }
+
+    /// The stored sketches of those of a submission's files that have one.
+    pub(crate) async fn sketches_in(
+        &self,
+        submission: Uuid,
+        files: &[Hash],
+    ) -> Result<Vec<(Hash, Sketch)>, ServiceError> {
+        let Some(texts) = self.texts().filter(|_| !files.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        let ids = self.file_ids(files).await?;
+        let digests: HashMap<u64, Hash> = ids.iter().copied().zip(files.iter().copied()).collect();
+        let sketches = texts.sketches_of(submission, &ids).await?.into_iter();
+        Ok(sketches.filter_map(|it| Some((*digests.get(&it.file)?, Sketch(it.marks)))).collect())
+    }
+
+    /// The numbers by which the index tells the files of a submission apart.
+    pub(crate) async fn file_ids(&self, files: &[Hash]) -> Result<Vec<u64>, ServiceError> {
+        Ok(self.file_terms(files).await?.iter().map(|term| first_bits(term, 47)).collect())
+    }
+
+    /// Keeps what recognizes edited copies of these files once they are erased from the submission.
+    pub(crate) async fn ban_texts(
+        &self,
+        submission: Uuid,
+        files: &[(Hash, &Example)],
+    ) -> Result<(), ServiceError> {
+        let Some(store) = self.duplicates().filter(|_| !files.is_empty()) else { return Ok(()) };
+        let key = self.sketch_key().await?;
+        let digests: Vec<Hash> = files.iter().map(|(file, _)| *file).collect();
+        let mut bans = Vec::new();
+        for (fingerprint, (_, text)) in self.file_fingerprints(&digests).await?.iter().zip(files) {
+            let marks = text.pairs_to_ban().iter().map(|pair| pair_mark(&key, *pair)).collect();
+            bans.push(TextBan { fingerprint: *fingerprint, submission, marks });
+        }
+        Ok(store.ban_texts(&bans).await?)
+    }
+
+    /// The banned files that this is a copy of: the fingerprint of each, and the submission it was erased from.
+    pub(crate) async fn text_bans_on(
+        &self,
+        file: &Example,
+    ) -> Result<Vec<(Hash, Uuid)>, ServiceError> {
+        let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
+        let key = self.sketch_key().await?;
+        let pairs: HashMap<i64, Pair> =
+            file.possible_pairs().into_iter().map(|pair| (pair_mark(&key, pair), pair)).collect();
+        let marks: Vec<i64> = pairs.keys().copied().collect();
+        let mut found: BTreeMap<(Hash, Uuid, usize), Vec<Pair>> = BTreeMap::new();
+        for BannedMark { mark, fingerprint, submission, total } in
+            store.banned_marks(&marks).await?
+        {
+            found.entry((fingerprint, submission, total)).or_default().extend(pairs.get(&mark));
+        }
+        found.retain(|(.., total), pairs| file.is_banned_by(pairs, *total));
+        Ok(found.into_keys().map(|(ban, submission, _)| (ban, submission)).collect())
+    }
+
+    /// Bans are made from the index's marks and outlive any index, so both use the key that every backup has.
+    pub(super) async fn sketch_key(&self) -> Result<SubmissionKey, ServiceError> {
+        Ok(self.kernel.vault.submission_key(REFUSED_FILES).await?)
+    }
+}
+
+pub(super) fn keyed(key: &SubmissionKey, sketch: &Sketch) -> Sketch {
+    let fingerprint = |hash: u64| key.fingerprint("attestry/search-mark/v2", &hash.to_string());
+    sketch.keyed(|hash| first_bits(&fingerprint(hash).0, 47))
+}
+
+fn pair_mark(key: &SubmissionKey, (first, second): Pair) -> i64 {
+    let fingerprint = key.fingerprint("attestry/banned-text/v1", &format!("{first} {second}"));
+    first_bits(&fingerprint.0, 63).cast_signed()
+}
+
+fn first_bits(bytes: &[u8], bits: u32) -> u64 {
+    bytes[..8].iter().fold(0, |all, byte| (all << 8) | u64::from(*byte)) >> (u64::BITS - bits)
+}
