@@ -1,5 +1,6 @@
 """Reads the metadata of a release with the library of the standard: prints errors and records as JSON."""
 
+import hashlib
 import json
 import logging
 import sys
@@ -15,4 +16,6 @@ print(json.dumps({
     "conforms_to": str(dataset.metadata.ctx.conforms_to.value),
     "use_cases": dataset.metadata.data_use_cases,
     "records": records,
+    "prompts": {text(it["tasks/task_id"]): text(it["tasks/prompt"]) for it in dataset.records("tasks")},
+    "files": {text(it["files/path"]): hashlib.sha256(it["files/content"]).hexdigest() for it in dataset.records("files")},
 }))

@@ -7,7 +7,7 @@ use std::{
 
 use attestry_proof::{
     cose::{SignedStatement, Subject},
-    payload::{Payload, effort::Effort, release::Release},
+    payload::{Payload, effort::Effort, release::Release, status::SubmissionStatus, withdrawal::Purpose},
     release::{Facts, MemberOpenings, SignedFacts},
 };
 use uuid::Uuid;
@@ -32,6 +32,12 @@ pub struct Card {
     pub kinds: BTreeMap<&'static str, (u64, u64)>,
     /// Where and when the work was done.
     pub origins: Origins,
+    /// How many tasks permit each purpose.
+    #[doc(hidden)]
+    pub permitted: BTreeMap<Purpose, u64>,
+    /// Members that must not be used, with their status.
+    #[doc(hidden)]
+    pub unavailable: Vec<(Uuid, SubmissionStatus)>,
     /// Effort by submission, as its contractor stated it last.
     efforts: HashMap<Uuid, (String, u64)>,
     /// Submissions with a fact that only the service signed.
@@ -129,6 +135,7 @@ impl Card {
             self.files,
             self.bytes
         );
+        self.write_purposes(&mut page, *purpose);
         page.push_str(
             "\n## Occupations\n\n| occupation | submissions | hours |\n| --- | ---: | ---: |\n",
         );
@@ -150,7 +157,8 @@ impl Card {
              - `submissions/<id>/request/`: the task request; `submissions/<id>/deliverable/`: the deliverable\n\
              - `members.jsonl`: every submission in the release; `openings.jsonl`: the files of the submissions in this copy\n\
              - `attestations.cose`: contractors' signed envelopes with consent, occupation and effort; `statements/` and `checkpoint`: the release in the log\n\
-             - `tasks.jsonl`: each request with its deliverable, occupation and hours, for evaluation\n\
+             - `tasks.jsonl`: each usable task with its prompt, reference files, rubric and deliverable: `datasets.load_dataset(\".\")`\n\
+             - `croissant.json`, `files.jsonl`: the same tasks and their files for Croissant tools\n\
              - `SHA256SUMS`: for `sha256sum -c`, which detects corruption but not forgery\n\n\
              ## Before you use it\n\n\
              Every submission was cleared for {purpose} at log size {judged_at}. Verify offline that this \
@@ -161,6 +169,28 @@ impl Card {
              what a contractor signed, not that it is true. The figures above come from the files and the attestations.\n"
         );
         page
+    }
+
+    fn write_purposes(&self, page: &mut String, purpose: Purpose) {
+        let _ = write!(
+            page,
+            "\n## Permitted purposes\n\n\
+             This release is for {purpose} only. Do not publish or pass on a task unless its \
+             `permitted_purposes` include redistribution.\n\n\
+             | purpose | tasks with consent |\n| --- | ---: |\n"
+        );
+        for purpose in Purpose::ALL {
+            let _ = writeln!(page, "| {purpose} | {} |", self.permitted.get(purpose).unwrap_or(&0));
+        }
+        if !self.unavailable.is_empty() {
+            page.push_str(
+                "\n## Suspended or recalled\n\nThese submissions must not be used, and are not in \
+                 `tasks.jsonl`.\n\n| submission | last status |\n| --- | --- |\n",
+            );
+        }
+        for (submission, status) in &self.unavailable {
+            let _ = writeln!(page, "| {submission} | {status} |");
+        }
     }
 
     fn effort_groups(&self) -> Vec<(String, usize)> {

@@ -4,6 +4,8 @@
 //! It says what the statements and files say, and leaves out what nobody stated: a licence is a matter
 //! between those who agreed on one.
 
+mod records;
+
 use attestry_proof::hash::Hash;
 use attestry_proof::payload::release::Release;
 use serde_json::{Value, json};
@@ -23,9 +25,28 @@ pub struct Listing<'a> {
     pub sha256: Hash,
 }
 
-/// The document; `None` for a card of no release.
+/// The document, with the members as its only records; `None` for a card of no release.
 #[must_use]
 pub fn croissant(card: &Card, members: &Listing<'_>) -> Option<Vec<u8>> {
+    document(card, distribution(members), vec![record_set(members.name)])
+}
+
+/// The same with records of the tasks and of their files.
+#[doc(hidden)]
+#[must_use]
+pub fn with_tasks(card: &Card, [members, tasks, files]: &[Listing<'_>; 3]) -> Option<Vec<u8>> {
+    let mut distribution = distribution(members);
+    distribution.extend([
+        file_object(tasks, "The tasks that may be used."),
+        file_object(files, "The files of those tasks."),
+        records::stored_files(),
+    ]);
+    let mut sets = vec![records::tasks(tasks.name), records::files(files.name), records::storage()];
+    sets.extend(records::with_statuses(record_set(members.name), &card.unavailable));
+    document(card, distribution, sets)
+}
+
+fn document(card: &Card, distribution: Vec<Value>, record_sets: Vec<Value>) -> Option<Vec<u8>> {
     let release = card.release.as_ref()?;
     let Release { name, program, version, purpose, created_at, .. } = release;
     let description = format!(
@@ -43,8 +64,8 @@ pub fn croissant(card: &Card, members: &Listing<'_>) -> Option<Vec<u8>> {
         "version": version.as_str(),
         "datePublished": created_at.to_string(),
         "isLiveDataset": false,
-        "distribution": distribution(members),
-        "recordSet": [record_set(members.name)],
+        "distribution": distribution,
+        "recordSet": record_sets,
         "rai:dataCollection": "Contractors submitted work that they had done on the job: a task \
             request and its deliverable. Each signed attestations on ownership, NDAs, redaction and \
             effort.",
@@ -112,7 +133,7 @@ fn context() -> Value {
     context
 }
 
-fn distribution(members: &Listing<'_>) -> Value {
+fn distribution(members: &Listing<'_>) -> Vec<Value> {
     let files = |side: &str, what: &str| {
         json!({
             "@type": "cr:FileSet",
@@ -123,20 +144,24 @@ fn distribution(members: &Listing<'_>) -> Value {
             "includes": format!("submissions/*/{side}/**"),
         })
     };
-    json!([
-        {
-            "@type": "cr:FileObject",
-            "@id": members.name,
-            "name": members.name,
-            "description": "Every submission of the release, with commitments to its files.",
-            "contentUrl": members.name,
-            "contentSize": format!("{} B", members.size),
-            "encodingFormat": "application/jsonlines",
-            "sha256": members.sha256.to_hex(),
-        },
+    vec![
+        file_object(members, "Every submission of the release, with commitments to its files."),
         files("request", "The task request."),
         files("deliverable", "The deliverable."),
-    ])
+    ]
+}
+
+fn file_object(listing: &Listing<'_>, description: &str) -> Value {
+    json!({
+        "@type": "cr:FileObject",
+        "@id": listing.name,
+        "name": listing.name,
+        "description": description,
+        "contentUrl": listing.name,
+        "contentSize": format!("{} B", listing.size),
+        "encodingFormat": "application/jsonlines",
+        "sha256": listing.sha256.to_hex(),
+    })
 }
 
 /// Members as records, each field as its line has it.
@@ -155,7 +180,7 @@ fn record_set(listing: &str) -> Value {
         "@type": "cr:RecordSet",
         "@id": "members",
         "name": "members",
-        "description": "The submissions of the release.",
+        "description": "Every submission of the release as it was signed, even if it was recalled since.",
         "key": { "@id": "members/submission" },
         "field": [
             field("submission", "Submission ID, which is also the name of its folder."),

@@ -85,7 +85,7 @@ fn origin(origins: &Origins, release: &Release) -> Value {
         "origin-geography": places,
         "date": release.created_at.to_string(),
         "generation-method": [{
-            "code": "primary-user-source-other",
+            "code": "other-na",
             "system": METHODS,
             "description": "Contractors submitted work that they had done on the job, with \
                 confidential information and personal data redacted. Independent reviewers checked \

@@ -101,6 +101,9 @@ pub(super) async fn purge(
     let Spoken { taken_back, suspended, cleared_anew, held, .. } = &spoken;
     keep_words(client, &folder, &[&taken_back[..], suspended, held].concat()).await?;
     let removed = take_out(&folder, &staging, taken_back)?;
+    if taken_back.len() + suspended.len() + held.len() > 0 {
+        documents::write(folder.path()).map_err(|error| folder.unusable(&error))?;
+    }
     require_verified(client, &folder, (&staging, &spoken), output)?;
     staging.delete()?;
     output.good(format_args!(
@@ -272,7 +275,6 @@ fn take_out(
     }
     // An earlier attempt may have come to an end between any two of these.
     folder.unlist(&ids, staging)?;
-    documents::write(folder.path()).map_err(|error| folder.unusable(&error))?;
     Ok(here)
 }
 

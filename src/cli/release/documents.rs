@@ -1,6 +1,7 @@
 //! What people and other programs read beside the evidence: data card and checksums.
 
 use std::{
+    collections::HashMap,
     fs::{self, File},
     io::{self, BufRead as _, BufReader, BufWriter, Write as _},
     path::Path,
@@ -8,7 +9,7 @@ use std::{
 
 use attestry_export::{
     card::Card,
-    croissant::{Listing, croissant},
+    croissant::{Listing, with_tasks},
     provenance::provenance,
 };
 use attestry_proof::{
@@ -17,8 +18,8 @@ use attestry_proof::{
 use attestry_verify::{
     digest::ContentHasher,
     release::{
-        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
-        Statements, TASKS, Task, read_whole,
+        ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, FRONT_MATTER, MEMBERS, OPENINGS,
+        OpeningsLines, STATEMENTS, SUBMISSIONS, StatedFacts, Statements, TASKS, read_whole,
     },
 };
 use uuid::Uuid;
@@ -39,12 +40,21 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
             MAX_STATEMENT_BYTES,
         )?);
     }
+    let mut stated: HashMap<Uuid, StatedFacts> = HashMap::new();
     for statement in Statements::open(&directory.join(ATTESTATIONS))? {
-        card.add_statement(&statement?);
+        let statement = statement?;
+        card.add_statement(&statement);
+        if let Some((submission, facts)) = StatedFacts::facts_in(&statement) {
+            stated.entry(submission).or_default().add(&facts);
+        }
     }
+    let set = EvaluationSet::open(directory);
+    let purpose = card.release.as_ref().map(|release| release.purpose);
+    card.unavailable = purpose.map(|purpose| set.unavailable(purpose)).unwrap_or_default();
     let mut sums = BufWriter::new(fresh(&directory.join(SUMS))?);
     let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
     let mut tasks = BufWriter::new(fresh(&directory.join(TASKS))?);
+    let mut files = BufWriter::new(fresh(&directory.join(FILE_LIST))?);
     let mut line = Vec::new();
     while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
@@ -54,21 +64,32 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
                 writeln!(sums, "{}  {path}", file.sha256)?;
             }
         }
-        tasks.write_all(&Task::new(&member, card.effort_of(member.submission)).to_line())?;
+        if card.unavailable.binary_search_by_key(&member.submission, |(id, _)| *id).is_ok() {
+            continue;
+        }
+        let row = set.row(&member, &stated.remove(&member.submission).unwrap_or_default());
+        for purpose in row.permitted_purposes() {
+            *card.permitted.entry(*purpose).or_default() += 1;
+        }
+        tasks.write_all(&row.to_line())?;
+        list_files(&member, &mut files)?;
     }
     tasks.flush()?;
-    fresh(&directory.join(README))?.write_all(card.to_markdown().as_bytes())?;
+    files.flush()?;
+    let readme = format!("{FRONT_MATTER}\n{}", card.to_markdown());
+    fresh(&directory.join(README))?.write_all(readme.as_bytes())?;
     fresh(&directory.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
-    for name in [ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, PROVENANCE, README, TASKS] {
+    let listing = |name: &'static str| {
         let path = directory.join(name);
-        let sha256 = sha256_of(&path)?;
+        io::Result::Ok(Listing { name, size: fs::metadata(&path)?.len(), sha256: sha256_of(&path)? })
+    };
+    let listings = [listing(MEMBERS)?, listing(TASKS)?, listing(FILE_LIST)?];
+    fresh(&directory.join(CROISSANT))?.write_all(&with_tasks(&card, &listings).unwrap_or_default())?;
+    for Listing { name, sha256, .. } in listings {
         writeln!(sums, "{sha256}  {name}")?;
-        if name == MEMBERS {
-            let size = fs::metadata(&path)?.len();
-            let metadata = croissant(&card, &Listing { name, size, sha256 }).unwrap_or_default();
-            fresh(&directory.join(CROISSANT))?.write_all(&metadata)?;
-            writeln!(sums, "{}  {CROISSANT}", Hash::of(&metadata))?;
-        }
+    }
+    for name in [ATTESTATIONS, CHECKPOINT, CROISSANT, OPENINGS, PROVENANCE, README] {
+        writeln!(sums, "{}  {name}", sha256_of(&directory.join(name))?)?;
     }
     for name in statements {
         let path = directory.join(STATEMENTS).join(&name);
@@ -76,6 +97,20 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
     }
     sums.flush()?;
     Ok(card)
+}
+
+/// The lines of `files.jsonl` for one member.
+fn list_files(member: &MemberOpenings, list: &mut impl io::Write) -> io::Result<()> {
+    for side in [&member.request, &member.deliverable] {
+        for (file, path) in side.files().iter().zip(paths(member.submission, side)) {
+            let row = serde_json::json!({
+                "path": path, "submission": member.submission, "role": side.role().as_str(),
+                "media_type": file.media_type,
+            });
+            writeln!(list, "{row}")?;
+        }
+    }
+    Ok(())
 }
 
 /// A new file in the place of the one before: a link there, which may lead anywhere, is not written through.

@@ -13,11 +13,12 @@ use attestry_proof::{
         access::{Access, AccessAct, AccessObject, AccessPurpose, SessionMethod},
         fields::{KeyId, Salt, SubmissionId},
         text::Line,
+        withdrawal::Purpose,
     },
     size::LeafIndex,
 };
 use attestry_store::{
-    ledger::{Effect, EntryRecord, KeyRecord},
+    ledger::{Effect, EntryRecord, KeyRecord, SubmissionRecord},
     releases::{MemberRecord, ReleaseRecord, uses::ConsumerChange},
 };
 use uuid::Uuid;
@@ -179,6 +180,39 @@ impl ReleasesService {
             if page.len() < CUSTODY_EVENTS_MAX as usize {
                 return Ok(words);
             }
+        }
+    }
+
+    /// The newest status of a member that is handed over, if it is cleared for fewer purposes than the consent that the
+    /// consumer receives, as after a withdrawal for one of them.
+    pub(super) async fn narrowing_status(
+        &self,
+        Download { release, snapshot, .. }: &Download,
+        record: &SubmissionRecord,
+    ) -> Result<Vec<Proven>, ServiceError> {
+        let purposes = record.published.map(|word| word.purposes).unwrap_or_default();
+        if !purposes.contains(release.said.purpose) || purposes.iter().count() == Purpose::ALL.len() {
+            return Ok(Vec::new());
+        }
+        let about = self.kernel.statements_about(record.id).await?;
+        let grants_more = |payload: &Payload| match payload {
+            Payload::OwnWork(said) => said.body().consent.granted().any(|it| !purposes.contains(it)),
+            _ => false,
+        };
+        if !about.newest().into_iter().any(|(.., payload)| grants_more(payload)) {
+            return Ok(Vec::new());
+        }
+        let (subject, mut from, mut newest) = (Subject::Submission(record.id), record.opened, None);
+        loop {
+            let page = self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            let Some(last) = page.last() else { break };
+            from = LeafIndex(last.index.0 + 1);
+            let status = page.iter().rfind(|it| it.content_type == ContentType::Status.as_str());
+            newest = status.map(|entry| entry.index).or(newest);
+        }
+        match newest.filter(|index| index.0 < snapshot.head.size.0) {
+            Some(index) => Ok(vec![self.public_statement(index, snapshot).await?]),
+            None => Ok(Vec::new()),
         }
     }
 

@@ -17,6 +17,7 @@ use attestry_proof::{
     manifest::{Manifest, Role},
     release::{LINE_BYTES, Member, MemberOpenings},
 };
+use attestry_store::ledger::SubmissionRecord;
 use attestry_vault::ObjectError;
 use bytes::{Buf as _, Bytes};
 use futures_util::{Stream, StreamExt as _, stream::BoxStream};
@@ -139,7 +140,22 @@ impl ReleasesService {
                 let words = self.words_since(download, record.member.submission);
                 archive.add_statements(archive.wait(words)?)?;
             }
+            // The consumer has these already, so only a statement since the release can have narrowed them.
+            let received = page.iter().filter(|it| it.current && Some(it.member.submission) <= download.after);
+            let received: Vec<Uuid> = received.map(|it| it.member.submission).collect();
+            for record in archive.wait(self.records_of(&received))? {
+                if record.said.0 >= download.release.said.judged_at {
+                    archive.add_statements(archive.wait(self.narrowing_status(download, &record))?)?;
+                }
+            }
         }
+    }
+
+    async fn records_of(&self, members: &[Uuid]) -> Result<Vec<SubmissionRecord>, ServiceError> {
+        if members.is_empty() {
+            return Ok(Vec::new());
+        }
+        Ok(self.kernel.ledger.people().submissions_among(members).await?)
     }
 
     fn write_member(
@@ -158,6 +174,9 @@ impl ReleasesService {
                 let statements = self.key_evidence(key, &download.snapshot);
                 archive.add_statements(archive.wait(statements)?)?;
             }
+        }
+        for record in archive.wait(self.records_of(&[id]))? {
+            archive.add_statements(archive.wait(self.narrowing_status(download, &record))?)?;
         }
         archive.add(&format!("attestations/{id}"), &attestations)?;
         archive.add(&format!("openings/{id}"), &openings.to_line())?;

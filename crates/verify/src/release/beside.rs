@@ -18,7 +18,7 @@ use super::{
 use crate::input::ConsistencyPath;
 
 const FOLDERS: [&str; 2] = [STATEMENTS, SUBMISSIONS];
-const FILES: [&str; 5] = [MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT, TASKS];
+const FILES: [&str; 6] = [MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT, TASKS, super::FILE_LIST];
 /// Most bytes of a proof that one checkpoint continues another.
 const CONSISTENCY_BYTES_MAX: usize = 8 << 10;
 

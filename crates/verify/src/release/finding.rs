@@ -186,8 +186,8 @@ pub enum FileFault {
         /// Digest listed.
         required: Hash,
     },
-    /// It is `tasks.jsonl`, and has other pairs or efforts than lists and statements.
-    #[error("its pairs, occupations or hours differ from the release; delete it, or export again")]
+    /// It is `tasks.jsonl` or the front matter of `README.md`, and gives other tasks than files and statements do.
+    #[error("the tasks that it gives differ from the release; delete it, or export again")]
     Tasks,
     /// It changed while it was read, so nothing can be said about it.
     #[error("changed while it was being read; verify again when nothing is writing to it")]

@@ -5,9 +5,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use attestry_proof::release::{
-    LINE_BYTES, MAX_MEMBERS, MAX_OPENINGS_LINE_BYTES, Member, MemberList,
-};
+use attestry_proof::release::{LINE_BYTES, MAX_MEMBERS, Member, MemberList};
 use uuid::Uuid;
 
 use super::attested::Attested;
@@ -15,6 +13,7 @@ use super::finding::ReleaseFault;
 use super::lines::Lines;
 use super::openings::OpeningsLines;
 use super::tally::{FINDINGS_MAX, Progress, Tally};
+use super::tasks::{TaskLine, TaskLines};
 use super::words::Words;
 use super::{ATTESTATIONS, MEMBERS, OPENINGS, TASKS};
 
@@ -26,13 +25,13 @@ pub(super) struct Found {
     /// What its contractor stated.
     pub(super) statements: Vec<Vec<u8>>,
     /// Its line in `tasks.jsonl`, if that is here and read.
-    pub(super) task: Option<Vec<u8>>,
+    pub(super) task: Option<TaskLine>,
 }
 
 impl Found {
     /// Bytes that it keeps in memory.
     pub(super) fn bytes(&self) -> usize {
-        let task = self.task.as_ref().map_or(0, Vec::len);
+        let task = self.task.as_ref().map_or(0, TaskLine::bytes);
         self.openings.len() + task + self.statements.iter().map(Vec::len).sum::<usize>()
     }
 }
@@ -72,7 +71,7 @@ pub(super) struct Lists {
     /// What contractors stated, unless that is left alone.
     attested: Option<Attested>,
     /// Pairs for evaluation, unless there are none or they are left alone.
-    tasks: Option<Lines>,
+    tasks: Option<TaskLines>,
     line: Vec<u8>,
     /// The next file lists, and whose they say they are.
     next: Vec<u8>,
@@ -110,7 +109,7 @@ impl Lists {
         let path = folder.join(TASKS);
         // Whatever else goes by that name is a finding of its own.
         if fs::symlink_metadata(&path).is_ok_and(|found| found.is_file()) {
-            let tasks = Lines::open(&path, MAX_OPENINGS_LINE_BYTES);
+            let tasks = TaskLines::open(folder);
             self.tasks = Some(tasks.map_err(|error| (TASKS, error))?);
         }
         Ok(())
@@ -148,7 +147,8 @@ impl Lists {
         }
         let attested = self.attested.take().map(|attested| attested.finish(tally));
         attested.transpose().map_err(|error| (ATTESTATIONS, error))?;
-        if self.next_task(0)?.is_some_and(|line| !line.is_empty()) {
+        let is_over = self.tasks.as_mut().map(TaskLines::is_over).transpose();
+        if is_over.map_err(|error| (TASKS, error))? == Some(false) {
             tally.tasks_differ();
         }
         Ok(None)
@@ -158,15 +158,6 @@ impl Lists {
         let found = self.openings.read(&mut self.next).map_err(|error| (OPENINGS, error))?;
         self.next_is_of = found.then(|| submission_of(&self.next));
         Ok(())
-    }
-
-    /// The next line of `tasks.jsonl`, empty after the last one. It says less than the file lists that it
-    /// is made of, so no more than their bytes are read.
-    fn next_task(&mut self, openings_bytes: usize) -> Result<Option<Vec<u8>>, Unreadable> {
-        let Some(tasks) = &mut self.tasks else { return Ok(None) };
-        let mut line = Vec::new();
-        tasks.next_within(openings_bytes, &mut line).map_err(|error| (TASKS, error))?;
-        Ok(Some(line))
     }
 
     fn nobodys(&mut self, tally: &Tally) -> Result<(), Unreadable> {
@@ -198,7 +189,11 @@ impl Lists {
         let attested = self.attested.as_mut().map(|it| it.take(member.submission, tally));
         let statements = attested.transpose().map_err(|error| (ATTESTATIONS, error))?;
         self.advance()?;
-        let (statements, task) = (statements.unwrap_or_default(), self.next_task(openings.len())?);
+        let task = match &mut self.tasks {
+            Some(tasks) => tasks.line_of(member.submission, openings.len()),
+            None => Ok(None),
+        };
+        let (statements, task) = (statements.unwrap_or_default(), task.map_err(|error| (TASKS, error))?);
         Ok(Found { member, openings, statements, task })
     }
 }

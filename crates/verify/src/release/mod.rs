@@ -7,6 +7,7 @@
 mod attested;
 mod beside;
 pub(crate) mod cache;
+mod evaluation;
 mod facts;
 mod files;
 mod finding;
@@ -15,6 +16,7 @@ mod lists;
 mod membership;
 mod openings;
 mod pairs;
+mod prompt;
 mod prove;
 mod queue;
 mod report;
@@ -39,6 +41,8 @@ use uuid::Uuid;
 use self::attested::Judge;
 use self::cache::Memory;
 pub use self::cache::{Cache, CacheError, CacheReport, CacheState};
+#[doc(hidden)]
+pub use self::evaluation::{EvaluationSet, FRONT_MATTER, Stated as StatedFacts, TaskRow};
 pub use self::facts::FactsReport;
 pub use self::finding::{FileFault, ReleaseFault};
 pub use self::lines::{Statements, read_whole};
@@ -71,11 +75,14 @@ pub const STATEMENTS: &str = "statements";
 pub const CHECKPOINT: &str = "checkpoint";
 /// Files: `submissions/<id>/request` and `submissions/<id>/deliverable`.
 pub const SUBMISSIONS: &str = "submissions";
-/// Pairs for evaluation, a line for each member that is there. It may be gone, and says nothing else than the
+/// Pairs for evaluation, a line for each member that is there and may be used. It may be gone, and says nothing else than the
 /// evidence.
 pub const TASKS: &str = "tasks.jsonl";
 /// Documents beside the evidence. They prove nothing, and nothing rests on them.
 pub const DOCUMENTS: [&str; 4] = ["README.md", "SHA256SUMS", "croissant.json", "provenance.json"];
+/// One more such document: the files of the tasks, for `croissant.json`.
+#[doc(hidden)]
+pub const FILE_LIST: &str = "files.jsonl";
 /// A proof for some files. It comes with statements and checkpoint, in place of all other parts.
 pub const MEMBERSHIP: &str = "membership.cbor";
 

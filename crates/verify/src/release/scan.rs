@@ -95,6 +95,7 @@ impl Scan<'_> {
     fn read_lists(&self, queue: &Queue<Job>) -> Listed {
         let opened = Lists::open(self.folder, self.judge.is_some()).and_then(|mut lists| {
             lists.read_tasks(self.folder)?;
+            tasks::check_front_matter(self.folder, self.tally);
             Ok(lists)
         });
         let mut lists = match opened {
@@ -176,7 +177,7 @@ impl Scan<'_> {
                 for (found, is_read) in members {
                     let _files = match is_read {
                         true => self.member(&found, queue, buffer),
-                        false => self.lists(&found),
+                        false => self.lists(&found, false),
                     };
                     self.progress.member();
                 }
@@ -198,7 +199,7 @@ impl Scan<'_> {
     }
 
     /// Whether lists and published words allow a member; answers with its files.
-    fn lists(&self, found: &Found) -> Option<Arc<MemberOpenings>> {
+    fn lists(&self, found: &Found, are_files_read: bool) -> Option<Arc<MemberOpenings>> {
         let Found { member, openings, statements, task } = found;
         let submission = member.submission;
         let openings = MemberOpenings::parse_line(openings).and_then(|openings| {
@@ -214,7 +215,7 @@ impl Scan<'_> {
             }
         };
         let statements = self.judge.is_some().then_some(&statements[..]);
-        if task.as_ref().is_some_and(|line| !tasks::fits(line, &openings, statements)) {
+        if task.as_ref().is_some_and(|line| !line.fits(&openings, statements, are_files_read)) {
             self.tally.tasks_differ();
         }
         if let Some(fault) = self.words.against(submission) {
@@ -230,7 +231,7 @@ impl Scan<'_> {
         queue: &Queue<Job>,
         buffer: &mut [u8],
     ) -> Option<Arc<MemberOpenings>> {
-        let openings = self.lists(found)?;
+        let openings = self.lists(found, true)?;
         let Found { member, statements, .. } = found;
         let submission = member.submission;
         self.tally.members.fetch_add(1, Ordering::Relaxed);

@@ -1,15 +1,34 @@
 //! `tasks.jsonl`, the pairs that evaluation harnesses read. Each line follows from the files of a member and
 //! what its contractor stated, so it is made again and compared.
 
+use std::fs::File;
+use std::io::{self, BufRead as _, BufReader, Read as _};
+use std::path::Path;
+use std::sync::Arc;
+
 use attestry_proof::manifest::Manifest;
 use attestry_proof::release::MemberOpenings;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use super::evaluation::{EvaluationSet, FRONT_MATTER, Stated, TaskRow};
+use super::finding::{FileFault, ReleaseFault};
+use super::lists::submission_of;
 use super::pairs::effort;
-use super::place_of;
+use super::prompt::TEXT_BYTES_MAX;
+use super::tally::Tally;
+use super::{TASKS, lines, place_of};
 
-/// What was asked for, and the work that answered it. Paths are relative to the directory.
+/// Bytes of a line up to the end of its submission's ID.
+const HEAD_BYTES: u64 = 52;
+/// Most bytes of a line besides its paths: a prompt and two forms of a rubric, all escaped, and the short columns.
+const TEXTS_BYTES_MAX: usize = 3 * 6 * TEXT_BYTES_MAX + 4096;
+/// What a line of version 0.1.0 lacks. Within a string, the quotes would be escaped.
+const TASK_ID: &[u8] = br#","task_id":"#;
+const README: &str = "README.md";
+
+/// What was asked for, and the work that answered it. Paths are relative to the directory. Version 0.1.0
+/// wrote only these keys.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Task {
@@ -32,7 +51,7 @@ impl Task {
             request: paths(submission, &member.request),
             deliverable: paths(submission, &member.deliverable),
             occupation: effort.map(|(occupation, _)| occupation.to_owned()),
-            hours: effort.map(|(_, minutes)| (f64::from(minutes) / 0.6).round() / 100.0),
+            hours: effort.map(|(_, minutes)| hours(minutes)),
         }
     }
 
@@ -46,12 +65,106 @@ impl Task {
     }
 }
 
-fn paths(submission: Uuid, manifest: &Manifest) -> Vec<String> {
+pub(super) fn hours(minutes: u32) -> f64 {
+    (f64::from(minutes) / 0.6).round() / 100.0
+}
+
+pub(super) fn paths(submission: Uuid, manifest: &Manifest) -> Vec<String> {
     manifest.files().iter().map(|file| place_of(submission, manifest.role(), &file.path)).collect()
 }
 
-/// Whether a line is the one of a member. `statements` are its contractor's, unless they are left alone.
-pub(super) fn fits(line: &[u8], member: &MemberOpenings, statements: Option<&[Vec<u8>]>) -> bool {
+/// Reads `tasks.jsonl` beside the other lists.
+pub(super) struct TaskLines {
+    file: BufReader<File>,
+    /// The beginning of the next line.
+    head: Vec<u8>,
+    set: Arc<EvaluationSet>,
+}
+
+impl TaskLines {
+    pub(super) fn open(directory: &Path) -> io::Result<Self> {
+        let file = lines::open(&directory.join(TASKS))?;
+        Ok(Self { file, head: Vec::new(), set: Arc::new(EvaluationSet::open(directory)) })
+    }
+
+    pub(super) fn is_over(&mut self) -> io::Result<bool> {
+        if self.head.is_empty() {
+            self.file.by_ref().take(HEAD_BYTES).read_until(b'\n', &mut self.head)?;
+        }
+        Ok(self.head.is_empty())
+    }
+
+    /// The line that has to be this member's; `None` if it is left out and a status may be the reason.
+    pub(super) fn line_of(
+        &mut self,
+        submission: Uuid,
+        openings_bytes: usize,
+    ) -> io::Result<Option<TaskLine>> {
+        self.is_over()?;
+        if submission_of(&self.head) != Some(submission) && self.set.has_status(submission) {
+            return Ok(None);
+        }
+        let mut line = std::mem::take(&mut self.head);
+        if !line.ends_with(b"\n") {
+            // A line has each path at most three times, each shorter than the file's record.
+            let limit = (3 * openings_bytes + TEXTS_BYTES_MAX) as u64;
+            self.file.by_ref().take(limit).read_until(b'\n', &mut line)?;
+        }
+        Ok(Some(TaskLine { line, set: Arc::clone(&self.set) }))
+    }
+}
+
+/// A line of `tasks.jsonl`.
+pub(super) struct TaskLine {
+    line: Vec<u8>,
+    set: Arc<EvaluationSet>,
+}
+
+impl TaskLine {
+    pub(super) const fn bytes(&self) -> usize {
+        self.line.len()
+    }
+
+    /// Whether it is the one of a member. `statements` are its contractor's, unless they are left alone.
+    pub(super) fn fits(
+        &self,
+        member: &MemberOpenings,
+        statements: Option<&[Vec<u8>]>,
+        are_files_read: bool,
+    ) -> bool {
+        if !self.line.windows(TASK_ID.len()).any(|bytes| bytes == TASK_ID) {
+            return fits_short(&self.line, member, statements);
+        }
+        let mut stated = Stated::default();
+        for (_, facts) in statements.into_iter().flatten().filter_map(|it| Stated::facts_in(it)) {
+            stated.add(&facts);
+        }
+        let mut row = self.set.row(member, &stated);
+        // The damaged file is the finding.
+        if row.is_damaged() && are_files_read {
+            return true;
+        }
+        if statements.is_none() {
+            let Ok(found) = serde_json::from_slice::<TaskRow>(&self.line) else { return false };
+            row = row.with_facts_of(found);
+        }
+        row.to_line() == self.line
+    }
+}
+
+/// Front matter tells `datasets` which files to load, so `README.md` has ours or none.
+pub(super) fn check_front_matter(directory: &Path, tally: &Tally) {
+    let Ok(start) = lines::read_up_to(&directory.join(README), TEXT_BYTES_MAX) else { return };
+    let text = String::from_utf8_lossy(&start).replace("\r\n", "\n");
+    let rest = text.trim_start_matches(|it: char| it.is_whitespace() || it.is_control() || it == '\u{feff}');
+    let may_have_one = rest.starts_with("---") || (rest.len() < 3 && start.len() > TEXT_BYTES_MAX);
+    if may_have_one && !text.starts_with(FRONT_MATTER) {
+        tally.fault(ReleaseFault::File { path: README.to_owned(), fault: FileFault::Tasks });
+    }
+}
+
+/// [`TaskLine::fits`] for a line of version 0.1.0.
+fn fits_short(line: &[u8], member: &MemberOpenings, statements: Option<&[Vec<u8>]>) -> bool {
     let task = match statements {
         Some(statements) => {
             let stated = statements.iter().rev().find_map(|statement| effort(statement));

@@ -1,0 +1,227 @@
+//! A release as an evaluation set: the rows of `tasks.jsonl`, and the dataset card's front matter, which points to them.
+
+use std::collections::HashMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
+use attestry_proof::cose::{SignedStatement, Subject};
+use attestry_proof::manifest::Role;
+use attestry_proof::payload::Payload;
+use attestry_proof::payload::codes::ListedOccupation;
+use attestry_proof::payload::effort::OccupationCode;
+use attestry_proof::payload::status::SubmissionStatus;
+use attestry_proof::payload::withdrawal::Purpose;
+use attestry_proof::release::{Facts, MemberOpenings, SignedFacts};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::prompt::Request;
+use super::{STATEMENTS, lines, place_of};
+
+/// What Hugging Face's `datasets` reads in `README.md`. Without the types, a column that begins with nulls or empty
+/// lists would not load.
+pub const FRONT_MATTER: &str = "---
+configs:
+- config_name: default
+  data_files:
+  - split: train
+    path: tasks.jsonl
+dataset_info:
+  features:
+  - {name: submission, dtype: string}
+  - {name: request, sequence: string}
+  - {name: deliverable, sequence: string}
+  - {name: occupation, dtype: string}
+  - {name: hours, dtype: float64}
+  - {name: task_id, dtype: string}
+  - {name: sector, dtype: string}
+  - {name: occupation_title, dtype: string}
+  - {name: occupation_scheme, dtype: string}
+  - {name: permitted_purposes, sequence: string}
+  - {name: deliverable_files, sequence: string}
+  - {name: prompt, dtype: string}
+  - {name: prompt_files, sequence: string}
+  - {name: reference_files, sequence: string}
+  - {name: rubric_pretty, dtype: string}
+  - {name: rubric_json, dtype: string}
+  - {name: rubric_files, sequence: string}
+---
+";
+
+/// One task. It begins with the keys of [`super::Task`]; the others are named as in GDPval where it has them.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TaskRow {
+    submission: Uuid,
+    request: Vec<String>,
+    deliverable: Vec<String>,
+    occupation: Option<String>,
+    hours: Option<f64>,
+    task_id: Uuid,
+    sector: Option<String>,
+    occupation_title: Option<String>,
+    occupation_scheme: Option<String>,
+    permitted_purposes: Vec<Purpose>,
+    deliverable_files: Vec<String>,
+    prompt: String,
+    prompt_files: Vec<String>,
+    reference_files: Vec<String>,
+    rubric_pretty: Option<String>,
+    rubric_json: Option<String>,
+    rubric_files: Vec<String>,
+    #[serde(skip)]
+    is_damaged: bool,
+}
+
+impl TaskRow {
+    /// Its line, with the line feed.
+    #[must_use]
+    pub fn to_line(&self) -> Vec<u8> {
+        // Strings, lists of them and finite numbers are always JSON.
+        let mut line = serde_json::to_vec(self).unwrap_or_default();
+        line.push(b'\n');
+        line
+    }
+
+    /// What its contractor consents to.
+    #[must_use]
+    pub fn permitted_purposes(&self) -> &[Purpose] {
+        &self.permitted_purposes
+    }
+
+    /// Whether a file that its text comes from is missing or changed.
+    pub(super) const fn is_damaged(&self) -> bool {
+        self.is_damaged
+    }
+
+    /// The same with another row's values in the columns that come from attestations.
+    pub(super) fn with_facts_of(self, other: Self) -> Self {
+        let Self { occupation, hours, sector, occupation_title, occupation_scheme, .. } = other;
+        let permitted_purposes = other.permitted_purposes;
+        Self { occupation, hours, sector, occupation_title, occupation_scheme, permitted_purposes, ..self }
+    }
+}
+
+/// What a contractor stated about a member.
+#[derive(Clone, Debug, Default)]
+pub struct Stated {
+    effort: Option<(OccupationCode, u32)>,
+    /// The purposes that every statement of consent grants.
+    consent: Option<Vec<Purpose>>,
+}
+
+impl Stated {
+    /// The facts of an attestation, and the submission that it is about.
+    #[must_use]
+    pub fn facts_in(statement: &[u8]) -> Option<(Uuid, Facts)> {
+        let (signed, attachments) = SignedStatement::parse(statement).ok()?;
+        let header = signed.header();
+        let Subject::Submission(submission) = header.subject else { return None };
+        let facts = match attachments.payload {
+            Some(bytes) => Facts::of(&Payload::parse(&bytes, header.content_type.is_sealed()).ok()?)?,
+            None => SignedFacts::attached_to(statement).ok()??.facts,
+        };
+        Some((submission, facts))
+    }
+
+    /// Adds the facts of the next attestation.
+    pub fn add(&mut self, facts: &Facts) {
+        match facts {
+            Facts::Effort { occupation, minutes, .. } => self.effort = Some((*occupation, *minutes)),
+            Facts::OwnWork { consent, .. } => {
+                let granted: Vec<Purpose> = consent.granted().collect();
+                let known = self.consent.get_or_insert_with(|| granted.clone());
+                known.retain(|purpose| granted.contains(purpose));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The directory of a release, with the statuses in it. They are not verified here: a status can only take purposes away.
+#[derive(Debug)]
+pub struct EvaluationSet {
+    directory: PathBuf,
+    /// The last status of each submission, and the purposes that all of its statuses leave.
+    statuses: HashMap<Uuid, (SubmissionStatus, Vec<Purpose>)>,
+}
+
+impl EvaluationSet {
+    /// Reads the statuses. What cannot be read is left to the verifier.
+    #[must_use]
+    pub fn open(directory: &Path) -> Self {
+        let folder = directory.join(STATEMENTS);
+        let entries = fs::read_dir(&folder).into_iter().flatten().flatten();
+        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+        let mut names: Vec<String> = names.filter(|name| name.ends_with("-status.cose")).collect();
+        names.sort_unstable_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
+        let payload = |name: &String| {
+            let bytes = lines::read_up_to(&folder.join(name), MAX_STATEMENT_BYTES).ok()?;
+            Payload::parse(&SignedStatement::parse(&bytes).ok()?.1.payload?, false).ok()
+        };
+        let mut statuses = HashMap::new();
+        for payload in names.iter().filter_map(payload) {
+            let Payload::Status(said) = payload else { continue };
+            let said = said.body();
+            let (status, purposes) =
+                statuses.entry(said.subject.0).or_insert((said.status, said.purposes.clone()));
+            *status = said.status;
+            purposes.retain(|purpose| said.purposes.contains(purpose));
+        }
+        Self { directory: directory.to_owned(), statuses }
+    }
+
+    /// The members that must not be used for the purpose, ascending, each with its last status.
+    #[must_use]
+    pub fn unavailable(&self, purpose: Purpose) -> Vec<(Uuid, SubmissionStatus)> {
+        let lacking = self.statuses.iter().filter(|(_, (_, left))| !left.contains(&purpose));
+        let mut members: Vec<_> = lacking.map(|(id, (status, _))| (*id, *status)).collect();
+        members.sort_unstable_by_key(|(id, _)| *id);
+        members
+    }
+
+    pub(super) fn has_status(&self, submission: Uuid) -> bool {
+        self.statuses.contains_key(&submission)
+    }
+
+    /// The row of a member. This reads the text files of its request.
+    #[must_use]
+    pub fn row(&self, member: &MemberOpenings, stated: &Stated) -> TaskRow {
+        let submission = member.submission;
+        let folder = self.directory.join(place_of(submission, Role::Request, ""));
+        let request = Request::read(&folder, &member.request);
+        let placed = |paths: Vec<&str>| -> Vec<String> {
+            paths.into_iter().map(|path| place_of(submission, Role::Request, path)).collect()
+        };
+        let mut permitted_purposes = stated.consent.clone().unwrap_or_default();
+        if let Some((_, left)) = self.statuses.get(&submission) {
+            permitted_purposes.retain(|purpose| left.contains(purpose));
+        }
+        let code = stated.effort.map(|(code, _)| code);
+        let title = |code: OccupationCode| {
+            ListedOccupation::of(&code).map_or(code.major_group(), |listed| listed.title).to_owned()
+        };
+        let deliverable = super::tasks::paths(submission, &member.deliverable);
+        TaskRow {
+            submission,
+            request: super::tasks::paths(submission, &member.request),
+            deliverable: deliverable.clone(),
+            occupation: code.map(|code| code.as_str().to_owned()),
+            hours: stated.effort.map(|(_, minutes)| super::tasks::hours(minutes)),
+            task_id: submission,
+            sector: code.map(|code| code.major_group().to_owned()),
+            occupation_title: code.map(title),
+            occupation_scheme: code.map(|code| code.scheme().as_str().to_owned()),
+            permitted_purposes,
+            deliverable_files: deliverable,
+            prompt: request.prompt,
+            prompt_files: placed(request.prompt_files),
+            reference_files: placed(request.reference_files),
+            rubric_pretty: request.rubric,
+            rubric_json: request.rubric_json,
+            rubric_files: placed(request.rubric_files),
+            is_damaged: request.is_damaged,
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! The prompt and the rubric of a task, as text from the files of its request.
+//!
+//! The verifier repeats this to check `tasks.jsonl`, so a change in its results is a change of that format.
+
+use std::path::Path;
+
+use attestry_proof::hash::Hash;
+use attestry_proof::manifest::{FileRecord, Manifest, RequestPart};
+use mail_parser::MessageParser;
+use mail_parser::decoders::charsets::map::charset_decoder;
+
+use super::lines;
+
+/// Most bytes of a prompt, and of each form of a rubric. What does not fit is only listed as a file.
+pub(super) const TEXT_BYTES_MAX: usize = 256 << 10;
+/// Most bytes of an e-mail with its attachments.
+const MAIL_BYTES_MAX: usize = 32 << 20;
+/// The prompt of a request without readable text.
+const SEE_FILES: &str = "Complete the task that the reference files describe.";
+
+const MAIL: &str = "eml";
+const JSON: &str = "json";
+const TEXTS: [&str; 5] = [MAIL, "txt", "text", "md", "markdown"];
+const DOCUMENTS: [&str; 7] = ["docx", "doc", "pdf", "odt", "rtf", "msg", "html"];
+/// What the name of a file with the instruction often contains.
+const NAMES: [&str; 6] = ["prompt", "request", "task", "brief", "instruction", "assignment"];
+
+/// A request, divided by what a harness does with each part. Paths are those of its manifest.
+#[derive(Default)]
+pub(super) struct Request<'a> {
+    pub(super) prompt: String,
+    /// The files that the prompt was read from.
+    pub(super) prompt_files: Vec<&'a str>,
+    /// What else an agent may see.
+    pub(super) reference_files: Vec<&'a str>,
+    pub(super) rubric: Option<String>,
+    pub(super) rubric_json: Option<String>,
+    pub(super) rubric_files: Vec<&'a str>,
+    /// Whether a file that had to be read is missing or changed.
+    pub(super) is_damaged: bool,
+}
+
+impl<'a> Request<'a> {
+    /// Reads the request whose files are in this folder.
+    pub(super) fn read(folder: &Path, manifest: &'a Manifest) -> Self {
+        let instruction = unmarked_instruction(manifest.files());
+        let (mut request, mut prompt) = (Self::default(), None);
+        for file in manifest.files() {
+            let (part, kind) = (RequestPart::of(&file.path), extension(&file.path));
+            let is_text = TEXTS.contains(&kind.as_str());
+            if part == Some(RequestPart::Rubric) {
+                request.rubric_files.push(&file.path);
+                if is_text || kind == "csv" {
+                    let text = request.text_of(folder, file);
+                    if let Some(text) = text {
+                        append(&mut request.rubric, &text.body);
+                    }
+                } else if kind == JSON && request.rubric_json.is_none() {
+                    request.rubric_json = request.text_of(folder, file).map(|text| text.body);
+                }
+                continue;
+            }
+            let is_prompt = part == Some(RequestPart::Prompt) || instruction == Some(&*file.path);
+            let text = if is_prompt && is_text { request.text_of(folder, file) } else { None };
+            let used = text.filter(|text| append(&mut prompt, &text.body));
+            if used.is_some() {
+                request.prompt_files.push(&file.path);
+            }
+            if used.is_none_or(|text| text.has_attachments) {
+                request.reference_files.push(&file.path);
+            }
+        }
+        request.prompt = prompt.unwrap_or_else(|| SEE_FILES.to_owned());
+        request
+    }
+
+    fn text_of(&mut self, folder: &Path, file: &FileRecord) -> Option<Text> {
+        let is_mail = extension(&file.path) == MAIL;
+        let limit = if is_mail { MAIL_BYTES_MAX } else { TEXT_BYTES_MAX };
+        let size = usize::try_from(file.size).ok().filter(|size| *size <= limit)?;
+        let bytes = lines::read_up_to(&folder.join(&file.path), size).ok();
+        let bytes = bytes.filter(|bytes| Hash::of(bytes) == file.sha256);
+        self.is_damaged |= bytes.is_none();
+        Text::of(&bytes?, is_mail)
+    }
+}
+
+/// In a request without a `prompt/` folder, the file that most likely has the instruction.
+fn unmarked_instruction(files: &[FileRecord]) -> Option<&str> {
+    let paths = || files.iter().map(|file| file.path.as_str());
+    if paths().any(|path| RequestPart::of(path) == Some(RequestPart::Prompt)) {
+        return None;
+    }
+    let ranked = paths().filter(|path| RequestPart::of(path).is_none()).filter_map(|path| {
+        let (name, kind) = (file_name(path).to_ascii_lowercase(), extension(path));
+        let is_text = TEXTS.contains(&kind.as_str());
+        let is_likely = kind == MAIL || NAMES.iter().any(|word| name.contains(word));
+        let rank = (!is_likely, !is_text, path.matches('/').count(), path);
+        (is_text || DOCUMENTS.contains(&kind.as_str())).then_some(rank)
+    });
+    ranked.min().map(|(.., path)| path)
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit_once('/').map_or(path, |(_, name)| name)
+}
+
+fn extension(path: &str) -> String {
+    file_name(path).rsplit_once('.').map_or("", |(_, extension)| extension).to_ascii_lowercase()
+}
+
+/// Adds a paragraph; returns whether there was room.
+fn append(text: &mut Option<String>, more: &str) -> bool {
+    match text {
+        None => *text = Some(more.to_owned()),
+        Some(text) if text.len() + more.len() < TEXT_BYTES_MAX => text.extend(["\n\n", more]),
+        Some(_) => return false,
+    }
+    true
+}
+
+/// A text file, or the body of an e-mail.
+struct Text {
+    body: String,
+    has_attachments: bool,
+}
+
+impl Text {
+    /// `None` if it is empty, too long or binary.
+    fn of(bytes: &[u8], is_mail: bool) -> Option<Self> {
+        let (body, has_attachments) = if is_mail {
+            let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
+            let mail = MessageParser::default().parse(bytes)?;
+            let parts = (0..mail.text_body_count()).filter_map(|part| mail.body_text(part));
+            (parts.collect::<Vec<_>>().join("\n"), mail.attachment_count() > 0)
+        } else {
+            (decode(bytes)?, false)
+        };
+        let body = body.trim_start_matches('\u{feff}').replace("\r\n", "\n").trim().to_owned();
+        let is_usable = !body.is_empty() && body.len() <= TEXT_BYTES_MAX && !body.contains('\0');
+        is_usable.then_some(Self { body, has_attachments })
+    }
+}
+
+/// UTF-16 if it has a byte order mark, else UTF-8 if it is valid, else Windows-1252.
+fn decode(bytes: &[u8]) -> Option<String> {
+    let charset: &[u8] = match (bytes, std::str::from_utf8(bytes)) {
+        (_, Ok(text)) => return Some(text.to_owned()),
+        ([0xff, 0xfe, ..], _) => b"utf-16le",
+        ([0xfe, 0xff, ..], _) => b"utf-16be",
+        _ => b"windows-1252",
+    };
+    charset_decoder(charset).map(|decode| decode(bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use attestry_proof::manifest::Role;
+
+    use super::*;
+
+    const WITH_ATTACHMENT: &[u8] = b"Subject: Rates\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n\
+        --b\r\nContent-Type: text/plain; charset=iso-8859-1\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n\
+        Pr=FCfen Sie\r\ndie Tarife.\r\n\
+        --b\r\nContent-Type: text/csv\r\nContent-Disposition: attachment; filename=a.csv\r\n\r\n1,2\r\n--b--\r\n";
+
+    type Files<'a> = &'a [(&'a str, &'a [u8])];
+
+    /// Prompt, reference files and rubric.
+    fn read(files: Files<'_>) -> (String, String, Option<String>) {
+        let folder = tempfile::tempdir().unwrap();
+        let record = |(path, bytes): &(&str, &[u8])| {
+            let place = folder.path().join(path);
+            std::fs::create_dir_all(place.parent().unwrap()).unwrap();
+            std::fs::write(place, bytes).unwrap();
+            let (size, sha256) = (bytes.len() as u64, Hash::of(bytes));
+            let (path, media_type) = ((*path).to_owned(), "text/plain".to_owned());
+            let salt = Hash::of(path.as_bytes()).0;
+            FileRecord { path, size, media_type, sha256, salt }
+        };
+        let manifest = Manifest::new(Role::Request, files.iter().map(record).collect()).unwrap();
+        let request = Request::read(folder.path(), &manifest);
+        (request.prompt, request.reference_files.join(" "), request.rubric)
+    }
+
+    #[test]
+    fn a_request_in_folders_keeps_its_rubric_from_the_agent() {
+        let found = read(&[
+            ("prompt/a.txt", b"One.\n"),
+            ("prompt/b.md", b"Two."),
+            ("prompt/c.docx", b"PK"),
+            ("reference/task.txt", b"Data"),
+            ("rubric/grading.md", b"Short?"),
+            ("rubric/sheet.xlsx", b"PK"),
+        ]);
+        let references = "prompt/c.docx reference/task.txt";
+        assert_eq!(found, ("One.\n\nTwo.".into(), references.into(), Some("Short?".into())));
+    }
+
+    #[test]
+    fn an_older_request_gives_the_text_of_its_instruction() {
+        let long = vec![b'a'; TEXT_BYTES_MAX + 1];
+        let cases: [(Files<'_>, &str, &str); 6] = [
+            (&[("a.txt", b"Data"), ("m.eml", WITH_ATTACHMENT)], "Prüfen Sie\ndie Tarife.", "a.txt m.eml"),
+            (&[("m.eml", b"Subject: x\nContent-Type: text/html\n\n<b>Do</b> it.")], "Do it.", ""),
+            (&[("a.txt", b"Data"), ("old/Brief.MD", b"Do it.")], "Do it.", "a.txt"),
+            (&[("cover.txt", b"Do it."), ("task.csv", b"1")], "Do it.", "task.csv"),
+            (&[("brief.docx", b"PK"), ("data.txt", b"1")], SEE_FILES, "brief.docx data.txt"),
+            (&[("task.txt", &long)], SEE_FILES, "task.txt"),
+        ];
+        for (files, prompt, references) in cases {
+            assert_eq!(read(files), (prompt.into(), references.into(), None));
+        }
+    }
+
+    #[test]
+    fn text_is_the_same_however_it_was_saved() {
+        for bytes in [
+            &b"\xef\xbb\xbf\xc3\xa9\r\nb\r\n"[..],
+            b"\xe9\r\nb",
+            b"\xff\xfe\xe9\0\r\0\n\0b\0",
+            b"\xfe\xff\0\xe9\0\n\0b",
+        ] {
+            assert_eq!(Text::of(bytes, false).unwrap().body, "é\nb");
+        }
+    }
+}
