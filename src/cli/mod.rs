@@ -8,6 +8,8 @@ pub mod answers;
 mod backup;
 mod ban;
 mod bench;
+mod call;
+mod check;
 mod completions;
 mod configuration;
 mod custody;
@@ -41,6 +43,7 @@ mod review;
 mod scrub;
 mod selection;
 mod serve;
+mod status;
 mod storage;
 pub mod submit;
 mod sync;
@@ -59,6 +62,8 @@ use std::process::ExitCode;
 use clap::{CommandFactory as _, Parser, Subcommand};
 use futures_util::future::LocalBoxFuture;
 
+#[doc(hidden)]
+pub use self::call::{Outcome, call};
 use self::output::{Failure, Output};
 
 const EXIT_CODES: &str = "Exit codes: 0 success, 1 refused or not verified, 2 invalid input or usage, 3 service \
@@ -99,6 +104,8 @@ enum Command {
     Model(model::Command),
     /// Attest to a piece of work and submit it.
     Submit(submit::Arguments),
+    /// Show the status of a submission.
+    Status(status::Arguments),
     /// Accept a submission, or send it back with reasons (reviewers).
     Review(review::Arguments),
     /// Request clearance decisions for a submission (reviewers).
@@ -139,7 +146,9 @@ enum Command {
     /// Show the releases and runs that include a submission, or what a run used.
     Lineage(lineage::Arguments),
     /// Verify statements, proofs, audit packs and releases offline.
-    Verify(attestry_verify::Arguments),
+    Verify(verify::Command),
+    /// Check whether files are in a release that you downloaded, and are still cleared (consumers).
+    Check(check::Arguments),
     /// Follow a log to learn which submissions are suspended, recalled or no longer cleared.
     Sync(sync::Arguments),
     /// Delete recalled submissions from a downloaded release, preserve suspended ones, and confirm
@@ -189,6 +198,7 @@ pub fn run() -> ExitCode {
         Command::Scrub(arguments) => scrub::run(arguments, &output),
         Command::Model(command) => model::run(&command, &output),
         Command::Submit(arguments) => submit::run(arguments, &output),
+        Command::Status(arguments) => status::run(&arguments, &output),
         Command::Review(arguments) => review::run(arguments, &output),
         Command::Clear(arguments) => review::clear(&arguments, &output),
         Command::Waive(arguments) => flags::waive(&arguments, &output),
@@ -206,6 +216,7 @@ pub fn run() -> ExitCode {
         Command::Use(arguments) => uses::run(&arguments, &output),
         Command::Lineage(arguments) => lineage::run(&arguments, &output),
         Command::Verify(arguments) => verify::run(&arguments, &output),
+        Command::Check(arguments) => check::run(&arguments, &output),
         Command::Sync(arguments) => sync::run(&arguments, &output),
         Command::Purge(arguments) => purge::run(&arguments, &output),
         Command::Demo(arguments) => demo::run(arguments, &output),

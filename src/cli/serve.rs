@@ -114,6 +114,7 @@ pub struct Arguments {
 /// Runs the service until SIGINT or SIGTERM. SIGHUP makes it read the policies again.
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     trace();
+    #[cfg(unix)]
     allow_more_files();
     let delay = Duration::from_secs(arguments.shutdown_delay);
     block_on(async {
@@ -302,6 +303,7 @@ pub(super) fn stop_signal() -> Result<impl Future<Output = ()> + Send, Failure> 
 }
 
 /// Raises the soft limit on open files, often 1,024, toward the hard one: each connection takes one.
+#[cfg(unix)]
 fn allow_more_files() {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
     const WANTED: u64 = 32_768;

@@ -16,8 +16,27 @@ use super::{
     policy::Replayer,
 };
 
-pub fn run(arguments: &attestry_verify::Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let report = judge_showing(arguments, output)?;
+/// What to verify, and how strictly.
+#[derive(clap::Args)]
+pub struct Command {
+    #[command(flatten)]
+    arguments: attestry_verify::Arguments,
+    /// For releases: also fail on links, desktop litter and the files of git.
+    #[arg(long)]
+    strict: bool,
+}
+
+pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
+    report(&command.arguments, command.strict, output)
+}
+
+/// Verifies, and prints the report.
+pub(super) fn report(
+    arguments: &attestry_verify::Arguments,
+    is_strict: bool,
+    output: &Output,
+) -> Result<ExitCode, Failure> {
+    let report = judge_with_bar(arguments, is_strict, output)?;
     arguments.write_junit(&report).map_err(Failure::usage)?;
     output.line(report.to_text(output.has_color()).trim_end());
     output.json(&report);
@@ -35,13 +54,21 @@ pub fn judge_showing(
     arguments: &attestry_verify::Arguments,
     output: &Output,
 ) -> Result<Report, Failure> {
+    judge_with_bar(arguments, false, output)
+}
+
+fn judge_with_bar(
+    arguments: &attestry_verify::Arguments,
+    is_strict: bool,
+    output: &Output,
+) -> Result<Report, Failure> {
     if output.is_json() {
-        return judge(arguments);
+        return judge_with(arguments, is_strict, &Progress::default());
     }
     let (progress, is_done) = (Progress::default(), AtomicBool::new(false));
     thread::scope(|scope| {
         scope.spawn(|| show(&progress, &is_done));
-        let report = judge_with(arguments, &progress);
+        let report = judge_with(arguments, is_strict, &progress);
         is_done.store(true, Ordering::Release);
         report
     })
@@ -70,16 +97,21 @@ fn show(progress: &Progress, is_done: &AtomicBool) {
 /// # Errors
 /// A [`Failure`] if the input is unusable.
 pub fn judge(arguments: &attestry_verify::Arguments) -> Result<Report, Failure> {
-    judge_with(arguments, &Progress::default())
+    judge_with(arguments, false, &Progress::default())
 }
 
 fn judge_with(
     arguments: &attestry_verify::Arguments,
+    is_strict: bool,
     progress: &Progress,
 ) -> Result<Report, Failure> {
     let replayer = Replayer::default();
     let replay = |pack: &mut PackReport| decide_again(pack, &replayer);
-    attestry_verify::run_replaying(arguments, progress, &replay).map_err(Failure::usage)
+    let report = match is_strict {
+        true => attestry_verify::run_strictly(arguments, progress, &replay),
+        false => attestry_verify::run_replaying(arguments, progress, &replay),
+    };
+    report.map_err(Failure::usage)
 }
 
 fn decide_again(pack: &mut PackReport, replayer: &Replayer) {

@@ -2,7 +2,8 @@
 
 use crate::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 38] = [
+const COMMANDS: [&str; 40] = [
+    "status",
     "serve",
     "key",
     "trust",
@@ -15,6 +16,7 @@ const COMMANDS: [&str; 38] = [
     "withdraw",
     "custody",
     "verify",
+    "check",
     "fsck",
     "bench",
     "demo",

@@ -32,13 +32,16 @@ mod witness;
 
 mod agreements;
 mod anonymize;
+mod clients;
 mod combined_packs;
 mod completeness;
 mod configuration;
 mod demo;
 mod deploy;
 mod docs;
+mod evaluation;
 mod export;
+mod handling;
 mod help;
 mod holds;
 mod interruption;

@@ -332,6 +332,22 @@ fn what_cannot_be_moved_out_of_a_mount_point_is_removed_too() {
 }
 
 #[test]
+fn litter_never_blocks_it_and_copies_out_of_its_reach_are_named() {
+    let taken = Taken::new();
+    crate::handling::litter(&taken.directory, &taken.released.ids);
+    fs::create_dir(taken.staging()).unwrap();
+    fs::write(taken.staging().join(".DS_Store"), "litter").unwrap();
+    fs::create_dir(taken.directory.join(".git")).unwrap();
+    for id in &taken.released.ids {
+        let mail = taken.directory.join(format!("submissions/{id}/request/request/mail.txt"));
+        fs::hard_link(mail, taken.released.scene.path(id)).unwrap();
+    }
+    let warnings = taken.purge(&[]).exits(DONE).stderr;
+    assert!(warnings.contains("were links") && warnings.contains("git history"), "{warnings}");
+    taken.require_purged();
+}
+
+#[test]
 fn nothing_is_deleted_before_what_remains_verifies() {
     let taken = Taken::new();
     let gone = &taken.released.ids[1];

@@ -270,7 +270,8 @@ fn whatever_was_changed_on_disk_is_found() {
     for (number, (expected, change)) in changes.iter().enumerate() {
         let copy = copied(&whole, &released.scene.path(&format!("copy-{number}")));
         change(&copy);
-        let (code, report) = released.verify(&copy, &[]);
+        let strict: &[&str] = if expected.ends_with("-link") { &["--strict"] } else { &[] };
+        let (code, report) = released.verify(&copy, strict);
         assert_eq!(code, REFUSED, "{expected}: {report}");
         assert!(codes(&report).contains(expected), "{expected}: {:?}", codes(&report));
     }

@@ -29,6 +29,7 @@ use futures_util::{
     future::{BoxFuture, Fuse, FusedFuture as _},
 };
 use http_body_util::BodyExt as _;
+#[cfg(unix)]
 use rustix::process::{Resource, getrlimit};
 use tokio::{
     io::{AsyncRead, AsyncWrite, ReadBuf},
@@ -75,7 +76,10 @@ struct Activity {
 
 /// Three quarters of the file descriptors that the process may have; databases and files need the rest.
 pub(super) fn open_max() -> usize {
+    #[cfg(unix)]
     let descriptors = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
+    #[cfg(not(unix))]
+    let descriptors = u64::MAX;
     (descriptors / 4 * 3).min(OPEN_MAX) as usize
 }
 

@@ -85,9 +85,8 @@ impl Disk {
                 databases += entry.metadata()?.len();
             }
         }
-        let disk = rustix::fs::statvfs(self.data.as_path())?;
-        let bytes = |blocks: u64| blocks.saturating_mul(disk.f_frsize);
-        Ok(Room { databases, free: bytes(disk.f_bavail), size: bytes(disk.f_blocks) })
+        let (free, size) = space(&self.data)?;
+        Ok(Room { databases, free, size })
     }
 
     /// The last check, if there was one.
@@ -161,6 +160,19 @@ fn relative(folder: &Path, path: &Path) -> io::Result<String> {
     names
         .map(|names| names.join("/"))
         .ok_or_else(|| io::Error::other(format!("{below:?} is not UTF-8")))
+}
+
+/// Free and total bytes of the file system that a path is on.
+#[cfg(unix)]
+fn space(path: &Path) -> io::Result<(u64, u64)> {
+    let disk = rustix::fs::statvfs(path)?;
+    let bytes = |blocks: u64| blocks.saturating_mul(disk.f_frsize);
+    Ok((bytes(disk.f_bavail), bytes(disk.f_blocks)))
+}
+
+#[cfg(not(unix))]
+fn space(_: &Path) -> io::Result<(u64, u64)> {
+    Err(io::ErrorKind::Unsupported.into())
 }
 
 #[cfg(test)]

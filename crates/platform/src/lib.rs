@@ -8,7 +8,8 @@ pub mod disk;
 pub mod entropy;
 pub mod keys;
 pub mod limits;
-pub mod litter;
 pub mod outbound;
 pub mod settings;
 pub mod thread;
+
+pub use attestry_proof::litter;

@@ -14,6 +14,7 @@ pub mod cose;
 pub mod custody;
 pub mod hash;
 pub mod key;
+pub mod litter;
 pub mod log;
 pub mod manifest;
 pub mod pack;

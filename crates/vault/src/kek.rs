@@ -4,11 +4,12 @@
 //! Neither reads an environment variable: what is inherited by every child process cannot be
 //! destroyed.
 
+#[cfg(unix)]
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::{
     collections::BTreeMap,
     fs::{self, File, OpenOptions},
     io::{self, Write},
-    os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt},
     path::{Path, PathBuf},
     sync::{Arc, PoisonError, RwLock},
 };
@@ -143,7 +144,9 @@ impl FileKek {
     /// [`KekError::Permissions`], [`KekError::Malformed`], [`KekError::Io`].
     pub fn open(dir: &Path, entropy: Arc<dyn Entropy>) -> Result<Self, KekError> {
         let mut builder = fs::DirBuilder::new();
-        builder.recursive(true).mode(DIRECTORY_MODE).create(dir).map_err(at(dir))?;
+        #[cfg(unix)]
+        builder.mode(DIRECTORY_MODE);
+        builder.recursive(true).create(dir).map_err(at(dir))?;
         // Whoever may write here could put another key in place, or take one away.
         check_mode(dir, &fs::metadata(dir).map_err(at(dir))?, 0o022, 0o755)?;
         let keys = read_directory(dir, Leftovers::Remove)?;
@@ -314,12 +317,10 @@ fn write_key_file(dir: &Path, epoch: Epoch, key: &DataKey) -> Result<(), KekErro
     let (path, staged) = (key_path(dir, epoch), key_path(dir, epoch).with_extension("tmp"));
     // A write that failed before may have left it.
     remove_staged(&staged)?;
-    let mut file = OpenOptions::new()
-        .write(true)
-        .create_new(true)
-        .mode(FILE_MODE)
-        .open(&staged)
-        .map_err(at(&staged))?;
+    let mut options = OpenOptions::new();
+    #[cfg(unix)]
+    options.mode(FILE_MODE);
+    let mut file = options.write(true).create_new(true).open(&staged).map_err(at(&staged))?;
     file.write_all(&bytes).and_then(|()| file.sync_all()).map_err(at(&staged))?;
     // A link never replaces: two processes cannot overwrite each other's key.
     let linked = fs::hard_link(&staged, &path).map_err(at(&path));
@@ -371,7 +372,10 @@ fn remove_staged(staged: &Path) -> Result<(), KekError> {
 /// Device and inode: equal for two names of one file.
 fn identity(path: &Path) -> Result<Option<(u64, u64)>, KekError> {
     match fs::symlink_metadata(path) {
+        #[cfg(unix)]
         Ok(metadata) => Ok(Some((metadata.dev(), metadata.ino()))),
+        #[cfg(not(unix))]
+        Ok(_) => Err(at(path)(io::ErrorKind::Unsupported.into())),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Err(error) => Err(at(path)(error)),
     }
@@ -391,6 +395,13 @@ fn sync_directory(dir: &Path) -> Result<(), KekError> {
     File::open(dir).and_then(|dir| dir.sync_all()).map_err(at(dir))
 }
 
+/// Key files are refused where their permissions cannot be checked.
+#[cfg(not(unix))]
+fn check_mode(path: &Path, _: &fs::Metadata, _: u32, _: u32) -> Result<(), KekError> {
+    Err(at(path)(io::ErrorKind::Unsupported.into()))
+}
+
+#[cfg(unix)]
 fn check_mode(
     path: &Path,
     metadata: &fs::Metadata,

@@ -5,7 +5,7 @@
 //! authorities, if any, comes from pinned certificates. [`run`] does what the command does;
 //! [`Verifier`] judges one statement at a time, from as many threads as the caller likes.
 //!
-//! Not here, on purpose: sockets, clocks, private keys, extracting archives, and the rules of any
+//! Not here, on purpose: sockets, clocks, private keys, extracting audit packs, and the rules of any
 //! program: whether a submission was rightly cleared is not replayed.
 
 #![forbid(unsafe_code)]
@@ -54,9 +54,9 @@ pub use report::{
     CheckpointReport, Facts, FilesReport, OpeningsReport, Report, StatementReport, Summary,
     Unmatched, WithdrawalReport,
 };
-#[doc(hidden)]
-pub use run::run_replaying;
 pub use run::{EXIT_NOT_VERIFIED, EXIT_UNUSABLE, EXIT_VERIFIED, exit_code, run, run_showing};
+#[doc(hidden)]
+pub use run::{run_replaying, run_strictly};
 pub use stamps::{StampReport, TimeReport};
 pub use verdict::{StatementVerdict, Verdict};
 pub use verifier::Verifier;

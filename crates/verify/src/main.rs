@@ -9,7 +9,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use attestry_verify::release::Progress;
-use attestry_verify::{Arguments, InputError, Report, exit_code, run_showing};
+use attestry_verify::{Arguments, InputError, Report, exit_code, run_showing, run_strictly};
 use clap::Parser;
 
 const EXIT_CODES: &str = "Exit codes: 0 verified, 1 not verified, 2 invalid input or usage";
@@ -20,6 +20,9 @@ const EXIT_CODES: &str = "Exit codes: 0 verified, 1 not verified, 2 invalid inpu
 struct Command {
     #[command(flatten)]
     arguments: Arguments,
+    /// For releases: also fail on links, desktop litter and the files of git.
+    #[arg(long)]
+    strict: bool,
     /// Print one JSON object instead of text.
     #[arg(long)]
     json: bool,
@@ -29,15 +32,19 @@ struct Command {
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 /// Verifies, and says how far it is where a person waits.
-fn run(arguments: &Arguments, for_people: bool) -> Result<Report, InputError> {
+fn run(arguments: &Arguments, is_strict: bool, for_people: bool) -> Result<Report, InputError> {
     let progress = Progress::default();
+    let verify = || match is_strict {
+        true => run_strictly(arguments, &progress, &|_| {}),
+        false => run_showing(arguments, &progress),
+    };
     if !for_people || !std::io::stderr().is_terminal() {
-        return run_showing(arguments, &progress);
+        return verify();
     }
     let is_done = AtomicBool::new(false);
     thread::scope(|scope| {
         scope.spawn(|| show(&progress, &is_done));
-        let outcome = run_showing(arguments, &progress);
+        let outcome = verify();
         is_done.store(true, Ordering::Release);
         outcome
     })
@@ -63,8 +70,8 @@ fn show(progress: &Progress, is_done: &AtomicBool) {
 }
 
 fn main() -> ExitCode {
-    let Command { arguments, json } = Command::parse();
-    let outcome = run(&arguments, !json);
+    let Command { arguments, strict, json } = Command::parse();
+    let outcome = run(&arguments, strict, !json);
     let outcome = outcome.and_then(|report| arguments.write_junit(&report).map(|()| report));
     let code = exit_code(&outcome);
     let mut stdout = std::io::stdout().lock();

@@ -23,13 +23,13 @@ use crate::consistency::ConsistencyProofs;
 use crate::evidence::Evidence;
 use crate::follow::Follower;
 use crate::history::Histories;
-use crate::input::{Inputs, OpeningsFile};
+use crate::input::{Inputs, OpeningsFile, Unzipped};
 use crate::packs::PackReport;
 use crate::pair::{Pairing, pair};
 use crate::pool;
 use crate::receipts::consistency_receipt;
 use crate::release::cache::{MAX_CACHE_BYTES, Memory};
-use crate::release::{Options, Progress, ReleaseFolder, StatusError, read_status};
+use crate::release::{Handling, Options, Progress, ReleaseFolder, StatusError, read_status};
 use crate::report::{
     CheckpointReport, FilesReport, KeysFrom, OpeningsReport, Report, StatementReport, Unmatched,
     UnmatchedKind, places,
@@ -82,6 +82,47 @@ pub fn run_replaying(
     progress: &Progress,
     replay: &(dyn Fn(&mut PackReport) + Sync),
 ) -> Result<Report, InputError> {
+    run_unzipped(arguments, &Handling::new(false), progress, replay)
+}
+
+/// As [`run_replaying`], but links and litter in a release are findings.
+///
+/// # Errors
+/// See [`run`].
+pub fn run_strictly(
+    arguments: &Arguments,
+    progress: &Progress,
+    replay: &(dyn Fn(&mut PackReport) + Sync),
+) -> Result<Report, InputError> {
+    run_unzipped(arguments, &Handling::new(true), progress, replay)
+}
+
+/// Verifies with a temporary directory in the place of each zipped release.
+fn run_unzipped(
+    arguments: &Arguments,
+    handling: &Handling,
+    progress: &Progress,
+    replay: &(dyn Fn(&mut PackReport) + Sync),
+) -> Result<Report, InputError> {
+    let (mut arguments, mut copies) = (arguments.clone(), Vec::new());
+    for path in &mut arguments.paths {
+        if let Some(copy) = Unzipped::of(path)? {
+            *path = copy.directory(handling);
+            copies.push(copy);
+        }
+    }
+    let mut report = judge_all(&arguments, handling, progress, replay)?;
+    report.ignored.extend(handling.ignored());
+    copies.iter().for_each(|copy| copy.rename_in(&mut report));
+    Ok(report)
+}
+
+fn judge_all(
+    arguments: &Arguments,
+    handling: &Handling,
+    progress: &Progress,
+    replay: &(dyn Fn(&mut PackReport) + Sync),
+) -> Result<Report, InputError> {
     // Before anything takes long.
     let mut memory = arguments.cache.as_deref().map(read_cache).transpose()?;
     let followed = read_followed(arguments)?;
@@ -96,6 +137,7 @@ pub fn run_replaying(
         followed: followed.as_ref(),
         sample: arguments.sample,
         skip_attestations: arguments.no_attestations,
+        handling,
     };
     let named = || statements.iter().map(|(name, verdict)| (name.as_str(), verdict));
     for folder in &folders {

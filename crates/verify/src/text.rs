@@ -433,7 +433,7 @@ impl Text {
         if !report.ignored.is_empty() {
             let count = report.ignored.len();
             self.item("Ignored", &format!("{count} files that are not evidence"));
-            if self.all {
+            if self.all || !report.releases.is_empty() {
                 self.list("ignored", report.ignored.iter().map(|name| plain(name)));
             }
         }

@@ -2,7 +2,6 @@
 
 use std::{
     fmt, fs,
-    os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -98,8 +97,10 @@ impl Place {
         };
         path.parent().map_or(Ok(()), make_private).map_err(Failure::usage)?;
         self.write(name, bytes).await?;
-        fs::set_permissions(path, fs::Permissions::from_mode(0o600))
-            .map_err(|error| self.failed(error))
+        #[cfg(unix)]
+        fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o600))
+            .map_err(|error| self.failed(error))?;
+        Ok(())
     }
 
     pub async fn delete(&self, name: &str) -> Result<(), Failure> {

@@ -105,6 +105,9 @@ pub(super) async fn purge(
         documents::write(folder.path()).map_err(|error| folder.unusable(&error))?;
     }
     require_verified(client, &folder, (&staging, &spoken), output)?;
+    if !removed.is_empty() {
+        warn_of_copies(&folder, &staging, output);
+    }
     staging.delete()?;
     output.good(format_args!(
         "{} of {} members are recalled as of entry {}; {} removed now",
@@ -139,6 +142,22 @@ pub(super) async fn purge(
         "removed": removed,
         "confirmed": confirmed,
     }))
+}
+
+/// Names the copies that deleting cannot reach, before the consumer declares what remains.
+fn warn_of_copies(folder: &Folder, staging: &Staging, output: &Output) {
+    let links = staging.count_links();
+    if links > 0 {
+        output.caution(format_args!(
+            "{links} removed files were links, so their content still exists elsewhere"
+        ));
+    }
+    if let Some(repository) = folder.path().ancestors().find(|it| it.join(".git").exists()) {
+        output.caution(format_args!(
+            "the git history in {} may still contain the removed files",
+            repository.display()
+        ));
+    }
 }
 
 /// What remains has to be what the log says, or nothing is deleted.

@@ -4,14 +4,13 @@
 use std::{
     fs::{self, File},
     io,
-    os::unix::fs::MetadataExt as _,
     path::{Path, PathBuf},
 };
 
 use attestry_platform::keys::file::create_private_directory;
 use attestry_verify::{
     Report, Verdict,
-    release::{ATTESTATIONS, OPENINGS, SUBMISSIONS},
+    release::{ATTESTATIONS, OPENINGS, SUBMISSIONS, is_litter},
 };
 use uuid::Uuid;
 
@@ -68,7 +67,8 @@ impl Staging {
         let known = [OPENINGS, ATTESTATIONS].map(|name| [name.to_owned(), format!("{name}{NEW}")]);
         for entry in fs::read_dir(&self.path)? {
             let name = entry?.file_name();
-            if name != SUBMISSIONS && !known.iter().flatten().any(|known| name == known.as_str()) {
+            let is_known = known.iter().flatten().any(|known| name == known.as_str());
+            if name != SUBMISSIONS && !is_known && !is_litter(&name) {
                 return Ok(false);
             }
         }
@@ -162,6 +162,17 @@ impl Staging {
         Lists::new(self.path.join(format!("{name}{NEW}")), &self.path.join(name))
     }
 
+    /// Files here whose content outlives their deletion, because they are links or have other names.
+    pub(super) fn count_links(&self) -> usize {
+        let entries = walkdir::WalkDir::new(self.path.join(SUBMISSIONS)).into_iter().flatten();
+        let is_link = |entry: &walkdir::DirEntry| {
+            let has_other_names =
+                entry.metadata().is_ok_and(|it| it.is_file() && has_other_names(&it));
+            entry.path_is_symlink() || has_other_names
+        };
+        entries.filter(|entry| is_link(entry) && !is_litter(entry.file_name())).count()
+    }
+
     /// Deletes everything that was taken out. Links in it are deleted, and never followed.
     pub(super) fn delete(&self) -> Result<(), Failure> {
         match fs::remove_dir_all(&self.path) {
@@ -179,8 +190,27 @@ fn waits_in(staging: &Path, id: Uuid) -> bool {
     staging.join(SUBMISSIONS).join(id.to_string()).exists()
 }
 
+#[cfg(unix)]
+fn has_other_names(file: &fs::Metadata) -> bool {
+    std::os::unix::fs::MetadataExt::nlink(file) > 1
+}
+
+#[cfg(not(unix))]
+const fn has_other_names(_: &fs::Metadata) -> bool {
+    false
+}
+
+#[cfg(unix)]
+fn device(path: &Path) -> Option<u64> {
+    fs::metadata(path).ok().map(|found| std::os::unix::fs::MetadataExt::dev(&found))
+}
+
+#[cfg(not(unix))]
+const fn device(_: &Path) -> Option<u64> {
+    None
+}
+
 fn is_mount_point(directory: &Path) -> bool {
-    let device = |path: &Path| fs::metadata(path).map(|found| found.dev()).ok();
     directory.parent().is_none_or(|parent| device(parent) != device(directory))
         // It may be mounted from the same file system.
         || fs::read_to_string(MOUNTS).is_ok_and(|mounts| is_among(&mounts, directory))

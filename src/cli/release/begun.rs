@@ -9,7 +9,7 @@ use std::{
 
 use attestry_proof::{manifest::FileRecord, release::MemberOpenings};
 use attestry_verify::digest::ContentHasher;
-use attestry_verify::release::{OpeningsLines, SUBMISSIONS};
+use attestry_verify::release::{OpeningsLines, place_in};
 use uuid::Uuid;
 
 use super::unpack::{CHUNK_BYTES, last_complete};
@@ -86,11 +86,12 @@ fn begun(directory: &Path, after: Option<Uuid>) -> io::Result<Option<Begun>> {
 
 /// Files of a member in the order in which they arrive, and where they are put.
 pub(super) fn files(directory: &Path, openings: &MemberOpenings) -> Vec<(PathBuf, FileRecord)> {
-    let folder = directory.join(SUBMISSIONS).join(openings.submission.to_string());
     let mut files = Vec::new();
-    for manifest in [&openings.request, &openings.deliverable] {
-        let side = folder.join(manifest.role().as_str());
-        files.extend(manifest.files().iter().map(|file| (side.join(&file.path), file.clone())));
+    for side in [&openings.request, &openings.deliverable] {
+        for file in side.files() {
+            let place = place_in(directory, openings.submission, side.role(), &file.path);
+            files.push((directory.join(place), file.clone()));
+        }
     }
     files
 }

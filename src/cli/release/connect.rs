@@ -6,7 +6,7 @@ use std::{fs, io, path::Path};
 use attestry_client::Client;
 use attestry_export::consistency_json;
 use attestry_proof::{cose::statement::MAX_STATEMENT_BYTES, log::checkpoint::SignedCheckpoint};
-use attestry_verify::release::{CHECKPOINT, STATEMENTS, read_whole};
+use attestry_verify::release::{CHECKPOINT, STATEMENTS, is_litter, read_whole};
 
 use super::{super::output::Failure, export::unusable};
 
@@ -51,7 +51,8 @@ fn sizes_in(folder: &Path) -> io::Result<Vec<u64>> {
     let mut sizes = Vec::new();
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
-        if path.extension().is_some_and(|extension| extension == CHECKPOINT) {
+        let is_checkpoint = path.extension().is_some_and(|extension| extension == CHECKPOINT);
+        if is_checkpoint && !path.file_name().is_some_and(is_litter) {
             sizes.push(size_at(&path)?);
         }
     }

@@ -18,8 +18,9 @@ use attestry_proof::{
 use attestry_verify::{
     digest::ContentHasher,
     release::{
-        ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, FRONT_MATTER, MEMBERS, OPENINGS,
-        OpeningsLines, STATEMENTS, SUBMISSIONS, StatedFacts, Statements, TASKS, read_whole,
+        ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, FRONT_MATTER, GIT_ATTRIBUTES,
+        GIT_ATTRIBUTES_TEXT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements,
+        TASKS, is_litter, place_in, read_whole,
     },
 };
 use uuid::Uuid;
@@ -60,7 +61,9 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
         card.add_files(&member);
         for manifest in [&member.request, &member.deliverable] {
-            for (file, path) in manifest.files().iter().zip(paths(member.submission, manifest)) {
+            for (file, path) in
+                manifest.files().iter().zip(paths(directory, member.submission, manifest))
+            {
                 writeln!(sums, "{}  {path}", file.sha256)?;
             }
         }
@@ -72,7 +75,7 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
             *card.permitted.entry(*purpose).or_default() += 1;
         }
         tasks.write_all(&row.to_line())?;
-        list_files(&member, &mut files)?;
+        list_files(directory, &member, &mut files)?;
     }
     tasks.flush()?;
     files.flush()?;
@@ -81,10 +84,15 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
     fresh(&directory.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
     let listing = |name: &'static str| {
         let path = directory.join(name);
-        io::Result::Ok(Listing { name, size: fs::metadata(&path)?.len(), sha256: sha256_of(&path)? })
+        io::Result::Ok(Listing {
+            name,
+            size: fs::metadata(&path)?.len(),
+            sha256: sha256_of(&path)?,
+        })
     };
     let listings = [listing(MEMBERS)?, listing(TASKS)?, listing(FILE_LIST)?];
-    fresh(&directory.join(CROISSANT))?.write_all(&with_tasks(&card, &listings).unwrap_or_default())?;
+    fresh(&directory.join(CROISSANT))?
+        .write_all(&with_tasks(&card, &listings).unwrap_or_default())?;
     for Listing { name, sha256, .. } in listings {
         writeln!(sums, "{sha256}  {name}")?;
     }
@@ -96,13 +104,21 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
         writeln!(sums, "{}  {STATEMENTS}/{name}", sha256_of(&path)?)?;
     }
     sums.flush()?;
+    // The consumer may have added rules of their own, such as for Git LFS.
+    if directory.join(GIT_ATTRIBUTES).symlink_metadata().is_err() {
+        fs::write(directory.join(GIT_ATTRIBUTES), GIT_ATTRIBUTES_TEXT)?;
+    }
     Ok(card)
 }
 
 /// The lines of `files.jsonl` for one member.
-fn list_files(member: &MemberOpenings, list: &mut impl io::Write) -> io::Result<()> {
+fn list_files(
+    directory: &Path,
+    member: &MemberOpenings,
+    list: &mut impl io::Write,
+) -> io::Result<()> {
     for side in [&member.request, &member.deliverable] {
-        for (file, path) in side.files().iter().zip(paths(member.submission, side)) {
+        for (file, path) in side.files().iter().zip(paths(directory, member.submission, side)) {
             let row = serde_json::json!({
                 "path": path, "submission": member.submission, "role": side.role().as_str(),
                 "media_type": file.media_type,
@@ -122,14 +138,15 @@ fn fresh(path: &Path) -> io::Result<File> {
 }
 
 /// Where files of a submission are.
-fn paths(submission: Uuid, manifest: &Manifest) -> impl Iterator<Item = String> {
-    let side = format!("{SUBMISSIONS}/{submission}/{}", manifest.role().as_str());
-    manifest.files().iter().map(move |file| format!("{side}/{}", file.path))
+fn paths(directory: &Path, submission: Uuid, side: &Manifest) -> impl Iterator<Item = String> {
+    side.files().iter().map(move |file| place_in(directory, submission, side.role(), &file.path))
 }
 
+/// Names in a directory, without litter.
 fn names(directory: &Path) -> io::Result<Vec<String>> {
-    let entries = fs::read_dir(directory)?;
-    entries.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned())).collect()
+    let entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
+    let names = entries.iter().map(fs::DirEntry::file_name).filter(|name| !is_litter(name));
+    Ok(names.map(|name| name.to_string_lossy().into_owned()).collect())
 }
 
 /// SHA-256 of a file of any length.

@@ -115,7 +115,8 @@ pub(in crate::cli) async fn take_along(
 pub(super) fn make_room(directory: &Path) -> Result<(), Failure> {
     let is_begun =
         [release::MEMBERS, MEMBERS_ARRIVING].iter().any(|name| directory.join(name).exists());
-    if !is_begun && fs::read_dir(directory).is_ok_and(|mut entries| entries.next().is_some()) {
+    let mut entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    if !is_begun && entries.any(|entry| !release::is_litter(&entry.file_name())) {
         return Err(unusable(directory, &"not empty and not a release; nothing was overwritten"));
     }
     create_private_directory(directory).map_err(|error| unusable(directory, &error))

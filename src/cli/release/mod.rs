@@ -6,7 +6,7 @@ mod connect;
 pub(super) mod documents;
 pub(super) mod export;
 mod link;
-mod prove;
+pub(super) mod prove;
 pub(super) mod received;
 pub(super) mod returned;
 mod unpack;

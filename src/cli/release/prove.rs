@@ -2,7 +2,7 @@
 
 use std::{
     fs, io,
-    path::{Path, PathBuf},
+    path::{MAIN_SEPARATOR, Path, PathBuf},
     process::ExitCode,
 };
 
@@ -38,13 +38,14 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let Arguments { directory, files, out, trust } = arguments;
     let root = directory.canonicalize().map_err(|error| unusable(&directory, &error))?;
     let paths: Vec<PathBuf> = files.iter().map(|file| within(&root, file)).collect();
-    let proof = prove(&root, paths.iter().map(|path| path.display().to_string()).collect())
+    let listed = |path: &PathBuf| path.display().to_string().replace(MAIN_SEPARATOR, "/");
+    let proof = prove(&root, paths.iter().map(listed).collect())
         .map_err(|fault| unusable(&directory, &fault))?;
     fs::create_dir(&out).map_err(|error| unusable(&out, &error))?;
     let released = paths.iter().map(|path| directory.join(path)).collect();
     let verification = Verification { released, ..Verification::of(vec![out.clone()], trust) };
     let written = write(&proof, &out, &root).map_err(|error| unusable(&out, &error));
-    let outcome = written.and_then(|()| verify::run(&verification, output));
+    let outcome = written.and_then(|()| verify::report(&verification, false, output));
     // Nobody should hand on what does not hold.
     if !outcome.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS) {
         fs::remove_dir_all(&out).map_err(|error| unusable(&out, &error))?;
@@ -54,11 +55,14 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
 
 /// The path of a file within the release.
 fn within(root: &Path, file: &Path) -> PathBuf {
-    let whole = file.canonicalize().unwrap_or_default();
+    // The file itself may be a link that leads out of the release.
+    let folder = std::path::absolute(file).ok().and_then(|it| it.parent()?.canonicalize().ok());
+    let whole = folder.zip(file.file_name()).map(|(folder, name)| folder.join(name));
+    let whole = whole.filter(|it| it.exists()).unwrap_or_default();
     whole.strip_prefix(root).unwrap_or(file).to_owned()
 }
 
-fn write(proof: &ProofFiles, out: &Path, root: &Path) -> io::Result<()> {
+pub(in crate::cli) fn write(proof: &ProofFiles, out: &Path, root: &Path) -> io::Result<()> {
     if out.canonicalize()?.starts_with(root) {
         return Err(io::Error::other(
             "a proof inside the release would make the release fail verification",

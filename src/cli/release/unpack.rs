@@ -8,7 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use attestry_platform::keys::file::create_private_directory;
+use attestry_platform::keys::file::{create_private_directory, sync_directory};
 use attestry_proof::{
     cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
     hash::Hash,
@@ -20,7 +20,7 @@ use attestry_verify::{
     digest::ContentHasher,
     release::{
         ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
-        Statements, read_whole,
+        Statements, is_litter, read_whole,
     },
 };
 use uuid::Uuid;
@@ -189,7 +189,7 @@ impl Arriving {
         }
         for entry in fs::read_dir(self.directory.join(STATEMENTS))? {
             let other = entry?.file_name();
-            if other.to_string_lossy().ends_with(RELEASE) && other != name {
+            if other.to_string_lossy().ends_with(RELEASE) && other != name && !is_litter(&other) {
                 return Err(unexpected("a different release than the one in this directory"));
             }
         }
@@ -249,7 +249,7 @@ impl Arriving {
     fn end_member(&mut self) -> io::Result<()> {
         let Some((_, line)) = self.member.take() else { return Ok(()) };
         for folder in std::mem::take(&mut self.folders) {
-            File::open(folder)?.sync_all()?;
+            sync_directory(&folder)?;
         }
         self.attestations.write_all(&std::mem::take(&mut self.said))?;
         self.attestations.sync_all()?;

@@ -1,6 +1,6 @@
 //! Writes cleaned or anonymized copies, and keeps account of what became of each file.
 
-use std::{collections::BTreeMap, fs::Permissions, os::unix::fs::PermissionsExt as _, path::Path};
+use std::{collections::BTreeMap, path::Path};
 
 use attestry_client::write;
 use attestry_proof::hash::Hash;
@@ -144,9 +144,13 @@ impl Copies {
         };
         let path = name.split('/').fold(out.to_path_buf(), |path, name| path.join(name));
         write(&path, &bytes)?;
+        #[cfg(unix)]
         if let Some(mode) = originals.mode(&original) {
-            std::fs::set_permissions(&path, Permissions::from_mode(mode | 0o600))
-                .map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
+            std::fs::set_permissions(
+                &path,
+                std::os::unix::fs::PermissionsExt::from_mode(mode | 0o600),
+            )
+            .map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
         }
         self.removed.extend(removed);
         self.unchanged.extend(unchanged.map(|reason| Unchanged { path: original.clone(), reason }));

@@ -1,9 +1,6 @@
 //! The files that copies are made of. Old Office formats are converted first, since they cannot be edited safely.
 
-use std::{
-    cell::LazyCell, collections::BTreeMap, io::Read as _, os::unix::fs::PermissionsExt as _,
-    path::Path,
-};
+use std::{cell::LazyCell, collections::BTreeMap, io::Read as _, path::Path};
 
 use attestry_connectors::raster::OfficeProgram;
 use attestry_scrub::{Effect, File, Kind, Limits, Plan};
@@ -145,8 +142,15 @@ impl Originals {
     }
 
     /// The permission bits of a file.
+    #[cfg(unix)]
     pub(super) fn mode(&self, name: &str) -> Option<u32> {
+        use std::os::unix::fs::PermissionsExt as _;
         Some(self.files.get(name)?.found.path.metadata().ok()?.permissions().mode() & 0o777)
+    }
+
+    #[cfg(not(unix))]
+    const fn mode(&self, _: &str) -> Option<u32> {
+        None
     }
 
     /// The bytes of a file, and whether it is executable.

@@ -7,6 +7,7 @@ use hayro::{
     render,
     vello_cpu::color::palette::css::WHITE,
 };
+#[cfg(unix)]
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use super::{PAGES_MAX, Pages, Size};
@@ -17,6 +18,7 @@ const HEIGHT_MAX: f32 = 3600.0;
 
 /// What the process may use: bytes of memory, and seconds of a processor, should nobody be left to end
 /// it. It opens no file, writes none, and leaves no copy of its memory when it dies.
+#[cfg(unix)]
 const LIMITS: [(Resource, u64); 5] = [
     (Resource::Data, 1 << 30),
     (Resource::Cpu, 30),
@@ -29,6 +31,7 @@ const LIMITS: [(Resource, u64); 5] = [
 ///
 /// # Errors
 /// What the system reports.
+#[cfg(unix)]
 pub fn confine() -> std::io::Result<()> {
     for (resource, most) in LIMITS {
         let most = getrlimit(resource).maximum.map_or(most, |maximum| maximum.min(most));
@@ -38,6 +41,15 @@ pub fn confine() -> std::io::Result<()> {
     #[cfg(target_os = "linux")]
     rustix::process::set_dumpable_behavior(rustix::process::DumpableBehavior::NotDumpable)?;
     Ok(())
+}
+
+/// A process that cannot be confined draws nothing.
+///
+/// # Errors
+/// Always.
+#[cfg(not(unix))]
+pub fn confine() -> std::io::Result<()> {
+    Err(std::io::ErrorKind::Unsupported.into())
 }
 
 /// One page of a file as PNG, counted from 1; without a number the sizes of all. `None` if there is no

@@ -3,11 +3,16 @@
 //! It works with files, and no content may reach a disk in clear, from where erasing would not remove it.
 //! So each document gets a folder in memory, which goes when the program ends, whatever came of it. What a
 //! crash left there is removed at the next start.
+//!
+//! Confining the program takes Unix. Elsewhere, none is ever found.
 
+#![cfg_attr(not(unix), allow(dead_code, unused_imports))]
+
+#[cfg(unix)]
+use std::os::unix::{fs::PermissionsExt as _, process::CommandExt as _};
 use std::{
     fs::{self, File, Permissions},
     io::{self, Read as _},
-    os::unix::{fs::PermissionsExt as _, process::CommandExt as _},
     path::{Path, PathBuf},
     process::{Child, Command, ExitStatus, Stdio},
     thread,
@@ -15,6 +20,7 @@ use std::{
 };
 
 use attestry_proof::hash::Hash;
+#[cfg(unix)]
 use rustix::{
     fs::{Mode, OFlags, statfs},
     process::{Pid, Signal, WaitId, WaitIdOptions, kill_process_group, waitid},
@@ -87,6 +93,7 @@ impl OfficeProgram {
     ///
     /// # Errors
     /// See [`OfficeError`].
+    #[cfg(unix)]
     pub fn open(program: &Path, data: &Path) -> Result<Self, OfficeError> {
         let program = match std::path::absolute(program) {
             Ok(program) if program.is_file() => program,
@@ -99,13 +106,21 @@ impl OfficeProgram {
         Ok(Self { program, time_max: TIME_MAX, folder: folder_of(data)? })
     }
 
+    /// # Errors
+    /// Always [`OfficeError::NoMemory`].
+    #[cfg(not(unix))]
+    pub fn open(_: &Path, _: &Path) -> Result<Self, OfficeError> {
+        Err(OfficeError::NoMemory)
+    }
+
     /// LibreOffice on the user's own machine, if it is installed. Its files go to the temporary folder.
     #[must_use]
     pub fn local() -> Option<Self> {
         let path = std::env::var_os("PATH").unwrap_or_default();
         let bundle = PathBuf::from("/Applications/LibreOffice.app/Contents/MacOS");
         let folders = std::env::split_paths(&path).filter(|it| it.is_absolute()).chain([bundle]);
-        let program = folders.map(|folder| folder.join("soffice")).find(|it| it.is_file())?;
+        let program =
+            folders.map(|folder| folder.join("soffice")).find(|it| cfg!(unix) && it.is_file())?;
         Some(Self { program, time_max: 4 * TIME_MAX, folder: tempfile::tempdir().ok()? })
     }
 
@@ -128,6 +143,7 @@ impl OfficeProgram {
     ///
     /// # Errors
     /// See [`DrawError`].
+    #[cfg(unix)]
     pub fn convert(&self, document: &[u8], ending: &str, to: &str) -> Result<Vec<u8>, DrawError> {
         let (folder, source) =
             self.laid_out(document, ending).map_err(|_| DrawError::Unavailable)?;
@@ -137,7 +153,15 @@ impl OfficeProgram {
         made.ok_or(DrawError::Failed)
     }
 
+    /// # Errors
+    /// Always [`DrawError::Unavailable`].
+    #[cfg(not(unix))]
+    pub fn convert(&self, _: &[u8], _: &str, _: &str) -> Result<Vec<u8>, DrawError> {
+        Err(DrawError::Unavailable)
+    }
+
     /// A folder with nothing but the document and the settings, and where the document is.
+    #[cfg(unix)]
     fn laid_out(&self, document: &[u8], ending: &str) -> io::Result<(TempDir, PathBuf)> {
         let folder = tempfile::Builder::new()
             .permissions(Permissions::from_mode(0o700))
@@ -151,6 +175,7 @@ impl OfficeProgram {
     }
 
     /// The folder is all that the program is told of, and it leads a group of its own.
+    #[cfg(unix)]
     fn command(&self, folder: &Path, source: &Path, to: &str) -> Command {
         let profile = format!("-env:UserInstallation=file://{}/profile", folder.display());
         let mut command = Command::new("/bin/sh");
@@ -165,6 +190,7 @@ impl OfficeProgram {
 
 /// An empty folder that is this service's alone: the name follows from the data directory, which one
 /// service has at a time.
+#[cfg(unix)]
 fn folder_of(data: &Path) -> Result<TempDir, OfficeError> {
     let unusable = |path: &Path, source| OfficeError::Folder { path: path.to_owned(), source };
     let data = fs::canonicalize(data).map_err(|error| unusable(data, error))?;
@@ -184,6 +210,7 @@ fn folder_of(data: &Path) -> Result<TempDir, OfficeError> {
 }
 
 /// Waits for the end of a program, and ends whatever it started; itself too, when its time is over.
+#[cfg(unix)]
 fn end(mut process: Child, time_max: Duration) -> Result<ExitStatus, DrawError> {
     let (pid, started) = (Pid::from_child(&process), Instant::now());
     // Only looked at: until it is waited for, nobody else can have the number of its group.
@@ -205,6 +232,7 @@ fn end(mut process: Child, time_max: Duration) -> Result<ExitStatus, DrawError> 
 
 /// What the program made, if that is a file and not too large. It may have been led astray by the document,
 /// so it is not followed to other places, nor waited for.
+#[cfg(unix)]
 fn read(path: &Path) -> Option<Vec<u8>> {
     let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
     let file = File::from(rustix::fs::open(path, flags, Mode::empty()).ok()?);

@@ -284,6 +284,14 @@ pub fn create_private_directory(path: &Path) -> io::Result<()> {
     builder.create(path)
 }
 
+/// Waits until the names in a directory are on disk. Only Unix can open a directory for that; elsewhere this does nothing.
+///
+/// # Errors
+/// What the system reports.
+pub fn sync_directory(path: &Path) -> io::Result<()> {
+    if cfg!(unix) { fs::File::open(path)?.sync_all() } else { Ok(()) }
+}
+
 /// Writes a file that only its owner can read, and waits until it is on disk: name and content.
 fn write_new(path: &Path, bytes: &[u8]) -> Result<(), KeyFileError> {
     let failed = |source: io::Error| match source.kind() {
@@ -299,7 +307,7 @@ fn write_new(path: &Path, bytes: &[u8]) -> Result<(), KeyFileError> {
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     let mut file = options.open(path).map_err(failed)?;
     file.write_all(bytes).and_then(|()| file.sync_all()).map_err(failed)?;
-    fs::File::open(parent).and_then(|directory| directory.sync_all()).map_err(failed)
+    sync_directory(parent).map_err(failed)
 }
 
 #[cfg(unix)]

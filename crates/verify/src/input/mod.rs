@@ -4,6 +4,7 @@ mod classify;
 mod pack;
 mod pdf;
 mod walk;
+mod zipped;
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -18,6 +19,7 @@ use attestry_proof::pack::{INDEX, POLICIES, SIGNATURE, TIMESTAMPS, combined};
 pub(crate) use classify::ConsistencyPath;
 use classify::{Content, classify};
 use walk::Found;
+pub(crate) use zipped::Unzipped;
 
 use crate::arguments::InputError;
 use crate::combined::GivenCombined;

@@ -1,9 +1,11 @@
-//! Finding files, in an order that depends on their names alone. Symbolic links are not followed.
+//! Finding files, in an order that depends on their names alone. Symbolic links are not followed, except those to
+//! the statements of a release.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::arguments::InputError;
+use crate::release::{ReleaseFolder, STATEMENTS, is_litter};
 
 /// Most files in all.
 const FILES_MAX: usize = 2_000_000;
@@ -46,6 +48,10 @@ fn walk_directory(
     let files = directory.join(FILES);
     let has_files = directory.join(OPENINGS).is_dir() && files.is_dir();
     let in_openings = directory.file_name() == Some(OPENINGS.as_ref());
+    // Whether a release may have links and litter is decided with the release.
+    let in_release = directory.file_name() == Some(STATEMENTS.as_ref())
+        && directory.parent().and_then(ReleaseFolder::at).is_some();
+    entries.retain(|entry| !(in_release && is_litter(&entry.file_name())));
     for entry in entries {
         let path = entry.path();
         let kind = entry.file_type().map_err(read)?;
@@ -54,7 +60,7 @@ fn walk_directory(
             if depth < DEPTH_MAX && !(has_files && path == files) {
                 walk_directory(&path, depth + 1, found)?;
             }
-        } else if kind.is_file() {
+        } else if kind.is_file() || (in_release && path.is_file()) {
             let listed = in_openings.then(|| listed_files(directory, &path)).flatten();
             add(path, false, listed, found)?;
         }

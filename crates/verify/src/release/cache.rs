@@ -6,7 +6,6 @@
 
 use std::collections::HashSet;
 use std::fs;
-use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
@@ -14,6 +13,9 @@ use attestry_proof::hash::Hash;
 use attestry_proof::release::{MAX_MEMBERS, Member, MemberOpenings};
 use serde::Serialize;
 use uuid::Uuid;
+
+use super::inode::Inode;
+use super::stored::locate;
 
 /// What every cache begins with.
 const MAGIC: &[u8; 20] = b"attestry/verified/v1";
@@ -224,15 +226,11 @@ pub(super) fn look(folder: &Path, member: &Member, openings: &MemberOpenings) ->
     for manifest in [&openings.request, &openings.deliverable] {
         let side = folder.join(manifest.role().as_str());
         for file in manifest.files() {
-            let found = fs::symlink_metadata(side.join(&file.path)).ok()?;
-            if !found.is_file() || found.nlink() != 1 {
-                return None;
-            }
-            // Nobody can set the time of the last change back, as they can that of the content's.
-            let times = [found.mtime(), found.mtime_nsec(), found.ctime(), found.ctime_nsec()];
+            let found = fs::symlink_metadata(side.join(&*locate(&side, &file.path))).ok()?;
+            let inode = Inode::of(&found).filter(|inode| found.is_file() && inode.links == 1)?;
             parts.extend(found.len().to_be_bytes());
-            parts.extend(found.ino().to_be_bytes());
-            parts.extend(times.iter().flat_map(|time| time.to_be_bytes()));
+            parts.extend(inode.number.to_be_bytes());
+            parts.extend(inode.times.iter().flat_map(|time| time.to_be_bytes()));
         }
     }
     let digest = Hash::of(&parts).0;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 use attestry_proof::cose::{SignedStatement, Subject};
-use attestry_proof::manifest::Role;
+use attestry_proof::manifest::{Manifest, Role};
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::codes::ListedOccupation;
 use attestry_proof::payload::effort::OccupationCode;
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::prompt::Request;
-use super::{STATEMENTS, lines, place_of};
+use super::{STATEMENTS, lines, place_in, place_of};
 
 /// What Hugging Face's `datasets` reads in `README.md`. Without the types, a column that begins with nulls or empty
 /// lists would not load.
@@ -99,7 +99,15 @@ impl TaskRow {
     pub(super) fn with_facts_of(self, other: Self) -> Self {
         let Self { occupation, hours, sector, occupation_title, occupation_scheme, .. } = other;
         let permitted_purposes = other.permitted_purposes;
-        Self { occupation, hours, sector, occupation_title, occupation_scheme, permitted_purposes, ..self }
+        Self {
+            occupation,
+            hours,
+            sector,
+            occupation_title,
+            occupation_scheme,
+            permitted_purposes,
+            ..self
+        }
     }
 }
 
@@ -119,7 +127,9 @@ impl Stated {
         let header = signed.header();
         let Subject::Submission(submission) = header.subject else { return None };
         let facts = match attachments.payload {
-            Some(bytes) => Facts::of(&Payload::parse(&bytes, header.content_type.is_sealed()).ok()?)?,
+            Some(bytes) => {
+                Facts::of(&Payload::parse(&bytes, header.content_type.is_sealed()).ok()?)?
+            }
             None => SignedFacts::attached_to(statement).ok()??.facts,
         };
         Some((submission, facts))
@@ -128,7 +138,9 @@ impl Stated {
     /// Adds the facts of the next attestation.
     pub fn add(&mut self, facts: &Facts) {
         match facts {
-            Facts::Effort { occupation, minutes, .. } => self.effort = Some((*occupation, *minutes)),
+            Facts::Effort { occupation, minutes, .. } => {
+                self.effort = Some((*occupation, *minutes))
+            }
             Facts::OwnWork { consent, .. } => {
                 let granted: Vec<Purpose> = consent.granted().collect();
                 let known = self.consent.get_or_insert_with(|| granted.clone());
@@ -192,7 +204,16 @@ impl EvaluationSet {
         let folder = self.directory.join(place_of(submission, Role::Request, ""));
         let request = Request::read(&folder, &member.request);
         let placed = |paths: Vec<&str>| -> Vec<String> {
-            paths.into_iter().map(|path| place_of(submission, Role::Request, path)).collect()
+            paths
+                .into_iter()
+                .map(|path| place_in(&self.directory, submission, Role::Request, path))
+                .collect()
+        };
+        let all = |side: &Manifest| -> Vec<String> {
+            let files = side.files().iter();
+            files
+                .map(|file| place_in(&self.directory, submission, side.role(), &file.path))
+                .collect()
         };
         let mut permitted_purposes = stated.consent.clone().unwrap_or_default();
         if let Some((_, left)) = self.statuses.get(&submission) {
@@ -202,10 +223,10 @@ impl EvaluationSet {
         let title = |code: OccupationCode| {
             ListedOccupation::of(&code).map_or(code.major_group(), |listed| listed.title).to_owned()
         };
-        let deliverable = super::tasks::paths(submission, &member.deliverable);
+        let deliverable = all(&member.deliverable);
         TaskRow {
             submission,
-            request: super::tasks::paths(submission, &member.request),
+            request: all(&member.request),
             deliverable: deliverable.clone(),
             occupation: code.map(|code| code.as_str().to_owned()),
             hours: stated.effort.map(|(_, minutes)| super::tasks::hours(minutes)),

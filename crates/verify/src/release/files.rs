@@ -3,14 +3,18 @@
 use std::collections::HashMap;
 use std::fs::{self, File, Metadata};
 use std::io::{self, Read as _};
-use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
+use std::time::SystemTime;
 
 use attestry_proof::hash::Hash;
 use attestry_proof::manifest::{FileRecord, Manifest};
 use unicode_normalization::UnicodeNormalization as _;
 
 use super::finding::FileFault;
+use super::handling::{GIT, Handling, is_litter};
+use super::inode::Inode;
+use super::lines::read_up_to;
+use super::stored::encoded;
 use crate::digest::ContentHasher;
 
 /// Bytes read at once: most files are one read, and what was read is still near the processor when it is hashed.
@@ -49,27 +53,36 @@ enum Kind {
 pub(super) fn names<'m>(
     directory: &Path,
     manifest: &'m Manifest,
+    handling: &Handling,
 ) -> (Vec<&'m FileRecord>, Vec<Wrong>) {
     let (mut there, mut wrong) = (Vec::with_capacity(manifest.files().len()), Vec::new());
     let mut names = Names::default();
-    if let Err(error) = names.collect(directory, "", 0) {
+    if let Err(error) = names.collect(directory, "", 0, handling) {
         wrong.push((String::new(), FileFault::Unreadable(error)));
     }
-    let mut missing = Vec::new();
+    let (mut missing, mut has_repository) = (Vec::new(), false);
     for file in manifest.files() {
-        match names.files.remove(&file.path) {
+        let mut name = encoded(&file.path);
+        if name != file.path
+            && !names.files.contains_key(&*name)
+            && names.files.contains_key(&file.path)
+        {
+            has_repository |= file.path.split('/').any(|part| part == GIT);
+            name = file.path.as_str().into();
+        }
+        match names.files.remove(&*name) {
             Some(Kind::File) => there.push(file),
-            Some(Kind::Link) => wrong.push((file.path.clone(), FileFault::SymbolicLink)),
-            Some(Kind::Other) => wrong.push((file.path.clone(), FileFault::Special)),
-            None => missing.push(file.path.as_str()),
+            Some(Kind::Link) => wrong.push((name.into_owned(), FileFault::SymbolicLink)),
+            Some(Kind::Other) => wrong.push((name.into_owned(), FileFault::Special)),
+            None => missing.push(name),
         }
     }
     if !missing.is_empty() {
         let mut folded: HashMap<String, String> =
             names.files.keys().map(|name| (fold(name), name.clone())).collect();
         for path in missing {
-            let Some(found) = folded.remove(&fold(path)) else {
-                wrong.push((path.to_owned(), FileFault::Missing));
+            let Some(found) = folded.remove(&fold(&path)) else {
+                wrong.push((path.into_owned(), FileFault::Missing));
                 continue;
             };
             names.files.remove(&found);
@@ -77,13 +90,36 @@ pub(super) fn names<'m>(
                 true => FileFault::NotNormalized,
                 false => FileFault::Capitals { found },
             };
-            wrong.push((path.to_owned(), fault));
+            wrong.push((path.into_owned(), fault));
         }
     }
     let mut extra: Vec<String> = names.files.into_keys().collect();
+    extra.retain(|name| {
+        let index = || is_git_index(&directory.join(name)).then_some(name.as_str());
+        let litter = litter_in(name, has_repository).or_else(index);
+        !litter.is_some_and(|litter| handling.ignore(directory.join(litter)))
+    });
     extra.sort_unstable();
     wrong.extend(extra.into_iter().map(|name| (name, FileFault::Extra)));
     (there, wrong)
+}
+
+/// The start of an unlisted path that is litter. A `.git` folder is litter unless a released one is stored under that name.
+fn litter_in(path: &str, has_repository: bool) -> Option<&str> {
+    let mut end = 0;
+    for name in path.split('/') {
+        end += name.len();
+        if is_litter(name.as_ref()) || (name == GIT && !has_repository) {
+            return Some(&path[..end]);
+        }
+        end += 1;
+    }
+    None
+}
+
+/// Whether a file is the index of a repository, which `git status` rewrites.
+pub(super) fn is_git_index(path: &Path) -> bool {
+    path.ends_with(".git/index") && read_up_to(path, 4).is_ok_and(|head| head.starts_with(b"DIRC"))
 }
 
 /// Maps names that differ in capitals or normalisation only to one text.
@@ -92,7 +128,13 @@ fn fold(name: &str) -> String {
 }
 
 impl Names {
-    fn collect(&mut self, directory: &Path, prefix: &str, depth: usize) -> io::Result<()> {
+    fn collect(
+        &mut self,
+        directory: &Path,
+        prefix: &str,
+        depth: usize,
+        handling: &Handling,
+    ) -> io::Result<()> {
         let entries = match fs::read_dir(directory) {
             // Then its files are missing, which is said of each.
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
@@ -100,12 +142,12 @@ impl Names {
         };
         for entry in entries {
             let entry = entry?;
-            let (name, kind) = (entry.file_name(), entry.file_type()?);
+            let (name, kind) = (entry.file_name(), handling.kind(&entry)?);
             // A name that is no text has a replacement character, and is listed nowhere.
             let name = format!("{prefix}{}", name.to_string_lossy());
             let kind = match kind {
                 kind if kind.is_dir() && depth < DEPTH_MAX => {
-                    self.collect(&entry.path(), &format!("{name}/"), depth + 1)?;
+                    self.collect(&entry.path(), &format!("{name}/"), depth + 1, handling)?;
                     continue;
                 }
                 kind if kind.is_symlink() => Kind::Link,
@@ -122,12 +164,13 @@ impl Names {
 pub(super) fn content(
     path: &Path,
     record: &FileRecord,
+    is_strict: bool,
     buffer: &mut [u8],
 ) -> Result<u64, FileFault> {
     let mut file = File::open(path).map_err(FileFault::Unreadable)?;
     let before = file.metadata().map_err(FileFault::Unreadable)?;
-    if before.nlink() > 1 {
-        return Err(FileFault::HardLink { links: before.nlink() });
+    if let Some(Inode { links, .. }) = Inode::of(&before).filter(|it| is_strict && it.links > 1) {
+        return Err(FileFault::HardLink { links });
     }
     let (found, required) = (before.len(), record.size);
     if found != required {
@@ -162,12 +205,12 @@ pub(super) fn hash(file: &mut File, size: u64, buffer: &mut [u8]) -> io::Result<
 }
 
 /// What changes when somebody writes.
-fn stamp(metadata: &Metadata) -> (u64, i64, i64, i64, i64) {
-    let written = (metadata.mtime(), metadata.mtime_nsec());
-    (metadata.len(), written.0, written.1, metadata.ctime(), metadata.ctime_nsec())
+fn stamp(metadata: &Metadata) -> (u64, Option<SystemTime>, Option<Inode>) {
+    (metadata.len(), metadata.modified().ok(), Inode::of(metadata))
 }
 
 #[cfg(test)]
+#[cfg(unix)]
 mod tests {
     use std::os::unix::fs::FileExt as _;
     use std::sync::atomic::{AtomicBool, Ordering};
@@ -189,7 +232,7 @@ mod tests {
         };
         // A byte at a time, so that there is time to write.
         let mut byte = [0_u8];
-        assert!(content(&path, &record, &mut byte).is_ok());
+        assert!(content(&path, &record, false, &mut byte).is_ok());
         let is_noticed = AtomicBool::new(false);
         thread::scope(|scope| {
             scope.spawn(|| {
@@ -199,7 +242,7 @@ mod tests {
                     file.write_all_at(&bytes, 0).unwrap();
                 }
             });
-            let mut looks = (0..100).map(|_| content(&path, &record, &mut byte));
+            let mut looks = (0..100).map(|_| content(&path, &record, false, &mut byte));
             let found = looks.any(|found| matches!(found, Err(FileFault::Unsteady)));
             is_noticed.store(true, Ordering::Relaxed);
             assert!(found);

@@ -108,7 +108,7 @@ impl Lists {
     pub(super) fn read_tasks(&mut self, folder: &Path) -> Result<(), Unreadable> {
         let path = folder.join(TASKS);
         // Whatever else goes by that name is a finding of its own.
-        if fs::symlink_metadata(&path).is_ok_and(|found| found.is_file()) {
+        if fs::metadata(&path).is_ok_and(|found| found.is_file()) {
             let tasks = TaskLines::open(folder);
             self.tasks = Some(tasks.map_err(|error| (TASKS, error))?);
         }
@@ -193,7 +193,8 @@ impl Lists {
             Some(tasks) => tasks.line_of(member.submission, openings.len()),
             None => Ok(None),
         };
-        let (statements, task) = (statements.unwrap_or_default(), task.map_err(|error| (TASKS, error))?);
+        let (statements, task) =
+            (statements.unwrap_or_default(), task.map_err(|error| (TASKS, error))?);
         Ok(Found { member, openings, statements, task })
     }
 }

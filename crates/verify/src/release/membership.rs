@@ -15,6 +15,7 @@ use super::files::{Buffer, hash};
 use super::finding::{FileFault, ReleaseFault};
 use super::lists::Listed;
 use super::report::ReleaseReport;
+use super::stored::encoded;
 use super::tally::Tally;
 use super::{
     MEMBERS, MEMBERSHIP, Options, ReleaseFolder, beside, lines, place_of, the_release, words_about,
@@ -46,7 +47,7 @@ impl ReleaseFolder {
         options: Options<'_>,
     ) -> ReleaseReport {
         let (tally, own) = (Tally::default(), self.own(verdicts));
-        beside::look_in_proof(&self.path, &tally);
+        beside::look_in_proof(&self.path, options.handling, &tally);
         let Some(stated) = the_release(&own, options.followed, &tally) else {
             return ReleaseReport::unknown(&self.path, tally);
         };
@@ -84,7 +85,7 @@ impl ReleaseFolder {
                 Ok(places) => proven.extend(places.iter().map(|it| ProvenFile {
                     file: name.clone(),
                     submission: it.submission,
-                    path: place_of(it.submission, it.role, &it.record.path),
+                    path: place_of(it.submission, it.role, &encoded(&it.record.path)),
                 })),
                 Err(fault) => tally.fault(ReleaseFault::File { path: name, fault }),
             }

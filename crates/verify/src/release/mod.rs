@@ -11,6 +11,8 @@ mod evaluation;
 mod facts;
 mod files;
 mod finding;
+mod handling;
+mod inode;
 pub(crate) mod lines;
 mod lists;
 mod membership;
@@ -22,6 +24,7 @@ mod queue;
 mod report;
 mod scan;
 mod status;
+pub(crate) mod stored;
 mod tally;
 mod tasks;
 mod words;
@@ -45,15 +48,22 @@ pub use self::cache::{Cache, CacheError, CacheReport, CacheState};
 pub use self::evaluation::{EvaluationSet, FRONT_MATTER, Stated as StatedFacts, TaskRow};
 pub use self::facts::FactsReport;
 pub use self::finding::{FileFault, ReleaseFault};
+pub(crate) use self::handling::Handling;
+#[doc(hidden)]
+pub use self::handling::{GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT, is_litter};
 pub use self::lines::{Statements, read_whole};
 pub use self::membership::ProvenFile;
 pub use self::openings::OpeningsLines;
+#[doc(hidden)]
+pub use self::pairs::Place;
 pub use self::pairs::{Pair, PairFile, Pairs, PairsError, PairsRead};
 pub use self::prove::{ProofFiles, prove};
 pub use self::report::{ReleaseFinding, ReleaseReport, StatusReport};
 use self::scan::Scan;
 pub use self::status::StatusError;
 pub(crate) use self::status::read_status;
+#[doc(hidden)]
+pub use self::stored::place_in;
 use self::tally::Tally;
 pub use self::tally::{FINDINGS_MAX, Progress};
 pub use self::tasks::Task;
@@ -86,7 +96,7 @@ pub const FILE_LIST: &str = "files.jsonl";
 /// A proof for some files. It comes with statements and checkpoint, in place of all other parts.
 pub const MEMBERSHIP: &str = "membership.cbor";
 
-/// Where a file of a member is in the directory.
+/// Where a file of a member is in the directory, if it is stored under this path.
 fn place_of(submission: Uuid, role: Role, path: &str) -> String {
     format!("{SUBMISSIONS}/{submission}/{}/{path}", role.as_str())
 }
@@ -110,6 +120,7 @@ pub(crate) struct Options<'a> {
     pub(crate) sample: Option<u64>,
     /// Whether what contractors signed is left alone.
     pub(crate) skip_attestations: bool,
+    pub(crate) handling: &'a Handling,
 }
 
 /// A directory with a release in it.
@@ -158,7 +169,7 @@ impl ReleaseFolder {
     ) -> (ReleaseReport, Option<FactsReport>) {
         let tally = Tally::default();
         let own = self.own(verdicts);
-        self.look_beside(&tally);
+        beside::look(&self.path, options.handling, &tally);
         let Some(stated) = the_release(&own, options.followed, &tally) else {
             return (ReleaseReport::unknown(&self.path, tally), None);
         };
@@ -174,6 +185,7 @@ impl ReleaseFolder {
             folder: &self.path,
             words: &words,
             tally: &tally,
+            handling: options.handling,
             progress,
             jobs: options.jobs,
             sample: options.sample,
@@ -214,11 +226,6 @@ impl ReleaseFolder {
         verdicts: impl Iterator<Item = (&'v str, &'v StatementVerdict)>,
     ) -> Vec<&'v StatementVerdict> {
         verdicts.filter(|(name, _)| self.has_statement(name)).map(|(_, verdict)| verdict).collect()
-    }
-
-    /// Nothing lies beside the parts of a release.
-    fn look_beside(&self, tally: &Tally) {
-        beside::look(&self.path, tally);
     }
 }
 

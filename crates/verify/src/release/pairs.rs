@@ -1,6 +1,8 @@
 //! The members of a release one after the other, for whoever uses them: each is verified before it is
 //! handed over, and what is not verified is not handed over.
 
+mod lookup;
+
 use std::fs;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -11,9 +13,11 @@ use attestry_proof::payload::Payload;
 use attestry_proof::payload::effort::{EffortBasis, Occupation, OnTheJob, Seniority};
 use attestry_proof::payload::release::Release;
 use attestry_proof::release::{Facts, LINE_BYTES, MemberList, MemberOpenings, SignedFacts};
+use attestry_proof::size::LeafIndex;
 use serde::Serialize;
 use uuid::Uuid;
 
+pub use self::lookup::Place;
 use super::attested::Judge;
 use super::finding::{FileFault, ReleaseFault};
 use super::lines::Lines;
@@ -23,8 +27,8 @@ use super::scan::Scan;
 use super::tally::{Progress, Tally};
 use super::words::Words;
 use super::{
-    MEMBERS, ReleaseFolder, SUBMISSIONS, keys_known, place_of, require_all, taken_along_at,
-    the_release, words_about,
+    Handling, MEMBERS, ReleaseFolder, SUBMISSIONS, beside, keys_known, place_in, require_all,
+    taken_along_at, the_release, words_about,
 };
 use crate::arguments::{Arguments, InputError};
 use crate::pool;
@@ -107,6 +111,9 @@ pub enum PairsError {
 pub struct Pairs {
     folder: PathBuf,
     release: Release,
+    /// Position of the release in the log.
+    index: LeafIndex,
+    handling: Handling,
     verifier: Verifier,
     keys: KnownKeys,
     words: Words,
@@ -132,6 +139,29 @@ impl Pairs {
         status: Option<&Path>,
         jobs: Option<NonZeroUsize>,
     ) -> Result<Self, PairsError> {
+        Self::open_with(directory, trust, status, jobs, Handling::new(false))
+    }
+
+    /// As [`Pairs::open`], but links and litter are findings.
+    ///
+    /// # Errors
+    /// See [`PairsError`].
+    pub fn open_strictly(
+        directory: &Path,
+        trust: &Path,
+        status: Option<&Path>,
+        jobs: Option<NonZeroUsize>,
+    ) -> Result<Self, PairsError> {
+        Self::open_with(directory, trust, status, jobs, Handling::new(true))
+    }
+
+    fn open_with(
+        directory: &Path,
+        trust: &Path,
+        status: Option<&Path>,
+        jobs: Option<NonZeroUsize>,
+        handling: Handling,
+    ) -> Result<Self, PairsError> {
         let no_release = || InputError::NoRelease { path: directory.to_owned() };
         let folder = ReleaseFolder::at(directory).ok_or_else(no_release)?;
         let arguments = Arguments {
@@ -148,7 +178,7 @@ impl Pairs {
         if let Some(followed) = &followed {
             require_followed(&arguments, &folder, named(), followed)?;
         }
-        let (own, tally, beside) = (folder.own(named()), Tally::default(), Tally::default());
+        let (own, tally, extra) = (folder.own(named()), Tally::default(), Tally::default());
         let stated = the_release(&own, followed.as_ref(), &tally);
         let committed = read_members(directory, &tally);
         if let Some(stated) = &stated {
@@ -162,18 +192,20 @@ impl Pairs {
             report.decide();
             return Err(PairsError::NotVerified(Box::new(report)));
         };
-        folder.look_beside(&beside);
+        beside::look(directory, &handling, &extra);
         Ok(Self {
             folder: directory.to_owned(),
             words: words_about(taken_along_at(directory), &own, &stated, (followed.as_ref(), None)),
             keys: keys_known(&verifier, &own, followed.as_ref()),
             release: stated.release.clone(),
+            index: stated.index,
+            handling,
             verifier,
             committed,
             lists: Some(lists),
             jobs: jobs.unwrap_or_else(pool::all_cores),
             progress: Progress::default(),
-            findings: findings(beside),
+            findings: findings(extra),
         })
     }
 
@@ -181,6 +213,12 @@ impl Pairs {
     #[must_use]
     pub const fn release(&self) -> &Release {
         &self.release
+    }
+
+    /// The litter that was found so far. None of it is in a pair.
+    #[must_use]
+    pub fn ignored(&self) -> Vec<String> {
+        self.handling.ignored()
     }
 
     /// The next members, some at a time; `None` after the last.
@@ -244,9 +282,33 @@ impl Pairs {
             tally.fault(ReleaseFault::File { path, fault: FileFault::SymbolicLink });
         }
         match self.scan(&tally).alone(found) {
-            Some(openings) if tally.is_clean() => Ok(Pair::of(&openings, &found.statements)),
+            Some(openings) if tally.is_clean() => Ok(self.pair(&openings, &found.statements)),
             _ => Err(findings(tally)),
         }
+    }
+
+    /// Of verified lists and statements.
+    fn pair(&self, openings: &MemberOpenings, statements: &[Vec<u8>]) -> Pair {
+        let submission = openings.submission;
+        let (occupation, effort) = statements.iter().rev().find_map(|it| effort(it)).unzip();
+        Pair {
+            submission,
+            request: self.files(submission, &openings.request),
+            deliverable: self.files(submission, &openings.deliverable),
+            occupation,
+            effort,
+        }
+    }
+
+    fn files(&self, submission: Uuid, manifest: &Manifest) -> Vec<PairFile> {
+        let files = manifest.files().iter().map(|file| PairFile {
+            path: place_in(&self.folder, submission, manifest.role(), &file.path),
+            name: file.path.clone(),
+            media_type: file.media_type.clone(),
+            size: file.size,
+            sha256: file.sha256.to_hex(),
+        });
+        files.filter(|file| !self.handling.has_ignored(&self.folder.join(&file.path))).collect()
     }
 
     fn scan<'a>(&'a self, tally: &'a Tally) -> Scan<'a> {
@@ -254,6 +316,7 @@ impl Pairs {
             folder: &self.folder,
             words: &self.words,
             tally,
+            handling: &self.handling,
             progress: &self.progress,
             jobs: NonZeroUsize::MIN,
             sample: None,
@@ -301,34 +364,6 @@ fn read_members(directory: &Path, tally: &Tally) -> MemberList {
         tally.fault(ReleaseFault::Unreadable { name: MEMBERS, source });
     }
     members
-}
-
-impl Pair {
-    /// Of verified lists and statements.
-    fn of(openings: &MemberOpenings, statements: &[Vec<u8>]) -> Self {
-        let submission = openings.submission;
-        let (occupation, effort) = statements.iter().rev().find_map(|it| effort(it)).unzip();
-        Self {
-            submission,
-            request: PairFile::all(submission, &openings.request),
-            deliverable: PairFile::all(submission, &openings.deliverable),
-            occupation,
-            effort,
-        }
-    }
-}
-
-impl PairFile {
-    fn all(submission: Uuid, manifest: &Manifest) -> Vec<Self> {
-        let files = manifest.files().iter().map(|file| Self {
-            path: place_of(submission, manifest.role(), &file.path),
-            name: file.path.clone(),
-            media_type: file.media_type.clone(),
-            size: file.size,
-            sha256: file.sha256.to_hex(),
-        });
-        files.collect()
-    }
 }
 
 /// What a statement says about effort, if it does: by its payload where that is attached, else by its facts.

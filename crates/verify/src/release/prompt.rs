@@ -10,6 +10,7 @@ use mail_parser::MessageParser;
 use mail_parser::decoders::charsets::map::charset_decoder;
 
 use super::lines;
+use super::stored::locate;
 
 /// Most bytes of a prompt, and of each form of a rubric. What does not fit is only listed as a file.
 pub(super) const TEXT_BYTES_MAX: usize = 256 << 10;
@@ -78,7 +79,7 @@ impl<'a> Request<'a> {
         let is_mail = extension(&file.path) == MAIL;
         let limit = if is_mail { MAIL_BYTES_MAX } else { TEXT_BYTES_MAX };
         let size = usize::try_from(file.size).ok().filter(|size| *size <= limit)?;
-        let bytes = lines::read_up_to(&folder.join(&file.path), size).ok();
+        let bytes = lines::read_up_to(&folder.join(&*locate(folder, &file.path)), size).ok();
         let bytes = bytes.filter(|bytes| Hash::of(bytes) == file.sha256);
         self.is_damaged |= bytes.is_none();
         Text::of(&bytes?, is_mail)
@@ -201,7 +202,11 @@ mod tests {
     fn an_older_request_gives_the_text_of_its_instruction() {
         let long = vec![b'a'; TEXT_BYTES_MAX + 1];
         let cases: [(Files<'_>, &str, &str); 6] = [
-            (&[("a.txt", b"Data"), ("m.eml", WITH_ATTACHMENT)], "Prüfen Sie\ndie Tarife.", "a.txt m.eml"),
+            (
+                &[("a.txt", b"Data"), ("m.eml", WITH_ATTACHMENT)],
+                "Prüfen Sie\ndie Tarife.",
+                "a.txt m.eml",
+            ),
             (&[("m.eml", b"Subject: x\nContent-Type: text/html\n\n<b>Do</b> it.")], "Do it.", ""),
             (&[("a.txt", b"Data"), ("old/Brief.MD", b"Do it.")], "Do it.", "a.txt"),
             (&[("cover.txt", b"Do it."), ("task.csv", b"1")], "Do it.", "task.csv"),

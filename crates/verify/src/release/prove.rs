@@ -15,7 +15,9 @@ use super::finding::{FileFault, ReleaseFault};
 use super::lines::{Lines, read_up_to};
 use super::lists::submission_of;
 use super::openings::OpeningsLines;
-use super::{CHECKPOINT, MEMBERS, MEMBERSHIP, OPENINGS, STATEMENTS, member_at, place_of};
+use super::{
+    CHECKPOINT, MEMBERS, MEMBERSHIP, OPENINGS, STATEMENTS, is_litter, member_at, place_in,
+};
 
 /// Files of a proof: where each goes in its directory, and its bytes.
 pub type ProofFiles = Vec<(PathBuf, Vec<u8>)>;
@@ -71,7 +73,8 @@ fn show(
         let Some((index, member)) = submission.and_then(|id| placed.remove(&id)) else { continue };
         let openings = MemberOpenings::parse_line(&line)
             .map_err(|source| ReleaseFault::Openings { submission, source })?;
-        let is_shown = |role, path: &str| paths.remove(&place_of(member.submission, role, path));
+        let is_shown =
+            |role, path: &str| paths.remove(&place_in(directory, member.submission, role, path));
         shown.push(ShownMember::new(index, member, &openings, is_shown)?);
     }
     Ok(shown)
@@ -84,7 +87,11 @@ fn evidence(directory: &Path, members: &BTreeSet<Uuid>) -> Result<ProofFiles, Re
     let mut files = vec![(CHECKPOINT.into(), note)];
     let unreadable = |source| ReleaseFault::Unreadable { name: STATEMENTS, source };
     for entry in fs::read_dir(directory.join(STATEMENTS)).map_err(unreadable)? {
-        let name = Path::new(STATEMENTS).join(entry.map_err(unreadable)?.file_name());
+        let name = entry.map_err(unreadable)?.file_name();
+        if is_litter(&name) {
+            continue;
+        }
+        let name = Path::new(STATEMENTS).join(name);
         let bytes = read_up_to(&directory.join(&name), MAX_STATEMENT_BYTES).map_err(unreadable)?;
         if goes_along(&bytes, members) {
             files.push((name, bytes));

@@ -20,8 +20,10 @@ use super::attested::Judge;
 use super::cache::{self, Memory};
 use super::files::{self, Buffer};
 use super::finding::{FileFault, ReleaseFault};
+use super::handling::Handling;
 use super::lists::{self, Found, Listed, Lists, Unreadable};
 use super::queue::Queue;
+use super::stored::locate;
 use super::tally::{Progress, Tally};
 use super::tasks;
 use super::words::Words;
@@ -44,6 +46,7 @@ pub(super) struct Scan<'a> {
     pub(super) folder: &'a Path,
     pub(super) words: &'a Words,
     pub(super) tally: &'a Tally,
+    pub(super) handling: &'a Handling,
     pub(super) progress: &'a Progress,
     pub(super) jobs: NonZeroUsize,
     /// How many of the members that are here to read, if not all.
@@ -155,6 +158,7 @@ impl Scan<'_> {
         for entry in entries {
             match entry {
                 Err(error) => return self.unreadable((SUBMISSIONS, error)),
+                Ok(entry) if self.handling.ignore_litter(&entry) => {}
                 Ok(entry) => {
                     let name = entry.file_name().to_string_lossy().into_owned();
                     let id = Uuid::try_parse(&name).ok().filter(|id| id.to_string() == name);
@@ -270,7 +274,7 @@ impl Scan<'_> {
         let (submission, manifest) = (openings.submission, side.of(openings));
         let role = manifest.role().as_str();
         let folder = self.folder.join(SUBMISSIONS).join(submission.to_string()).join(role);
-        let (there, wrong) = files::names(&folder, manifest);
+        let (there, wrong) = files::names(&folder, manifest, self.handling);
         let is_whole = there.len() == manifest.files().len();
         for (name, fault) in wrong {
             self.wrong(submission, role, &name, fault);
@@ -294,7 +298,7 @@ impl Scan<'_> {
     /// A member has two folders and nothing beside them.
     fn only_sides(&self, submission: Uuid, folder: &Path) {
         let Ok(entries) = fs::read_dir(folder) else { return };
-        for entry in entries.flatten() {
+        for entry in entries.flatten().filter(|entry| !self.handling.ignore_litter(entry)) {
             let name = entry.file_name();
             let is_side = name == "request" || name == "deliverable";
             let fault = match entry.file_type() {
@@ -315,12 +319,19 @@ impl Scan<'_> {
         let folder = self.folder.join(SUBMISSIONS).join(submission.to_string()).join(role);
         let (mut count, mut bytes) = (0, 0);
         for file in files {
-            match files::content(&folder.join(&file.path), file, buffer) {
+            let name = locate(&folder, &file.path);
+            let path = folder.join(&*name);
+            match files::content(&path, file, self.handling.is_strict, buffer) {
                 Ok(length) => {
                     (count, bytes) = (count + 1, bytes + length);
                     self.progress.file(length);
                 }
-                Err(fault) => self.wrong(submission, role, &file.path, fault),
+                Err(_) if files::is_git_index(&path) && self.handling.ignore(path.clone()) => {
+                    if let Some(memory) = self.memory {
+                        memory.refuse(submission);
+                    }
+                }
+                Err(fault) => self.wrong(submission, role, &name, fault),
             }
         }
         self.tally.files.fetch_add(count, Ordering::Relaxed);

@@ -69,7 +69,7 @@ pub(super) fn hours(minutes: u32) -> f64 {
     (f64::from(minutes) / 0.6).round() / 100.0
 }
 
-pub(super) fn paths(submission: Uuid, manifest: &Manifest) -> Vec<String> {
+fn paths(submission: Uuid, manifest: &Manifest) -> Vec<String> {
     manifest.files().iter().map(|file| place_of(submission, manifest.role(), &file.path)).collect()
 }
 
@@ -156,7 +156,8 @@ impl TaskLine {
 pub(super) fn check_front_matter(directory: &Path, tally: &Tally) {
     let Ok(start) = lines::read_up_to(&directory.join(README), TEXT_BYTES_MAX) else { return };
     let text = String::from_utf8_lossy(&start).replace("\r\n", "\n");
-    let rest = text.trim_start_matches(|it: char| it.is_whitespace() || it.is_control() || it == '\u{feff}');
+    let rest = text
+        .trim_start_matches(|it: char| it.is_whitespace() || it.is_control() || it == '\u{feff}');
     let may_have_one = rest.starts_with("---") || (rest.len() < 3 && start.len() > TEXT_BYTES_MAX);
     if may_have_one && !text.starts_with(FRONT_MATTER) {
         tally.fault(ReleaseFault::File { path: README.to_owned(), fault: FileFault::Tasks });

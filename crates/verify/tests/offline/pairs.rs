@@ -106,3 +106,19 @@ fn what_is_listed_twice_or_too_often_stated_is_left_out() {
     let (submissions, codes) = read(&Released::new(), doubled).unwrap();
     assert_eq!((submissions.len(), codes), (2, vec!["no-member", "no-member"]));
 }
+
+#[test]
+fn litter_is_listed_and_never_handed_over() {
+    let (released, folder) = (Released::new(), tempfile::tempdir().unwrap());
+    let trust = write(folder.path(), "trust.policy", &released.world.policy().to_bytes());
+    let directory = folder.path().join("release");
+    released.write(&directory);
+    let litter = write(&directory, &format!("submissions/{}/request/.DS_Store", TASKS[0]), b"x");
+    let mut pairs = Pairs::open(&directory, &trust, None, None).unwrap();
+    let read = pairs.read().unwrap();
+    let counts: Vec<usize> = read.pairs.iter().map(|pair| pair.request.len()).collect();
+    assert_eq!((counts, read.findings.len()), (vec![1, 1], 0));
+    assert_eq!(pairs.ignored(), [litter.display().to_string()]);
+    let strict = Pairs::open_strictly(&directory, &trust, None, None).unwrap().read().unwrap();
+    assert_eq!((strict.pairs.len(), strict.findings[0].code), (1, "file-extra"));
+}

@@ -464,9 +464,8 @@ fn nothing_that_nobody_looks_into_lies_beside_the_evidence() {
         assert!(name.starts_with(path), "{path}");
     }
     let linked = |directory: &Path| {
-        let checkpoint = directory.join("checkpoint");
         let link = directory.join("statements/earlier.checkpoint");
-        std::os::unix::fs::symlink(checkpoint, link).unwrap();
+        std::os::unix::fs::symlink(directory.join("nowhere"), link).unwrap();
     };
     assert_eq!(codes(&released.verified(linked)), ["symbolic-link"]);
     let documents = |directory: &Path| {

@@ -45,8 +45,10 @@ impl UpgradedCopy {
     }
 
     fn copy(original: &Path) -> io::Result<Self> {
-        let private = std::os::unix::fs::PermissionsExt::from_mode(0o700);
-        let folder = tempfile::Builder::new().permissions(private).tempdir()?;
+        let mut builder = tempfile::Builder::new();
+        #[cfg(unix)]
+        builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+        let folder = builder.prefix(".tmp").tempdir()?;
         let path = folder.path().join("copy.db");
         // Not `fs::copy`, which would keep a backup's read-only mode.
         let copy = |from: &Path, to: &Path| {

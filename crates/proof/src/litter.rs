@@ -1,14 +1,19 @@
 //! Files and folders that desktops and editors create beside a user's work. They are no part of the work, and often
-//! hold user names and the names of other files, so the command line and the submit page leave them out.
+//! hold user names and the names of other files, so submissions leave them out and the verifier ignores them.
 
 /// Who creates such a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Litter {
+    /// The Finder and other parts of macOS.
     Macos,
+    /// Windows Explorer.
     Windows,
+    /// A Linux desktop.
     Linux,
+    /// An office suite.
     Office,
+    /// A text editor.
     Editor,
 }
 
@@ -50,6 +55,7 @@ impl Litter {
         NAMES.iter().find(|(pattern, _)| matches(pattern)).map(|(_, litter)| *litter)
     }
 
+    /// What to call it in a list of skipped files.
     pub const fn description(self) -> &'static str {
         match self {
             Self::Macos => "macOS Finder metadata",

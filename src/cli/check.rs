@@ -1,0 +1,231 @@
+//! `attestry check`: whether loose files are in a release that was downloaded, and whether they may still be used.
+//!
+//! Files are looked up in the releases on this machine. The service is asked only for its public log, so it learns
+//! nothing about the files, and the answer tells nothing about content that the caller did not receive.
+
+use std::{
+    collections::HashSet,
+    fmt::Display,
+    fs,
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
+
+use attestry_proof::{hash::Hash, payload::recall::Disposition};
+use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, prove};
+use serde::Serialize;
+use uuid::Uuid;
+
+use super::{
+    block_on,
+    output::{Failure, Output},
+    pin::Caller,
+    release::{prove::write as write_proof, sha256_of},
+    sync,
+};
+
+/// Which files, and where to look.
+#[derive(clap::Args)]
+pub struct Arguments {
+    /// Files to look up by their content. Their names do not matter.
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// A downloaded release, or a directory of releases. Can be repeated.
+    #[arg(long = "in", value_name = "DIR", default_value = ".")]
+    within: Vec<PathBuf>,
+    /// New directory for proofs that others can verify offline, one for each release.
+    #[arg(long, value_name = "DIR")]
+    proof: Option<PathBuf>,
+    /// State file from `attestry sync`, which is updated. Without it, the whole log is read.
+    #[arg(long, value_name = "FILE")]
+    state: Option<PathBuf>,
+    #[command(flatten)]
+    caller: Caller,
+}
+
+/// From best to worst. A file that is in several places has the worst of them.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum Status {
+    Cleared,
+    NotProven,
+    Suspended,
+    Recalled,
+    NotFound,
+}
+
+impl Status {
+    fn of(finding: &ReleaseFinding) -> Self {
+        match finding.disposition() {
+            Some(Disposition::Suspended) => Self::Suspended,
+            Some(Disposition::Recalled) => Self::Recalled,
+            None => Self::NotProven,
+        }
+    }
+
+    const fn words(self) -> &'static str {
+        match self {
+            Self::Cleared => "cleared",
+            Self::NotProven => "not proven to be cleared",
+            Self::Suspended => "suspended",
+            Self::Recalled => "recalled",
+            Self::NotFound => {
+                "not found: it was never in these releases, was edited, or was recalled and purged"
+            }
+        }
+    }
+}
+
+/// One place where a release has the content of a file.
+#[derive(Serialize)]
+struct Match {
+    #[serde(skip)]
+    sha256: Hash,
+    status: Status,
+    program: String,
+    version: String,
+    purpose: String,
+    /// The log entry that commits to the release.
+    entry: u64,
+    submission: Uuid,
+    path: PathBuf,
+    proof: Option<PathBuf>,
+    findings: Vec<ReleaseFinding>,
+}
+
+#[derive(Serialize)]
+struct Answer<'a> {
+    file: &'a Path,
+    sha256: String,
+    status: Status,
+    matches: Vec<&'a Match>,
+}
+
+pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let Arguments { files, within, proof, state, caller } = arguments;
+    let hash = |file: &PathBuf| sha256_of(file).map_err(|error| unusable(file, &error));
+    let hashes = files.iter().map(hash).collect::<Result<Vec<Hash>, _>>()?;
+    let releases = releases_in(within)?;
+    let temporary = tempfile::tempdir().map_err(Failure::usage)?;
+    let state = state.clone().unwrap_or_else(|| temporary.path().join("log.state"));
+    let (trust, size) = block_on(follow(caller, &state))?;
+    if let Some(proof) = proof {
+        fs::create_dir(proof).map_err(|error| unusable(proof, &error))?;
+    }
+    let wanted: HashSet<Hash> = hashes.iter().copied().collect();
+    let mut matches = Vec::new();
+    for directory in &releases {
+        matches.extend(look_in(directory, &wanted, (&trust, &state), proof.as_deref())?);
+    }
+    let answers: Vec<Answer<'_>> =
+        files.iter().zip(&hashes).map(|(file, hash)| Answer::new(file, *hash, &matches)).collect();
+    answers.iter().for_each(|answer| answer.show(output));
+    output
+        .line(format_args!("Releases searched: {}. Status as of log size {size}.", releases.len()));
+    output.json(&serde_json::json!({ "size": size, "releases": releases, "files": answers }));
+    let is_cleared = answers.iter().all(|answer| answer.status == Status::Cleared);
+    Ok(if is_cleared { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// The directories themselves if they are releases, else the releases directly in them.
+fn releases_in(directories: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
+    let is_release = |path: &PathBuf| path.join(MEMBERS).is_file();
+    let mut releases = Vec::new();
+    for directory in directories {
+        let entries = fs::read_dir(directory).map_err(|error| unusable(directory, &error))?;
+        let mut found: Vec<PathBuf> = match is_release(directory) {
+            true => vec![directory.clone()],
+            false => entries.flatten().map(|entry| entry.path()).filter(is_release).collect(),
+        };
+        if found.is_empty() {
+            return Err(unusable(directory, &"no release found; name a downloaded one with --in"));
+        }
+        found.sort_unstable();
+        releases.extend(found);
+    }
+    Ok(releases)
+}
+
+/// Updates the state file; returns the trust policy and the size of the log.
+async fn follow(caller: &Caller, state: &Path) -> Result<(PathBuf, u64), Failure> {
+    let client = caller.connect().await?;
+    let before = sync::read(state, &client)?;
+    let (known, _) = sync::follow(&client, before).await?;
+    sync::keep(state, &known)?;
+    Ok((client.pin()?.path().to_owned(), known.size().0))
+}
+
+fn look_in(
+    directory: &Path,
+    wanted: &HashSet<Hash>,
+    (trust, state): (&Path, &Path),
+    proofs: Option<&Path>,
+) -> Result<Vec<Match>, Failure> {
+    let refused = |reason: &dyn Display| {
+        Failure::refused(format!(
+            "{}: {reason}; run `attestry verify` on it for details",
+            directory.display()
+        ))
+    };
+    let mut pairs =
+        Pairs::open(directory, trust, Some(state), None).map_err(|error| refused(&error))?;
+    let places = pairs.find(wanted).map_err(|fault| refused(&fault))?;
+    let release = pairs.release();
+    let proof =
+        proofs.filter(|_| !places.is_empty()).map(|it| it.join(release.release.to_string()));
+    // A second copy of the same release needs no second proof.
+    if let Some(out) = proof.as_ref().filter(|out| !out.exists()) {
+        let paths = places.iter().map(|place| place.path.clone()).collect();
+        let files = prove(directory, paths).map_err(|fault| refused(&fault))?;
+        let written =
+            fs::create_dir(out).and_then(|()| write_proof(&files, out, &directory.canonicalize()?));
+        written.map_err(|error| unusable(out, &error))?;
+    }
+    let matches =
+        places.into_iter().map(|Place { sha256, submission, path, findings, .. }| Match {
+            sha256,
+            status: findings.iter().map(Status::of).max().unwrap_or(Status::Cleared),
+            program: release.program.to_string(),
+            version: release.version.to_string(),
+            purpose: release.purpose.to_string(),
+            entry: pairs.index().0,
+            submission,
+            path: directory.join(path),
+            proof: proof.clone(),
+            findings,
+        });
+    Ok(matches.collect())
+}
+
+impl<'a> Answer<'a> {
+    fn new(file: &'a Path, sha256: Hash, all: &'a [Match]) -> Self {
+        let matches: Vec<&Match> = all.iter().filter(|it| it.sha256 == sha256).collect();
+        let status = matches.iter().map(|it| it.status).max().unwrap_or(Status::NotFound);
+        Self { file, sha256: sha256.to_hex(), status, matches }
+    }
+
+    fn show(&self, output: &Output) {
+        let (file, status) = (self.file.display(), self.status.words());
+        match self.status {
+            Status::Cleared => output.good(format_args!("{file}: {status}")),
+            _ => output.line(format_args!("{} {file}: {status}", output.paint("✗", 31))),
+        }
+        for Match { program, version, purpose, entry, path, proof, findings, .. } in &self.matches {
+            output.line(format_args!(
+                "  in {program} {version}, released for {purpose} in log entry {entry}"
+            ));
+            output.line(format_args!("    as {}", path.display()));
+            findings.iter().for_each(|finding| output.line(format_args!("    {}", finding.reason)));
+            if let Some(proof) = proof {
+                let proof = proof.display();
+                output.line(format_args!(
+                    "    proof: attestry verify {proof} --trust POLICY --released {file}"
+                ));
+            }
+        }
+    }
+}
+
+fn unusable(path: &Path, reason: &dyn Display) -> Failure {
+    Failure::usage(format!("{}: {reason}", path.display()))
+}
