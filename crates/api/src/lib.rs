@@ -10,6 +10,7 @@ pub mod intake;
 pub mod legal;
 pub mod notifications;
 pub mod policies;
+pub mod portal;
 pub mod problem;
 pub mod registration;
 pub mod releases;

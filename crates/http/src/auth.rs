@@ -17,7 +17,7 @@ use attestry_proof::{
     hash::Hash,
     key::{PublicKey, Thumbprint},
 };
-use attestry_service::ServiceError;
+use attestry_service::{ServiceError, portal::TOKEN_PREFIX};
 use attestry_store::{identity::sessions::SessionRecord, ledger::KeyRecord};
 use axum::{
     body::Bytes,
@@ -111,6 +111,12 @@ fn token(headers: &HeaderMap) -> Result<(&str, Thumbprint), Problem> {
              session cookie",
         )
     })?;
+    if token.starts_with(TOKEN_PREFIX) {
+        return Err(unauthenticated(
+            "a service account can use only /api/v1/drafts and /api/v1/draft-events; this route \
+             requires a member's key",
+        ));
+    }
     if token.len() > TOKEN_BYTES_MAX {
         return Err(unauthenticated(format!("the token is longer than {TOKEN_BYTES_MAX} bytes")));
     }

@@ -99,8 +99,10 @@ pub fn router_beside(
     let body = |body_use| {
         middleware::from_fn_with_state((Arc::clone(&admission), body_use), limits::watch)
     };
-    let (api, document) =
+    let (api, mut document) =
         OpenApiRouter::with_openapi(openapi::document()).merge(routes::api()).split_for_parts();
+    let (draft_files, their_paths) = routes::portal::files::routes().split_for_parts();
+    document.paths.merge(their_paths.paths);
     let quick = api
         .merge(routes::unlisted())
         .merge(openapi::browser(document))
@@ -111,7 +113,7 @@ pub fn router_beside(
         .merge(routes::legal::attached::patient())
         .merge(patient_pages);
     let whole = quick.merge(patient).layer(body(BodyUse::Whole));
-    let files = routes::intake::files::streaming().layer(body(BodyUse::Streamed));
+    let files = routes::intake::files::streaming().merge(draft_files).layer(body(BodyUse::Streamed));
     let request_id = HeaderName::from_static("x-request-id");
     let mut routes = whole.merge(files);
     if app.service.is_node() {

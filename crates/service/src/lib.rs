@@ -36,6 +36,8 @@ pub mod kernel;
 pub mod legal;
 pub mod notifications;
 #[doc(hidden)]
+pub mod portal;
+#[doc(hidden)]
 pub mod recovery;
 pub mod registration;
 pub mod releases;
@@ -68,6 +70,7 @@ use self::{
     kernel::policies::Policies,
     legal::LegalService,
     notifications::NotificationsService,
+    portal::PortalService,
     registration::RegistrationService,
     releases::ReleasesService,
     transparency::TransparencyService,
@@ -85,6 +88,7 @@ pub struct Service {
     legal: Arc<LegalService>,
     audit: Arc<AuditService>,
     registration: Arc<RegistrationService>,
+    portal: Arc<PortalService>,
     /// Runs the jobs that need no configuration: deleting abandoned drafts, and a node's heartbeat.
     sweeper: Runner,
     is_shutting_down: AtomicBool,
@@ -123,6 +127,7 @@ impl Service {
             AuditService::new(&kernel, &transparency, &identity, &intake, &releases, &legal);
         let registration =
             RegistrationService::new(&kernel, &intake, &clearance, &releases, &legal);
+        let portal = PortalService::new(&kernel, &identity, &notifications, &intake, &legal);
         let mut sweeper = Runner::new(Tick::default());
         sweeper.spawn(&intake, Box::new(jobs::Sweep));
         if kernel.ledger.nodes().is_some() {
@@ -139,6 +144,7 @@ impl Service {
             legal,
             audit,
             registration,
+            portal,
             sweeper,
             is_shutting_down: AtomicBool::new(false),
         }

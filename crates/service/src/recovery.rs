@@ -99,6 +99,7 @@ impl Service {
         Box::pin(crate::upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
         self.use_restored_policies().await?;
         self.end_sessions_and_invitations().await?;
+        self.portal.revoke_all().await?;
         self.legal.complete_erasure_journal().await?;
         let mut doubtful =
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };

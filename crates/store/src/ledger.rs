@@ -437,6 +437,12 @@ pub trait Ledger: Send + Sync {
         None
     }
 
+    /// Service accounts and their drafts, if the ledger supports them.
+    #[doc(hidden)]
+    fn portal(&self) -> Option<&dyn crate::portal::Portal> {
+        None
+    }
+
     /// Reviewers' claims, if the ledger offers them.
     #[doc(hidden)]
     fn claims_of_reviewers(&self) -> Option<&dyn crate::clearance::claims::ReviewClaims> {

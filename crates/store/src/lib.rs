@@ -16,6 +16,8 @@ pub mod keyring;
 pub mod ledger;
 pub mod legal;
 pub mod notifications;
+#[doc(hidden)]
+pub mod portal;
 pub mod postgres;
 pub mod records;
 pub mod releases;

@@ -7,6 +7,7 @@ mod intake;
 mod legal;
 mod notifications;
 mod policies;
+mod portal;
 pub mod problem;
 mod registration;
 mod releases;

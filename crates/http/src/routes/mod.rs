@@ -7,6 +7,7 @@ pub mod intake;
 pub mod legal;
 pub mod notifications;
 pub mod policies;
+pub(crate) mod portal;
 pub mod registration;
 pub mod releases;
 pub mod transparency;
@@ -55,6 +56,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(transparency::entries::routes())
         .merge(registration::scrapi::routes())
         .merge(policies::routes())
+        .merge(portal::routes())
         .merge(audit::operations::routes())
 }
 

@@ -71,6 +71,13 @@ impl AuditService {
         from: LeafIndex,
         stated: &Stated,
     ) -> Result<Vec<CustodyEvent>, ServiceError> {
+        // Accesses to a portal draft and its erasure are logged under its vault ID.
+        if let Some(draft) = self.kernel.destroyer().portal_draft(subject).await?
+            && self.kernel.handles_cases_of(caller, &draft.program)
+            && self.kernel.ledger.submission(subject).await?.is_none()
+        {
+            return self.chain(draft.vault_id, from, &Reader::of_officer()).await;
+        }
         let reader = if is_own_id(subject) {
             self.require_officer_of(caller, subject).await?;
             Reader::of_officer()

@@ -58,7 +58,17 @@ impl IdentityService {
         self.alias_among(fingerprint, claimants).await
     }
 
-    /// The same for many fingerprints, with one look at the claims.
+    /// The person who was invited to a program with this e-mail address.
+    pub(crate) async fn person_at(
+        &self,
+        program: &str,
+        email: &str,
+    ) -> Result<Option<Uuid>, ServiceError> {
+        let address = self.alias(self.address_fingerprint(program, email).await?).await?;
+        Ok(self.kernel.ledger.people().person_by_address(address).await?)
+    }
+
+    /// The same as [`Self::alias`] for many fingerprints, with one look at the claims.
     pub(super) async fn aliases(&self, fingerprints: &[Hash]) -> Result<Vec<Hash>, ServiceError> {
         let mut aliases = Vec::with_capacity(fingerprints.len());
         for (fingerprint, claimants) in fingerprints.iter().zip(self.claimants(fingerprints).await?)

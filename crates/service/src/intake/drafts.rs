@@ -91,6 +91,8 @@ impl IntakeService {
         if let Some(record) = self.kernel.ledger.submission(submission).await? {
             if record.owner != caller.key.thumbprint() {
                 self.kernel.submission_for(caller, action, submission).await?;
+            } else if !record.attested.is_complete() {
+                self.require_addressee(caller, submission).await?;
             }
             return match (record.ordered, record.withdrawn) {
                 (true, _) => Err(ServiceError::Erased { submission }),
@@ -100,12 +102,28 @@ impl IntakeService {
         }
         // Only who may attest begins a submission.
         self.kernel.authorize(Some(caller), Action::Attest, Thing::OwnSubmission(submission))?;
+        self.require_addressee(caller, submission).await?;
         let caller = caller.key.thumbprint();
         match self.kernel.ledger.draft(submission).await? {
             None => Ok(Standing::New),
             Some(draft) if draft.owner != caller => Err(no_submission(submission)),
             Some(draft) if draft.abandoned => Err(ServiceError::Abandoned { submission }),
             Some(draft) => Ok(Standing::Draft { touched_at: draft.touched_at }),
+        }
+    }
+
+    /// A portal draft's ID is reserved for the contractor whom it was prepared for.
+    async fn require_addressee(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<(), ServiceError> {
+        match self.kernel.destroyer().portal_draft(submission).await? {
+            Some(draft) if draft.person != caller.person || draft.program != caller.program => {
+                Err(no_submission(submission))
+            }
+            Some(draft) if draft.is_erased => Err(ServiceError::Erased { submission }),
+            _ => Ok(()),
         }
     }
 

@@ -74,7 +74,11 @@ impl Service {
             if let Err(error) = self.notifications.complete_recoveries().await {
                 tracing::warn!(%error, "lost keys will be replaced later");
             }
-            self.legal.follow_cases().await
+            let followed = self.legal.follow_cases().await;
+            if let Err(error) = Box::pin(self.portal.follow_drafts()).await {
+                tracing::warn!(%error, "events about drafts will be recorded later");
+            }
+            followed
         })
     }
 }

@@ -9,6 +9,7 @@ use attestry_proof::{cose::Subject, hash::Hash};
 use attestry_store::{
     ledger::Ledger,
     legal::{ConcernedSubmission, ErasureRecord},
+    portal::{DraftStatus, Drafts, PortalDraft},
 };
 use attestry_vault::{Vault, VaultError};
 use uuid::Uuid;
@@ -118,11 +119,56 @@ impl Destroyer<'_> {
         Ok(self.vault.erase_files(case, files).await?)
     }
 
-    /// Whether a legal hold covers a submission; for a person, them or any of their work.
+    /// Destroys the original files of a portal draft that was signed or erased.
+    pub(crate) async fn finished_originals(self, id: Uuid) -> Result<(), ServiceError> {
+        let draft = self.unheld_draft(id).await?;
+        require(draft.reported != DraftStatus::Waiting, id, "the draft is waiting")?;
+        Ok(self.vault.erase_submission(draft.vault_id).await?)
+    }
+
+    /// Destroys files that a portal replaced in its draft.
+    pub(crate) async fn replaced_originals(
+        self,
+        id: Uuid,
+        files: &[Hash],
+    ) -> Result<(), ServiceError> {
+        let draft = self.unheld_draft(id).await?;
+        Ok(self.vault.erase_files(draft.vault_id, files).await?)
+    }
+
+    async fn unheld_draft(self, id: Uuid) -> Result<PortalDraft, ServiceError> {
+        match self.portal_draft(id).await? {
+            Some(draft) if draft.is_held => Err(ServiceError::OnHold { submission: id }),
+            Some(draft) => Ok(draft),
+            None => Err(ServiceError::NotFound { what: "draft", id: id.to_string() }),
+        }
+    }
+
+    /// The portal draft with this ID or vault ID.
+    pub(crate) async fn portal_draft(self, id: Uuid) -> Result<Option<PortalDraft>, ServiceError> {
+        let Some(portal) = self.ledger.portal() else { return Ok(None) };
+        Ok(portal.portal_draft(id).await?)
+    }
+
+    /// The portal drafts for a person whose original files are still stored.
+    pub(crate) async fn drafts_of(self, person: Uuid) -> Result<Vec<PortalDraft>, ServiceError> {
+        let Some(portal) = self.ledger.portal() else { return Ok(Vec::new()) };
+        let mut drafts = portal.drafts(Drafts::OfPerson(person), None, u32::MAX).await?;
+        drafts.retain(|draft| draft.content.is_some());
+        Ok(drafts)
+    }
+
+    /// Whether a legal hold covers a submission or a portal draft's files; for a person, them or any of their work.
     pub(crate) async fn is_held(self, id: Uuid) -> Result<bool, ServiceError> {
         let legal = self.ledger.legal();
         if !is_own_id(id) {
             return Ok(legal.matters_on(id).await?.holds > 0);
+        }
+        if let Some(draft) = self.portal_draft(id).await? {
+            return Ok(draft.is_held);
+        }
+        if self.drafts_of(id).await?.iter().any(|draft| draft.is_held) {
+            return Ok(true);
         }
         for key in self.ledger.people().keys_of(id).await? {
             if legal.is_holder_held(key.key.thumbprint()).await? {

@@ -63,7 +63,10 @@ impl Kernel {
         id: Uuid,
     ) -> Result<(), ServiceError> {
         let entries = self.ledger.entries_about(Subject::Submission(id), LeafIndex(0), 1).await?;
-        if entries.is_empty() && self.ledger.people().person(id).await?.is_none() {
+        if entries.is_empty()
+            && self.ledger.people().person(id).await?.is_none()
+            && self.destroyer().portal_draft(id).await?.is_none()
+        {
             return Ok(());
         }
         Err(ServiceError::Malformed {

@@ -115,6 +115,10 @@ impl LegalService {
             HoldScope::Submissions(_) | HoldScope::Query(_) => {
                 let mut named = Vec::new();
                 for id in said.scope.submissions() {
+                    if self.is_waiting_draft(program, id.0).await? {
+                        named.push(id.0);
+                        continue;
+                    }
                     let (record, _) =
                         self.kernel.submission_for(key, Action::ReadSubmission, id.0).await?;
                     // Officers of `operations` read only what their cases are about.
@@ -139,6 +143,13 @@ impl LegalService {
         self.custodians_of(Some(key), said).await?;
         let program = program.to_owned();
         Ok((facts, vec![Effect::PlaceHold { hold: said.hold.0, program, on }]))
+    }
+
+    /// Whether this is a portal draft of the program that is not a submission yet.
+    async fn is_waiting_draft(&self, program: &str, id: Uuid) -> Result<bool, ServiceError> {
+        let draft = self.kernel.destroyer().portal_draft(id).await?;
+        Ok(draft.is_some_and(|draft| draft.id == id && draft.program == program && !draft.is_erased)
+            && self.kernel.ledger.submission(id).await?.is_none())
     }
 
     /// Everything that a search finds now, for a hold to name; `query` says in words what was looked for.

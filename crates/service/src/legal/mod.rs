@@ -4,6 +4,7 @@ pub mod cases;
 #[doc(hidden)]
 pub mod causes;
 pub mod custodians;
+mod drafts;
 pub mod erase;
 mod facade;
 pub mod holds;

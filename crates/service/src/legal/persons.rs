@@ -35,14 +35,7 @@ impl LegalService {
         if self.kernel.destroyer().is_held(person).await? {
             return Err(ServiceError::OwnerOnHold);
         }
-        let policy = self.kernel.ledger.people().policies(1).await?;
-        let policy = policy.first().map_or(LeafIndex(0), |policy| policy.index);
-        let decision = Decision {
-            // Its key encrypts the order, and is in every backup that has the person.
-            case: ADDRESS_BOOK,
-            decision: self.kernel.entry(caller.enrolled).await?.leaf_hash,
-            approval: self.kernel.entry(policy).await?.leaf_hash,
-        };
+        let decision = self.decision_without_case(Some(caller)).await?;
         self.order_person_erasure(decision, person).await?;
         self.erase_due().await?;
         // A legal hold that came in between suspends the order.
@@ -50,6 +43,21 @@ impl LegalService {
             true => Err(ServiceError::OwnerOnHold),
             false => Ok(()),
         }
+    }
+
+    /// What an order without a case rests on: the policy in force, and the enrollment of the caller's key if there is one.
+    pub(super) async fn decision_without_case(
+        &self,
+        caller: Option<&KeyRecord>,
+    ) -> Result<Decision, ServiceError> {
+        let policy = self.kernel.ledger.people().policies(1).await?;
+        let policy = policy.first().map_or(LeafIndex(0), |policy| policy.index);
+        Ok(Decision {
+            // Its key encrypts the order, and is in every backup that has the person.
+            case: ADDRESS_BOOK,
+            decision: self.kernel.entry(caller.map_or(policy, |key| key.enrolled)).await?.leaf_hash,
+            approval: self.kernel.entry(policy).await?.leaf_hash,
+        })
     }
 
     /// Orders the erasure unless an order is pending.
@@ -91,7 +99,7 @@ impl LegalService {
         }
     }
 
-    /// Further journal records of an order about a person, one for what is encrypted about each of their keys. The
+    /// Further journal records of an order about a person, one for each of their drafts and keys. The
     /// ledger forgets whose keys they are, so the journal has to name them.
     pub(super) async fn records_about_keys(
         &self,
@@ -100,6 +108,10 @@ impl LegalService {
         let mut records = Vec::new();
         if !is_own_id(order.target.submission) {
             return Ok(records);
+        }
+        for draft in self.kernel.destroyer().drafts_of(order.target.submission).await? {
+            let (submission, ordered, leaf) = (draft.vault_id, order.ordered, order.leaf);
+            records.push(JournalRecord { submission, ordered, leaf, files: None });
         }
         for key in self.kernel.ledger.people().keys_of(order.target.submission).await? {
             let submission = sealed_under(Subject::Key(key.key.thumbprint()));

@@ -79,13 +79,18 @@ impl NotificationsService {
             Action::KeepWebhook,
             Thing::Program(&caller.program),
         )?;
-        let url = reach.parse(url).map_err(|error| ServiceError::Malformed {
-            what: "webhook URL",
-            reason: error.to_string(),
-        })?;
-        let (url, secret) = (url.to_string(), Secret::new(self.kernel.random()).to_text());
         let recipient = caller.key.thumbprint();
         let under = sealed_under(Subject::Key(recipient));
+        self.keep_webhook((recipient, under), webhook_url(reach, url)?).await
+    }
+
+    /// Stores a recipient's webhook under the key of `under`, with a new secret.
+    pub(crate) async fn keep_webhook(
+        &self,
+        (recipient, under): (Thumbprint, Uuid),
+        url: String,
+    ) -> Result<(WebhookTold, String), ServiceError> {
+        let secret = Secret::new(self.kernel.random()).to_text();
         let registered = Registered { url: url.clone(), secret: secret.clone() };
         let sealed = self.seal_beside(under, &webhook_bound(under), &registered).await?;
         let registered_at = self.kernel.now();
@@ -145,9 +150,6 @@ impl NotificationsService {
         recipient: Thumbprint,
         copies: &[Copies<'_>],
     ) -> Result<Option<NewMessage>, ServiceError> {
-        if self.kernel.ledger.webhooks().webhook(recipient).await?.is_none() {
-            return Ok(None);
-        }
         let releases: Vec<_> = copies
             .iter()
             .map(|(release, submissions)| {
@@ -167,11 +169,24 @@ impl NotificationsService {
             "timestamp": at.to_rfc3339_opts(chrono::SecondsFormat::Secs, true),
             "data": { "log": self.kernel.log.origin(), "case": case, "releases": releases },
         });
-        let written = Written { recipient: recipient.to_string(), body: body.to_string() };
+        self.call_with((about, occasion), recipient, body.to_string()).await
+    }
+
+    /// A delivery of this body, if the recipient has a webhook.
+    pub(crate) async fn call_with(
+        &self,
+        (about, occasion): (Uuid, &str),
+        recipient: Thumbprint,
+        body: String,
+    ) -> Result<Option<NewMessage>, ServiceError> {
+        if self.kernel.ledger.webhooks().webhook(recipient).await?.is_none() {
+            return Ok(None);
+        }
+        let written = Written { recipient: recipient.to_string(), body };
         let id = random_uuid(&*self.kernel.entropy);
         let sealed = self.seal_beside(about, &call_bound(id), &written).await?;
         let (occasion, channel) = (occasion.to_owned(), Channel::Webhook);
-        Ok(Some(NewMessage { id, about, occasion, channel, sealed, at: at.timestamp() }))
+        Ok(Some(NewMessage { id, about, occasion, channel, sealed, at: self.kernel.now() }))
     }
 
     /// Makes the calls whose time has come.
@@ -244,7 +259,11 @@ impl NotificationsService {
         let Some(recipient) = Thumbprint::from_base64url(&written.recipient) else {
             return Ok(None);
         };
-        let recipient = self.identity.latest_key(recipient).await?.key.thumbprint();
+        let recipient = match self.identity.latest_key(recipient).await {
+            // A service account has no key.
+            Err(ServiceError::UnknownKey { .. }) => recipient,
+            latest => latest?.key.thumbprint(),
+        };
         let Some(webhook) = self.kernel.ledger.webhooks().webhook(recipient).await? else {
             return Ok(None);
         };
@@ -258,6 +277,14 @@ impl NotificationsService {
         };
         Ok(Secret::parse(&secret).map(notice).map(|notice| (notice, webhook)))
     }
+}
+
+/// The canonical form of a URL that the service may call.
+pub(crate) fn webhook_url(reach: Reach, url: &str) -> Result<String, ServiceError> {
+    reach.parse(url).map(String::from).map_err(|error| ServiceError::Malformed {
+        what: "webhook URL",
+        reason: error.to_string(),
+    })
 }
 
 fn webhook_bound(under: Uuid) -> Hash {

@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 8] = [
+const STEPS: [(&str, &str); 9] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -20,6 +20,7 @@ const STEPS: [(&str, &str); 8] = [
     ("0006_administration", include_str!("../../migrations/postgres/0006_administration.sql")),
     ("0007_hold_matches", include_str!("../../migrations/postgres/0007_hold_matches.sql")),
     ("0008_banned_texts", include_str!("../../migrations/postgres/0008_banned_texts.sql")),
+    ("0009_portal", include_str!("../../migrations/postgres/0009_portal.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.

@@ -284,6 +284,7 @@ impl LedgerAudit for SqlLedgerAudit {
                  AND NOT EXISTS (SELECT 1 FROM holds WHERE id = subject)
                  AND NOT EXISTS (SELECT 1 FROM programs WHERE id = subject)
                  AND NOT EXISTS (SELECT 1 FROM persons WHERE id = subject)
+                 AND NOT EXISTS (SELECT 1 FROM portal_drafts WHERE vault_id = subject)
                  AND NOT EXISTS (SELECT 1 FROM releases WHERE id = subject) LIMIT ?";
             let rows: Vec<(Vec<u8>,)> = self.all(SQL, [limit.into()]).await?;
             Ok(rows.into_iter().map(|(subject,)| subject).collect())

@@ -488,6 +488,10 @@ impl Ledger for SqlLedger {
         Some(self)
     }
 
+    fn portal(&self) -> Option<&dyn crate::portal::Portal> {
+        Some(self)
+    }
+
     fn claims_of_reviewers(&self) -> Option<&dyn crate::clearance::claims::ReviewClaims> {
         Some(self)
     }

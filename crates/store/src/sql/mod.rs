@@ -12,6 +12,7 @@ pub(crate) mod keyring;
 pub(crate) mod ledger;
 mod legal;
 mod notifications;
+mod portal;
 mod precondition;
 pub(crate) mod read;
 mod releases;

@@ -54,6 +54,7 @@ pub(crate) fn ledger() -> Migrator {
         "0034_administration",
         "0035_hold_matches",
         "0036_banned_texts",
+        "0037_portal",
     )
 }
 

@@ -1,7 +1,7 @@
 //! The values in a list's cells, without what mail programs and spreadsheets put around them.
 
 /// Text with single spaces, and without invisible characters.
-pub(super) fn tidy(cell: &str) -> String {
+pub(crate) fn tidy(cell: &str) -> String {
     let visible = cell.replace(['\u{200b}', '\u{200e}', '\u{200f}', '\u{2060}', '\u{feff}'], "");
     let text = visible.split_whitespace().collect::<Vec<_>>().join(" ");
     // Exports write `="007"` to keep leading zeros.
@@ -12,7 +12,7 @@ pub(super) fn tidy(cell: &str) -> String {
 }
 
 /// The name, which may be empty, and the address in `Name <address>`, `mailto:address` or a bare address.
-pub(super) fn mailbox(cell: &str) -> (String, String) {
+pub(crate) fn mailbox(cell: &str) -> (String, String) {
     let cell = tidy(cell);
     let cell = cell.trim_end_matches([';', ',', ' ']);
     let (name, address) = match cell.strip_suffix('>').and_then(|rest| rest.split_once('<')) {
@@ -34,7 +34,7 @@ pub(super) fn mailbox(cell: &str) -> (String, String) {
 }
 
 /// An ID as it was entered: `1001.0` is `1001`.
-pub(super) fn external_id(cell: &str) -> Option<String> {
+pub(crate) fn external_id(cell: &str) -> Option<String> {
     let id = tidy(cell);
     let id = id.strip_prefix('\'').unwrap_or(&id);
     let id = match id.split_once(['.', ',']) {
@@ -45,7 +45,7 @@ pub(super) fn external_id(cell: &str) -> Option<String> {
 }
 
 /// Whether an ID is in the form `1.23457E+11`, in which spreadsheets export long numbers.
-pub(super) fn is_rounded(id: &str) -> bool {
+pub(crate) fn is_rounded(id: &str) -> bool {
     id.split_once("E+").or_else(|| id.split_once("e+")).is_some_and(|(mantissa, exponent)| {
         is_digits(&mantissa.replacen(['.', ','], "", 1)) && is_digits(exponent)
     })

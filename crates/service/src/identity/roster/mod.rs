@@ -1,6 +1,6 @@
 //! Reads a list of people to invite from a spreadsheet or CSV file, as people save them.
 
-mod cells;
+pub(crate) mod cells;
 mod columns;
 #[cfg(test)]
 mod tests;
@@ -66,6 +66,17 @@ pub enum RosterError {
 /// # Errors
 /// See [`RosterError`].
 pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Roster, RosterError> {
+    let sheets = sheets(rules, bytes)?;
+    let (sheet, columns) = choose(&sheets, sheet)?;
+    Ok(Roster {
+        sheet: sheet.name.clone(),
+        columns: columns.titles(sheet, columns.others().chain([columns.email])),
+        rows: rows(sheet, &columns)?,
+    })
+}
+
+/// The cells of a file, within the limits of a list.
+pub(crate) fn sheets(rules: RuleSet, bytes: &[u8]) -> Result<Vec<Sheet>, RosterError> {
     if bytes.len() > ROSTER_BYTES_MAX {
         return Err(RosterError::TooLarge);
     }
@@ -78,16 +89,10 @@ pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Roster,
         ..Limits::default()
     };
     let sheets = Scanner::new(rules).with_limits(limits).sheets("list", bytes, CELLS_BYTES_MAX);
-    let sheets = sheets.map_err(|error| match error {
+    sheets.map_err(|error| match error {
         SheetsError::NotATable => RosterError::NotATable,
         SheetsError::Unreadable => RosterError::Unreadable,
         SheetsError::TooLarge => RosterError::TooLarge,
-    })?;
-    let (sheet, columns) = choose(&sheets, sheet)?;
-    Ok(Roster {
-        sheet: sheet.name.clone(),
-        columns: columns.titles(sheet, columns.others().chain([columns.email])),
-        rows: rows(sheet, &columns)?,
     })
 }
 

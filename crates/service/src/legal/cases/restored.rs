@@ -137,7 +137,10 @@ impl LegalService {
         let (ledger, submission) = (&self.kernel.ledger, record.submission);
         let is_there = match ledger.submission(submission).await? {
             Some(found) => !found.ordered,
-            None => ledger.people().person(submission).await?.is_some(),
+            None => match self.kernel.destroyer().portal_draft(submission).await? {
+                Some(draft) => draft.vault_id == submission && !draft.is_erased,
+                None => ledger.people().person(submission).await?.is_some(),
+            },
         };
         let erased = match &record.files {
             _ if !is_there => return Ok(Vec::new()),

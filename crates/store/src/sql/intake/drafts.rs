@@ -98,7 +98,8 @@ pub(in crate::sql) async fn abandon(
         "SELECT touched_at, submission FROM drafts
          WHERE state <> 'retired' AND touched_at < ?1 AND (touched_at, submission) > (?2, ?3)
              AND NOT EXISTS (SELECT 1 FROM submissions WHERE submissions.id = drafts.submission)
-             AND NOT {}
+             AND NOT EXISTS (SELECT 1 FROM portal_drafts WHERE portal_drafts.id = drafts.submission AND status = 'waiting')
+         AND NOT {}
          ORDER BY touched_at, submission LIMIT 1",
         is_kept("drafts.submission")
     );

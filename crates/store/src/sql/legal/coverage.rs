@@ -29,7 +29,7 @@ fn covered() -> String {
     const IN_TIME: &str = "(released_index IS NULL OR opened_index < released_index)";
     let same_holder = keys_of_holder("contractor FROM holds WHERE id = ?1");
     format!(
-        "SELECT submission FROM held_submissions WHERE hold = ?1
+        "SELECT submission FROM held_submissions CROSS JOIN submissions ON submissions.id = submission WHERE hold = ?1
          UNION ALL SELECT submission FROM holds CROSS JOIN release_members ON release_members.release = of_release
              WHERE holds.id = ?1
          UNION ALL SELECT submissions.id FROM holds CROSS JOIN submissions ON submissions.program = holds.program

@@ -1,0 +1,174 @@
+//! Drafts that a service account prepares, and their event feed.
+
+use attestry_api::{
+    portal::{DraftEvent, DraftEventPage, DraftInfo, DraftPage, DraftRequest},
+    problem::Problem,
+};
+use attestry_service::portal::Put;
+use axum::{
+    Json,
+    body::Body,
+    extract::{Path, Query, State},
+    http::StatusCode,
+};
+use serde::Deserialize;
+use utoipa::IntoParams;
+use utoipa_axum::{router::OpenApiRouter, routes};
+use uuid::Uuid;
+
+use super::{Account, Acting, draft_id};
+use crate::{
+    App, AppState,
+    auth::{BODY_BYTES_MAX, read_body},
+    purpose::PurposeQuery,
+    routes::registration::statements::json_body,
+};
+
+const PAGE: u32 = 100;
+const PAGE_MAX: u32 = 1_000;
+
+pub(super) fn routes() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(list, create))
+        .routes(routes!(show, erase))
+        .routes(routes!(events))
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct DraftsQuery {
+    /// `next` of the previous page.
+    after: Option<Uuid>,
+    /// Most drafts; 100 by default, and at most 1,000.
+    limit: Option<u32>,
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct EventsQuery {
+    /// `next` of the previous response. Without it, the feed starts at its first event.
+    after: Option<i64>,
+    /// Most events; 100 by default, and at most 1,000.
+    limit: Option<u32>,
+}
+
+fn page_size(limit: Option<u32>) -> u32 {
+    limit.unwrap_or(PAGE).clamp(1, PAGE_MAX)
+}
+
+/// Create a draft for a contractor to sign, or update the waiting one with this external ID (service accounts).
+#[utoipa::path(
+    post, path = "/api/v1/drafts", operation_id = "create_draft", tag = "Portal", request_body = DraftRequest,
+    responses(
+        (status = 200, body = DraftInfo, description = "The existing draft; one that was signed or erased is not changed"),
+        (status = 201, body = DraftInfo, description = "The new draft, with its signing URL and the files to upload"),
+        (status = 400, body = Problem, description = "The request is malformed, or the contractor was not invited"),
+        (status = 401, body = Problem, description = "Missing or revoked token"),
+        (status = 403, body = Problem, description = "The account lacks the scope create"),
+        (status = 409, body = Problem, description = "The draft is on legal hold, or a file is banned"),
+        (status = 410, body = Problem, description = "The draft was erased"),
+    ),
+    security(("service-account" = []))
+)]
+async fn create(
+    State(app): App,
+    Account(account): Account,
+    body: Body,
+) -> Result<(StatusCode, Json<DraftInfo>), Problem> {
+    let request: DraftRequest = json_body(&read_body(body, BODY_BYTES_MAX).await?)?;
+    let (draft, put) = app.service.put_draft(&account, request.try_into()?).await?;
+    let (status, outcome) = match put {
+        Put::Created => (StatusCode::CREATED, "created"),
+        Put::Updated => (StatusCode::OK, "updated"),
+        Put::Unchanged => (StatusCode::OK, "unchanged"),
+    };
+    let outcome = Some(outcome.to_owned());
+    Ok((status, Json(DraftInfo { outcome, ..DraftInfo::of(draft, &app.base_url) })))
+}
+
+/// List a service account's drafts, those of a legal officer's program, or those that wait for the caller's signature.
+#[utoipa::path(
+    get, path = "/api/v1/drafts", operation_id = "list_drafts", tag = "Portal", params(DraftsQuery),
+    responses(
+        (status = 200, body = DraftPage, description = "A page of drafts"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The account lacks the scope read"),
+    ),
+    security(("service-account" = []), ("request-token" = []))
+)]
+async fn list(
+    State(app): App,
+    Query(query): Query<DraftsQuery>,
+    Acting(actor, _): Acting,
+) -> Result<Json<DraftPage>, Problem> {
+    let limit = page_size(query.limit);
+    let drafts = app.service.portal_drafts(&actor, query.after, limit).await?;
+    let next = drafts.last().filter(|_| drafts.len() == limit as usize).map(|draft| draft.id);
+    let drafts = drafts.into_iter().map(|draft| DraftInfo::of(draft, &app.base_url)).collect();
+    Ok(Json(DraftPage { drafts, next }))
+}
+
+/// Get a draft with its files (its service account, its contractor, legal officers).
+#[utoipa::path(
+    get, path = "/api/v1/drafts/{id}", operation_id = "get_draft", tag = "Portal",
+    params(("id" = Uuid, Path, description = "Draft"), PurposeQuery),
+    responses(
+        (status = 200, body = DraftInfo, description = "The draft"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Draft not found or not visible to the caller"),
+    ),
+    security(("service-account" = []), ("request-token" = []))
+)]
+async fn show(
+    State(app): App,
+    Path(id): Path<String>,
+    Query(purpose): Query<PurposeQuery>,
+    Acting(actor, session): Acting,
+) -> Result<Json<DraftInfo>, Problem> {
+    let stated = purpose.stated_in(session.as_ref())?;
+    let draft = app.service.portal_draft(&actor, draft_id(&id)?, &stated).await?;
+    Ok(Json(DraftInfo::of(draft, &app.base_url)))
+}
+
+/// Erase a draft that is not signed (its service account, its contractor, legal officers).
+#[utoipa::path(
+    delete, path = "/api/v1/drafts/{id}", operation_id = "erase_draft", tag = "Portal",
+    params(("id" = Uuid, Path, description = "Draft")),
+    responses(
+        (status = 204, description = "Its files and their keys are destroyed, and the erasure is logged"),
+        (status = 400, body = Problem, description = "The draft was signed"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Draft not found or not visible to the caller"),
+        (status = 409, body = Problem, description = "The draft is on legal hold"),
+    ),
+    security(("service-account" = []), ("request-token" = []))
+)]
+async fn erase(
+    State(app): App,
+    Path(id): Path<String>,
+    Acting(actor, _): Acting,
+) -> Result<StatusCode, Problem> {
+    app.service.erase_draft(&actor, draft_id(&id)?).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Read the events about the account's drafts, oldest first (service accounts).
+#[utoipa::path(
+    get, path = "/api/v1/draft-events", operation_id = "list_draft_events", tag = "Portal", params(EventsQuery),
+    responses(
+        (status = 200, body = DraftEventPage, description = "A page of events"),
+        (status = 401, body = Problem, description = "Missing or revoked token"),
+        (status = 403, body = Problem, description = "The account lacks the scope read"),
+    ),
+    security(("service-account" = []))
+)]
+async fn events(
+    State(app): App,
+    Query(query): Query<EventsQuery>,
+    Account(account): Account,
+) -> Result<Json<DraftEventPage>, Problem> {
+    let after = query.after.unwrap_or(0);
+    let events = app.service.draft_events(&account, after, page_size(query.limit)).await?;
+    let next = events.last().map_or(after, |event| event.id);
+    Ok(Json(DraftEventPage { events: events.into_iter().map(DraftEvent::from).collect(), next }))
+}

@@ -1,0 +1,428 @@
+//! Drafts that a service account prepares. They wait until the contractor signs or they are erased.
+
+use attestry_proof::{
+    hash::Hash,
+    payload::{
+        access::{AccessAct, AccessObject},
+        fields::Digest,
+    },
+};
+use attestry_store::{
+    ledger::KeyRecord,
+    portal::{AccountRecord, DraftStatus, Drafts, PortalDraft},
+};
+use attestry_vault::{FileStream, KeysError};
+use uuid::{Builder, Uuid};
+
+use super::{Actor, Content, PortalService, Scope, events::status_of};
+use crate::{
+    ServiceError,
+    intake::common::is_common,
+    kernel::{
+        access::Stated,
+        authorize::{Action, Thing},
+        own_ids::{is_own_id, own_id},
+    },
+    notifications::outbox::open_beside,
+};
+
+const EXTERNAL_ID_BYTES_MAX: usize = 254;
+
+/// A draft to create or change.
+#[derive(Clone, Debug)]
+pub struct NewDraft {
+    /// Its ID in the portal.
+    pub external_id: String,
+    /// The contractor's e-mail address.
+    pub contractor: String,
+    /// What it holds.
+    pub content: Content,
+}
+
+/// What became of a [`NewDraft`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Put {
+    /// It is new.
+    Created,
+    /// It replaced a waiting draft with its external ID.
+    Updated,
+    /// The draft with its external ID is the same, or no longer waits.
+    Unchanged,
+}
+
+/// A draft as its reader may see it.
+#[derive(Clone, Debug)]
+pub struct Draft {
+    /// Its ID, and that of its submission.
+    pub id: Uuid,
+    /// Its ID in the portal.
+    pub external_id: String,
+    /// The contractor's e-mail address; `None` once they are erased.
+    pub contractor: Option<String>,
+    /// Its status.
+    pub status: DraftStatus,
+    /// Unix seconds.
+    pub created_at: i64,
+    /// Whether a legal hold covers it; for legal officers only.
+    pub is_held: Option<bool>,
+    /// `None` once destroyed, and in lists other than the contractor's own.
+    pub content: Option<Content>,
+    /// Files of `content` that are not uploaded.
+    pub missing: Vec<Hash>,
+}
+
+/// How a reader is related to a draft.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Reader {
+    Account,
+    Contractor,
+    Officer,
+}
+
+fn no_draft(id: Uuid) -> ServiceError {
+    ServiceError::NotFound { what: "draft", id: id.to_string() }
+}
+
+fn content_bound(draft: Uuid) -> Hash {
+    Hash::of_parts(&[b"attestry/draft-content/v1", draft.as_bytes()])
+}
+
+fn external_id_bound(draft: Uuid) -> Hash {
+    Hash::of_parts(&[b"attestry/draft-external-id/v1", draft.as_bytes()])
+}
+
+/// A draft's ID and its vault ID. Concurrent requests for one external ID derive the same, so they leave no unused key.
+fn ids_of(fingerprint: Hash) -> (Uuid, Uuid) {
+    let half = |label: &[u8]| {
+        let mut id = [0; 16];
+        id.copy_from_slice(&Hash::of_parts(&[label, fingerprint.as_bytes()]).0[..16]);
+        id
+    };
+    let id = Builder::from_random_bytes(half(b"attestry/draft-id/v1")).into_uuid();
+    (id, own_id(half(b"attestry/draft-vault-id/v1")))
+}
+
+impl PortalService {
+    /// Creates the draft with this external ID, or updates it while it waits. One that was signed or erased stays so.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`], [`ServiceError::TooLarge`], [`ServiceError::FileErased`],
+    /// [`ServiceError::OnHold`], or a failing store or vault.
+    pub(super) async fn put_draft(
+        &self,
+        account: &AccountRecord,
+        new: NewDraft,
+    ) -> Result<(Draft, Put), ServiceError> {
+        self.require_scope(account, Scope::Create)?;
+        let external_id = new.external_id.trim();
+        if !(1..=EXTERNAL_ID_BYTES_MAX).contains(&external_id.len())
+            || external_id.contains(char::is_control)
+        {
+            let reason = format!("use one line of 1 to {EXTERNAL_ID_BYTES_MAX} bytes");
+            return Err(ServiceError::Malformed { what: "the external ID", reason });
+        }
+        let content = new.content.checked()?;
+        let (store, key) = (self.store()?, self.kernel.vault.submission_key(account.id).await?);
+        let fingerprint = key.fingerprint("attestry/external-id/v1", external_id);
+        let (id, vault_id) = ids_of(fingerprint);
+        let known = store.portal_draft(id).await?;
+        if let Some(known) = &known
+            && self.status(known).await? != DraftStatus::Waiting
+        {
+            return Ok((self.show(known, Reader::Account, false).await?, Put::Unchanged));
+        }
+        let person = self.contractor(&account.program, &new.contractor).await?;
+        let files: Vec<(Hash, bool)> =
+            content.files.iter().map(|file| (file.sha256.0, is_common(&file.path))).collect();
+        if let Some(sha256) = self.intake.banned(&files).await?.pop_first() {
+            return Err(ServiceError::FileErased { sha256 });
+        }
+        let put = match &known {
+            Some(known) => self.update(known, person, &content).await?,
+            None => {
+                let seal = &self.notifications;
+                let sealed_id =
+                    seal.seal_beside(account.id, &external_id_bound(id), &external_id).await?;
+                let draft = PortalDraft {
+                    id,
+                    account: account.id,
+                    program: account.program.clone(),
+                    external_id: sealed_id,
+                    person: Some(person),
+                    vault_id,
+                    content: Some(seal.seal_beside(vault_id, &content_bound(id), &content).await?),
+                    reported: DraftStatus::Waiting,
+                    created_at: self.kernel.now(),
+                    is_held: false,
+                    is_erased: false,
+                };
+                if store.add_draft(&draft).await? { Put::Created } else { Put::Unchanged }
+            }
+        };
+        let draft = store.portal_draft(id).await?.ok_or_else(|| no_draft(id))?;
+        Ok((self.show(&draft, Reader::Account, true).await?, put))
+    }
+
+    async fn contractor(&self, program: &str, email: &str) -> Result<Uuid, ServiceError> {
+        self.identity.person_at(program, email).await?.ok_or_else(|| ServiceError::Malformed {
+            what: "the contractor",
+            reason: format!(
+                "no one with this e-mail address is in the program {program}; correct the address, \
+                 or ask an administrator to invite them"
+            ),
+        })
+    }
+
+    async fn update(
+        &self,
+        known: &PortalDraft,
+        person: Uuid,
+        content: &Content,
+    ) -> Result<Put, ServiceError> {
+        let before = self.content_of(known).await?;
+        if known.person == Some(person) && before.as_ref() == Some(content) {
+            return Ok(Put::Unchanged);
+        }
+        let bound = content_bound(known.id);
+        let sealed = self.notifications.seal_beside(known.vault_id, &bound, content).await?;
+        if !self.store()?.change_draft(known.id, person, &sealed).await? {
+            return Err(ServiceError::OnHold { submission: known.id });
+        }
+        let (kept, mut dropped) =
+            (content.digests(), before.map(|it| it.digests()).unwrap_or_default());
+        dropped.retain(|file| !kept.contains(file));
+        if !dropped.is_empty() {
+            self.kernel.destroyer().replaced_originals(known.id, &dropped).await?;
+        }
+        Ok(Put::Updated)
+    }
+
+    /// The vault ID and the declared size of a file that an account may upload.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], or a failing store or vault.
+    pub(super) async fn draft_upload(
+        &self,
+        actor: &Actor,
+        id: Uuid,
+        sha256: Hash,
+    ) -> Result<(Uuid, u64), ServiceError> {
+        let (draft, _) = self.draft_for(actor, id, Scope::Create).await?;
+        Ok((draft.vault_id, self.listed_size(&draft, sha256).await?))
+    }
+
+    async fn listed_size(&self, draft: &PortalDraft, sha256: Hash) -> Result<u64, ServiceError> {
+        let files = self.content_of(draft).await?.map(|it| it.files).unwrap_or_default();
+        let file = files.iter().find(|file| file.sha256.0 == sha256);
+        let unlisted =
+            || ServiceError::NotFound { what: "file in this draft with SHA-256", id: sha256.to_hex() };
+        file.map(|file| file.size).ok_or_else(unlisted)
+    }
+
+    /// A draft with its content. A legal officer's access is logged first.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::PurposeMissing`], or a failing store or vault.
+    pub(super) async fn portal_draft(
+        &self,
+        actor: &Actor,
+        id: Uuid,
+        stated: &Stated,
+    ) -> Result<Draft, ServiceError> {
+        let (draft, reader) = self.draft_for(actor, id, Scope::Read).await?;
+        if let (Actor::Member(key), Reader::Officer) = (actor, reader) {
+            let opened = (AccessAct::View, AccessObject::Record);
+            self.kernel.note_access(key, draft.vault_id, opened, stated).await?;
+        }
+        self.show(&draft, reader, true).await
+    }
+
+    /// An original file, for the contractor or a legal officer, whose access is logged first.
+    ///
+    /// # Errors
+    /// As for [`Self::portal_draft`].
+    pub(super) async fn draft_file(
+        &self,
+        key: &KeyRecord,
+        id: Uuid,
+        sha256: Hash,
+        stated: &Stated,
+    ) -> Result<FileStream, ServiceError> {
+        let draft = self.stored(id).await?;
+        let reader = self.member_reading(key, &draft)?;
+        self.listed_size(&draft, sha256).await?;
+        let file = self.kernel.vault.open_file(draft.vault_id, sha256, None).await?;
+        if reader == Reader::Officer {
+            let opened = (AccessAct::Download, AccessObject::File(Digest(sha256)));
+            self.kernel.note_access(key, draft.vault_id, opened, stated).await?;
+        }
+        Ok(file)
+    }
+
+    /// A page of drafts in the order of their IDs: an account's own, those of a legal officer's program, or those that wait
+    /// for any other member's signature.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], or a failing store or vault.
+    pub(super) async fn portal_drafts(
+        &self,
+        actor: &Actor,
+        after: Option<Uuid>,
+        limit: u32,
+    ) -> Result<Vec<Draft>, ServiceError> {
+        let (which, reader) = match actor {
+            Actor::Account(account) => {
+                self.require_scope(account, Scope::Read)?;
+                (Drafts::OfAccount(account.id), Reader::Account)
+            }
+            Actor::Member(key) if self.kernel.handles_cases_of(key, &key.program) => {
+                (Drafts::InProgram(&key.program), Reader::Officer)
+            }
+            Actor::Member(key) => return self.drafts_to_sign(key, after, limit).await,
+        };
+        let mut drafts = Vec::new();
+        for draft in self.store()?.drafts(which, after, limit).await? {
+            drafts.push(self.show(&draft, reader, false).await?);
+        }
+        Ok(drafts)
+    }
+
+    /// A page of the drafts that wait for this key's holder, with their content.
+    ///
+    /// # Errors
+    /// A failing store or vault.
+    pub(super) async fn drafts_to_sign(
+        &self,
+        key: &KeyRecord,
+        mut after: Option<Uuid>,
+        limit: u32,
+    ) -> Result<Vec<Draft>, ServiceError> {
+        let mut drafts = Vec::new();
+        let (Some(person), Ok(store)) = (key.person, self.store()) else { return Ok(drafts) };
+        while let Some(wanted) = limit.checked_sub(drafts.len() as u32).filter(|it| *it > 0) {
+            let page = store.drafts(Drafts::WaitingFor(person), after, wanted).await?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.id);
+            for draft in page.iter().filter(|draft| draft.program == key.program) {
+                let draft = self.show(draft, Reader::Contractor, true).await?;
+                // The stored status may be a moment behind.
+                drafts.extend(Some(draft).filter(|it| it.status == DraftStatus::Waiting));
+            }
+        }
+        Ok(drafts)
+    }
+
+    /// Erases a draft that is not signed, by a logged order. Repeating it is no error.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::OnHold`], [`ServiceError::Malformed`] for a
+    /// signed draft, or a failing store, vault or log.
+    pub(super) async fn erase_draft(&self, actor: &Actor, id: Uuid) -> Result<(), ServiceError> {
+        let (draft, _) = self.draft_for(actor, id, Scope::Erase).await?;
+        if !draft.is_erased {
+            match self.status(&draft).await? {
+                DraftStatus::Waiting => {}
+                DraftStatus::Erased => return Ok(()),
+                _ => {
+                    let reason = "the draft was signed, so it is a submission now; to have it \
+                                  erased, the contractor withdraws it or a legal officer opens a case";
+                    let reason = reason.to_owned();
+                    return Err(ServiceError::Malformed { what: "the request", reason });
+                }
+            }
+        }
+        let by = match actor {
+            Actor::Member(key) => Some(&**key),
+            Actor::Account(_) => None,
+        };
+        self.legal.erase_draft(by, &draft).await
+    }
+
+    async fn stored(&self, id: Uuid) -> Result<PortalDraft, ServiceError> {
+        let draft = self.store()?.portal_draft(id).await?;
+        draft.filter(|_| !is_own_id(id)).ok_or_else(|| no_draft(id))
+    }
+
+    /// A draft that the actor may reach; an account needs this scope. Only accounts create.
+    async fn draft_for(
+        &self,
+        actor: &Actor,
+        id: Uuid,
+        scope: Scope,
+    ) -> Result<(PortalDraft, Reader), ServiceError> {
+        if let Actor::Account(account) = actor {
+            self.require_scope(account, scope)?;
+        }
+        let draft = self.stored(id).await?;
+        let reader = match actor {
+            Actor::Account(account) if account.id == draft.account => Reader::Account,
+            Actor::Member(key) if scope != Scope::Create => self.member_reading(key, &draft)?,
+            _ => return Err(no_draft(id)),
+        };
+        Ok((draft, reader))
+    }
+
+    fn member_reading(&self, key: &KeyRecord, draft: &PortalDraft) -> Result<Reader, ServiceError> {
+        if key.person.is_some() && key.person == draft.person && key.program == draft.program {
+            self.kernel.authorize(Some(key), Action::Attest, Thing::OwnSubmission(draft.id))?;
+            Ok(Reader::Contractor)
+        } else if self.kernel.handles_cases_of(key, &draft.program) {
+            Ok(Reader::Officer)
+        } else {
+            Err(no_draft(draft.id))
+        }
+    }
+
+    async fn status(&self, draft: &PortalDraft) -> Result<DraftStatus, ServiceError> {
+        Ok(status_of(draft, self.kernel.ledger.submission(draft.id).await?.as_ref()))
+    }
+
+    async fn content_of(&self, draft: &PortalDraft) -> Result<Option<Content>, ServiceError> {
+        let Some(sealed) = &draft.content else { return Ok(None) };
+        match self.kernel.vault.existing_key(draft.vault_id).await {
+            Ok(key) => {
+                open_beside(&key, draft.vault_id, &content_bound(draft.id), sealed).map(Some)
+            }
+            Err(KeysError::Destroyed { .. }) => Ok(None),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    pub(super) async fn external_id(
+        &self,
+        account: Uuid,
+        draft: Uuid,
+        sealed: &[u8],
+    ) -> Result<String, ServiceError> {
+        let key = self.kernel.vault.existing_key(account).await?;
+        open_beside(&key, account, &external_id_bound(draft), sealed)
+    }
+
+    async fn show(
+        &self,
+        draft: &PortalDraft,
+        reader: Reader,
+        with_content: bool,
+    ) -> Result<Draft, ServiceError> {
+        let content = if with_content { self.content_of(draft).await? } else { None };
+        let mut missing = content.as_ref().map(Content::digests).unwrap_or_default();
+        if !missing.is_empty() {
+            let stored = self.kernel.vault.stored(draft.vault_id, &missing).await?;
+            missing.retain(|file| !stored.contains(file));
+        }
+        let profile = match draft.person {
+            Some(person) => self.identity.profile(person).await?,
+            None => None,
+        };
+        Ok(Draft {
+            id: draft.id,
+            external_id: self.external_id(draft.account, draft.id, &draft.external_id).await?,
+            contractor: profile.map(|profile| profile.email),
+            status: self.status(draft).await?,
+            created_at: draft.created_at,
+            is_held: (reader == Reader::Officer).then_some(draft.is_held),
+            content,
+            missing,
+        })
+    }
+}

@@ -1,0 +1,181 @@
+//! Events about drafts, derived from the log by a job, and delivered by feed and by webhook.
+
+use attestry_policy::words::State;
+use attestry_proof::size::LeafIndex;
+use attestry_store::{
+    ledger::SubmissionRecord,
+    portal::{AccountRecord, DraftStatus, Drafts, NewEvent, Portal, PortalDraft},
+};
+use chrono::{DateTime, SecondsFormat};
+use serde_json::json;
+use uuid::Uuid;
+
+use super::{PortalService, Scope, accounts::recipient};
+use crate::ServiceError;
+
+/// Log entries that are examined at a time.
+const ENTRIES: u64 = 5_000;
+/// Drafts in one transaction.
+const PAGE: u32 = 200;
+/// Event IDs start from the time, so that they keep increasing after a restore.
+const IDS_PER_SECOND: i64 = 1_000_000;
+
+/// A change of a draft's status.
+#[derive(Clone, Debug)]
+pub struct Event {
+    /// Increases with each event.
+    pub id: i64,
+    /// The draft, and its submission.
+    pub draft: Uuid,
+    /// Its ID in the portal.
+    pub external_id: String,
+    /// Its new status.
+    pub status: DraftStatus,
+    /// Unix seconds.
+    pub at: i64,
+}
+
+impl Event {
+    /// The event's type, such as `draft.submitted`.
+    #[must_use]
+    pub fn kind(&self) -> String {
+        format!("draft.{}", self.status.as_str())
+    }
+
+    /// The same JSON as in the feed.
+    fn body(&self) -> String {
+        let at = DateTime::from_timestamp(self.at, 0).unwrap_or_default();
+        let data = json!({
+            "draft": self.draft, "external_id": self.external_id, "status": self.status.as_str(),
+        });
+        let timestamp = at.to_rfc3339_opts(SecondsFormat::Secs, true);
+        json!({ "id": self.id, "type": self.kind(), "timestamp": timestamp, "data": data })
+            .to_string()
+    }
+}
+
+/// A draft counts as signed once its submission has every attestation.
+pub(super) fn status_of(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> DraftStatus {
+    let Some(signed) = submission.filter(|it| it.attested.is_complete()) else {
+        let is_erased = draft.is_erased || submission.is_some_and(|it| it.ordered);
+        return if is_erased { DraftStatus::Erased } else { DraftStatus::Waiting };
+    };
+    let was_cleared = [DraftStatus::Cleared, DraftStatus::Suspended].contains(&draft.reported);
+    match signed.state() {
+        State::Erased => DraftStatus::Erased,
+        _ if signed.withdrawn => DraftStatus::Withdrawn,
+        State::Cleared => DraftStatus::Cleared,
+        _ if signed.current_review().is_some_and(|review| !review.accepted) => {
+            DraftStatus::SentBack
+        }
+        _ if was_cleared => DraftStatus::Suspended,
+        _ => DraftStatus::Submitted,
+    }
+}
+
+/// The statuses to report, in order. A signature and a withdrawal are reported even if more has happened since.
+fn steps(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> Vec<DraftStatus> {
+    let mut steps = vec![draft.reported];
+    if let Some(signed) = submission.filter(|it| it.attested.is_complete()) {
+        if draft.reported == DraftStatus::Waiting {
+            steps.push(DraftStatus::Submitted);
+        }
+        if signed.withdrawn && draft.reported != DraftStatus::Erased {
+            steps.push(DraftStatus::Withdrawn);
+        }
+    }
+    steps.push(status_of(draft, submission));
+    steps.dedup();
+    steps
+}
+
+impl PortalService {
+    /// A page of an account's events after the ID `after`, oldest first.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`], or a failing store or vault.
+    pub(super) async fn draft_events(
+        &self,
+        account: &AccountRecord,
+        after: i64,
+        limit: u32,
+    ) -> Result<Vec<Event>, ServiceError> {
+        self.require_scope(account, Scope::Read)?;
+        let mut events = Vec::new();
+        for it in self.store()?.events(account.id, after, limit).await? {
+            let external_id = self.external_id(account.id, it.draft, &it.external_id).await?;
+            events.push(Event { id: it.id, draft: it.draft, external_id, status: it.status, at: it.at });
+        }
+        Ok(events)
+    }
+
+    /// Records the events that new log entries cause, and destroys the originals of finished drafts. Idempotent.
+    pub(crate) async fn follow_drafts(&self) -> Result<(), ServiceError> {
+        let Ok(store) = self.store() else { return Ok(()) };
+        let mut reported = self.reported.lock().await;
+        let end = LeafIndex(self.kernel.log.head().size.0);
+        if *reported >= end {
+            return Ok(());
+        }
+        if let Some((mut last, from)) = store.event_position().await? {
+            let mut from = from.max(*reported);
+            while from < end {
+                let until = end.min(LeafIndex(from.0 + ENTRIES));
+                for page in store.drafts_touched(from..until).await?.chunks(PAGE as usize) {
+                    self.record_events(store, page, from, &mut last).await?;
+                }
+                from = until;
+            }
+            self.destroy_originals(store).await?;
+        }
+        *reported = end;
+        Ok(())
+    }
+
+    async fn record_events(
+        &self,
+        store: &dyn Portal,
+        drafts: &[Uuid],
+        from: LeafIndex,
+        last: &mut i64,
+    ) -> Result<(), ServiceError> {
+        let (at, mut events) = (self.kernel.now(), Vec::new());
+        for id in drafts {
+            let Some(draft) = store.portal_draft(*id).await? else { continue };
+            let steps = steps(&draft, self.kernel.ledger.submission(*id).await?.as_ref());
+            for pair in steps.windows(2) {
+                let (old, status) = (pair[0], pair[1]);
+                *last = (*last + 1).max(at * IDS_PER_SECOND);
+                let external_id = self.external_id(draft.account, *id, &draft.external_id).await?;
+                let event = Event { id: *last, draft: *id, external_id, status, at };
+                let (about, to) = ((draft.account, "draft-event"), recipient(draft.account));
+                let call = self.notifications.call_with(about, to, event.body()).await?;
+                events.push(NewEvent { id: *last, draft: *id, change: (old, status), at, call });
+            }
+            if draft.is_erased && draft.content.is_none() {
+                // The contractor was erased after the originals.
+                store.clear_content(*id).await?;
+            }
+        }
+        if !events.is_empty() {
+            store.add_events(&events, from).await?;
+        }
+        Ok(())
+    }
+
+    /// A submission has only the anonymized copies, so the originals are not kept beside it.
+    async fn destroy_originals(&self, store: &dyn Portal) -> Result<(), ServiceError> {
+        let (mut after, mut result) = (None, Ok(()));
+        loop {
+            let page = store.drafts(Drafts::Finished, after, PAGE).await?;
+            let Some(last) = page.last() else { return result };
+            after = Some(last.id);
+            for draft in &page {
+                match self.kernel.destroyer().finished_originals(draft.id).await {
+                    Ok(()) => store.clear_content(draft.id).await?,
+                    Err(error) => result = Err(error),
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! Portal hand-off: service accounts prepare drafts, contractors sign them, and events report what became of them.
+//!
+//! A service account has a token and no key in the log, so it can sign nothing.
+
+mod accounts;
+mod content;
+mod drafts;
+mod events;
+mod facade;
+pub mod list;
+
+use std::sync::Arc;
+
+use attestry_proof::size::LeafIndex;
+use attestry_store::{
+    ledger::KeyRecord,
+    portal::{AccountRecord, Portal},
+};
+
+pub use self::{
+    accounts::{Credentials, Scope, TOKEN_PREFIX},
+    content::{Content, DRAFT_BYTES_MAX, DRAFT_FILES_MAX, DraftFile, Part},
+    drafts::{Draft, NewDraft, Put},
+    events::Event,
+};
+use crate::{
+    ServiceError, identity::IdentityService, intake::IntakeService, kernel::Kernel,
+    legal::LegalService, notifications::NotificationsService,
+};
+
+/// Who asks about a draft.
+#[derive(Clone, Debug)]
+pub enum Actor {
+    /// A service account.
+    Account(AccountRecord),
+    /// The contractor, or a legal officer.
+    Member(Arc<KeyRecord>),
+}
+
+/// The portal domain: the domains that it depends on, then its own state.
+pub(crate) struct PortalService {
+    kernel: Arc<Kernel>,
+    identity: Arc<IdentityService>,
+    notifications: Arc<NotificationsService>,
+    intake: Arc<IntakeService>,
+    legal: Arc<LegalService>,
+    /// The log position up to which this process has recorded events.
+    reported: tokio::sync::Mutex<LeafIndex>,
+}
+
+impl PortalService {
+    pub(crate) fn new(
+        kernel: &Arc<Kernel>,
+        identity: &Arc<IdentityService>,
+        notifications: &Arc<NotificationsService>,
+        intake: &Arc<IntakeService>,
+        legal: &Arc<LegalService>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            kernel: Arc::clone(kernel),
+            identity: Arc::clone(identity),
+            notifications: Arc::clone(notifications),
+            intake: Arc::clone(intake),
+            legal: Arc::clone(legal),
+            reported: tokio::sync::Mutex::new(LeafIndex(0)),
+        })
+    }
+
+    fn store(&self) -> Result<&dyn Portal, ServiceError> {
+        self.kernel.ledger.portal().ok_or_else(|| ServiceError::Malformed {
+            what: "ledger",
+            reason: "it does not support service accounts".into(),
+        })
+    }
+}
