@@ -30,6 +30,9 @@ struct ListPage<'a> {
     f: &'a Frame,
     program: &'a str,
     rows: Vec<Row>,
+    /// The first drafts that wait for a signature: ID and title.
+    prepared: Vec<(Uuid, String)>,
+    has_more_prepared: bool,
     older: Option<u64>,
     /// Whether the reader may submit work.
     submits: bool,
@@ -78,7 +81,13 @@ pub(crate) async fn list(
     }
     let older = records.last().filter(|_| has_more).map(|last| last.opened.0);
     let submits = may_submit(&app, key).is_ok();
-    Ok(f.show(&ListPage { f: &f, program: &key.program, rows, older, submits }))
+    let drafts = app.service.drafts_to_sign(key, None, SUBMISSIONS + 1).await?;
+    let has_more_prepared = drafts.len() > SUBMISSIONS as usize;
+    let prepared = drafts.into_iter().take(SUBMISSIONS as usize).map(|draft| {
+        (draft.id, draft.content.and_then(|content| content.title).unwrap_or(draft.external_id))
+    });
+    let (program, prepared) = (key.program.as_str(), prepared.collect());
+    Ok(f.show(&ListPage { f: &f, program, rows, prepared, has_more_prepared, older, submits }))
 }
 
 async fn row(

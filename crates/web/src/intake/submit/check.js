@@ -4,7 +4,7 @@
 import { ready } from "./anonymize.js";
 import { refuse } from "./answers.js";
 import { all, appendSome, at, messageOf, say } from "./dom.js";
-import { draft, finish, isFinished, save } from "./draft.js";
+import { draft, finish, isFinished, save, start } from "./draft.js";
 import { reasons } from "./findings.js";
 import { ask, askJson, element, hex, passes, place, problems, sendFiles, sending, sha256, typeset, whenSigning } from "./service.js";
 
@@ -116,7 +116,7 @@ async function redraft(prepared, isLatest) {
   if (asked === drafted?.asked) return;
   const request = { headers: { "content-type": "application/json" }, body: asked, outcomes: [REFUSED] };
   const response = await ask("/submissions/new/statements", request).catch((/** @type {any} */ error) => {
-    if (error.type !== ABANDONED) throw error;
+    if (error.type !== ABANDONED || start.handed) throw error;
     sending.submission = draft.submission = crypto.randomUUID();
   });
   if (response === undefined) return redraft(prepared, isLatest);
@@ -188,7 +188,7 @@ async function upload() {
   draft.isSent = true;
   await save();
   at("sign-status").textContent = at("to-sign").dataset.busy ?? "";
-  at("next").setAttribute("href", `/submissions/${draft.submission}`);
+  if (at("next").dataset.advance === undefined) at("next").setAttribute("href", `/submissions/${draft.submission}`);
   at("signed-copy").setAttribute("href", `/submissions/${draft.submission}/declaration.pdf`);
 }
 

@@ -227,7 +227,7 @@ function checkRequest() {
 }
 
 /**
- * Starts an amendment with the files of the earlier version.
+ * Starts with the files of an earlier version, or of a portal's draft.
  * @param {import("./draft.js").EarlierFile[]} files
  */
 function loadEarlier(files) {
@@ -248,8 +248,8 @@ function loadEarlier(files) {
 async function download(files) {
   /** @type {Chosen[]} */
   const chosen = [];
-  for (const { role, path, type, sha256 } of files) {
-    const content = await (await ask(place(`files/${sha256}`), { method: "GET" })).blob();
+  for (const { role, path, type, sha256, url } of files) {
+    const content = await (await ask(url ?? place(`files/${sha256}`), { method: "GET" })).blob();
     const text = role === "request" && path === `prompt/${PASTED}` ? await content.text() : "";
     const name = role === "request" ? path.replace(/^(prompt|reference|rubric)\//, "") : path;
     // Text in another encoding than UTF-8 stays a file.
@@ -271,5 +271,6 @@ at("request").addEventListener("input", () => {
   checkRequest();
   save();
 });
-if (start.earlier && !stored.parts) loadEarlier(start.earlier.files);
+const given = start.earlier ?? start.handed;
+if (given && !stored.parts) loadEarlier(given.files);
 for (const part of parts) part.show();

@@ -4,7 +4,7 @@ import { at } from "./dom.js";
 import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
 
 /** @typedef {Record<string, string[]>} Replies Answers by question ID. */
-/** @typedef {{role: string, path: string, size: number, type: string, sha256: string}} EarlierFile */
+/** @typedef {{role: string, path: string, size: number, type: string, sha256: string, url?: string}} EarlierFile */
 /**
  * @typedef {object} Draft
  * @property {string} id
@@ -30,10 +30,12 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
 /**
  * @type {{
  *   earlier: {submission: string, replies: Replies, reasons: Record<string, string>, files: EarlierFile[]} | null,
+ *   handed: {submission: string, revision: string, title: string | null, files: EarlierFile[]} | null,
  *   remembered: {profile: Replies, employers: Replies[]}, blocking: string[], harmless: string[],
  * }}
  */
 export const start = JSON.parse(form.dataset.start);
+const here = location.pathname + (start.handed?.revision ?? "");
 
 // A page that is being reloaded releases its lock within this time.
 const LOCK_WAIT_MS = 500;
@@ -71,7 +73,7 @@ async function remove(id) {
  */
 async function belongsHere({ page, submission, isSent }) {
   if (start.earlier !== null) return submission === start.earlier.submission;
-  if (page !== location.pathname) return false;
+  if (page !== here) return false;
   if (!isSent || (await fetch(`/api/v1/submissions/${submission}`).catch(() => null))?.status === 404) return true;
   at("unfinished").hidden = false;
   at("unfinished").querySelector("a")?.setAttribute("href", `/submissions/${submission}/amend`);
@@ -93,10 +95,11 @@ async function restore() {
 const restored = await restore();
 /** @type {Draft} */
 export const draft = restored ?? {
-  id: crypto.randomUUID(), thumbprint, page: location.pathname, submission: start.earlier?.submission ?? crypto.randomUUID(),
+  id: crypto.randomUUID(), thumbprint, page: here, submission: (start.earlier ?? start.handed)?.submission ?? crypto.randomUUID(),
   changed: 0, isSent: false, replies: { ...start.remembered.profile, ...start.earlier?.replies }, request: "", names: "",
   rows: [], reasons: {}, refused: {}, visited: start.earlier ? ["check"] : [],
 };
+if (!restored && start.handed?.title) draft.replies.title = [start.handed.title];
 if (!restored) await claim(draft.id);
 /** @type {Stored} */
 export const stored = (await access("chosen", (records) => records.get(draft.id))) ?? {};

@@ -7,6 +7,7 @@ mod copies;
 mod draft;
 mod fields;
 mod messages;
+pub(crate) mod portal;
 mod refusal;
 
 use std::collections::BTreeMap;
@@ -45,7 +46,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use self::fields::Fields;
+use self::{fields::Fields, portal::Handed};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
@@ -64,6 +65,10 @@ struct SubmitPage<'a> {
     f: &'a Frame,
     /// The submission that is amended; `None` for new work.
     again: Option<Uuid>,
+    /// Whether a portal prepared the work.
+    is_prepared: bool,
+    /// Where the contractor goes after signing, if the portal said.
+    return_url: Option<String>,
     /// Why a reviewer sent it back.
     comments: Vec<SendBackReason>,
     /// What scripts start from, as JSON.
@@ -164,7 +169,7 @@ impl Limits {
 pub(crate) async fn page(State(app): App, f: Frame) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     may_submit(&app, &member.caller.key)?;
-    show(&app, &f, &member.caller, None).await
+    show(&app, &f, &member.caller, None, None).await
 }
 
 /// `GET /submissions/{id}/amend`: the same page, starting from the submission's latest version.
@@ -176,7 +181,7 @@ pub(crate) async fn again(
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let earlier = Earlier::of(id, app.service.said_before(&member.caller.key, id).await?);
-    show(&app, &f, &member.caller, Some(earlier)).await
+    show(&app, &f, &member.caller, Some(earlier), None).await
 }
 
 async fn show(
@@ -184,6 +189,7 @@ async fn show(
     f: &Frame,
     caller: &Caller,
     earlier: Option<Earlier>,
+    handed: Option<Handed>,
 ) -> Result<Response, Problem> {
     let session = caller.session.as_ref();
     if session.is_some_and(|session| session.method == SessionMethod::Oidc) {
@@ -195,11 +201,14 @@ async fn show(
     let blocking: Vec<Severity> = SEVERITIES.into_iter().filter(|it| *it >= THRESHOLD).collect();
     let start = json!({
         "earlier": earlier, "remembered": remembered, "blocking": blocking, "harmless": HARMLESS,
+        "handed": handed,
     });
     let thumbprint = caller.key.key.thumbprint().to_string();
     Ok(f.show_with_worker(&SubmitPage {
         f,
         again: earlier.as_ref().map(|it| it.submission),
+        is_prepared: handed.is_some(),
+        return_url: handed.and_then(|it| it.return_url),
         comments: earlier.map(|it| it.comments).unwrap_or_default(),
         start: start.to_string(),
         messages: messages::for_scripts(f),

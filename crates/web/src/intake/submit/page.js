@@ -52,7 +52,7 @@ first.addEventListener("input", link);
 addEventListener("hashchange", enter);
 addEventListener("refused", () => passes(enter()));
 addEventListener("beforeunload", (event) => {
-  if (isSigning() || isAtRisk()) event.preventDefault();
+  if (!isFinished && (isSigning() || isAtRisk())) event.preventDefault();
 });
 form.inert = false;
 enter();

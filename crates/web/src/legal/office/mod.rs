@@ -147,8 +147,11 @@ struct Clock {
 /// Titles of grounds and of their fields, by name.
 struct Titles(BTreeMap<String, Form>);
 
-/// Title of a ground, and of each field of its form by name.
-type Form = (String, Vec<(&'static str, String)>);
+/// Title of a ground, and the fields of its form.
+type Form = (String, Vec<Field>);
+
+/// Name and title of a field, and what each of its choices means.
+type Field = (&'static str, String, Vec<(String, String)>);
 
 impl Titles {
     fn of(app: &AppState) -> Result<Self, Problem> {
@@ -156,7 +159,7 @@ impl Titles {
         let mut titles: BTreeMap<String, Form> =
             grounds.map(|(ground, title)| (ground, (title, Vec::new()))).collect();
         for form in app.service.notice_forms()? {
-            let fields = form.fields.into_iter().map(|field| (field.name, field.title));
+            let fields = form.fields.into_iter().map(|field| (field.name, field.title, field.choices));
             titles.insert(form.ground, (form.title, fields.collect()));
         }
         Ok(Self(titles))
@@ -169,9 +172,10 @@ impl Titles {
     /// What is written, in the order of the form; what it does not have comes last.
     fn fields(&self, ground: &str, mut written: BTreeMap<String, String>) -> Vec<(String, String)> {
         let titles = self.0.get(ground).map_or(&[][..], |(_, titles)| titles);
-        let found = titles.iter().filter_map(|(name, title)| {
+        let found = titles.iter().filter_map(|(name, title, choices)| {
             let text = written.remove(*name)?;
-            Some((title.clone(), text))
+            let chosen = choices.iter().find(|(id, _)| *id == text);
+            Some((title.clone(), chosen.map_or(text, |(_, means)| means.clone())))
         });
         let mut fields: Vec<(String, String)> = found.collect();
         fields.extend(written);

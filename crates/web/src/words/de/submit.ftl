@@ -168,3 +168,15 @@ submit-again-hint = Berichtigen Sie Ihre Dateien oder Antworten, willigen Sie er
 submit-again-earlier = Prüfer und Auditoren können die frühere Fassung weiter lesen, bis Sie Ihre Einwilligung widerrufen.
 submit-again-why = Anmerkungen des Prüfers
 submit-unfinished = Die Einreichung ist unvollständig. Beantworten Sie die übrigen Fragen und reichen Sie sie erneut ein.
+
+prepared-title = Wartet auf Ihre Unterschrift
+prepared-others = Ihre Einreichungen
+prepared-more = Weitere Entwürfe erscheinen hier, sobald Sie diese erledigt haben.
+prepared-hint = Diese Dateien wurden für Sie vorbereitet. Prüfen Sie sie und ändern Sie, was nicht stimmt. Eingereicht wird erst, wenn Sie unterschreiben.
+prepared-decline = Ablehnen
+prepared-decline-hint = Der Entwurf und seine Dateien werden endgültig gelöscht. Das Portal, das ihn vorbereitet hat, wird benachrichtigt.
+prepared-erase = Entwurf löschen
+prepared-unavailable = Dieser Entwurf kann nicht unterschrieben werden
+prepared-not-yours = Der Link ist unvollständig, oder der Entwurf wurde für eine andere Person vorbereitet. Prüfen Sie, ob Sie mit der E-Mail-Adresse angemeldet sind, die ihn erhalten hat.
+prepared-erased = Er wurde gelöscht. Wenn Sie diese Arbeit weiterhin einreichen möchten, beginnen Sie eine neue Einreichung.
+prepared-incomplete = Einige seiner Dateien sind noch nicht hochgeladen. Versuchen Sie es in einigen Minuten erneut, oder wenden Sie sich an die Person, die Ihnen den Link geschickt hat.

@@ -168,3 +168,15 @@ submit-again-hint = Correct your files or answers, then give your consent and si
 submit-again-earlier = Reviewers and auditors can still read the earlier version until you withdraw your consent.
 submit-again-why = Reviewer’s comments
 submit-unfinished = The submission is incomplete. Answer the remaining questions and resubmit.
+
+prepared-title = Waiting for your signature
+prepared-others = Your submissions
+prepared-more = More drafts appear here as you finish these.
+prepared-hint = These files were prepared for you. Check them, and change anything that is wrong. Nothing is submitted until you sign.
+prepared-decline = Decline
+prepared-decline-hint = This permanently erases the draft and its files. The portal that prepared it is notified.
+prepared-erase = Erase draft
+prepared-unavailable = This draft cannot be signed
+prepared-not-yours = The link is incomplete, or the draft was prepared for someone else. Check that you are signed in with the e-mail address that received it.
+prepared-erased = It has been erased. If you still want to submit this work, start a new submission.
+prepared-incomplete = Some of its files have not been uploaded yet. Try again in a few minutes, or contact the person who sent you the link.
