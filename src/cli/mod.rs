@@ -34,6 +34,7 @@ pub mod output;
 mod passphrase;
 pub mod pin;
 mod policy;
+mod portal;
 mod program;
 mod purge;
 mod register;
@@ -93,6 +94,12 @@ enum Command {
     Enroll(enroll::Arguments),
     /// Invite a member, or everyone in a spreadsheet (administrators).
     Invite(invite::Arguments),
+    /// Manage the service accounts with which a portal prepares drafts (administrators).
+    #[command(subcommand)]
+    ServiceAccount(portal::accounts::Command),
+    /// Import, list and erase drafts for contractors to sign.
+    #[command(subcommand)]
+    Draft(portal::Command),
     /// Save a service and a key file, so that you can omit --server and --key.
     Login(login::Arguments),
     /// Remove the saved login.
@@ -193,6 +200,8 @@ pub fn run() -> ExitCode {
         Command::Trust(arguments) => trust::run(arguments, &output),
         Command::Enroll(arguments) => enroll::run(arguments, &output),
         Command::Invite(arguments) => invite::run(&arguments, &output),
+        Command::ServiceAccount(command) => portal::accounts::run(&command, &output),
+        Command::Draft(command) => portal::run(&command, &output),
         Command::Login(arguments) => login::run(&arguments, &output),
         Command::Logout => login::logout(&output),
         Command::Scrub(arguments) => scrub::run(arguments, &output),

@@ -10,6 +10,7 @@ mod identity;
 mod legal;
 pub mod pin;
 mod policies;
+mod portal;
 mod refusal;
 #[doc(hidden)]
 pub mod releases;
@@ -69,6 +70,8 @@ pub struct Client {
     http: reqwest::Client,
     base: String,
     identity: Option<Identity>,
+    /// The token of a service account, which takes the place of a key.
+    account_token: Option<String>,
     origin: String,
     pin: Option<Pin>,
     /// Why sealed content is opened, if it is not one's own.
@@ -105,6 +108,7 @@ impl Client {
             http,
             base,
             identity: None,
+            account_token: None,
             origin: String::new(),
             pin: None,
             purpose: None,
@@ -198,8 +202,11 @@ impl Client {
         path: &str,
         body: Option<Hash>,
     ) -> Result<RequestBuilder, Failure> {
-        let Identity { signer, encoding } = self.identity()?;
         let url = format!("{}{path}", self.base);
+        if let Some(token) = &self.account_token {
+            return Ok(self.http.request(method, url).bearer_auth(token));
+        }
+        let Identity { signer, encoding } = self.identity()?;
         let parsed =
             reqwest::Url::parse(&url).map_err(|error| Failure::usage(format!("{url}: {error}")))?;
         let mut without_query = parsed.clone();

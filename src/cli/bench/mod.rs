@@ -7,6 +7,7 @@ mod append;
 mod child;
 mod combined;
 mod content;
+mod drafts;
 mod erase;
 mod fill;
 mod invented;
@@ -37,6 +38,8 @@ pub enum Command {
     Pack(pack::Arguments),
     /// Export one audit pack of many submissions, and verify it.
     CombinedPack(combined::Arguments),
+    /// Import a collection as drafts, then import it again.
+    Drafts(drafts::Arguments),
     /// Search a large log, as legal officers and reviewers do.
     Search(search::Arguments),
     /// Search the contents of many documents, and measure the size of the index.
@@ -59,6 +62,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Append(arguments) => append::run(&arguments, output),
         Command::Pack(arguments) => pack::run(&arguments, output),
         Command::CombinedPack(arguments) => combined::run(&arguments, output),
+        Command::Drafts(arguments) => drafts::run(&arguments, output),
         Command::Search(arguments) => search::run(&arguments, output),
         Command::Content(arguments) => content::run(&arguments, output),
         Command::Similar(arguments) => similar::run(&arguments, output),
