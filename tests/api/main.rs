@@ -36,6 +36,7 @@ mod members;
 mod model;
 mod oidc;
 mod policies;
+mod portal;
 mod programs;
 mod public_url;
 mod receipts;

@@ -7,6 +7,7 @@ mod accounts;
 mod matters;
 mod office;
 mod pages;
+mod portal;
 mod programs;
 mod requests;
 mod statements;

@@ -2,7 +2,9 @@
 
 use crate::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 40] = [
+const COMMANDS: [&str; 42] = [
+    "service-account",
+    "draft",
     "status",
     "serve",
     "key",
@@ -46,7 +48,9 @@ const COMMANDS: [&str; 40] = [
 ];
 
 /// Commands that have commands of their own.
-const GROUPS: [(&str, &[&str]); 12] = [
+const GROUPS: [(&str, &[&str]); 14] = [
+    ("service-account", &["create", "list", "revoke"]),
+    ("draft", &["import", "list", "erase"]),
     ("model", &["install", "status", "remove"]),
     ("ban", &["lift"]),
     ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
@@ -55,7 +59,7 @@ const GROUPS: [(&str, &[&str]); 12] = [
     (
         "bench",
         &[
-            "append", "pack", "search", "content", "similar", "takedown", "erase", "release",
+            "append", "drafts", "pack", "search", "content", "similar", "takedown", "erase", "release",
             "verify",
         ],
     ),
@@ -211,6 +215,8 @@ fn a_measurement_is_one_object() {
     assert_eq!(run.exits(DONE).json()["members"], 3);
     let run = attestry(&["--json", "bench", "combined-pack", "--submissions", "1", "--times", "2"]);
     assert_eq!(run.exits(DONE).json()["packs"][1]["submissions"], 2);
+    let run = attestry(&["--json", "bench", "drafts", "--drafts", "3"]);
+    assert_eq!(run.exits(DONE).json()["drafts"], 3);
     let run = attestry(&["--json", "bench", "verify", "--entries", "40"]);
     assert!(!run.exits(DONE).json().as_object().unwrap().is_empty());
 }

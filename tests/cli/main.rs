@@ -62,6 +62,7 @@ mod page;
 mod page_attacked;
 mod pins;
 mod policy;
+mod portal;
 mod postgres;
 mod programs;
 mod purge;

@@ -119,7 +119,10 @@ async fn every_kind_of_damage_is_found_and_named() {
 /// fingerprints of erased files and of what notices name, files that no statement names yet, letters on
 /// their way with the links they repeat and whom they are to, where recipients want to be called, the position of the
 /// newest pack, what witnesses contradict, and the schema's own history have nothing to be compared with.
-const BEYOND: [&str; 27] = [
+const BEYOND: [&str; 30] = [
+    "service_accounts",
+    "portal_drafts",
+    "portal_events",
     "wrapped_keys",
     "account_links",
     "recoveries",

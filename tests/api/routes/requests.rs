@@ -42,6 +42,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/clauses/{set}/{version}/{locale}", LOG),
     ("GET /api/v1/policies", LOG),
     ("GET /api/v1/policies/files/{sha256}", LOG),
+    ("GET /api/v1/schemas/{type}", LOG),
     ("POST /api/v1/policy/explain", PROGRAMS),
     ("GET /.well-known/scitt-keys", LOG),
     ("GET /.well-known/scitt-keys/{kid}", LOG),
@@ -75,6 +76,16 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/webhooks", LOG),
     ("POST /api/v1/webhooks", LOG),
     ("DELETE /api/v1/webhooks", LOG),
+    ("GET /api/v1/programs/{name}/service-accounts", LOG),
+    ("PUT /api/v1/programs/{name}/service-accounts/{account}", LOG),
+    ("DELETE /api/v1/programs/{name}/service-accounts/{account}", LOG),
+    ("POST /api/v1/drafts", LOG),
+    ("GET /api/v1/drafts", LOG),
+    ("GET /api/v1/drafts/{id}", LOG),
+    ("DELETE /api/v1/drafts/{id}", LOG),
+    ("PUT /api/v1/drafts/{id}/files/{sha256}", LOG),
+    ("GET /api/v1/drafts/{id}/files/{sha256}", LOG),
+    ("GET /api/v1/draft-events", LOG),
     ("GET /api/v1/removals", LOG),
     ("POST /api/v1/removals/{case}/acknowledgement", PROGRAMS),
     ("POST /api/v1/notices", LOG),
@@ -213,6 +224,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /submissions/{id}/cases/{case}", WORK),
     ("POST /submissions/{id}/cases/{case}", WORK),
     ("GET /submissions", SESSIONS),
+    ("GET /drafts/{id}", LOG),
+    ("POST /drafts/{id}", LOG),
     ("GET /submissions/new", SESSIONS),
     ("POST /submissions/new/copies", &["by session"]),
     ("POST /submissions/new/statements", WRITTEN),
@@ -279,6 +292,9 @@ pub const ROUTES: &[(&str, &[&str])] = &[
 /// Makes the request; `None` where the caller has no such thing.
 pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) -> Option<Answer> {
     let (_, path) = route.split_once(' ').unwrap();
+    if super::portal::has(path) {
+        return super::portal::request(world, route, caller).await;
+    }
     let pages = ROUTES.iter().skip_while(|(route, _)| *route != "GET /");
     if pages.into_iter().any(|(page, _)| *page == route) {
         return pages::request(world, route, target, caller).await;
@@ -343,6 +359,7 @@ async fn log(world: &World, route: &str, target: &str, caller: &Caller) -> Optio
         "/api/v1/policies/files/{sha256}" => {
             format!("/api/v1/policies/files/{}", Hash(*text.sha256()))
         }
+        "/api/v1/schemas/{type}" => "/api/v1/schemas/own-work".to_owned(),
         "/.well-known/scitt-keys/{kid}" => {
             let key = server.service.log().signers().receipt.public_key();
             format!("/.well-known/scitt-keys/{}", key.thumbprint())

@@ -235,6 +235,34 @@ fn next_submission(site: &Site, scene: &Scene) -> String {
     sign(site, [4, 12, 400])
 }
 
+/// Signs a draft that a portal prepared from the files of the last submission, and returns to the portal.
+fn prepared_submission(site: &Site, scene: &Scene) {
+    fs::write(scene.path("request.txt"), "Please advise Zentrava on the lease.").unwrap();
+    let portal = format!("{}/log?job=7", scene.url());
+    let list = format!(
+        "External ID,Email,Title,Request,Deliverable,Return URL\n\
+         7,cara@example.org,Lease memo,request.txt,Zentrava memo.docx;budget.xlsx,{portal}\n"
+    );
+    let imported = crate::portal::import(scene, &list).exits(DONE).json();
+    site.go("/submissions");
+    says(site, "Waiting for your signature");
+    site.is_sound("submissions-prepared");
+    site.press("#prepared a", "Describe the work");
+    assert_eq!(site.browser.text("return location.href"), imported["rows"][0]["signing_url"]);
+    is_loaded(site);
+    site.browser.run(COUNT);
+    says(site, "budget.xlsx");
+    site.browser.wait("return document.getElementById('request').value.includes('the lease')");
+    site.fill_in("hours", "2");
+    site.fill_in("party", "0");
+    anonymize(site, "Zentrava");
+    leave(site, "anonymize", "About this work");
+    consent(site);
+    site.keys("#sign", ENTER);
+    site.browser.wait(&format!("return location.href === {}", json!(portal)));
+    assert_eq!(crate::portal::import(scene, &list).json()["rows"][0]["status"], "submitted");
+}
+
 /// The name and content of a file, and of everything in it if it is a ZIP archive, in lower case.
 fn text_of(name: &str, bytes: &[u8]) -> String {
     let mut text = format!("{name}\n{}\n", String::from_utf8_lossy(bytes)).to_lowercase();
@@ -293,6 +321,8 @@ fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
     }
     // The memos have a client's name in two runs.
     assert!(!release.contains("we advise quil") && !release.contains("we advise zent"));
+
+    prepared_submission(&site, &scene);
 }
 
 #[test]

@@ -1,0 +1,248 @@
+//! A portal prepares drafts, only their contractors sign them, and events tell the portal what became of them.
+
+use attestry::webhook::{Caller, Reach};
+use attestry_proof::{
+    hash::Hash,
+    payload::{fields::KeyId, hold::HoldScope},
+};
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+use crate::{
+    clock,
+    support::{
+        Answer, Call, Member, Receiver, Refusal, Server, Work, fsck, hold, hold_on, hold_release,
+        review,
+    },
+    takedown::{Scene, holds::matter_id},
+};
+
+const ON_HOLD: Refusal = (409, "on-hold", "On legal hold");
+const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
+const ACCOUNTS: &str = "/api/v1/programs/pilot/service-accounts";
+const OWNER: &str = "owner@example.org";
+
+/// A service account of the program "pilot".
+pub struct Portal<'a> {
+    server: &'a Server,
+    account: Value,
+}
+
+/// The deliverable of a job.
+pub fn content(job: &str) -> Vec<u8> {
+    format!("The original of {job}.").into_bytes()
+}
+
+fn request(job: &str, contractor: &str, file: &[u8]) -> Value {
+    let file = json!({
+        "part": "deliverable", "path": "work.txt", "size": file.len(), "sha256": Hash::of(file).to_hex(),
+    });
+    json!({ "external_id": job, "contractor": contractor, "title": "Memo", "files": [file] })
+}
+
+fn file_path(id: Uuid, file: &[u8]) -> String {
+    format!("/api/v1/drafts/{id}/files/{}", Hash::of(file))
+}
+
+impl<'a> Portal<'a> {
+    pub async fn new(server: &'a Server, name: &str, scopes: &[&str]) -> Self {
+        Self::with(server, name, json!({ "scopes": scopes })).await
+    }
+
+    async fn with(server: &'a Server, name: &str, body: Value) -> Self {
+        let call = server.put(format!("{ACCOUNTS}/{name}")).json(&body).by(&server.admin);
+        Self { server, account: call.send().await.status(200).json() }
+    }
+
+    async fn send(&self, call: Call<'_>) -> Answer {
+        call.token(self.account["token"].as_str().unwrap()).send().await
+    }
+
+    async fn post(&self, body: &Value) -> Answer {
+        self.send(self.server.post("/api/v1/drafts").json(body)).await
+    }
+
+    pub async fn prepare(&self, job: &str, contractor: &str) -> Uuid {
+        let file = content(job);
+        let draft = self.post(&request(job, contractor, &file)).await.status(201).json();
+        assert_eq!(draft["missing"], json!([Hash::of(&file).to_hex()]));
+        let id = draft["id"].as_str().unwrap().parse().unwrap();
+        self.send(self.server.put(file_path(id, &file)).body(file)).await.status(204);
+        id
+    }
+
+    async fn erase(&self, id: Uuid) -> Answer {
+        self.send(self.server.delete(format!("/api/v1/drafts/{id}"))).await
+    }
+
+    /// The whole feed, read two events at a time.
+    async fn events(&self) -> Vec<Value> {
+        self.server.service.catch_up().await.unwrap();
+        let (mut events, mut after) = (Vec::new(), json!(0));
+        loop {
+            let call = self.server.get(format!("/api/v1/draft-events?limit=2&after={after}"));
+            let page = self.send(call).await.status(200).json();
+            if page["next"] == after {
+                return events;
+            }
+            events.extend(page["events"].as_array().unwrap().clone());
+            after = page["next"].clone();
+        }
+    }
+
+    async fn reported(&self) -> Vec<String> {
+        let text = |value: &Value| value.as_str().unwrap().to_owned();
+        let line = |it: &Value| format!("{} {}", text(&it["data"]["external_id"]), text(&it["type"]));
+        self.events().await.iter().map(line).collect()
+    }
+}
+
+async fn signed(server: &Server, owner: &Member, id: Uuid) -> Work {
+    let request = [("request.txt", &b"Write a memo."[..])];
+    let deliverable = [("work.txt", &b"The anonymized copy."[..])];
+    let work = Work::under(id, server, owner, [&request, &deliverable]).await.unwrap();
+    work.attest(server, owner).await;
+    work
+}
+
+/// Whether the vault still has the original of a job.
+async fn is_stored(server: &Server, id: Uuid, file: &[u8]) -> bool {
+    let draft = server.service.ledger().portal().unwrap().portal_draft(id).await.unwrap().unwrap();
+    !server.service.vault().stored(draft.vault_id, &[Hash::of(file)]).await.unwrap().is_empty()
+}
+
+#[tokio::test]
+async fn only_the_contractor_signs_a_draft_and_the_portal_hears_what_becomes_of_it() {
+    let scene = Scene::new().await;
+    let (server, owner) = (&scene.server, &scene.owner);
+    let reviewer = server.person(&["reviewer"], "rosa@example.org").await;
+    let mut receiver = Receiver::start(&[]).await;
+    let body = json!({ "scopes": ["create", "read", "erase"], "webhook_url": receiver.url });
+    let portal = Portal::with(server, "acme", body).await;
+    let (id, original) = (portal.prepare("job", " Owner@Example.org").await, content("job"));
+
+    let downloaded = server.get(file_path(id, &original)).by(owner).send().await;
+    assert_eq!(downloaded.status(200).body, original);
+    let other = server.person(&["contractor"], "other@example.org").await;
+    let upload = format!("/api/v1/submissions/{id}/files/{}", Hash::of(b"x"));
+    server.get(file_path(id, &original)).by(&other).send().await.status(404);
+    server.put(&upload).body("x").by(&other).send().await.status(404);
+    portal.send(server.put(&upload).body("x")).await.status(401);
+    assert!(portal.events().await.is_empty() && !server.is_submission(id).await);
+
+    let work = signed(server, owner, id).await;
+    assert_eq!(portal.reported().await, ["job draft.submitted"]);
+    assert!(!is_stored(server, id, &original).await, "only what was signed is kept");
+    portal.erase(id).await.refused(MALFORMED);
+    for accepts in [false, true] {
+        let leaves = work.leaves(server, owner).await;
+        server.send(&review(server, &reviewer, id, &leaves, accepts), &reviewer).await.status(201);
+        portal.events().await;
+    }
+    let case = scene.withdrawn(&work).await;
+    scene.erased(case).await;
+    let statuses = ["submitted", "sent_back", "cleared", "withdrawn", "erased"];
+    assert_eq!(portal.reported().await, statuses.map(|status| format!("job draft.{status}")));
+
+    server.service.call_due(&Caller::new(Reach::Loopback).unwrap()).await.unwrap();
+    let mut delivered = std::collections::BTreeMap::new();
+    while delivered.len() < statuses.len() {
+        let event = receiver.next().await.verified(portal.account["webhook_secret"].as_str().unwrap());
+        delivered.insert(event["id"].as_i64(), event);
+    }
+    assert_eq!(Vec::from_iter(delivered.into_values()), portal.events().await);
+    let again = portal.post(&request("job", OWNER, &original)).await.status(200).json();
+    assert_eq!((&again["status"], &again["missing"]), (&json!("erased"), &json!([])));
+    fsck(scene.server).await;
+}
+
+#[tokio::test]
+async fn a_draft_waits_until_it_is_erased_and_a_hold_prevents_that() {
+    let scene = Scene::on(clock::start().await).await;
+    let (server, owner, officer) = (&scene.server, &scene.owner, &scene.first);
+    let portal = Portal::new(server, "acme", &["create", "read", "erase"]).await;
+    let (first, second) = (portal.prepare("a", OWNER).await, portal.prepare("b", OWNER).await);
+    let forget = format!("/api/v1/keys/{}/person", owner.thumbprint());
+
+    let contractor = HoldScope::Contractor(KeyId(owner.thumbprint()));
+    for scope in [hold_on(&[first]), contractor, HoldScope::Program] {
+        let id = matter_id();
+        server.send(&hold(server, officer, id, scope), officer).await.status(201);
+        portal.erase(first).await.refused(ON_HOLD);
+        portal.post(&request("a", OWNER, b"Another file.")).await.refused(ON_HOLD);
+        server.delete(&forget).by(officer).send().await.refused(ON_HOLD);
+        let shown = server.get(format!("/api/v1/drafts/{first}?purpose=legal")).by(officer);
+        assert_eq!(shown.send().await.status(200).json()["held"], true);
+        server.send(&hold_release(server, officer, id), officer).await.status(201);
+    }
+    let file = file_path(first, &content("a"));
+    server.get(&file).by(officer).send().await.status(400);
+    server.get(format!("{file}?purpose=legal")).by(officer).send().await.status(200);
+    let custody = server.get(format!("/api/v1/submissions/{first}/custody")).by(officer);
+    let accesses = custody.send().await.status(200).json();
+    assert_eq!(accesses.as_array().unwrap().len(), 4, "three views and a download: {accesses}");
+
+    // The contractor began to upload, and left.
+    let upload = format!("/api/v1/submissions/{first}/files/{}", Hash::of(b"x"));
+    server.put(&upload).body("x").by(owner).send().await.status(201);
+    clock::wait(server, 400 * clock::DAY);
+    assert_eq!(server.service.sweep().await.unwrap().drafts, 0);
+    server.get(&file).by(owner).send().await.status(200);
+
+    for _ in 0..2 {
+        portal.erase(first).await.status(204);
+    }
+    assert_eq!(portal.reported().await, ["a draft.erased"]);
+    server.put(&upload).body("x").by(owner).send().await.status(410);
+    server.delete(&forget).by(officer).send().await.status(204);
+    assert!(!is_stored(server, first, &content("a")).await);
+    assert!(!is_stored(server, second, &content("b")).await);
+    assert_eq!(portal.reported().await, ["a draft.erased", "b draft.erased"]);
+    let again = portal.post(&request("b", OWNER, &content("b"))).await.status(200).json();
+    assert_eq!((&again["status"], &again["contractor"]), (&json!("erased"), &Value::Null));
+    fsck(scene.server).await;
+}
+
+#[tokio::test]
+async fn an_account_reaches_its_own_drafts_within_its_scopes_until_it_is_revoked() {
+    let server = Server::start().await;
+    server.invite_person("pilot", &["contractor"], OWNER).await;
+    let portal = Portal::new(&server, "acme", &["create"]).await;
+    let id = portal.prepare("job", OWNER).await;
+    let path = format!("/api/v1/drafts/{id}");
+    portal.erase(id).await.status(403);
+    portal.send(server.get(&path)).await.status(403);
+    let rival = Portal::new(&server, "rival", &["create", "read", "erase"]).await;
+    rival.erase(id).await.status(404);
+    assert_ne!(rival.prepare("job", OWNER).await, id);
+
+    for (pointer, value, cause) in [
+        ("/contractor", "stranger@example.org", "invite them"),
+        ("/external_id", " ", "external ID"),
+        ("/title", "Two\nlines", "title"),
+        ("/return_url", "javascript:alert(1)", "return URL"),
+        ("/files/0/path", "../work.txt", "../work.txt"),
+        ("/files/0/part", "cover", "part"),
+    ] {
+        let mut body = request("other", OWNER, b"x");
+        body["return_url"] = Value::Null;
+        *body.pointer_mut(pointer).unwrap() = json!(value);
+        let problem = portal.post(&body).await.refused(MALFORMED);
+        assert!(problem["detail"].as_str().unwrap().contains(cause), "{problem}");
+    }
+
+    let large = vec![7; 200_000];
+    let updated = portal.post(&request("job", OWNER, &large)).await.status(200).json();
+    assert_eq!((&updated["id"], &updated["outcome"]), (&json!(id), &json!("updated")));
+    assert!(!is_stored(&server, id, &content("job")).await);
+    for (body, status) in [(vec![7; 100_000], 400), (vec![8; 200_000], 400), (large.clone(), 204)] {
+        portal.send(server.put(file_path(id, &large)).body(body)).await.status(status);
+    }
+    portal.send(server.put(file_path(id, b"x")).body("x")).await.status(404);
+
+    server.delete(format!("{ACCOUNTS}/acme")).by(&server.admin).send().await.status(204);
+    portal.post(&request("job", OWNER, &large)).await.status(401);
+    let renewed = Portal::new(&server, "acme", &["read"]).await;
+    assert_eq!(renewed.send(server.get(&path)).await.status(200).json()["missing"], json!([]));
+    fsck(server).await;
+}
