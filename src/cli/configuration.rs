@@ -48,7 +48,11 @@ type Settings = BTreeMap<String, Setting>;
 
 /// Parses this process's arguments. A flag overrides a variable, which overrides the file.
 pub(super) fn parse<P: Parser>() -> Result<P, clap::Error> {
-    let mut arguments: Vec<OsString> = env::args_os().collect();
+    parse_from(env::args_os().collect())
+}
+
+/// As [`parse`], for these arguments.
+pub(super) fn parse_from<P: Parser>(mut arguments: Vec<OsString>) -> Result<P, clap::Error> {
     let settings = applicable(P::command(), &arguments)
         .map_err(|message| clap::Error::raw(ErrorKind::InvalidValue, format!("{message}\n")))?;
     let (origins, flags): (Vec<String>, Vec<OsString>) =

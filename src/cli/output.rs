@@ -9,6 +9,8 @@ use std::{
 
 use serde::Serialize;
 
+use super::call::capture;
+
 pub use attestry_client::failure::{Failure, REFUSED, SERVICE, USAGE};
 
 /// Where a command prints.
@@ -57,7 +59,9 @@ impl Output {
 
     /// A warning on standard error, in JSON mode too.
     pub(super) fn caution(&self, text: impl Display) {
-        let _gone = writeln!(std::io::stderr().lock(), "{} {text}", self.paint("warning:", 33));
+        if !capture(|outcome| outcome.warnings.push(text.to_string())) {
+ let _gone = writeln!(std::io::stderr().lock(), "{} {text}", self.paint("warning:", 33));
+}
     }
 
     /// A heading.
@@ -67,7 +71,7 @@ impl Output {
 
     /// The result, in JSON mode only.
     pub fn json(&self, value: &impl Serialize) {
-        if self.json {
+        if self.json && !capture(|outcome| outcome.result = serde_json::to_value(value).ok()) {
             let text = serde_json::to_string_pretty(value)
                 .unwrap_or_else(|error| format!("{{\"error\":\"{error}\"}}"));
             print(&format!("{text}\n"));

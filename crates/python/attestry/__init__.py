@@ -1,6 +1,6 @@
 """Verifies what an Attestry log says, offline: releases, audit packs, and receipts.
 
-Nothing here opens a socket, and nobody but the log's key in your trust policy is believed. A call either
+`scan` finds sensitive information in files, and `Client` talks to a service. Nothing else opens a socket, and nobody but the log's key in your trust policy is believed. A call either
 returns what was verified or raises:
 
 * `NotVerified`: something is wrong, or not enough is there; `findings` say what.
@@ -17,25 +17,39 @@ from collections.abc import Iterable, Iterator
 from typing import Any, Optional, Union, cast
 
 from . import _native
+from ._client import Client, Refused, ServiceError, scan
 from ._findings import AttestryError, Finding, NotProven, NotVerified, UnusableInput, refusal
+from ._results import Download, Invitation, Purge, Scan, SubmissionStatus, Submitted, Sync, Use
 from ._types import Effort, File, Occupation, Pack, Pair, Release, ReleaseStatement, Statement
 
 __all__ = [
     "AttestryError",
+    "Client",
+    "Download",
     "Effort",
     "File",
     "Finding",
+    "Invitation",
     "NotProven",
     "NotVerified",
     "Occupation",
     "Pack",
     "Pair",
     "Pairs",
+    "Purge",
+    "Refused",
     "Release",
     "ReleaseStatement",
+    "Scan",
+    "ServiceError",
     "Statement",
+    "SubmissionStatus",
+    "Submitted",
+    "Sync",
     "UnusableInput",
+    "Use",
     "pairs",
+    "scan",
     "verify_dir",
     "verify_pack",
     "verify_receipt",
@@ -52,6 +66,7 @@ def verify_dir(
     jobs: Optional[int] = None,
     cache: Optional[_Path] = None,
     status: Optional[_Path] = None,
+    strict: bool = False,
 ) -> Release:
     """Verifies a release on disk: every file, every list, the log's signatures, and known withdrawals.
 
@@ -61,11 +76,13 @@ def verify_dir(
     files which look unchanged are not read again; `["cache"]["files"]` of the answer says how many.
     `status` names the file that `attestry sync --state` keeps: a member that was suspended or recalled by then is
     a finding, whose `disposition` says which. Without it, only what the directory itself tells is known.
+    Desktop litter is listed in `["ignored"]`; with `strict`, it is a finding.
     """
-    report = _verify([path], trust, status=(status, as_of), sample=sample, jobs=jobs, cache=cache)
+    report = _verify([path], trust, status=(status, as_of, strict), sample=sample, jobs=jobs, cache=cache)
     release = _only(report, "releases", path, "no release")
     facts = _only(report, "release_facts", path, "no release")
     release["facts"] = {name: facts[name] for name in ("signed_by_contractor", "vouched_by_service")}
+    release["ignored"] = report["ignored"]
     return cast(Release, release)
 
 
@@ -87,7 +104,9 @@ def verify_receipt(path: _Path, trust: _Path, beside: Iterable[_Path] = ()) -> S
     return cast(Statement, _only({"own": own}, "own", path, "no statement"))
 
 
-def pairs(path: _Path, trust: _Path, jobs: Optional[int] = None, status: Optional[_Path] = None) -> Pairs:
+def pairs(
+    path: _Path, trust: _Path, jobs: Optional[int] = None, status: Optional[_Path] = None, strict: bool = False
+) -> Pairs:
     """Requests and the work that answered them, of a release on disk, each verified before you get it.
 
     Raises `NotVerified` if the release itself does not verify, and in the middle if its lists break off.
@@ -95,7 +114,7 @@ def pairs(path: _Path, trust: _Path, jobs: Optional[int] = None, status: Optiona
     `verify_dir`: what the log took back by then does not come.
     """
     try:
-        opened = _native.open_pairs(path, trust, status=status, jobs=jobs)
+        opened = _native.open_pairs(path, trust, status=status, jobs=jobs, strict=strict)
     except ValueError as error:
         raise UnusableInput(str(error)) from None
     if isinstance(opened, str):
@@ -118,6 +137,11 @@ class Pairs(Iterator[Pair]):
         self._root = root
         self._ready: Iterator[Pair] = iter(())
         self._is_cut_short = False
+
+    @property
+    def ignored(self) -> list[str]:
+        """Desktop litter that was seen so far. It is never yielded."""
+        return self._native.ignored()
 
     def __iter__(self) -> Pairs:
         return self
@@ -147,7 +171,7 @@ class Pairs(Iterator[Pair]):
 def _verify(
     paths: list[_Path],
     trust: _Path,
-    status: tuple[Optional[_Path], Optional[int]] = (None, None),
+    status: tuple[Optional[_Path], Optional[int], bool] = (None, None, False),
     **options: Any,
 ) -> dict[str, Any]:
     try:

@@ -78,6 +78,9 @@ def _findings(report: dict[str, Any]) -> Iterator[Finding]:
     for pack in report["packs"]:
         if pack["verdict"] != "verified":
             yield Finding(pack["code"], pack["fault"], pack["verdict"], pack["subject"] or None, pack["file"])
+    for pack in report.get("combined_packs", []):
+        if pack["verdict"] != "verified":
+            yield Finding(pack["code"], pack["fault"], pack["verdict"], path=pack["file"])
     for statement in report["statements"]:
         if statement["verdict"] != "verified":
             reason = "; ".join(statement["reasons"])

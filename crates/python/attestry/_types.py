@@ -107,6 +107,8 @@ class Release(TypedDict):
     attestations: Optional[int]
     facts: Facts
     status: Status
+    ignored: list[str]
+    """Desktop litter and other files that were not checked."""
     finding_counts: dict[str, int]
     findings: list[dict[str, Any]]
     """Empty: it is verified."""

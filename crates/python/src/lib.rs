@@ -1,4 +1,4 @@
-//! The offline verifier for Python: called with the interpreter's lock released, answers in JSON.
+//! The verifier and the client for Python: called with the interpreter's lock released, answers in JSON.
 //!
 //! Not here: verdicts, which are the verifier's, and types and exceptions, which are written in Python
 //! beside this (`attestry/`).
@@ -13,36 +13,52 @@ use std::thread;
 use std::time::Duration;
 
 use attestry_verify::release::{self, PairsError};
-use attestry_verify::{Arguments, run};
+use attestry_verify::{Arguments, run, run_strictly};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 
 /// Time between two looks at whether somebody pressed Ctrl-C.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
+/// As much stack as the main thread of a program has.
+const STACK_BYTES: usize = 8 << 20;
 
 #[pymodule]
 mod _native {
     #[pymodule_export]
     use super::{Pairs, open_pairs, verify};
+
+    #[cfg(feature = "client")]
+    #[pymodule_export]
+    use super::call;
+}
+
+/// Runs a command of the client, and returns its outcome.
+#[cfg(feature = "client")]
+#[pyfunction]
+fn call(py: Python<'_>, arguments: Vec<std::ffi::OsString>) -> PyResult<String> {
+    to_json(&heeding_signals(py, move || attestry::cli::call(arguments))?)
 }
 
 /// The report on everything that the paths hold. `status` is the file with what was kept of the log, and the size
-/// as of which members have to be usable.
+/// as of which members have to be usable, and whether desktop litter counts as a change.
 #[pyfunction]
 #[pyo3(signature = (paths, trust, *, status, sample=None, jobs=None, cache=None))]
 fn verify(
     py: Python<'_>,
     paths: Vec<PathBuf>,
     trust: PathBuf,
-    status: (Option<PathBuf>, Option<u64>),
+    status: (Option<PathBuf>, Option<u64>, bool),
     sample: Option<u64>,
     jobs: Option<NonZeroUsize>,
     cache: Option<PathBuf>,
 ) -> PyResult<String> {
-    let (status, as_of) = status;
+    let (status, as_of, strict) = status;
     let arguments = Arguments::of(paths, trust);
     let arguments = Arguments { status, as_of, sample, jobs, cache, ..arguments };
-    let report = heeding_signals(py, move || run(&arguments))?;
+    let report = heeding_signals(py, move || match strict {
+        true => run_strictly(&arguments, &release::Progress::default(), &|_| {}),
+        false => run(&arguments),
+    })?;
     report.map(|report| report.to_json()).map_err(unusable)
 }
 
@@ -54,15 +70,19 @@ enum Opened {
 }
 
 #[pyfunction]
-#[pyo3(signature = (path, trust, *, status=None, jobs=None))]
+#[pyo3(signature = (path, trust, *, status=None, jobs=None, strict=false))]
 fn open_pairs(
     py: Python<'_>,
     path: PathBuf,
     trust: PathBuf,
     status: Option<PathBuf>,
     jobs: Option<NonZeroUsize>,
+    strict: bool,
 ) -> PyResult<Opened> {
-    let open = move || release::Pairs::open(&path, &trust, status.as_deref(), jobs);
+    let open = move || match strict {
+        true => release::Pairs::open_strictly(&path, &trust, status.as_deref(), jobs),
+        false => release::Pairs::open(&path, &trust, status.as_deref(), jobs),
+    };
     match heeding_signals(py, open)? {
         Ok(pairs) => Ok(Opened::Pairs(Pairs(Box::new(pairs)))),
         Err(PairsError::NotVerified(report)) => Ok(Opened::Refused(report.to_json())),
@@ -79,6 +99,11 @@ impl Pairs {
     /// What the service stated about the release.
     fn release(&self) -> PyResult<String> {
         to_json(self.0.release())
+    }
+
+    /// The litter that was seen so far.
+    fn ignored(&self) -> Vec<String> {
+        self.0.ignored()
     }
 
     /// Some more members, and what is wrong with others; `None` at the end.
@@ -103,7 +128,7 @@ fn heeding_signals<T: Send + 'static>(
 ) -> PyResult<T> {
     let (sender, receiver) = mpsc::channel();
     // Nobody receives it once the caller was interrupted.
-    thread::spawn(move || drop(sender.send(work())));
+    thread::Builder::new().stack_size(STACK_BYTES).spawn(move || drop(sender.send(work())))?;
     // A receiver is for one thread at a time, which the lock shows to the compiler.
     let receiver = Mutex::new(receiver);
     loop {
@@ -115,7 +140,7 @@ fn heeding_signals<T: Send + 'static>(
             Ok(outcome) => return Ok(outcome),
             Err(RecvTimeoutError::Timeout) => py.check_signals()?,
             Err(RecvTimeoutError::Disconnected) => {
-                return Err(PyRuntimeError::new_err("the verifier failed; see standard error"));
+                return Err(PyRuntimeError::new_err("the call failed; see standard error"));
             }
         }
     }

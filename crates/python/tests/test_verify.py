@@ -107,3 +107,14 @@ def test_a_receipt_shows_that_a_statement_is_in_the_log(held: Path) -> None:
     with pytest.raises(attestry.NotVerified) as caught:
         attestry.verify_receipt("receipt.cose", "log.policy")
     assert caught.value.findings[0].path == "receipt.cose"
+
+
+def test_litter_is_listed_and_never_yielded_unless_strict(mail: Path) -> None:
+    (mail.parent / ".DS_Store").write_bytes(b"\0\0\0\1Bud1" + bytes(32))
+    assert [Path(it).name for it in attestry.verify_dir("release", "log.policy")["ignored"]] == [".DS_Store"]
+    found = attestry.pairs("release", "log.policy")
+    files = [file["name"] for pair in found for file in pair["request"]]
+    assert files == ["request/mail.txt"] * 2 and len(found.ignored) == 1
+    with pytest.raises(attestry.NotVerified):
+        attestry.verify_dir("release", "log.policy", strict=True)
+    assert len(list(attestry.pairs("release", "log.policy", strict=True))) == 1

@@ -1,0 +1,103 @@
+"""The client and the examples of docs/PYTHON.md, against a real service."""
+
+import json
+import re
+import shutil
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import attestry
+import pytest
+from conftest import HELD, REPOSITORY
+
+PROGRAM = HELD.parents[1] / "debug" / "attestry"
+
+
+@pytest.fixture
+def admin(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[attestry.Client]:
+    """The administrator of a new service. The current directory has her key and a piece of work."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
+    Path("request.txt").write_text("Please write the memo.\n")
+    Path("work").mkdir()
+    Path("work/memo.txt").write_text("The budget stays as it is.\n")
+    shutil.copy(REPOSITORY / "docs/samples/01-board-memo/answers.toml", "answers.toml")
+    serve = [str(PROGRAM), "serve", "--json", "--listen", "127.0.0.1:0", "--data", "data"]
+    with subprocess.Popen(serve, stdout=subprocess.PIPE, text=True) as service:
+        try:
+            assert service.stdout is not None
+            text = ""
+            while not text.endswith("\n}\n"):
+                line = service.stdout.readline()
+                assert line, "the service stopped"
+                text += line
+            announced = json.loads(text)
+            monkeypatch.setenv("ATTESTRY_SERVER", announced["url"])
+            yield attestry.Client.enroll(announced["admin_link"], "admin.pem")
+        finally:
+            service.kill()
+
+
+def command(*arguments: str) -> None:
+    subprocess.run([str(PROGRAM), *arguments], check=True, timeout=60, stdout=subprocess.DEVNULL)
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.2)
+
+
+def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd: pytest.CaptureFixture[str]) -> None:
+    text = (REPOSITORY / "docs" / "PYTHON.md").read_text()
+    examples = re.findall(r"^```python\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
+    assert all(len(example.splitlines()) < 20 for example in examples)
+    invite, scan, submit, download, purge = (compile(it, "docs/PYTHON.md", "exec") for it in examples)
+    exec(invite, {})
+    exec(scan, {})
+    names: dict = {}
+    exec(submit, names)
+    submission = names["sent"]["submission"]
+    assert capfd.readouterr().out == "clean\nattested []\n"
+    again = names["ana"].submit("request.txt", "work", answers="answers.toml", out="receipts", sign=True)
+    assert again["statements"] == names["sent"]["statements"]
+
+    attestry.Client.enroll(admin.invite("Eve", "eve@example.org", role="admin")["link"], "eve.pem")
+    lab = attestry.Client.enroll(admin.invite("Lab", "lab@example.org", role="consumer")["link"], "lab.pem")
+    attestry.Client.enroll(admin.invite("Rosa", "rosa@example.org", role="reviewer")["link"], "rosa.pem")
+    command("review", submission, "--accept", "--yes", "--key", "rosa.pem")
+    wait_until(lambda: "evaluation" in names["ana"].status(submission)["cleared_for"])
+    command("release", "create", "main", "--purpose", "evaluation", "--version", "1.0", "--key", "eve.pem")
+    exec(download, names)
+    assert names["used"] == [submission]
+    assert not lab.record_use("main", "1.0", run="eval-17", model="model-x", submissions=submission)["is_new"]
+    assert lab.record_use("main", "1.0", run="--eval 18", model="-x")["is_new"]
+
+    command("withdraw", submission, "--yes", "--key", "ana.pem")
+    wait_until(lambda: lab.sync("log.state")["recalled"] == [submission])
+    exec(purge, names)
+    assert names["purged"]["removed"] == [submission] and len(names["purged"]["confirmed"]) == 1
+    assert not Path("release/submissions", submission).exists()
+    assert not Path("state").exists(), "a library saves no login"
+
+
+def test_each_failure_has_its_exception(admin: attestry.Client) -> None:
+    ana = attestry.Client.enroll(admin.invite("-Ana", "ana@example.org")["link"], Path("ana.pem"))
+    with pytest.raises(attestry.Refused, match="not allowed"):
+        ana.invite("Bo", "bo@example.org")
+    with pytest.raises(attestry.UnusableInput, match="sign=True"):
+        ana.submit("request.txt", "work", answers="answers.toml", out="out", sign=False)
+    with pytest.raises(attestry.UnusableInput, match=r"missing\.txt"):
+        attestry.scan("missing.txt")
+
+    Path("-notes é.txt").write_text("Quillmere pays for it.\n")
+    Path("deny.txt").write_text("Quillmere\n")
+    found = attestry.scan(Path("-notes é.txt"), deny_list="deny.txt")
+    assert not found["clean"] and found["findings"][0]["category"] == "deny-list"
+    with pytest.raises(attestry.Refused):
+        ana.submit("request.txt", ["work", "-notes é.txt"], answers="answers.toml", out="out", deny_list="deny.txt", sign=True)
+    with pytest.raises(attestry.ServiceError, match="cannot be reached"):
+        attestry.Client("http://127.0.0.1:1", "ana.pem", trust="ana.pem.log").sync("log.state")
