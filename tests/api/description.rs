@@ -23,6 +23,11 @@ async fn the_description_is_openapi_3_1() {
         assert!(document["paths"][path].is_object(), "{path}");
     }
     every_operation_says_what_it_answers(&document["paths"]);
+    every_refusal_of_the_route_table_is_declared(&document["paths"]);
+    let text = document.to_string();
+    assert!(!text.contains(r#""items":false"#), "client generators reject tuples");
+    let statement = &document["paths"]["/entries"]["post"]["requestBody"]["content"];
+    assert_eq!(statement["application/cose"]["schema"]["format"], "binary");
     let schemas = &document["components"]["schemas"];
     let answers = document["paths"]["/api/v1/log"]["get"]["responses"].to_string();
     assert!(answers.contains("/schemas/Introduction"), "{answers}");
@@ -51,6 +56,38 @@ fn every_operation_says_what_it_answers(paths: &serde_json::Value) {
             assert!(signed, "{method} {path} asks for a token and does not say 401");
         }
     }
+}
+
+fn every_refusal_of_the_route_table_is_declared(paths: &serde_json::Value) {
+    let (mut route, mut responses, mut checked) = ("", &serde_json::Value::Null, 0);
+    for line in include_str!("route-table.txt").lines() {
+        if let Some((method, path)) = line.split_once(' ').filter(|it| it.1.starts_with('/')) {
+            (route, responses) = (line, &paths[path][method.to_lowercase()]["responses"]);
+        }
+        let status = line.trim_start().get(..3).filter(|it| it.parse::<u16>().is_ok());
+        if let Some(status) = status.filter(|_| !responses.is_null()) {
+            assert!(responses[status].is_object(), "{route} answers {status}");
+            let types = responses[status]["content"].as_object();
+            let is_problem = types.is_some_and(|it| it.keys().all(|name| name.contains("problem")));
+            assert!(status < "400" || is_problem, "{route} {status}: {types:?}");
+            checked += 1;
+        }
+    }
+    assert!(checked > 300, "{checked}");
+}
+
+#[tokio::test]
+async fn each_payload_has_a_schema() {
+    let server = Server::start().await;
+    for kind in attestry_proof::payload::StatementKind::ALL {
+        let answer = server.get(format!("/api/v1/schemas/{kind}")).send().await.status(200);
+        assert_eq!(answer.header("content-type"), "application/schema+json");
+        let schema = answer.json();
+        let own = schema.pointer(&schema["$ref"].as_str().unwrap()[1..]).unwrap();
+        assert_eq!(own["properties"]["type"]["const"], kind.as_str());
+    }
+    assert!(server.get("/api/v1/schemas/payload").send().await.json()["oneOf"].is_array());
+    server.get("/api/v1/schemas/Line").send().await.status(404);
 }
 
 fn validate(file: &Path) {

@@ -1,5 +1,7 @@
 //! The API's description (OpenAPI 3.1) and a page to browse it.
 
+mod complete;
+
 use std::io::Read as _;
 
 use axum::{
@@ -44,6 +46,7 @@ use super::{AppState, session::SESSION_COOKIE};
         (name = "Keys", description = "Invitations and keys"),
         (name = "Sessions", description = "Sign-in and sessions"),
         (name = "Policies", description = "Policies, clause texts and decision explanations"),
+        (name = "Portal", description = "Service accounts, their drafts and events"),
         (name = "Operations", description = "Health and metrics")
     )
 )]
@@ -61,6 +64,11 @@ pub(super) fn document() -> Document {
         .build();
     let components = document.components.get_or_insert_default();
     components.add_security_scheme("request-token", SecurityScheme::Http(token));
+    let account = HttpBuilder::new()
+        .scheme(HttpAuthScheme::Bearer)
+        .description(Some("The token of a service account, attestry_sa_…"))
+        .build();
+    components.add_security_scheme("service-account", SecurityScheme::Http(account));
     let cookie = ApiKeyValue::with_description(
         SESSION_COOKIE,
         "Issued by POST /api/v1/sessions and accepted wherever a token of an enrolled key is. \
@@ -74,7 +82,8 @@ pub(super) fn document() -> Document {
 pub(super) fn browser(document: Document) -> Router<AppState> {
     // The page's own default sends every description to a validator on the network.
     let config = Config::default().validator_url("none");
-    let page = SwaggerUi::new("/docs").config(config).url("/openapi.json", document);
+    let document = complete::complete(serde_json::json!(document));
+    let page = SwaggerUi::new("/docs").config(config).external_url_unchecked("/openapi.json", document);
     Router::from(page).route_layer(map_response(decompress))
 }
 

@@ -12,7 +12,7 @@ use axum::{
 const FRAMEWORK_TEXT_BYTES_MAX: usize = 4096;
 
 /// Routes whose callers read CBOR.
-const SCRAPI_ROUTES: [&str; 2] = ["/entries", "/.well-known/scitt-keys"];
+pub(super) const SCRAPI_ROUTES: [&str; 2] = ["/entries", "/.well-known/scitt-keys"];
 
 /// Gives every refusal the form that its route promises: CBOR on SCRAPI's routes whoever refused,
 /// and problem details for what the framework refuses in plain text before a handler runs.

@@ -5,6 +5,7 @@ use attestry_api::{
     policies::{ClauseInfo, ExplainRequest, PolicyVersionInfo, explained::ExplainAnswer},
     problem::Problem,
 };
+use attestry_proof::payload::{JSON_SCHEMA, StatementKind};
 use attestry_service::kernel::explain::Explained;
 use axum::{
     Json,
@@ -28,6 +29,27 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(file))
         .routes(routes!(clauses))
         .routes(routes!(explain))
+        .routes(routes!(payload_schema))
+}
+
+/// Get the JSON Schema (2020-12) of a statement's payload.
+#[utoipa::path(
+    get, path = "/api/v1/schemas/{type}", tag = "Statements",
+    params(("type" = String, Path, description = "The payload's `type`, such as `own-work`, or `payload` for any type")),
+    responses(
+        (status = 200, body = Object, content_type = "application/schema+json", description = "The schema"),
+        (status = 404, body = Problem, description = "No such type"),
+    )
+)]
+async fn payload_schema(Path(kind): Path<String>) -> Result<Response, Problem> {
+    let mut schema: serde_json::Map<_, _> = serde_json::from_str(JSON_SCHEMA).unwrap_or_default();
+    if kind != "payload" {
+        let unknown = || Problem::not_found("no payload has this type; /api/v1/schemas/payload lists them");
+        let kind = StatementKind::parse(&kind).ok_or_else(unknown)?;
+        schema.remove("oneOf");
+        schema.insert("$ref".to_owned(), format!("#/$defs/{kind}").into());
+    }
+    Ok(([(header::CONTENT_TYPE, "application/schema+json")], Json(schema)).into_response())
 }
 
 #[derive(Deserialize, IntoParams)]

@@ -17,6 +17,7 @@ use crate::cose::Subject;
 
 /// One access to sealed content.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Access {
     /// The submission or release; equals the subject of the statement's header.
@@ -51,6 +52,7 @@ words! {
 
 /// What is opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum AccessObject {
     /// A file, by its SHA-256.

@@ -15,6 +15,7 @@ use crate::cose::Subject;
 
 /// The text that consumers of a program accept before they take a release along, from here on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Agreement {
     /// Random number of the program; equals the subject of the statement's header.
@@ -36,6 +37,7 @@ pub struct Agreement {
 
 /// A consumer accepts the agreement of a program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AgreementAccepted {
     /// Random number of the program; equals the subject of the statement's header.

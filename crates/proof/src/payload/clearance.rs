@@ -23,6 +23,7 @@ pub const MAX_MISSING: usize = 64;
 
 /// One decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Clearance {
     /// The submission; equals the subject of the statement's header.

@@ -17,6 +17,7 @@ use super::{
 
 /// All that was known about a submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ClearanceFacts {
     /// The purpose asked about.
@@ -41,6 +42,7 @@ pub struct ClearanceFacts {
 
 /// A fact, or the place where it was.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Recorded<T> {
     /// As it was decided on.
@@ -51,6 +53,7 @@ pub enum Recorded<T> {
 
 /// Statements by the contractor, the newest of each kind.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct AttestationFacts {
     /// The files of the request.
@@ -78,6 +81,7 @@ pub struct AttestationFacts {
 
 /// What was known about a statement by the contractor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AttestationFact {
     /// Position of its entry.
@@ -99,6 +103,7 @@ pub struct AttestationFact {
 
 /// What was known about the scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ScanFact {
     /// Position of the entry that states it.
@@ -109,6 +114,7 @@ pub struct ScanFact {
 
 /// What was known about the review.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReviewFact {
     /// Position of its entry.

@@ -24,6 +24,7 @@ pub const MAX_NAMED: usize = 1_000;
 
 /// A release arrived, and was verified where it arrived.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReleaseReceived {
     /// The release; equals the subject of the statement's header.
@@ -42,6 +43,7 @@ pub struct ReleaseReceived {
 
 /// Submissions of a release were removed where it was delivered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PurgeConfirmed {
     /// The release; equals the subject of the statement's header.
@@ -64,6 +66,7 @@ pub struct PurgeConfirmed {
 
 /// Submissions that were removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Removed {
     /// These, in ascending order, each once, at least one.
@@ -74,6 +77,7 @@ pub enum Removed {
 
 /// What is left in one kind of place.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Leftover {
     /// There never were any.
@@ -86,6 +90,7 @@ pub enum Leftover {
 
 /// What remains, and why.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Remains {
     /// Which.
@@ -98,6 +103,7 @@ pub struct Remains {
 
 /// A run that used a release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Use {
     /// The release; equals the subject of the statement's header.
@@ -130,6 +136,7 @@ words! {
 
 /// What of a release a run used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum UsedMembers {
     /// Every member, or more of them than a statement can name.

@@ -50,6 +50,25 @@ macro_rules! statement_types {
             }
         }
 
+        #[cfg(test)]
+        impl StatementKind {
+            pub(super) const fn is_attested(self) -> bool {
+                matches!(self, $( Self::$attested )|+)
+            }
+
+            /// The schema of the frame and the body.
+            pub(super) fn frame_schema(self, generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+                use schemars::JsonSchema as _;
+                use super::statement::{AnnouncementJson, AttestationJson, OfficialJson, RecordJson};
+                match self {
+                    $( Self::$attested => AttestationJson::<$attested_body>::json_schema(generator), )+
+                    $( Self::$official => OfficialJson::<$official_body>::json_schema(generator), )+
+                    $( Self::$recorded => RecordJson::<$recorded_body>::json_schema(generator), )+
+                    $( Self::$public => AnnouncementJson::<$public_body>::json_schema(generator), )+
+                }
+            }
+        }
+
         // A body that claims another type's kind does not compile.
         const _: () = {
             $( assert!(matches!(<$attested_body as AttestationBody>::KIND, StatementKind::$attested)); )+

@@ -20,6 +20,7 @@ pub const MAX_MINUTES: u32 = 600_000;
 
 /// Time and occupation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Effort {
     /// Occupation in which the work was done.
@@ -40,6 +41,7 @@ pub struct Effort {
 
 /// An occupation in a public classification.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Occupation {
     /// The classification.
@@ -101,6 +103,7 @@ words! {
 
 /// Something that shows the effort.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Evidence {
     /// What it is and who holds it.

@@ -22,6 +22,7 @@ pub const MAX_MANIFESTS: usize = 2;
 
 /// The shared part of every attestation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Envelope {
     /// The submission spoken about; equals the subject of the statement's header.
@@ -52,6 +53,7 @@ pub struct Envelope {
 
 /// A clause text, named and pinned to its exact bytes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ClauseReference {
     /// Identifier of the clause set.
@@ -66,6 +68,7 @@ pub struct ClauseReference {
 
 /// Answer to one clause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ClauseAnswer {
     /// Identifier of the clause within its set.
@@ -90,6 +93,7 @@ words! {
 
 /// Commitment to one side of a submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ManifestCommitment {
     /// Which side.
@@ -102,6 +106,7 @@ pub struct ManifestCommitment {
 
 /// Who speaks, and under which law.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Signer {
     /// Capacity in which the signer speaks.
@@ -130,6 +135,7 @@ words! {
 
 /// Days from `start` to `end`, both included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Period {
     /// First day.
@@ -162,6 +168,7 @@ words! {
 
 /// Consent to the electronic form, as three laws ask for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ElectronicSignature {
     /// Consumer disclosures of the ESIGN Act, 15 U.S.C. 7001(c).
@@ -174,6 +181,7 @@ pub struct ElectronicSignature {
 
 /// Disclosures of the ESIGN Act.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum EsignDisclosures {
     /// Shown in this text and consented to.
@@ -196,6 +204,7 @@ words! {
 
 /// A program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Tool {
     /// Its name.

@@ -21,6 +21,7 @@ pub const MAX_FILES_ERASED: usize = 500;
 
 /// An order that nothing stops any more.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ErasureOrdered {
     /// The submission; equals the subject of the statement's header.
@@ -39,6 +40,7 @@ pub struct ErasureOrdered {
 
 /// What of a submission is destroyed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum ErasureScope {
     /// Its key, and with it every file, list of files and statement of its contractor.
@@ -49,6 +51,7 @@ pub enum ErasureScope {
 
 /// Destruction, done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Erased {
     /// The submission; equals the subject of the statement's header.

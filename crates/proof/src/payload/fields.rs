@@ -200,6 +200,7 @@ impl FromStr for SubmissionId {
 
 /// A key and its thumbprint, which must belong together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NamedKey {
     /// The public key.

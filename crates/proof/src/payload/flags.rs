@@ -152,6 +152,7 @@ impl Flag {
 
 /// The flags that a `clearance` was decided on, by their words.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct FlagFacts {

@@ -19,6 +19,7 @@ pub const ENTRY_FORMAT: u32 = 1;
 
 /// The log, as it introduces itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Genesis {
     /// Origin line of the log's checkpoints, and audience of its statements.

@@ -22,6 +22,7 @@ pub const MAX_CUSTODIANS: usize = 50;
 
 /// A lock on content: while it is in place nobody destroys what it covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Hold {
     /// The hold; equals the subject of the statement's header.
@@ -40,6 +41,7 @@ pub struct Hold {
 
 /// What a hold covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum HoldScope {
     /// These submissions, each once, at least one.
@@ -56,6 +58,7 @@ pub enum HoldScope {
 
 /// What a search found.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct HeldByQuery {
     /// What was looked for.
@@ -66,6 +69,7 @@ pub struct HeldByQuery {
 
 /// The word of somebody whom a hold names: they read it, and keep what they have.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct HoldAcknowledged {
     /// The hold; equals the subject of the statement's header.
@@ -78,6 +82,7 @@ pub struct HoldAcknowledged {
 
 /// The end of a hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct HoldRelease {
     /// The hold; equals the subject of the statement's header.

@@ -21,6 +21,7 @@ pub const MAX_DOCUMENTS_SEEN: usize = 8;
 
 /// An officer's agreement to a replacement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct KeyApproval {
     /// The lost key; equals the subject of the statement's header.
@@ -37,6 +38,7 @@ pub struct KeyApproval {
 
 /// How somebody showed who they are.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct IdentityProof {
     /// In which way.

@@ -34,6 +34,7 @@ words! {
 
 /// A key enters a program. The statement's subject is this key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct KeyEnrolled {
     /// The key.
@@ -66,6 +67,7 @@ words! {
 /// A key is replaced by its owner. The statement's subject is the outgoing key, since its validity
 /// ends here.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct KeyRotated {
     /// The outgoing key.
@@ -96,6 +98,7 @@ words! {
 
 /// A key ends. The statement's subject is this key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct KeyRevoked {
     /// The key.

@@ -14,6 +14,7 @@ use crate::manifest::{self, MAX_TOTAL_SIZE, Role};
 
 /// Commitment to a file list; the list itself is sealed apart.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
     /// Which side of the submission.

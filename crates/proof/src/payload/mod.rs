@@ -55,6 +55,8 @@ pub(crate) mod words;
 #[cfg(test)]
 mod examples;
 #[cfg(test)]
+mod schema;
+#[cfg(test)]
 mod tests;
 
 use serde::Deserialize;
@@ -72,6 +74,9 @@ pub use types::Payload;
 use crate::cose::{Header, Subject};
 use envelope::{ClauseAnswer, ClauseReference};
 use key_event::MemberRole;
+
+/// The JSON Schema (2020-12) of every payload. Each type is defined under `$defs` by its `type` member.
+pub const JSON_SCHEMA: &str = include_str!("../../payloads.schema.json");
 
 impl Payload {
     /// Reads the exact bytes that a statement commits to. `sealed` says under which content type

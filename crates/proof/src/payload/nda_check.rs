@@ -18,6 +18,7 @@ use super::{
 
 /// Duties of confidence, and how they were looked into.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NdaCheck {
     /// For whom the work was done, at least one.
@@ -40,6 +41,7 @@ pub struct NdaCheck {
 
 /// For whom work was done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Party {
     /// An employer, by name.
@@ -52,6 +54,7 @@ pub enum Party {
 
 /// What was found about one kind of agreement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Agreement {
     /// Kind of agreement.
@@ -82,6 +85,7 @@ words! {
 
 /// What was found about an agreement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum AgreementFinding {
     /// There is none of this kind.
@@ -103,6 +107,7 @@ pub enum AgreementFinding {
 
 /// How long duties last after the agreement ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Survival {
     /// Nothing is said.
@@ -127,6 +132,7 @@ words! {
 
 /// An exclusion from confidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Exclusion {
     /// Its ground.
@@ -155,6 +161,7 @@ words! {
 
 /// Permission to submit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Permission {
     /// None is needed.
@@ -167,6 +174,7 @@ pub enum Permission {
 
 /// Whether something is in the work.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Presence {
     /// It is not.
@@ -203,6 +211,7 @@ words! {
 
 /// Whether a lawyer was asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Counsel {
     /// No.
@@ -213,6 +222,7 @@ pub enum Counsel {
 
 /// Notice under 18 U.S.C. 1833(b).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum DtsaNotice {
     /// Shown in this text.

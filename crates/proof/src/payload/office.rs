@@ -13,6 +13,7 @@ use super::{
 
 /// The shared part of statements by reviewers, legal officers and administrators.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct OfficialEnvelope {
     /// When the signer says so, by the signer's clock.

@@ -99,6 +99,12 @@ static OPTIONAL: [Optional; 19] = [
     optional(EFFORT, "body.evidence", "Evidence", |_| json!([])),
 ];
 
+/// The paths of the optional members of a type.
+#[cfg(test)]
+pub(super) fn members_of(kind: Kind) -> impl Iterator<Item = &'static str> {
+    Optional::of(kind).map(|(_, optional)| optional.field)
+}
+
 impl Optional {
     fn of(kind: Kind) -> impl Iterator<Item = (usize, &'static Self)> {
         OPTIONAL.iter().enumerate().filter(move |(_, it)| it.kind.is_none_or(|own| own == kind))

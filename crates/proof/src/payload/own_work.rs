@@ -19,6 +19,7 @@ use super::{
 
 /// Authorship, rights and consent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct OwnWork {
     /// The signer's part of the authorship, in percent, 1 to 100.
@@ -45,6 +46,7 @@ pub struct OwnWork {
 
 /// Another author.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CoAuthor {
     /// Name, or a description when the name is not to be given.
@@ -81,6 +83,7 @@ words! {
 
 /// One step by which a right was passed on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Licence {
     /// Who gave the right.
@@ -97,6 +100,7 @@ pub struct Licence {
 
 /// Something in the work that somebody else made.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ThirdPartyContent {
     /// What it is and where it is found.
@@ -109,6 +113,7 @@ pub struct ThirdPartyContent {
 
 /// Use of generative models.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum AiAssistance {
     /// None.
@@ -136,6 +141,7 @@ words! {
 
 /// Consent for each purpose; none follows from another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PurposeConsent {
     /// Training of models.

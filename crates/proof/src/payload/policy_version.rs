@@ -19,6 +19,7 @@ pub const MAX_POLICY_FILES: usize = 400;
 
 /// One version of the policies.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PolicyVersion {
     /// Digest over the paths and bytes of all files.
@@ -33,6 +34,7 @@ pub struct PolicyVersion {
 
 /// A file of the bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PolicyFile {
     /// Relative path with `/` between names.

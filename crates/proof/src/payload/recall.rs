@@ -12,6 +12,7 @@ use super::{status::SubmissionStatus, withdrawal::Purpose};
 
 /// Recalls a submission from the releases for one purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Recall {
     /// What the releases are for.

@@ -20,6 +20,7 @@ pub const MAX_ACCEPTED_FINDINGS: usize = 100;
 
 /// Redaction as done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RedactionCheck {
     /// How the files were searched.
@@ -42,6 +43,7 @@ pub struct RedactionCheck {
 
 /// How the files were searched.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Scan {
     /// By a program.
@@ -59,6 +61,7 @@ pub enum Scan {
 
 /// Something removed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Removal {
     /// What it was.
@@ -111,6 +114,7 @@ words! {
 
 /// What was found in one hidden channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChannelCheck {
     /// The channel.
@@ -167,6 +171,7 @@ words! {
 
 /// A finding left in place.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AcceptedFinding {
     /// Identifier of the finding in the scan report, or where it is.
@@ -193,6 +198,7 @@ words! {
 
 /// Whether the substance of the work is still secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Substance {
     /// It is not, or never was.

@@ -15,6 +15,7 @@ use crate::release::MAX_MEMBERS;
 
 /// A version of what a program gives out for one purpose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Release {
     /// Its random id; equals the subject of the statement's header.

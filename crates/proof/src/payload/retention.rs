@@ -17,6 +17,7 @@ pub const MAX_RETENTION_DAYS: u32 = 36_525;
 
 /// The time for which a program keeps content, from here on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Retention {
     /// Random number of the program; equals the subject of the statement's header.

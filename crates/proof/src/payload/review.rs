@@ -24,6 +24,7 @@ pub const MAX_RESTS_ON: usize = 64;
 
 /// A review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Review {
     /// The submission; equals the subject of the statement's header.
@@ -53,6 +54,7 @@ words! {
 
 /// A finding that a reviewer leaves in place.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReviewedFinding {
     /// Identifier of the finding in the scan report, or where it is.
@@ -63,6 +65,7 @@ pub struct ReviewedFinding {
 
 /// One thing that the contractor must change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SendBackReason {
     /// Where it is.

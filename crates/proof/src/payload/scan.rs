@@ -23,6 +23,7 @@ pub const MAX_UNACCEPTED: usize = 100;
 
 /// One search of all files of a submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Scan {
     /// The submission; equals the subject of the statement's header.
@@ -72,6 +73,7 @@ words! {
 
 /// Findings of each severity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct FindingCounts {
     /// To be removed.

@@ -13,6 +13,7 @@ use super::{
 
 /// A document that the signer relies on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Document {
     /// The signer has a copy with this SHA-256.
@@ -25,6 +26,7 @@ pub enum Document {
 
 /// Who owns something.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Ownership {
     /// In which relation to the signer.
@@ -51,6 +53,7 @@ words! {
 
 /// Somebody allowed something.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Grant {
     /// Who gave it.

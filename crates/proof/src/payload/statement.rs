@@ -131,8 +131,9 @@ impl<B: Serialize> Serialize for Attestation<B> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-struct AttestationJson<B> {
+pub(super) struct AttestationJson<B> {
     schema: u32,
     #[serde(rename = "type")]
     kind: StatementKind,
@@ -152,8 +153,9 @@ struct AttestationJson<B> {
 pub struct Official<B>(OfficialJson<B>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-struct OfficialJson<B> {
+pub(super) struct OfficialJson<B> {
     schema: u32,
     #[serde(rename = "type")]
     kind: StatementKind,
@@ -171,8 +173,9 @@ struct OfficialJson<B> {
 pub struct Record<B>(RecordJson<B>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-struct RecordJson<B> {
+pub(super) struct RecordJson<B> {
     schema: u32,
     #[serde(rename = "type")]
     kind: StatementKind,
@@ -189,8 +192,9 @@ struct RecordJson<B> {
 pub struct Announcement<B>(AnnouncementJson<B>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-struct AnnouncementJson<B> {
+pub(super) struct AnnouncementJson<B> {
     schema: u32,
     #[serde(rename = "type")]
     kind: StatementKind,

@@ -14,6 +14,7 @@ use super::{
 
 /// Where a submission stands.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Status {
     /// The submission; equals the subject of the statement's header.

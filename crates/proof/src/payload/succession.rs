@@ -22,6 +22,7 @@ pub const MAX_SUCCESSIONS: usize = 64;
 
 /// What was restored and what is known to be lost, signed by the old origin's checkpoint key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Succession {
     /// The vkey of the origin that ends.
@@ -44,6 +45,7 @@ pub struct Succession {
 
 /// The head that the guard had recorded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct LastHead {
     /// The origin that signed it.

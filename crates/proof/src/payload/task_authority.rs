@@ -15,6 +15,7 @@ use super::{
 
 /// The task request and the right to share it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TaskAuthority {
     /// Who asked, seen from the signer.
@@ -79,6 +80,7 @@ words! {
 
 /// By what right the request is shared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum ShareRight {
     /// The signer wrote it.
@@ -95,6 +97,7 @@ pub enum ShareRight {
 
 /// Personal data in the request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum PersonalData {
     /// There never was any.

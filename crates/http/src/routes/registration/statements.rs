@@ -33,12 +33,14 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 
 /// Register statements, each authenticated by its own signature.
 ///
-/// `application/cose` or `application/scitt-statement+cose`: one statement; the response gives its
+/// `application/cose`, `application/scitt-statement+cose` or `application/octet-stream`: one statement; the response gives its
 /// position. `application/cose-seq`: a sequence of up to 256 statements (RFC 8742); the response has
 /// one result for each, in order. A rejected statement does not affect the others.
 #[utoipa::path(
     post, path = "/api/v1/statements", operation_id = "register_statements", tag = "Statements",
-    request_body(content = Vec<u8>, content_type = "application/cose"),
+    request_body(content(
+        (Vec<u8> = "application/cose"), (Vec<u8> = "application/cose-seq"), (Vec<u8> = "application/octet-stream"),
+    )),
     responses(
         (status = 201, body = Registered, description = "One statement: registered"),
         (status = 200, body = Vec<BulkResult>, description = "Many statements: one result each"),
@@ -53,7 +55,8 @@ async fn register(State(app): App, headers: HeaderMap, body: Bytes) -> Result<Re
     let content_type =
         headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     match content_type.split(';').next().unwrap_or_default().trim() {
-        COSE | SCITT_STATEMENT => {
+        // Generated clients send bytes only as the last of these.
+        COSE | SCITT_STATEMENT | "application/octet-stream" => {
             let logged = app.service.register(&body).await?;
             Ok((StatusCode::CREATED, Json(Registered::new(&logged))).into_response())
         }

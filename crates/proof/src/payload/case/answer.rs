@@ -16,6 +16,7 @@ use crate::{
 
 /// Something came by the case link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaseAnswer {
     /// The case; equals the subject of the statement's header.

@@ -17,6 +17,7 @@ use crate::{
 
 /// An officer's agreement to what another decided.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaseApproval {
     /// The case; equals the subject of the statement's header.

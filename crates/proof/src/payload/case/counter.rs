@@ -24,6 +24,7 @@ pub const MAX_FORM_FIELDS: usize = 40;
 
 /// An objection to an objection.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CounterNotice {
     /// The signer's submission; equals the subject of the statement's header.
@@ -40,6 +41,7 @@ pub struct CounterNotice {
 
 /// A field of a form and what is written in it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct FormField {
     /// The field, by its name in the takedown rules.

@@ -16,6 +16,7 @@ use crate::{
 
 /// A time of a case that is made longer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaseExtension {
     /// The case; equals the subject of the statement's header.

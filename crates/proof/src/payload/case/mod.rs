@@ -72,6 +72,7 @@ words! {
 /// One line for each, in ascending order of bytes, each ended by a line feed: the submission, or
 /// submission, space and SHA-256 of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Concerned {
     /// How many lines the list has.

@@ -17,6 +17,7 @@ use crate::{
 
 /// A step that follows from what was done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaseMoved {
     /// The case; equals the subject of the statement's header.

@@ -24,6 +24,7 @@ const NOON_S: i64 = 12 * 3_600;
 
 /// A case begins.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaseOpened {
     /// The case; equals the subject of the statement's header.
@@ -60,6 +61,7 @@ words! {
 
 /// Who entered a notice for somebody else, and how it came.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Entered {
     /// The key of the officer.

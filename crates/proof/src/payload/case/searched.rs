@@ -17,6 +17,7 @@ use crate::{
 
 /// One search for what a case is about.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaseSearched {
     /// The case; equals the subject of the statement's header.

@@ -18,6 +18,7 @@ use crate::{
 
 /// One step of a case.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaseStep {
     /// The case; equals the subject of the statement's header.
