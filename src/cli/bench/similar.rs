@@ -31,6 +31,9 @@ const EDITED: f64 = 0.1;
 pub struct Arguments {
     /// A folder of unrelated documents, in any format that the scanner reads.
     folder: PathBuf,
+    /// Number of differently edited copies of each document.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..))]
+    copies: u8,
 }
 
 #[derive(Debug, Serialize)]
@@ -38,13 +41,13 @@ struct Report {
     documents: usize,
     /// Documents with too little text for a sketch, which are not counted among the others.
     too_short: usize,
-    /// The share of originals that find their copy.
+    /// The share of copies that their original finds.
     recall: f64,
     /// The share of originals that find the copy of another document.
     with_unrelated_match: f64,
     /// The share of all pairs of an original and another's copy that match.
     unrelated_pairs: f64,
-    /// The share of originals that are flagged as duplicates of their copy, and of another document's.
+    /// The share of copies that are flagged as duplicates of their original, and of originals flagged for another's copy.
     duplicate_recall: f64,
     with_unrelated_duplicate: f64,
 }
@@ -55,7 +58,9 @@ struct Report {
 /// A folder that cannot be read, or that has fewer than two documents.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let scanner = Scanner::new(rules(None)?);
-    let (mut pairs, mut too_short, mut draws) = (Vec::new(), 0, Draws(1));
+    let (mut originals, mut copies, mut too_short, mut draws) =
+        (Vec::new(), Vec::new(), 0, Draws(1));
+    let each = usize::from(arguments.copies);
     for entry in WalkDir::new(&arguments.folder).sort_by_file_name() {
         let entry = entry.map_err(Failure::usage)?;
         if !entry.file_type().is_file() {
@@ -68,32 +73,34 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         if original.marks().is_empty() {
             too_short += 1;
         } else {
-            pairs.push((original, Sketch::of(&derived(&text, &mut draws)).stored()));
+            originals.push(original);
+            copies.extend((0..each).map(|_| Sketch::of(&derived(&text, &mut draws)).stored()));
         }
     }
-    let documents = pairs.len();
+    let documents = originals.len();
     if documents < 2 {
         return Err(Failure::usage("the folder needs at least two documents with text"));
     }
     let mut index: HashMap<u64, Vec<usize>> = HashMap::new();
-    for (at, (_, copy)) in pairs.iter().enumerate() {
+    for (at, copy) in copies.iter().enumerate() {
         copy.indexed().for_each(|hash| index.entry(hash).or_default().push(at));
     }
     let (mut search, mut flag) = (Tally::default(), Tally::default());
-    for (own, (original, _)) in pairs.iter().enumerate() {
-        let (example, files) = candidates(original, &index, &pairs);
-        search.add(own, files.iter().filter(|at| example.finds(&pairs[**at].1)));
-        let (example, files) = candidates(&original.stored(), &index, &pairs);
-        flag.add(own, files.iter().filter(|at| example.is_duplicate(&pairs[**at].1)));
+    for (at, original) in originals.iter().enumerate() {
+        let own = at * each..(at + 1) * each;
+        let (example, files) = candidates(original, &index, &copies);
+        search.add(&own, files.iter().filter(|at| example.finds(&copies[**at])));
+        let (example, files) = candidates(&original.stored(), &index, &copies);
+        flag.add(&own, files.iter().filter(|at| example.is_duplicate(&copies[**at])));
     }
     let share = |part: usize, all: usize| part as f64 / all as f64;
     let report = Report {
         documents,
         too_short,
-        recall: share(search.found, documents),
+        recall: share(search.found, copies.len()),
         with_unrelated_match: share(search.misled, documents),
-        unrelated_pairs: share(search.unrelated, documents * (documents - 1)),
-        duplicate_recall: share(flag.found, documents),
+        unrelated_pairs: share(search.unrelated, copies.len() * (documents - 1)),
+        duplicate_recall: share(flag.found, copies.len()),
         with_unrelated_duplicate: share(flag.misled, documents),
     };
     output.heading(format_args!("{documents} documents; {too_short} more are too short"));
@@ -108,7 +115,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 
 #[derive(Default)]
 struct Tally {
-    /// Originals that match their copy.
+    /// Copies that their original matches.
     found: usize,
     /// Originals that match another's copy, and all such matches.
     misled: usize,
@@ -116,8 +123,8 @@ struct Tally {
 }
 
 impl Tally {
-    fn add<'a>(&mut self, own: usize, matches: impl Iterator<Item = &'a usize>) {
-        let (own, others): (Vec<usize>, Vec<usize>) = matches.partition(|at| **at == own);
+    fn add<'a>(&mut self, own: &std::ops::Range<usize>, matches: impl Iterator<Item = &'a usize>) {
+        let (own, others): (Vec<usize>, Vec<usize>) = matches.partition(|at| own.contains(*at));
         self.found += own.len();
         self.misled += usize::from(!others.is_empty());
         self.unrelated += others.len();
@@ -128,13 +135,13 @@ impl Tally {
 fn candidates(
     original: &Sketch,
     index: &HashMap<u64, Vec<usize>>,
-    pairs: &[(Sketch, Sketch)],
+    copies: &[Sketch],
 ) -> (Example, BTreeSet<usize>) {
     let holders = |hash: u64| index.get(&hash).into_iter().flatten().copied();
     let mut files: BTreeSet<usize> =
         original.hashes().flat_map(|hash| holders(hash).take(HOLDERS_SAMPLED as usize)).collect();
     let mut example = Example::new(original.clone());
-    example.discount_common(files.iter().map(|at| (*at, &pairs[*at].1)));
+    example.discount_common(files.iter().map(|at| (*at, &copies[*at])));
     files.extend(example.distinctive().flat_map(holders));
     (example, files)
 }

@@ -18,6 +18,10 @@ const PASSAGE_WORDS: u64 = 16;
 /// The most that such passages make up of a text that is contained in another, and of a duplicate, in percent.
 const CONTAINED_OWN_MAX: usize = 10;
 const DUPLICATE_OWN_MAX: usize = 20;
+/// Anonymizing can change whole passages too, such as tables. It leaves at most so much of the other text in place, in
+/// percent, whereas a template is shared word for word.
+const EDITED_OWN_MAX: usize = 45;
+const EDITED_SHARED_MAX: usize = 75;
 /// Fewest marks that show a text to draw on a given file.
 const GIVEN_MIN: usize = 4;
 
@@ -66,6 +70,12 @@ impl Coverage {
     const fn is_contained(&self) -> bool {
         is_enough(self.shared, self.compared) && self.has_own_at_most(CONTAINED_OWN_MAX)
     }
+
+    const fn is_edited(&self) -> bool {
+        is_enough(self.shared, self.compared)
+            && self.has_own_at_most(EDITED_OWN_MAX)
+            && self.shared * 100 < (self.compared - self.own) * EDITED_SHARED_MAX
+    }
 }
 
 const fn is_enough(shared: usize, compared: usize) -> bool {
@@ -106,7 +116,9 @@ impl Example {
         let mut first_seen: HashMap<u64, S> = HashMap::new();
         for (submission, file) in files {
             let Overlap { shared, sides } = self.overlap(file);
-            if !sides.iter().any(Coverage::is_contained) {
+            let is_related =
+                sides.iter().any(Coverage::is_contained) || sides.iter().all(Coverage::is_edited);
+            if !is_related {
                 let is_again =
                     |hash: &u64| *first_seen.entry(*hash).or_insert(submission) != submission;
                 self.common.extend(shared.into_iter().filter(is_again));
@@ -237,6 +249,14 @@ mod tests {
         assert!(example.finds(&others[0]));
         example.discount_common(others.iter().chain(&copies).enumerate());
         assert!(others.iter().all(|other| !example.finds(other)));
+        assert!(copies.iter().all(|copy| example.finds(copy)));
+    }
+
+    #[test]
+    fn copies_with_edits_throughout_and_a_replaced_passage_do_not_hide_each_other() {
+        let copies = [(2, 7), (3, 8), (4, 9)].map(|(author, nth)| form(800, author, nth));
+        let mut example = Example::new(form(800, 1, UNEDITED));
+        example.discount_common(copies.iter().enumerate());
         assert!(copies.iter().all(|copy| example.finds(copy)));
     }
 
