@@ -94,8 +94,8 @@ fn a_release_hold_or_person_gives_one_pack_that_shows_each_reader_only_their_par
     }
     assert_eq!(text(&held, "submissions.csv").lines().count(), 3);
     for id in &ids {
-        let custody = scene.run("lena", &["custody", id]).exits(DONE).stdout;
-        assert!(custody.contains("access"), "{custody}");
+        let custody = scene.run("lena", &["custody", id, "--purpose", "legal"]).exits(DONE).stdout;
+        assert!(custody.contains(&format!("pack of hold {hold}")), "{custody}");
     }
 
     let for_lab = exported(&scene, "lab.zip", &["--hold", hold, "--for", "consumer"]);
@@ -199,6 +199,6 @@ fn a_case_pack_is_checked_for_completeness_and_links_to_a_file_with_a_registered
     let said = attestry(&[&verify[..], &["--status", &state]].concat()).exits(DONE).stdout;
     assert!(said.contains("VERIFIED: each submission is complete up to entry"), "{said}");
     for pack in [&pack, &single] {
-        crate::page::judged(pack, &trust).shows("Verified");
+        crate::page::judged(pack, &trust).shows("native files");
     }
 }

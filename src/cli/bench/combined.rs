@@ -13,6 +13,7 @@ use attestry_api::{
     releases::ReleaseRequest,
 };
 use attestry_client::Client;
+use attestry_proof::cose::Subject;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
 use uuid::Uuid;
@@ -25,7 +26,11 @@ use super::{
 };
 use crate::cli::{
     block_on,
+    office::Signing,
     output::{Failure, Output},
+    register::register,
+    review::{Verdict, draft},
+    submit,
     verify::judge,
 };
 
@@ -78,13 +83,14 @@ async fn measure(
     let (trust, pack) = (directory.join("trust.policy"), directory.join("pack.zip"));
     let (join, admin) = Join::first(service, &trust).await?;
     let contractor = join.member(&admin, "contractor", "cara").await?;
+    let reviewer = join.member(&admin, "reviewer", "rosa").await?.for_purpose("review");
     let keeper = join.member(&admin, "admin", "eve").await?;
     let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
     let mut sizes = vec![arguments.submissions, arguments.submissions * arguments.times];
     sizes.dedup();
     let (mut packs, mut submitted) = (Vec::new(), 0);
     for size in sizes {
-        submit_cleared(submitted..size, &contractor, directory).await?;
+        submit_cleared(submitted..size, (&contractor, &reviewer), directory).await?;
         submitted = size;
         let (version, purpose) = (size.to_string(), "evaluation".to_owned());
         let of = PackSubject::Release(version.clone());
@@ -116,15 +122,24 @@ async fn measure(
     Ok(packs)
 }
 
-/// Makes whole submissions of one small file, and waits until each is scanned and cleared.
-async fn submit_cleared(numbers: Range<u32>, client: &Client, into: &Path) -> Result<(), Failure> {
-    let submit = async |number: u32| -> Result<Uuid, Failure> {
+/// Submits and accepts work of one small file, and waits until each is scanned and cleared.
+async fn submit_cleared(
+    numbers: Range<u32>,
+    (client, reviewer): (&Client, &Client),
+    into: &Path,
+) -> Result<(), Failure> {
+    let catalogue = submit::catalogue(reviewer).await?;
+    let make = async |number: u32| -> Result<Uuid, Failure> {
         let folder = into.join(number.to_string());
         let id = submit_all((1, 1), client, &folder).await?;
+        let verdict = Verdict { reasons: Vec::new(), findings: Vec::new() };
+        let review =
+            draft(reviewer, &catalogue, id, &Signing::unasked(folder.clone()), verdict).await?;
+        register(reviewer, Subject::Submission(id), &review, &folder).await?;
         fs::remove_dir_all(&folder).map_err(Failure::service)?;
         Ok(id)
     };
-    let submitted = stream::iter(numbers).map(submit).buffered(CONCURRENCY);
+    let submitted = stream::iter(numbers).map(make).buffered(CONCURRENCY);
     for id in submitted.try_collect::<Vec<Uuid>>().await? {
         let started = Instant::now();
         while client.submission(id).await?.cleared_for.is_empty() {

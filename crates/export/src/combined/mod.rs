@@ -128,7 +128,7 @@ impl Report {
         document.title("AUDIT PACK", name, &about.title);
         let mut facts = about.facts.clone();
         facts.push(("Submissions", summary.count.to_string()));
-        let statuses = summary.statuses.iter().map(|(status, count)| format!("{count}: {status}"));
+        let statuses = summary.statuses.iter().map(|(status, count)| format!("{status} ({count})"));
         facts.push(("Their status", statuses.take(12).collect::<Vec<_>>().join("\n")));
         facts.push(("Files", if index.natives { "included" } else { "not included" }.to_owned()));
         facts.push(("Exported for", audience(index)));
