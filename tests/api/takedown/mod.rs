@@ -18,6 +18,7 @@ mod mail;
 mod matter;
 mod notices;
 mod obstacles;
+mod packs;
 mod persons;
 mod retention;
 mod routing;
