@@ -150,12 +150,3 @@ fn pages() -> Router<AppState> {
     let pages = pages.route("/styleguide", get(styleguide::show));
     pages
 }
-
-#[cfg(test)]
-mod tests {
-    /// The policy bundle that ships with the program.
-    pub(crate) fn policies() -> Vec<(String, Vec<u8>)> {
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../policies");
-        attestry_platform::disk::read_folder(folder.as_ref()).unwrap()
-    }
-}

@@ -179,4 +179,7 @@ fn a_notice_leads_to_a_verified_certificate_in_three_confirmations() {
     let certificate = scene.at("certificate.pdf");
     fs::write(&certificate, serde_json::from_value::<Vec<u8>>(saved).unwrap()).unwrap();
     attestry(&["verify", &certificate, "--trust", &scene.trust(), "--all"]).exits(DONE);
+    let said = crate::page::judged(&certificate, &scene.trust());
+    said.shows("The whole submission");
+    assert!(said.words.contains("not the pages"), "{said:?}");
 }

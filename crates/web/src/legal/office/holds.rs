@@ -170,7 +170,8 @@ pub(crate) async fn place(
                 Some(case) if held.is_empty() || held.len() > SELECTED_MAX => {
                     format!("/cases/{case}")
                 }
-                Some(case) => format!("/cases/{case}?{}#search", selection(&held)),
+                // Without a fragment: the signing page takes this URL, and a link to a fragment of it would load nothing.
+                Some(case) => format!("/cases/{case}?{}", selection(&held)),
             };
             let mut warning = None;
             if keywords_of(&scope).is_some() {
