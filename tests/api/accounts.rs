@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use crate::{
     replacement::replace,
+    reports::{report, says},
     sessions::sign_in,
     support::{
         Answer, MailServer, Member, Refusal, Server, Work, approval, courier, fsck, hold, random,
@@ -60,7 +61,7 @@ async fn stored(server: &Server, member: &Member) -> usize {
 }
 
 /// Gives the service a mail server.
-async fn mail(server: &Server) -> MailServer {
+pub async fn mail(server: &Server) -> MailServer {
     let post = MailServer::start().await;
     tokio::spawn(keep_sending(Arc::downgrade(&server.service), Some(courier(post.port))));
     while !server.service.can_send_mail() {
@@ -234,6 +235,12 @@ async fn a_contractor_recovers_with_an_email_link_and_one_officer() {
     let shown = server.shown(&new, work.id).await;
     assert_eq!(shown["state"], "cleared");
     assert_eq!(shown["owner"], new.thumbprint().to_string());
+
+    let later = Work::attested(&server, &new).await;
+    let recovery = "Account recovery. The key replaced a lost one, with the approval of Name of \
+        eve@example.org. The request came by a single-use link e-mailed to ada@example.org.";
+    let earlier = "Earlier key: Invitation from an administrator";
+    says(&report(&server, &legal, later.id, "legal").await, &[recovery, earlier]);
 
     // A legal hold that names the lost key reaches the work that it submitted.
     let file = format!("/api/v1/submissions/{}/files/{}", work.id, work.file());

@@ -42,6 +42,9 @@ async fn a_certificate_names_officers_and_recipients_but_not_the_contractor() {
     let server = taken.server();
     let silent = server.person(&["consumer"], "silent@example.org").await;
     taken.take_along(&silent).await;
+    // A recipient who also submits work could be the contractor.
+    let both = server.person(&["consumer", "contractor"], "both@example.org").await;
+    taken.take_along(&both).await;
     let ids = [works[0].id.to_string(), works[1].id.to_string()];
     let case = officers.objected_to(&ids).await;
     officers.reaches(case, "propagating").await;
@@ -60,7 +63,8 @@ async fn a_certificate_names_officers_and_recipients_but_not_the_contractor() {
         "2 submissions",
         "Name of first@example.org",
         "Name of second@example.org",
-        "1 of 2 confirmed deletion",
+        "1 of 3 confirmed deletion",
+        "Name of silent@example.org",
         "Not confirmed",
         "Backups expire",
         "What remains",
@@ -68,7 +72,8 @@ async fn a_certificate_names_officers_and_recipients_but_not_the_contractor() {
         assert!(text.contains(words), "{words} is not in {text}");
     }
     assert!(find(&pdf, &lab.thumbprint().to_string()).is_some(), "the confirmation is attached");
-    for secret in [&officers.owner.thumbprint().to_string(), "It is about them."] {
+    let owner = officers.owner.thumbprint().to_string();
+    for secret in [&owner, "owner@example.org", "both@example.org", "It is about them."] {
         assert!(find(&pdf, secret).is_none() && !text.contains(secret), "{secret}");
     }
 

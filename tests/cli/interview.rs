@@ -1,6 +1,6 @@
 //! `attestry submit` without `--answers`, and what becomes of statements of schema 2.
 
-use std::fs;
+use std::{fs, process::Command};
 
 use serde_json::Value;
 
@@ -77,6 +77,20 @@ fn the_profile_is_asked_once_and_nothing_else_is_recorded() {
     let pack = scene.at("pack.zip");
     scene.run("lena", &["export", &first, "--out", &pack, "--purpose", "legal"]).exits(DONE);
     attestry(&["verify", &pack, "--trust", &scene.trust()]).exits(DONE);
+    let report = scene.at("report.pdf");
+    fs::write(&report, &crate::export::files(&pack)["report.pdf"]).unwrap();
+    let text = Command::new("pdftotext").args(["-raw", &report, "-"]).output().unwrap().stdout;
+    let text = String::from_utf8(text).unwrap().split_whitespace().collect::<Vec<_>>().join(" ");
+    for words in [
+        "English wording of the submission form",
+        "Country where you live Germany",
+        "Not selected: NDA; Employment agreement",
+        "I make this declaration about the files and answers shown with it",
+    ] {
+        assert!(text.contains(words), "{words} is not in {text}");
+    }
+    // Nothing appears as an answer to a question that was not asked.
+    assert!(!text.contains("In what capacity do you sign?"), "{text}");
 }
 
 #[test]

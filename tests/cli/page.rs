@@ -199,6 +199,11 @@ fn packs_are_verified_from_disk_without_a_network() {
     said.shows("The files are in the pack and match the manifest.");
     said.shows("No payload was withheld or erased.");
     said.shows("Clearance decisions were not replayed");
+    assert!(said.words.starts_with("Verified: completeness was not checked"), "{said:?}");
+    for words in ["task request: ", "Exported fora legal officer", "exported an audit pack for"] {
+        said.shows(words);
+    }
+    assert!(!said.shown.contains("none-known") && !said.shown.contains("Ground"), "{said:?}");
     let drawn = "return document.querySelectorAll('#found svg.custody .mark').length";
     let events = of("custody.json")["events"].as_array().unwrap().len();
     assert_eq!(page.browser.run(drawn), json!(events));
@@ -227,8 +232,20 @@ fn packs_are_verified_from_disk_without_a_network() {
         .shows("The files themselves are not in the pack.");
     let redacted = export(&scene, &id, "public.zip", &["--redact-for", "public"]);
     let redacted = page.judge(&fs::read(redacted).unwrap()).verified();
-    redacted.shows("withheld because the pack was exported for public");
+    redacted.shows("withheld because the pack was exported for the public");
     page.pictures("redacted");
+    let combined = scene.at("person.zip");
+    let export = ["export", "--person", "cara@example.org", "--natives", "--out", &combined];
+    scene.run("lena", &export).exits(DONE);
+    let said = page.judge(&fs::read(&combined).unwrap()).verified();
+    said.shows(&id);
+    said.shows("Which submissions belong in this pack");
+    page.fits_a_phone();
+    page.pictures("combined");
+    let mut changed = files(&combined);
+    let member = format!("submissions/{id}.zip");
+    changed.insert(member.clone(), whole.clone());
+    page.judge_files(&changed).refused(&format!("{member} does not match the index"));
     let key = fs::read_to_string(&trust).unwrap();
     let key = key.split_whitespace().nth(1).unwrap();
     page.paste(key);

@@ -71,6 +71,14 @@ pub fn script() -> String {
     tables::names() + &speaking(&CATALOGUES, &SCRIPT)
 }
 
+/// As [`script`], with the messages of one language.
+#[doc(hidden)]
+#[must_use]
+pub fn script_in(language: &str) -> String {
+    let catalogue = CATALOGUES.iter().find(|(code, _)| *code == language);
+    tables::names() + &speaking(&[*catalogue.unwrap_or(&CATALOGUES[0])], &SCRIPT)
+}
+
 /// What checks and draws, without the page around it.
 #[must_use]
 pub fn library() -> String {

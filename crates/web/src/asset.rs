@@ -73,6 +73,11 @@ fn selecting() -> String {
     format!("const LITTER = {litter};\n{}", include_str!("intake/submit/select.js"))
 }
 
+/// The script of the verification page. With every language, it would be too large.
+fn verifying(language: &str) -> String {
+    verifier::script_in(language) + include_str!("assets/verify.js")
+}
+
 /// What lists files beside a page, which stays awake meanwhile.
 fn listing() -> String {
     let parts = [include_str!("intake/submit/sha256.js"), include_str!("intake/submit/listing.js")];
@@ -128,7 +133,8 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
             concat!(include_str!("assets/times.js"), include_str!("assets/withdrawals.js")).into(),
         ),
         Asset::new("notice.js", script, QUESTIONS.to_owned() + include_str!("assets/notice.js")),
-        Asset::new("verify.js", script, verifier::script() + include_str!("assets/verify.js")),
+        Asset::new("verify.js", script, verifying("en")),
+        Asset::new("verify-de.js", script, verifying("de")),
         Asset::new("entry.js", script, verifier::library() + include_str!("assets/entry.js")),
         Asset::new("sign.js", script, signing()),
         Asset::new("submit.css", style, include_str!("intake/submit/submit.css").into()),

@@ -9,7 +9,10 @@ use super::{
     issuer::{CLIENT, Issuer, RsaKey},
     settings,
 };
-use crate::support::{Answer, Member, Refusal, Server, Work, fsck, review};
+use crate::{
+    reports::{report, says},
+    support::{Answer, Member, Refusal, Server, Work, fsck, review},
+};
 
 const ADDRESS: Refusal = (409, "address-known", "E-mail address already registered");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
@@ -156,4 +159,16 @@ async fn a_person_from_another_program_is_no_second_person() {
     scene.member("ravi", &verified("ravi@example.org"), &nothing).await;
     let code = scene.server.invite_person("pilot", &["contractor"], "ravi@example.org").await;
     scene.server.try_enroll(&Member::new(), &code).await.refused(HAS_KEY);
+}
+
+#[tokio::test]
+async fn a_report_says_that_a_contractor_came_by_single_sign_on() {
+    let scene = Scene::new(false).await;
+    let email = "ravi@example.org";
+    let claims = json!({ "email": email, "email_verified": true, "groups": ["pilot-contractors"] });
+    let work =
+        Work::attested(&scene.server, &scene.member("ravi", &claims, &json!({})).await).await;
+    let legal = scene.server.person(&["legal"], "eve@example.org").await;
+    let text = report(&scene.server, &legal, work.id, "legal").await;
+    says(&text, &["Identified by Single sign-on.", email]);
 }

@@ -34,6 +34,10 @@ const GRANTS: &str = r#"
     roles = ["reviewer"]
     program = "pilot"
     [[grant]]
+    group = "pilot-contractors"
+    roles = ["contractor"]
+    program = "pilot"
+    [[grant]]
     group = "wrong-program"
     roles = ["reviewer"]
     program = "nowhere"

@@ -13,8 +13,10 @@
 const COMBINED_MEMBERS = ["schema", "origin", "scope", "subject", "size", "root", "reader", "natives", "files"];
 const SCOPES = ["case", "hold", "person", "release", "selection"];
 
-/** @typedef {{path: string, size: number, sha256: string}} ListedFile */
-/** @typedef {{id: string, title: string, status: ?object, events: number}} Member */
+/**
+ * @typedef {{path: string, size: number, sha256: string}} ListedFile
+ * @typedef {{id: string, title: string, status: ?object, events: number}} Member
+ */
 
 /**
  * @param {Uint8Array} bytes
@@ -93,7 +95,9 @@ class CombinedExamination extends Examination {
     const isSame = member.index.subject === id &&
       ["origin", "size", "root", "reader"].every((name) => member.index[name] === this.index[name]);
     require(isSame, `submission ${id}: its pack is for another submission, checkpoint or reader`);
-    /** @type {{statements: any[], custody: {events: any[]}}} */
+    /**
+     * @type {{statements: any[], custody: {events: any[]}}}
+     */
     const { statements, custody: { events } } = member;
     const title = statements.findLast(({ payload }) => payload?.title)?.payload.title ?? "";
     this.members.push({ id, title, status: events.findLast(({ event }) => event === "status") ?? null, events: events.length });

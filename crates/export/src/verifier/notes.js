@@ -3,7 +3,9 @@
 /* global NOTES, TERMS */
 /* exported isHoldMatch, noteOf, term */
 
-/** @typedef {{event: string, note: string, signed_by: {key: string}, received_by: ?{key: string}}} CustodyEvent */
+/**
+ * @typedef {{event: string, note: string, signed_by: {key: string}, received_by: ?{key: string}}} CustodyEvent
+ */
 
 /**
  * The tables of `names.rs`.

@@ -252,7 +252,7 @@ async function combinedSections(found, isTrusted) {
     [say("reader"), valueName("reader", index.reader)],
   ]));
   const rows = members.slice(0, LISTED_MAX).map(({ id, title, status, events }) => html("tr", {},
-    html("td", {}, html("span", { class: "line" }, title), code(id)),
+    html("td", {}, html("span", { class: "line" }, title), html("span", { class: "meta" }, id)),
     html("td", { lang: "en" }, status === null ? "" : noteOf(status)),
     html("td", { class: "number" }, events.toLocaleString())));
   const head = html("tr", {}, ...[say("submission"), say("status"), say("events")].map((name) => html("th", { scope: "col" }, name)));

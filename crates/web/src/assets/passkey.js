@@ -127,7 +127,7 @@ export async function unwrapWithPasskey() {
   const found = await request("POST", "/api/v1/wrapped-key-lookups", { json: { passkey_secret: secret } })
     .catch((error) => Promise.reject(error.status === 404 ? new Error(settings.passkeyUnknown) : error));
   if (found.awaits_approval) throw new Error(settings.awaitsApproval);
-  const stored = bytesOfBase64(found.wrapped_key.ciphertext);
+  const stored = bytesOfBase64(found.wrapped_key.ciphertext) ?? new Uint8Array();
   const iv = stored.subarray(0, NONCE_BYTES);
   const bytes = await crypto.subtle.decrypt({ name: "AES-GCM", iv }, cipher, stored.subarray(NONCE_BYTES));
   return { bytes: new Uint8Array(bytes), method: found.wrapped_key.id };

@@ -31,7 +31,8 @@ function signInToDemo() {
   if (settings.origin !== DEMONSTRATION || !isLocal || !key) return;
   history.replaceState(null, "", location.pathname + location.search);
   const body = key.replaceAll("-", "+").replaceAll("_", "/");
-  attempt("key-problem", () => signIn({ bytes: bytesOfBase64(body.padEnd(Math.ceil(body.length / 4) * 4, "=")) }));
+  const bytes = bytesOfBase64(body.padEnd(Math.ceil(body.length / 4) * 4, "=")) ?? new Uint8Array();
+  attempt("key-problem", () => signIn({ bytes }));
 }
 
 // A passkey that was created on a loopback address belongs to localhost.
