@@ -10,6 +10,7 @@
 
 #![forbid(unsafe_code)]
 
+mod edge;
 pub mod fsck;
 pub mod guard;
 pub mod journal;
@@ -66,6 +67,7 @@ struct Shared {
     ledger: Arc<dyn Ledger>,
     guard: Arc<dyn Guard>,
     guarded: shared_guard::Guarded,
+    edge: edge::Edge,
     lineage: attestry_proof::payload::succession::Lineage,
     signers: LogSigners,
     clock: Arc<dyn Clock>,

@@ -252,6 +252,7 @@ impl Open {
             note_key,
             lineage,
             guarded: Default::default(),
+            edge: Default::default(),
             ledger: self.ledger,
             guard: self.guard,
             signers: self.signers,

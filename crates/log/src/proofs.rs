@@ -86,7 +86,7 @@ impl Log {
         if index.0 >= size.0 || size > self.head_reaching(size).await?.size {
             return Err(LogError::Beyond { index, size });
         }
-        let tiles = self.shared.tiles(inclusion_tiles(index, size)?).await?;
+        let tiles = self.shared.proof_tiles(inclusion_tiles(index, size)?).await?;
         Ok(tiles.inclusion(index, size)?)
     }
 
@@ -98,12 +98,26 @@ impl Log {
         if old > new || new > self.head_reaching(new).await?.size {
             return Err(LogError::Beyond { index: LeafIndex(old.0), size: new });
         }
-        let tiles = self.shared.tiles(consistency_tiles(old, new)?).await?;
+        let tiles = self.shared.proof_tiles(consistency_tiles(old, new)?).await?;
         Ok(tiles.consistency(old, new)?)
     }
 }
 
 impl Shared {
+    /// As [`Self::tiles`], with the right edge from memory. Only for sizes that were acknowledged.
+    async fn proof_tiles(&self, wanted: Vec<TileId>) -> Result<TileSet, LogError> {
+        let mut tiles = TileSet::new();
+        for tile in wanted {
+            if let Some(bytes) = self.edge.get(tile) {
+                tiles.insert(tile, &bytes)?;
+            } else if let Some(bytes) = self.ledger.tile(tile).await? {
+                tiles.insert(tile, &bytes)?;
+                self.edge.keep(tile, &bytes);
+            }
+        }
+        Ok(tiles)
+    }
+
     pub(super) async fn tiles(&self, wanted: Vec<TileId>) -> Result<TileSet, LogError> {
         let mut tiles = TileSet::new();
         for tile in wanted {

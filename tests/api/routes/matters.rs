@@ -27,6 +27,11 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
             let received = serde_json::json!({ "ground": "gdpr-erasure", "received": "A letter." });
             server.post("/api/v1/cases").json(&received)
         }
+        "POST /api/v1/packs" => {
+            let of = serde_json::json!({ "case": world.matter(target).case });
+            let request = serde_json::json!({ "of": of, "reader": "legal" });
+            server.post("/api/v1/packs?purpose=case").json(&request)
+        }
         "POST /api/v1/searches" => {
             let looked_for =
                 serde_json::json!({ "case": world.matter(target).case, "words": "kestrel" });

@@ -191,7 +191,7 @@ impl<W: Write> Writer<'_, W> {
                 let mut content = self.gather(*id)?;
                 let dossier = &mut content.dossier;
                 dossier.check().map_err(io::Error::other)?;
-                summary.add(dossier, &self.wait(self.service.people_of(dossier))?)?;
+                summary.add(dossier, &self.wait(self.service.parties_of(dossier))?)?;
                 self.write_member(dossier)?;
             }
         }

@@ -39,8 +39,13 @@ const RECORDING_DELAY_S: i64 = 60;
 
 impl AuditService {
     pub(super) async fn people_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
+        Ok(People { questions: self.questions_of(dossier), ..self.parties_of(dossier).await? })
+    }
+
+    /// As [`Self::people_of`] without the questions, which a row of a table does not need.
+    pub(super) async fn parties_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
         let (submission, reader) = (dossier.index.subject.0, dossier.index.reader);
-        let mut people = People { questions: self.questions_of(dossier), ..People::default() };
+        let mut people = People::default();
         let mut keys = BTreeSet::new();
         if matches!(reader, Reader::Legal | Reader::Auditor) {
             let uses = self.kernel.ledger.uses();
