@@ -38,7 +38,8 @@ pub fn call(arguments: Vec<OsString>) -> Outcome {
     let outcome = CAPTURED.take().unwrap_or_default();
     match ended {
         Ok(code) => {
-            let known = [REFUSED, USAGE, SERVICE].into_iter().find(|it| code == ExitCode::from(*it));
+            let known =
+                [REFUSED, USAGE, SERVICE].into_iter().find(|it| code == ExitCode::from(*it));
             Outcome { exit_code: known.unwrap_or_default(), ..outcome }
         }
         Err(failure) => {

@@ -62,7 +62,8 @@ impl Login {
 /// Saves a login for a key that was just enrolled, unless one exists whose key file is still there.
 pub(super) fn save_first(server: &str, key: &Path, output: &Output) {
     let is_library = super::call::capture(|_| {});
-    if !is_library && Login::read().is_ok_and(|saved| saved.is_none_or(|saved| !saved.key.exists())) {
+    if !is_library && Login::read().is_ok_and(|saved| saved.is_none_or(|saved| !saved.key.exists()))
+    {
         save_or_warn(server, key, output);
     }
 }

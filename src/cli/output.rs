@@ -60,8 +60,8 @@ impl Output {
     /// A warning on standard error, in JSON mode too.
     pub(super) fn caution(&self, text: impl Display) {
         if !capture(|outcome| outcome.warnings.push(text.to_string())) {
- let _gone = writeln!(std::io::stderr().lock(), "{} {text}", self.paint("warning:", 33));
-}
+            let _gone = writeln!(std::io::stderr().lock(), "{} {text}", self.paint("warning:", 33));
+        }
     }
 
     /// A heading.

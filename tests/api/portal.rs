@@ -92,7 +92,8 @@ impl<'a> Portal<'a> {
 
     async fn reported(&self) -> Vec<String> {
         let text = |value: &Value| value.as_str().unwrap().to_owned();
-        let line = |it: &Value| format!("{} {}", text(&it["data"]["external_id"]), text(&it["type"]));
+        let line =
+            |it: &Value| format!("{} {}", text(&it["data"]["external_id"]), text(&it["type"]));
         self.events().await.iter().map(line).collect()
     }
 }
@@ -147,7 +148,8 @@ async fn only_the_contractor_signs_a_draft_and_the_portal_hears_what_becomes_of_
     server.service.call_due(&Caller::new(Reach::Loopback).unwrap()).await.unwrap();
     let mut delivered = std::collections::BTreeMap::new();
     while delivered.len() < statuses.len() {
-        let event = receiver.next().await.verified(portal.account["webhook_secret"].as_str().unwrap());
+        let event =
+            receiver.next().await.verified(portal.account["webhook_secret"].as_str().unwrap());
         delivered.insert(event["id"].as_i64(), event);
     }
     assert_eq!(Vec::from_iter(delivered.into_values()), portal.events().await);

@@ -48,7 +48,14 @@ fn generated_python_and_typescript_clients_work() {
         command
     };
     succeeds(npm("openapi-typescript").args(["openapi.json", "--output", "api.d.ts"]));
-    succeeds(npm("tsc").args(["--strict", "--module", "nodenext", "--target", "es2022", "generated.mts"]));
+    succeeds(npm("tsc").args([
+        "--strict",
+        "--module",
+        "nodenext",
+        "--target",
+        "es2022",
+        "generated.mts",
+    ]));
     let origin = scene.get_json("/api/v1/log")["origin"].as_str().unwrap().to_owned();
     let custody = format!("{url}/api/v1/submissions/{id}/custody");
     let sign = "import sys, tokens; print(tokens.signer(*sys.argv[1:3])('GET', sys.argv[3], None))";
@@ -71,7 +78,9 @@ fn schemathesis_finds_no_server_error_and_no_undeclared_response() {
          'path.version' = '1.0'\n'path.index' = 12\n'query.purpose' = 'audit'\n",
         ids[0]
     );
-    for (member, settings) in [("lena", &*real), ("cara", &real), ("lab", &real), ("eve", &real), ("admin", "")] {
+    for (member, settings) in
+        [("lena", &*real), ("cara", &real), ("lab", &real), ("eve", &real), ("admin", "")]
+    {
         fs::write(scene.path("schemathesis.toml"), settings).unwrap();
         let mut run = tool(&scene, "schemathesis");
         run.env("SCHEMATHESIS_HOOKS", "hooks").env("FUZZ_ORIGIN", &origin);
@@ -79,8 +88,14 @@ fn schemathesis_finds_no_server_error_and_no_undeclared_response() {
         run.args(["run", &format!("{}/openapi.json", scene.url()), "--checks", checks]);
         run.args(["--phases", "examples,fuzzing", "--max-examples", "10", "--seed", "1"]);
         // Its response is a stream without an end.
-        run.args(["--exclude-operation-id", "follow_withdrawals", "--suppress-health-check", "all"]);
-        let said = succeeds(run.args(["--continue-on-failure", "--max-redirects", "0", "--no-color"]));
+        run.args([
+            "--exclude-operation-id",
+            "follow_withdrawals",
+            "--suppress-health-check",
+            "all",
+        ]);
+        let said =
+            succeeds(run.args(["--continue-on-failure", "--max-redirects", "0", "--no-color"]));
         assert!(!said.contains("Authentication failed"), "{said}");
     }
     scene.run("lena", &["status", &ids[0]]).exits(DONE);

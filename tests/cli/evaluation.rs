@@ -26,7 +26,8 @@ impl Released {
         let (root, scene) = (Path::new(env!("CARGO_MANIFEST_DIR")), &self.scene);
         let bin = scene.path("bin");
         if fs::create_dir(&bin).is_ok() {
-            std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_attestry"), bin.join("attestry")).unwrap();
+            std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_attestry"), bin.join("attestry"))
+                .unwrap();
         }
         let run = Command::new(root.join("tests/.tools/venv/bin/python"))
             .arg("-B")

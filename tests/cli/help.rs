@@ -59,8 +59,8 @@ const GROUPS: [(&str, &[&str]); 14] = [
     (
         "bench",
         &[
-            "append", "drafts", "pack", "search", "content", "similar", "takedown", "erase", "release",
-            "verify",
+            "append", "drafts", "pack", "search", "content", "similar", "takedown", "erase",
+            "release", "verify",
         ],
     ),
     ("notice", &["send", "follow", "answer", "attach"]),

@@ -14,9 +14,19 @@ use crate::{
 pub fn import(scene: &Scene, list: &str) -> Run {
     let (file, token) = (scene.at("drafts.csv"), scene.at("token"));
     fs::write(&file, list).unwrap();
-    let create = ["service-account", "create", "acme", "--program", "pilot", "--token-file", &token];
+    let create =
+        ["service-account", "create", "acme", "--program", "pilot", "--token-file", &token];
     scene.run("admin", &create).exits(DONE);
-    attestry(&["--json", "draft", "import", &file, "--token-file", &token, "--server", &scene.url()])
+    attestry(&[
+        "--json",
+        "draft",
+        "import",
+        &file,
+        "--token-file",
+        &token,
+        "--server",
+        &scene.url(),
+    ])
 }
 
 fn column<'a>(report: &'a Value, name: &str) -> Vec<&'a str> {
@@ -27,7 +37,9 @@ fn column<'a>(report: &'a Value, name: &str) -> Vec<&'a str> {
 fn an_import_reports_errors_by_row_and_a_second_run_adds_only_what_was_corrected() {
     let scene = reviewed_program();
     fs::create_dir_all(scene.path("jobs/7/out")).unwrap();
-    for (name, size) in [("ask.txt", 9), ("out/Übersicht.bin", 99_000), ("out/.DS_Store", 4), ("empty", 0)] {
+    for (name, size) in
+        [("ask.txt", 9), ("out/Übersicht.bin", 99_000), ("out/.DS_Store", 4), ("empty", 0)]
+    {
         fs::write(scene.path("jobs/7").join(name), vec![b'a'; size]).unwrap();
     }
     let list = "\u{feff}External ID;E-mail;Title;Request;Deliverable\r\n\
@@ -57,7 +69,8 @@ fn an_import_reports_errors_by_row_and_a_second_run_adds_only_what_was_corrected
     assert_eq!(column(&third, "status")[..2], ["waiting", "erased"], "{third}");
     let listed = scene.run("cara", &["draft", "list"]).exits(DONE).json();
     let [draft] = listed["drafts"].as_array().unwrap().as_slice() else { panic!("{listed}") };
-    let paths: Vec<&Value> = draft["files"].as_array().unwrap().iter().map(|it| &it["path"]).collect();
+    let paths: Vec<&Value> =
+        draft["files"].as_array().unwrap().iter().map(|it| &it["path"]).collect();
     assert_eq!(json!(paths), json!(["ask.txt", "empty", "out/Übersicht.bin"]));
     assert_eq!((&draft["external_id"], &draft["missing"]), (&json!("007"), &json!([])));
 }

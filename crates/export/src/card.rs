@@ -7,7 +7,9 @@ use std::{
 
 use attestry_proof::{
     cose::{SignedStatement, Subject},
-    payload::{Payload, effort::Effort, release::Release, status::SubmissionStatus, withdrawal::Purpose},
+    payload::{
+        Payload, effort::Effort, release::Release, status::SubmissionStatus, withdrawal::Purpose,
+    },
     release::{Facts, MemberOpenings, SignedFacts},
 };
 use uuid::Uuid;

@@ -113,7 +113,8 @@ pub fn router_beside(
         .merge(routes::legal::attached::patient())
         .merge(patient_pages);
     let whole = quick.merge(patient).layer(body(BodyUse::Whole));
-    let files = routes::intake::files::streaming().merge(draft_files).layer(body(BodyUse::Streamed));
+    let files =
+        routes::intake::files::streaming().merge(draft_files).layer(body(BodyUse::Streamed));
     let request_id = HeaderName::from_static("x-request-id");
     let mut routes = whole.merge(files);
     if app.service.is_node() {

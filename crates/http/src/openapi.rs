@@ -83,7 +83,8 @@ pub(super) fn browser(document: Document) -> Router<AppState> {
     // The page's own default sends every description to a validator on the network.
     let config = Config::default().validator_url("none");
     let document = complete::complete(serde_json::json!(document));
-    let page = SwaggerUi::new("/docs").config(config).external_url_unchecked("/openapi.json", document);
+    let page =
+        SwaggerUi::new("/docs").config(config).external_url_unchecked("/openapi.json", document);
     Router::from(page).route_layer(map_response(decompress))
 }
 

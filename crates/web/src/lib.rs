@@ -128,7 +128,10 @@ fn pages() -> Router<AppState> {
         )
         .route("/submissions/{id}/declaration.pdf", get(intake::copy::download))
         .route("/submissions/new", get(intake::submit::page))
-        .route("/drafts/{id}", get(intake::submit::portal::page).post(intake::submit::portal::decline))
+        .route(
+            "/drafts/{id}",
+            get(intake::submit::portal::page).post(intake::submit::portal::decline),
+        )
         .route("/submissions/{id}", get(intake::submission::show))
         .route("/submissions/{id}/amend", get(intake::submit::again))
         .route(

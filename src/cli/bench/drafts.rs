@@ -79,7 +79,8 @@ fn write_collection(arguments: &Arguments, directory: &Path) -> std::io::Result<
             fs::write(directory.join(format!("{number}/{name}")), line.repeat(size / line.len()))?;
         }
         let email = email(number % CONTRACTORS);
-        list += &format!("job-{number},{email},Job {number},{number}/request.txt,{number}/work.txt\n");
+        list +=
+            &format!("job-{number},{email},Job {number},{number}/request.txt,{number}/work.txt\n");
     }
     fs::write(directory.join("drafts.csv"), list)
 }

@@ -103,7 +103,8 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 fn create(arguments: &CreateArguments, output: &Output) -> Result<(), Failure> {
-    let CreateArguments { account: Named { name, within }, scopes, webhook, token_file } = arguments;
+    let CreateArguments { account: Named { name, within }, scopes, webhook, token_file } =
+        arguments;
     let request = ServiceAccountRequest { scopes: scopes.clone(), webhook_url: webhook.clone() };
     let path = format!("{}/{name}", within.path());
     let mut account: ServiceAccountInfo = block_on(async {
@@ -120,7 +121,9 @@ fn create(arguments: &CreateArguments, output: &Output) -> Result<(), Failure> {
     if let Some(secret) = &account.webhook_secret {
         output.line(format_args!("  webhook secret  {secret}"));
     }
-    output.line("  Secrets are not shown again. Any earlier token of this account has stopped working.");
+    output.line(
+        "  Secrets are not shown again. Any earlier token of this account has stopped working.",
+    );
     output.json(&account);
     Ok(())
 }

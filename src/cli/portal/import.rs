@@ -165,7 +165,8 @@ async fn one(client: &Client, folder: &Path, row: Row) -> Result<Line, Failure> 
             ..line
         }),
         Err(failure)
-            if failure.code() == SERVICE || failure.status().is_some_and(|it| stops.contains(&it)) =>
+            if failure.code() == SERVICE
+                || failure.status().is_some_and(|it| stops.contains(&it)) =>
         {
             Err(failure)
         }
@@ -181,7 +182,9 @@ async fn import(client: &Client, folder: PathBuf, listed: Listed) -> Result<Draf
     let (request, paths) = described.await.map_err(Failure::service)??;
     let draft = client.put_draft(&request).await?;
     for sha256 in &draft.missing {
-        let Some(at) = request.files.iter().position(|file| file.sha256 == *sha256) else { continue };
+        let Some(at) = request.files.iter().position(|file| file.sha256 == *sha256) else {
+            continue;
+        };
         let file = tokio::fs::File::open(&paths[at]).await;
         let file = file.map_err(|error| unusable(&paths[at], error))?;
         let body = Body::wrap_stream(tokio_util::io::ReaderStream::with_capacity(file, 64 << 10));
@@ -210,7 +213,12 @@ fn describe(folder: &Path, listed: Listed) -> Result<(DraftRequest, Vec<PathBuf>
                 )));
             }
             let (part, path) = (part.as_str().to_owned(), name_of(Path::new(""), &entry.relative));
-            files.push(DraftFileInfo { part, path, size, sha256: hash(&entry.path).map_err(failed)? });
+            files.push(DraftFileInfo {
+                part,
+                path,
+                size,
+                sha256: hash(&entry.path).map_err(failed)?,
+            });
             paths.push(entry.path);
         }
     }

@@ -11,7 +11,8 @@ use crate::{
 };
 
 pub fn has(path: &str) -> bool {
-    path.contains("/service-accounts") || ["/api/v1/draft", "/drafts/"].iter().any(|it| path.starts_with(it))
+    path.contains("/service-accounts")
+        || ["/api/v1/draft", "/drafts/"].iter().any(|it| path.starts_with(it))
 }
 
 pub async fn request(world: &World, route: &str, caller: &Caller) -> Option<Answer> {

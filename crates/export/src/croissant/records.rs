@@ -86,8 +86,7 @@ pub(super) fn stored_files() -> Value {
 }
 
 pub(super) fn storage() -> Value {
-    let property =
-        |name: &str| json!({ "fileSet": { "@id": STORED_FILES }, "extract": { "fileProperty": name } });
+    let property = |name: &str| json!({ "fileSet": { "@id": STORED_FILES }, "extract": { "fileProperty": name } });
     let mut path = property("fullpath");
     // Turns the path into text, which the join compares.
     path["transform"] = json!({ "regex": "(.*)" });
@@ -95,7 +94,11 @@ pub(super) fn storage() -> Value {
         field("storage/path", "Path within the release.", Some(path)),
         field("storage/content", "The file's bytes.", Some(property("content"))),
     ];
-    record_set("storage", "Supplies the contents of `files`. Read that record set instead.", &fields)
+    record_set(
+        "storage",
+        "Supplies the contents of `files`. Read that record set instead.",
+        &fields,
+    )
 }
 
 /// The members; if any are suspended or recalled, with their status and the record set that it comes from.
@@ -114,9 +117,7 @@ pub(super) fn with_statuses(
         field("unavailable/status", STATUS, None),
     ];
     let mut statuses = record_set("unavailable", "Suspended and recalled submissions.", &fields);
-    let row = |(id, status): &(Uuid, SubmissionStatus)| {
-        json!({ "unavailable/submission": id.to_string(), "unavailable/status": status.as_str() })
-    };
+    let row = |(id, status): &(Uuid, SubmissionStatus)| json!({ "unavailable/submission": id.to_string(), "unavailable/status": status.as_str() });
     statuses["data"] = unavailable.iter().map(row).collect();
     vec![members, statuses]
 }

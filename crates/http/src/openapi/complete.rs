@@ -69,7 +69,9 @@ fn add_refusals(method: &str, operation: &mut Value, is_scrapi: bool) {
     };
     for (_, response) in responses.iter_mut().filter(|(status, _)| status.as_str() >= "400") {
         // Health checks answer 503 with a body of their own.
-        if response.get("content").is_none() || response["content"][JSON]["schema"]["$ref"] == PROBLEM {
+        if response.get("content").is_none()
+            || response["content"][JSON]["schema"]["$ref"] == PROBLEM
+        {
             response["content"] = problem.clone();
         }
     }

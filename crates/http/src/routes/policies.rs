@@ -44,7 +44,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 async fn payload_schema(Path(kind): Path<String>) -> Result<Response, Problem> {
     let mut schema: serde_json::Map<_, _> = serde_json::from_str(JSON_SCHEMA).unwrap_or_default();
     if kind != "payload" {
-        let unknown = || Problem::not_found("no payload has this type; /api/v1/schemas/payload lists them");
+        let unknown =
+            || Problem::not_found("no payload has this type; /api/v1/schemas/payload lists them");
         let kind = StatementKind::parse(&kind).ok_or_else(unknown)?;
         schema.remove("oneOf");
         schema.insert("$ref".to_owned(), format!("#/$defs/{kind}").into());

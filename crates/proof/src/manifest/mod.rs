@@ -31,6 +31,7 @@ pub const MAX_TOTAL_SIZE: u64 = 1 << 53;
 /// Which half of a submission a manifest lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub enum Role {
     /// What was asked for.
     Request,

@@ -82,7 +82,11 @@ fn generate() -> Value {
 }
 
 /// The schema of a frame, for one type of payload.
-fn specialized(kind: StatementKind, mut frame: Value, definitions: &mut Map<String, Value>) -> Value {
+fn specialized(
+    kind: StatementKind,
+    mut frame: Value,
+    definitions: &mut Map<String, Value>,
+) -> Value {
     let members = frame["properties"].as_object_mut().unwrap();
     members.retain(|name, _| ONLY_IN.iter().all(|(member, only)| member != name || *only == kind));
     members["type"] = json!({ "const": kind.as_str() });
@@ -94,7 +98,7 @@ fn specialized(kind: StatementKind, mut frame: Value, definitions: &mut Map<Stri
     let mut in_schema_1 = Vec::new();
     for path in optional::members_of(kind) {
         let path: Vec<&str> = path.split('.').collect();
-        make_optional(&frame, &path, definitions);
+        make_optional(&mut frame, &path, definitions);
         if (kind, path[1]) != (StatementKind::Withdrawal, "work_period") {
             in_schema_1.push(requiring(&path));
         }
@@ -105,25 +109,30 @@ fn specialized(kind: StatementKind, mut frame: Value, definitions: &mut Map<Stri
     frame
 }
 
-/// Removes the member at `path` from the required ones of the definition that has it.
-fn make_optional(schema: &Value, path: &[&str], definitions: &mut Map<String, Value>) {
+/// Removes the member at `path` from the required ones of the schema that has it.
+fn make_optional(schema: &mut Value, path: &[&str], definitions: &mut Map<String, Value>) {
     if let Some(name) = schema["$ref"].as_str().and_then(|it| it.strip_prefix("#/$defs/")) {
-        let Some(definition) = definitions.get_mut(name) else { return };
-        if let ([member], Some(required)) = (path, definition.get_mut("required")) {
-            required.as_array_mut().unwrap().retain(|name| name != member);
-            return;
-        }
-        return make_optional(&definition.clone(), path, definitions);
+        let mut definition = definitions.remove(name).unwrap();
+        make_optional(&mut definition, path, definitions);
+        definitions.insert(name.to_owned(), definition);
+        return;
     }
-    for choice in ["oneOf", "anyOf"].iter().filter_map(|it| schema[it].as_array()).flatten() {
-        make_optional(choice, path, definitions);
-    }
-    match path {
-        ["*", rest @ ..] => make_optional(&schema["items"], rest, definitions),
-        [name, rest @ ..] if !rest.is_empty() => {
-            make_optional(&schema["properties"][name], rest, definitions);
+    for keyword in ["oneOf", "anyOf"] {
+        for choice in schema.get_mut(keyword).and_then(Value::as_array_mut).into_iter().flatten() {
+            make_optional(choice, path, definitions);
         }
-        _ => {}
+    }
+    let (inner, rest) = match path {
+        [] => return,
+        [member] => {
+            let required = schema.get_mut("required").and_then(Value::as_array_mut);
+            return required.into_iter().for_each(|names| names.retain(|name| name != member));
+        }
+        ["*", rest @ ..] => (schema.get_mut("items"), rest),
+        [name, rest @ ..] => (schema.pointer_mut(&format!("/properties/{name}")), rest),
+    };
+    if let Some(inner) = inner {
+        make_optional(inner, rest, definitions);
     }
 }
 
@@ -144,7 +153,10 @@ fn the_published_schema_is_that_of_the_types() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/payloads.schema.json");
         return std::fs::write(file, generated).unwrap();
     }
-    assert!(generated == super::JSON_SCHEMA, "run this test with ATTESTRY_RENEW=yes, then commit the file");
+    assert!(
+        generated == super::JSON_SCHEMA,
+        "run this test with ATTESTRY_RENEW=yes, then commit the file"
+    );
 }
 
 /// An independent validator agrees with the parser on each example, with each member removed, and on an unknown one.
@@ -153,12 +165,15 @@ fn a_validator_accepts_what_the_parser_accepts() {
     let mut cases = Vec::new();
     for payload in examples::all() {
         let kind = payload.kind();
-        let short = payload.clone().without_answers(&optional::members_of(kind).collect::<Vec<_>>());
+        let short =
+            payload.clone().without_answers(&optional::members_of(kind).collect::<Vec<_>>());
         for example in [Ok(payload), short].into_iter().flatten() {
             let whole: Value = serde_json::from_slice(&example.to_bytes()).unwrap();
             let mut variants = vec![whole.clone()];
             for part in ["", "/envelope", "/body"] {
-                let Some(members) = whole.pointer(part).and_then(Value::as_object) else { continue };
+                let Some(members) = whole.pointer(part).and_then(Value::as_object) else {
+                    continue;
+                };
                 for name in members.keys().map(String::as_str).chain(["unknown"]) {
                     let mut changed = whole.clone();
                     let members = changed.pointer_mut(part).unwrap().as_object_mut().unwrap();
@@ -171,7 +186,9 @@ fn a_validator_accepts_what_the_parser_accepts() {
             for variant in variants {
                 match super::Payload::parse(variant.to_string().as_bytes(), kind.is_sealed()) {
                     Ok(_) => cases.push(json!([kind.as_str(), variant, true])),
-                    Err(super::PayloadError::Json { .. }) => cases.push(json!([kind.as_str(), variant, false])),
+                    Err(super::PayloadError::Json { .. }) => {
+                        cases.push(json!([kind.as_str(), variant, false]))
+                    }
                     // A rule between members, which the schema does not have.
                     Err(_) => {}
                 }
@@ -186,6 +203,7 @@ fn a_validator_accepts_what_the_parser_accepts() {
         .spawn()
         .expect("run tests/run once: it installs the validator");
     let input = json!({ "schema": generate(), "cases": cases });
-    serde_json::to_writer(std::io::BufWriter::new(validator.stdin.take().unwrap()), &input).unwrap();
+    serde_json::to_writer(std::io::BufWriter::new(validator.stdin.take().unwrap()), &input)
+        .unwrap();
     assert!(validator.wait().unwrap().success());
 }

@@ -148,7 +148,8 @@ impl LegalService {
     /// Whether this is a portal draft of the program that is not a submission yet.
     async fn is_waiting_draft(&self, program: &str, id: Uuid) -> Result<bool, ServiceError> {
         let draft = self.kernel.destroyer().portal_draft(id).await?;
-        Ok(draft.is_some_and(|draft| draft.id == id && draft.program == program && !draft.is_erased)
+        Ok(draft
+            .is_some_and(|draft| draft.id == id && draft.program == program && !draft.is_erased)
             && self.kernel.ledger.submission(id).await?.is_none())
     }
 

@@ -281,10 +281,10 @@ impl NotificationsService {
 
 /// The canonical form of a URL that the service may call.
 pub(crate) fn webhook_url(reach: Reach, url: &str) -> Result<String, ServiceError> {
-    reach.parse(url).map(String::from).map_err(|error| ServiceError::Malformed {
-        what: "webhook URL",
-        reason: error.to_string(),
-    })
+    reach
+        .parse(url)
+        .map(String::from)
+        .map_err(|error| ServiceError::Malformed { what: "webhook URL", reason: error.to_string() })
 }
 
 fn webhook_bound(under: Uuid) -> Hash {

@@ -177,9 +177,10 @@ impl PortalService {
     pub(super) async fn service_account(&self, token: &str) -> Result<AccountRecord, ServiceError> {
         let found = self.store()?.account_with(token_digest(token)).await?;
         found.ok_or_else(|| ServiceError::Unauthenticated {
-            reason: "the service account token is unknown or was revoked; ask an administrator for \
+            reason:
+                "the service account token is unknown or was revoked; ask an administrator for \
                      a new one"
-                .into(),
+                    .into(),
         })
     }
 

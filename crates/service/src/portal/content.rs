@@ -99,7 +99,11 @@ impl Content {
         }
         let found = self.files.iter().fold(0, |sum: u64, file| sum.saturating_add(file.size));
         if found > DRAFT_BYTES_MAX {
-            return Err(ServiceError::TooLarge { what: "the draft", found, limit: DRAFT_BYTES_MAX });
+            return Err(ServiceError::TooLarge {
+                what: "the draft",
+                found,
+                limit: DRAFT_BYTES_MAX,
+            });
         }
         self.files.iter_mut().for_each(|file| file.path = file.path.nfc().collect());
         self.files.sort_by(|one, other| (one.part, &one.path).cmp(&(other.part, &other.path)));

@@ -214,8 +214,10 @@ impl PortalService {
     async fn listed_size(&self, draft: &PortalDraft, sha256: Hash) -> Result<u64, ServiceError> {
         let files = self.content_of(draft).await?.map(|it| it.files).unwrap_or_default();
         let file = files.iter().find(|file| file.sha256.0 == sha256);
-        let unlisted =
-            || ServiceError::NotFound { what: "file in this draft with SHA-256", id: sha256.to_hex() };
+        let unlisted = || ServiceError::NotFound {
+            what: "file in this draft with SHA-256",
+            id: sha256.to_hex(),
+        };
         file.map(|file| file.size).ok_or_else(unlisted)
     }
 

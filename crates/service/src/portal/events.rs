@@ -104,7 +104,13 @@ impl PortalService {
         let mut events = Vec::new();
         for it in self.store()?.events(account.id, after, limit).await? {
             let external_id = self.external_id(account.id, it.draft, &it.external_id).await?;
-            events.push(Event { id: it.id, draft: it.draft, external_id, status: it.status, at: it.at });
+            events.push(Event {
+                id: it.id,
+                draft: it.draft,
+                external_id,
+                status: it.status,
+                at: it.at,
+            });
         }
         Ok(events)
     }

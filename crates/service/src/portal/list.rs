@@ -123,7 +123,9 @@ pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Vec<Row
     let [(sheet, (header, known))] = lists.as_slice() else {
         let names: Vec<&str> = lists.iter().map(|(sheet, _)| sheet.name.as_str()).collect();
         return Err(match names.is_empty() {
-            true => "it has no header row with the columns External ID, Email and Deliverable".into(),
+            true => {
+                "it has no header row with the columns External ID, Email and Deliverable".into()
+            }
             false => format!("choose one of the sheets with --sheet: {}", names.join(", ")),
         });
     };
@@ -148,7 +150,8 @@ pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Vec<Row
             Entry::Occupied(first) if rows[*first.get()].listed == listed => is_repeated = true,
             Entry::Occupied(first) => {
                 let first = rows[*first.get()].number;
-                problem = Some(format!("row {first} has the same external ID; each draft needs its own"));
+                problem =
+                    Some(format!("row {first} has the same external ID; each draft needs its own"));
             }
         }
         rows.push(Row { number: *number, listed, problem, is_repeated });

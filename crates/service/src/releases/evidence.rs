@@ -191,12 +191,15 @@ impl ReleasesService {
         record: &SubmissionRecord,
     ) -> Result<Vec<Proven>, ServiceError> {
         let purposes = record.published.map(|word| word.purposes).unwrap_or_default();
-        if !purposes.contains(release.said.purpose) || purposes.iter().count() == Purpose::ALL.len() {
+        if !purposes.contains(release.said.purpose) || purposes.iter().count() == Purpose::ALL.len()
+        {
             return Ok(Vec::new());
         }
         let about = self.kernel.statements_about(record.id).await?;
         let grants_more = |payload: &Payload| match payload {
-            Payload::OwnWork(said) => said.body().consent.granted().any(|it| !purposes.contains(it)),
+            Payload::OwnWork(said) => {
+                said.body().consent.granted().any(|it| !purposes.contains(it))
+            }
             _ => false,
         };
         if !about.newest().into_iter().any(|(.., payload)| grants_more(payload)) {

@@ -141,11 +141,13 @@ impl ReleasesService {
                 archive.add_statements(archive.wait(words)?)?;
             }
             // The consumer has these already, so only a statement since the release can have narrowed them.
-            let received = page.iter().filter(|it| it.current && Some(it.member.submission) <= download.after);
+            let received =
+                page.iter().filter(|it| it.current && Some(it.member.submission) <= download.after);
             let received: Vec<Uuid> = received.map(|it| it.member.submission).collect();
             for record in archive.wait(self.records_of(&received))? {
                 if record.said.0 >= download.release.said.judged_at {
-                    archive.add_statements(archive.wait(self.narrowing_status(download, &record))?)?;
+                    archive
+                        .add_statements(archive.wait(self.narrowing_status(download, &record))?)?;
                 }
             }
         }

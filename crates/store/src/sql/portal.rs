@@ -26,8 +26,7 @@ const IS_HELD: &str = "(EXISTS (SELECT 1 FROM holds
     OR EXISTS (SELECT 1 FROM held_submissions CROSS JOIN holds ON holds.id = hold
         WHERE submission = portal_drafts.id AND released_index IS NULL))";
 
-const HAS_PERSON: &str =
-    "EXISTS (SELECT 1 FROM persons WHERE persons.id = portal_drafts.person AND address IS NOT NULL)";
+const HAS_PERSON: &str = "EXISTS (SELECT 1 FROM persons WHERE persons.id = portal_drafts.person AND address IS NOT NULL)";
 
 fn bytes(id: Uuid) -> Vec<u8> {
     id.as_bytes().to_vec()

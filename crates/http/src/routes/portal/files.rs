@@ -49,7 +49,9 @@ async fn upload(
     if size <= PACKED_FILE_BYTES_MAX as u64 {
         let bytes = read_body(body, size as usize).await?;
         if (bytes.len() as u64) < size {
-            return Err(UploadError::Incomplete { found: bytes.len() as u64, required: size }.into());
+            return Err(
+                UploadError::Incomplete { found: bytes.len() as u64, required: size }.into()
+            );
         }
         vault.put_many(subject, vec![(sha256, bytes)]).await?;
         return Ok(StatusCode::NO_CONTENT);

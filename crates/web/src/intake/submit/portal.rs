@@ -51,7 +51,13 @@ impl Handed {
         };
         let files: Vec<Value> = content.files.into_iter().map(file).collect();
         let revision = Hash::of(json!(files).to_string().as_bytes()).to_hex();
-        Self { submission: id, revision, title: content.title, files, return_url: content.return_url }
+        Self {
+            submission: id,
+            revision,
+            title: content.title,
+            files,
+            return_url: content.return_url,
+        }
     }
 }
 
@@ -75,8 +81,11 @@ pub(crate) async fn page(
         Ok(f.show_as(status, Kept::No, &UnavailablePage { f: &f, message }))
     };
     let actor = Actor::Member(Arc::clone(&member.caller.key));
-    let stated =
-        Stated { purpose: None, note: None, session: session_method(member.caller.session.as_ref()) };
+    let stated = Stated {
+        purpose: None,
+        note: None,
+        session: session_method(member.caller.session.as_ref()),
+    };
     let draft = match app.service.portal_draft(&actor, id, &stated).await {
         // A legal officer can reach it, but does not sign it.
         Err(ServiceError::NotFound { .. } | ServiceError::PurposeMissing) => {

@@ -159,7 +159,8 @@ impl Titles {
         let mut titles: BTreeMap<String, Form> =
             grounds.map(|(ground, title)| (ground, (title, Vec::new()))).collect();
         for form in app.service.notice_forms()? {
-            let fields = form.fields.into_iter().map(|field| (field.name, field.title, field.choices));
+            let fields =
+                form.fields.into_iter().map(|field| (field.name, field.title, field.choices));
             titles.insert(form.ground, (form.title, fields.collect()));
         }
         Ok(Self(titles))
