@@ -18,9 +18,9 @@ use attestry_proof::{
 use attestry_verify::{
     digest::ContentHasher,
     release::{
-        ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, FRONT_MATTER, GIT_ATTRIBUTES,
-        GIT_ATTRIBUTES_TEXT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements,
-        TASKS, is_litter, place_in, read_whole,
+        ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT,
+        MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements, TASKS, front_matter,
+        is_litter, place_in, read_whole,
     },
 };
 use uuid::Uuid;
@@ -79,7 +79,8 @@ pub(in crate::cli) fn write(directory: &Path) -> io::Result<Card> {
     }
     tasks.flush()?;
     files.flush()?;
-    let readme = format!("{FRONT_MATTER}\n{}", card.to_markdown());
+    let readme =
+        format!("{}\n{}", front_matter(sha256_of(&directory.join(TASKS))?), card.to_markdown());
     fresh(&directory.join(README))?.write_all(readme.as_bytes())?;
     fresh(&directory.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
     let listing = |name: &'static str| {

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 use attestry_proof::cose::{SignedStatement, Subject};
+use attestry_proof::hash::Hash;
 use attestry_proof::manifest::{Manifest, Role};
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::codes::ListedOccupation;
@@ -19,12 +20,25 @@ use uuid::Uuid;
 use super::prompt::Request;
 use super::{STATEMENTS, lines, place_in, place_of};
 
-/// What Hugging Face's `datasets` reads in `README.md`. Without the types, a column that begins with nulls or empty
-/// lists would not load.
-pub const FRONT_MATTER: &str = "---
+/// What Hugging Face's `datasets` reads in `README.md`, given the SHA-256 of `tasks.jsonl`. Its cache goes by the folder's
+/// name and the front matter alone: without the hash, it would load purged tasks, or those of another release.
+#[must_use]
+pub fn front_matter(tasks: Hash) -> String {
+    format!("{BEFORE_HASH}{}\n{AFTER_HASH}", tasks.to_hex())
+}
+
+/// Whether a card begins with [`front_matter`].
+pub(super) fn has_front_matter(card: &str) -> bool {
+    let hash = card.strip_prefix(BEFORE_HASH).and_then(|rest| rest.lines().next());
+    hash.and_then(Hash::from_hex).is_some_and(|hash| card.starts_with(&front_matter(hash)))
+}
+
+const BEFORE_HASH: &str = "---
 configs:
 - config_name: default
-  data_files:
+  description: Tasks with SHA-256 ";
+/// Without the types, a column that begins with nulls or empty lists would not load.
+const AFTER_HASH: &str = "  data_files:
   - split: train
     path: tasks.jsonl
 dataset_info:

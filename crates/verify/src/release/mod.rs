@@ -45,7 +45,7 @@ use self::attested::Judge;
 use self::cache::Memory;
 pub use self::cache::{Cache, CacheError, CacheReport, CacheState};
 #[doc(hidden)]
-pub use self::evaluation::{EvaluationSet, FRONT_MATTER, Stated as StatedFacts, TaskRow};
+pub use self::evaluation::{EvaluationSet, Stated as StatedFacts, TaskRow, front_matter};
 pub use self::facts::FactsReport;
 pub use self::finding::{FileFault, ReleaseFault};
 pub(crate) use self::handling::Handling;

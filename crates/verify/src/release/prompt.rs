@@ -6,8 +6,9 @@ use std::path::Path;
 
 use attestry_proof::hash::Hash;
 use attestry_proof::manifest::{FileRecord, Manifest, RequestPart};
-use mail_parser::MessageParser;
 use mail_parser::decoders::charsets::map::charset_decoder;
+use mail_parser::decoders::html::html_to_text;
+use mail_parser::{MessageParser, PartType};
 
 use super::lines;
 use super::stored::locate;
@@ -132,7 +133,11 @@ impl Text {
         let (body, has_attachments) = if is_mail {
             let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
             let mail = MessageParser::default().parse(bytes)?;
-            let parts = (0..mail.text_body_count()).filter_map(|part| mail.body_text(part));
+            let parts = mail.text_bodies().filter_map(|part| match &part.body {
+                PartType::Text(text) => Some(text.to_string()),
+                PartType::Html(html) => Some(text_in_html(html)),
+                _ => None,
+            });
             (parts.collect::<Vec<_>>().join("\n"), mail.attachment_count() > 0)
         } else {
             (decode(bytes)?, false)
@@ -141,6 +146,41 @@ impl Text {
         let is_usable = !body.is_empty() && body.len() <= TEXT_BYTES_MAX && !body.contains('\0');
         is_usable.then_some(Self { body, has_attachments })
     }
+}
+
+/// One line for each block. The library breaks lines only at a bare `<br>` or `</p>`, and can lose the space after an
+/// inline tag, so the markup is reduced to what it handles.
+fn text_in_html(html: &str) -> String {
+    let mut parts = html.split('<');
+    let mut simple = parts.next().unwrap_or_default().to_owned();
+    let mut is_in_comment = false;
+    for part in parts {
+        if is_in_comment || part.starts_with("!--") {
+            let after = part.split_once("-->").map(|(_, text)| text);
+            is_in_comment = after.is_none();
+            simple.push_str(after.unwrap_or_default());
+            continue;
+        }
+        let Some((tag, text)) = part.split_once('>') else {
+            simple.extend(["&lt;", part]);
+            continue;
+        };
+        let name = tag.trim_start_matches('/').split(|it: char| it.is_whitespace() || it == '/');
+        let name = name.take(1).collect::<String>().to_ascii_lowercase();
+        match name.as_str() {
+            "head" | "style" | "script" | "template" => {
+                simple.extend([if tag.starts_with('/') { "</" } else { "<" }, name.as_str(), ">"]);
+            }
+            "br" | "p" | "div" | "li" | "tr" | "blockquote" | "pre" | "h1" | "h2" | "h3" | "h4"
+            | "h5" | "h6" => simple.push_str("<br>"),
+            "td" | "th" => simple.push(' '),
+            _ => {}
+        }
+        simple.push_str(text);
+    }
+    let text = html_to_text(&simple);
+    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 /// UTF-16 if it has a byte order mark, else UTF-8 if it is valid, else Windows-1252.
@@ -216,6 +256,13 @@ mod tests {
         for (files, prompt, references) in cases {
             assert_eq!(read(files), (prompt.into(), references.into(), None));
         }
+    }
+
+    #[test]
+    fn html_keeps_its_spaces_and_lines() {
+        let html = "<style type=\"text/css\">p { x: y }</style><!-- <b>no</b> --><DIV dir=ltr><b>Do</b> it \
+            &amp; more:</DIV><ul><li>one</li><li>t<i>w</i>o<br/>three</li></ul>";
+        assert_eq!(text_in_html(html), "Do it & more:\none\ntwo\nthree");
     }
 
     #[test]

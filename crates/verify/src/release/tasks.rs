@@ -11,7 +11,7 @@ use attestry_proof::release::MemberOpenings;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::evaluation::{EvaluationSet, FRONT_MATTER, Stated, TaskRow};
+use super::evaluation::{EvaluationSet, Stated, TaskRow, has_front_matter};
 use super::finding::{FileFault, ReleaseFault};
 use super::lists::submission_of;
 use super::pairs::effort;
@@ -159,7 +159,7 @@ pub(super) fn check_front_matter(directory: &Path, tally: &Tally) {
     let rest = text
         .trim_start_matches(|it: char| it.is_whitespace() || it.is_control() || it == '\u{feff}');
     let may_have_one = rest.starts_with("---") || (rest.len() < 3 && start.len() > TEXT_BYTES_MAX);
-    if may_have_one && !text.starts_with(FRONT_MATTER) {
+    if may_have_one && !has_front_matter(&text) {
         tally.fault(ReleaseFault::File { path: README.to_owned(), fault: FileFault::Tasks });
     }
 }
