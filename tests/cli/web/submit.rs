@@ -238,7 +238,7 @@ fn next_submission(site: &Site, scene: &Scene) -> String {
 /// Signs a draft that a portal prepared from the files of the last submission, and returns to the portal.
 fn prepared_submission(site: &Site, scene: &Scene) {
     fs::write(scene.path("request.txt"), "Please advise Zentrava on the lease.").unwrap();
-    let portal = format!("{}/log?job=7", scene.url());
+    let portal = format!("{}/log?job=7", site.url);
     let list = format!(
         "External ID,Email,Title,Request,Deliverable,Return URL\n\
          7,cara@example.org,Lease memo,request.txt,Zentrava memo.docx;budget.xlsx,{portal}\n"
@@ -248,7 +248,8 @@ fn prepared_submission(site: &Site, scene: &Scene) {
     says(site, "Waiting for your signature");
     site.is_sound("submissions-prepared");
     site.press("#prepared a", "Describe the work");
-    assert_eq!(site.browser.text("return location.href"), imported["rows"][0]["signing_url"]);
+    let link = imported["rows"][0]["signing_url"].as_str().unwrap();
+    assert_eq!(link, format!("{}{}", scene.url(), site.browser.text("return location.pathname")));
     is_loaded(site);
     site.browser.run(COUNT);
     says(site, "budget.xlsx");

@@ -45,17 +45,19 @@ impl LegalService {
         }
     }
 
-    /// What an order without a case rests on: the policy in force, and the enrollment of the caller's key if there is one.
+    /// What an order without a case rests on: the policy in force, and the enrollment of the caller's key. A service
+    /// account has none, so the log's first entry takes its place.
     pub(super) async fn decision_without_case(
         &self,
         caller: Option<&KeyRecord>,
     ) -> Result<Decision, ServiceError> {
         let policy = self.kernel.ledger.people().policies(1).await?;
         let policy = policy.first().map_or(LeafIndex(0), |policy| policy.index);
+        let enrolled = caller.map_or(LeafIndex(0), |key| key.enrolled);
         Ok(Decision {
             // Its key encrypts the order, and is in every backup that has the person.
             case: ADDRESS_BOOK,
-            decision: self.kernel.entry(caller.map_or(policy, |key| key.enrolled)).await?.leaf_hash,
+            decision: self.kernel.entry(enrolled).await?.leaf_hash,
             approval: self.kernel.entry(policy).await?.leaf_hash,
         })
     }
