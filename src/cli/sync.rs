@@ -29,6 +29,9 @@ use super::{
 
 /// Requests under way at once.
 const REQUESTS_AT_ONCE: usize = 8;
+/// How often, and after which pause, a checkpoint that is behind the log is fetched again.
+const LOOKS_AGAIN: usize = 12;
+const LOOK_PAUSE: std::time::Duration = std::time::Duration::from_millis(250);
 
 /// Which log, and what is known of it.
 #[derive(clap::Args)]
@@ -91,7 +94,16 @@ fn update(state: &Path, arguments: &Arguments, output: &Output) -> Result<ExitCo
         let before = read(state, &client)?;
         let from = before.size();
         let is_full = |known: &Follower| known.key_ends().is_some() && known.lists_subjects();
-        let (now, trusted) = follow_until(&client, before, is_full).await?;
+        let logged = client.about().await?.size;
+        let (mut now, mut trusted) = follow_until(&client, before, is_full).await?;
+        // The checkpoint follows the log by up to a second. Witnesses take longer, and are not waited for.
+        for _ in 0..LOOKS_AGAIN {
+            if now.size().0 >= logged || client.pin()?.policy().asks_for_witnesses() {
+                break;
+            }
+            tokio::time::sleep(LOOK_PAUSE).await;
+            (now, trusted) = follow_until(&client, now, is_full).await?;
+        }
         Ok((from, now, trusted))
     })?;
     keep(state, &now)?;

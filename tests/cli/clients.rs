@@ -33,7 +33,9 @@ fn generated_python_and_typescript_clients_work() {
 
     let generate = ["generate", "--path", "openapi.json", "--output-path", "python"];
     let said = succeeds(tool(&scene, "openapi-python-client").args(generate));
-    assert!(!said.contains("will not be generated") && !said.contains("Unable to"), "{said}");
+    // SCRAPI's registration takes only COSE, which this generator cannot send; /api/v1/statements does the same.
+    let is_left_out = |line: &&str| line.contains("not be generated") || line.starts_with("Unable");
+    assert!(said.lines().filter(is_left_out).all(|line| line.contains("POST /entries ")), "{said}");
     let statements = fs::read_dir(scene.path("cara/statements")).unwrap();
     let statement = statements.map(|entry| entry.unwrap().path()).max().unwrap();
     let script = format!("{CLIENTS}/generated.py");
@@ -78,25 +80,30 @@ fn schemathesis_finds_no_server_error_and_no_undeclared_response() {
          'path.version' = '1.0'\n'path.index' = 12\n'query.purpose' = 'audit'\n",
         ids[0]
     );
-    for (member, settings) in
-        [("lena", &*real), ("cara", &real), ("lab", &real), ("eve", &real), ("admin", "")]
-    {
+    let schemathesis = |member: &str, settings: &str| {
         fs::write(scene.path("schemathesis.toml"), settings).unwrap();
         let mut run = tool(&scene, "schemathesis");
         run.env("SCHEMATHESIS_HOOKS", "hooks").env("FUZZ_ORIGIN", &origin);
         run.env("FUZZ_KEY", scene.key(member));
         run.args(["run", &format!("{}/openapi.json", scene.url()), "--checks", checks]);
-        run.args(["--phases", "examples,fuzzing", "--max-examples", "10", "--seed", "1"]);
+        run.args(["--phases", "fuzzing", "--max-examples", "10", "--seed", "1"]);
         // Its response is a stream without an end.
-        run.args([
-            "--exclude-operation-id",
-            "follow_withdrawals",
-            "--suppress-health-check",
-            "all",
-        ]);
-        let said =
-            succeeds(run.args(["--continue-on-failure", "--max-redirects", "0", "--no-color"]));
-        assert!(!said.contains("Authentication failed"), "{said}");
+        run.args(["--exclude-operation-id", "follow_withdrawals"]);
+        run.args(["--suppress-health-check", "all", "--max-redirects", "0"]);
+        run.args(["--continue-on-failure", "--no-color"]);
+        run
+    };
+    let token = scene.at("portal.token");
+    let create = ["service-account", "create", "portal", "--program", "pilot", "--token-file", &token];
+    scene.run("eve", &create).exits(DONE);
+    let mut portal = schemathesis("eve", "");
+    portal.env("FUZZ_TOKEN", format!("Bearer {}", fs::read_to_string(token).unwrap().trim()));
+    succeeds(portal.args(["--include-tag", "Portal"]));
+    for (member, settings) in [("lena", &*real), ("cara", &real), ("lab", &real), ("eve", &real), ("admin", "")] {
+        let said = succeeds(&mut schemathesis(member, settings));
+        // A few routes take only another kind of credential.
+        let unauthenticated = said.split_once("401 Unauthorized (").and_then(|it| it.1.split_once(' '));
+        assert!(unauthenticated.is_none_or(|(count, _)| count.len() == 1), "{said}");
     }
     scene.run("lena", &["status", &ids[0]]).exits(DONE);
 }

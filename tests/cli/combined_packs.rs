@@ -149,14 +149,14 @@ fn changes_are_found(scene: &Scene, whole: &Files, ids: &[String; 2]) {
         files
     };
     let [first, second] = ids.each_ref().map(|id| format!("submissions/{id}.zip"));
-    let native = format!("files/{}/request/mail.txt", ids[0]);
+    let native = format!("files/{}/request/request/mail.txt", ids[0]);
     let policy = whole.keys().find(|path| path.ends_with("/access.cedar")).unwrap();
     for path in [&first, &native, policy, "report.pdf", "index.cose", "index.json"] {
         pack(&scene.path("cut.zip"), &changed(&|files| drop(files.remove(path))));
         fails(&scene.at("cut.zip"), "NOT VERIFIED");
     }
     let edit = |path: &str| changed(&|files| files.get_mut(path).unwrap().push(b'x'));
-    fails(&forged(scene, edit(&native)), "files/request/mail.txt does not match");
+    fails(&forged(scene, edit(&native)), "request/mail.txt does not match");
     fails(&forged(scene, edit(policy)), "access.cedar does not match");
     fails(&forged(scene, edit("loadfile.dat")), "loadfile.dat does not match");
     let planted = changed(&|files| drop(files.insert("files/planted.txt".into(), vec![1])));

@@ -31,7 +31,7 @@ def sign(request: httpx.Request) -> httpx.Request:
 client = Client(url, httpx_args={"auth": sign}, raise_on_unexpected_status=True)
 assert str(show_submission.sync(uuid.UUID(submission), client=client).id) == submission
 events = custody.sync(uuid.UUID(submission), client=client)
-assert len(events) >= 7 and all(len(pair) == 2 for event in events for pair in event.summary)
+assert len(events) >= 7 and all(len(pair) == 2 for event in events for pair in event.summary or [])
 missing = show_submission.sync(uuid.uuid4(), client=client)
 assert isinstance(missing, Problem) and missing.status == 404, missing
 repeated = register_statements.sync(client=client, body=File(Path(statement).read_bytes()))

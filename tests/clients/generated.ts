@@ -13,6 +13,6 @@ export async function check(baseUrl: string, token: string, id: string): Promise
   if (problem?.status !== 401) throw new Error(`no problem: ${JSON.stringify(denied.data)}`);
 
   const custody = await client.GET("/api/v1/submissions/{id}/custody", { params, headers: { Authorization: token } });
-  const labels: string[] = custody.data?.flatMap((event) => event.summary.map(([label]) => label)) ?? [];
+  const labels: string[] = custody.data?.flatMap((event) => (event.summary ?? []).map(([label]) => label)) ?? [];
   if (!labels.includes("Statement")) throw new Error(`no events: ${JSON.stringify(custody.error)}`);
 }

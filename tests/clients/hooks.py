@@ -1,4 +1,4 @@
-"""Schemathesis hooks: sign every request with the key in FUZZ_KEY, and keep the service from calling other hosts."""
+"""Schemathesis hooks: sign every request with FUZZ_KEY or send FUZZ_TOKEN, and keep the service from calling other hosts."""
 
 import os
 
@@ -9,8 +9,14 @@ authorization = signer(os.environ["FUZZ_KEY"], os.environ["FUZZ_ORIGIN"])
 
 
 def sign(request):
-    request.headers["Authorization"] = authorization(request.method, request.url, request.body)
+    token = os.environ.get("FUZZ_TOKEN")
+    request.headers["Authorization"] = token or authorization(request.method, request.url, request.body)
     return request
+
+
+@schemathesis.serializer("application/cose", "application/cose-seq")
+def as_bytes(context, value):
+    return getattr(value, "data", value if isinstance(value, bytes) else str(value).encode(errors="replace"))
 
 
 @schemathesis.hook

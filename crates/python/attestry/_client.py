@@ -7,7 +7,7 @@ import os
 import tempfile
 import warnings
 from collections.abc import Iterable, Mapping
-from typing import Any, Literal, Optional, Union, cast
+from typing import Any, Literal, Union, cast
 
 from . import _native
 from ._findings import AttestryError, UnusableInput, refusal
@@ -29,7 +29,7 @@ class ServiceError(AttestryError):
 def scan(
     paths: _Paths,
     *,
-    deny_list: Optional[_Path] = None,
+    deny_list: _Path | None = None,
     threshold: Literal["low", "medium", "high", "critical"] = "high",
 ) -> Scan:
     """Scans files and folders for sensitive information, offline. Findings do not raise: check `["clean"]`."""
@@ -48,19 +48,19 @@ class Client:
 
     def __init__(
         self,
-        server: Optional[str] = None,
-        key: Optional[_Path] = None,
+        server: str | None = None,
+        key: _Path | None = None,
         *,
-        trust: Optional[_Path] = None,
-        passphrase_file: Optional[_Path] = None,
+        trust: _Path | None = None,
+        passphrase_file: _Path | None = None,
     ) -> None:
         files = {"key": key, "trust": trust, "passphrase-file": passphrase_file}
-        self._options: dict[str, Optional[str]] = {"server": server}
+        self._options: dict[str, str | None] = {"server": server}
         self._options.update({name: os.path.abspath(path) for name, path in files.items() if path is not None})
 
     @classmethod
     def enroll(
-        cls, link: str, key: _Path, *, trust: Optional[_Path] = None, passphrase_file: Optional[_Path] = None
+        cls, link: str, key: _Path, *, trust: _Path | None = None, passphrase_file: _Path | None = None
     ) -> Client:
         """Accepts an invitation with the key file `key`, which is created if it does not exist."""
         if not os.path.exists(key):
@@ -82,10 +82,10 @@ class Client:
         sign: Literal[True],
         reference: _Paths = (),
         rubric: _Paths = (),
-        amend: Optional[str] = None,
-        deny_list: Optional[_Path] = None,
-        accept: Optional[_Path] = None,
-        unread_because: Optional[str] = None,
+        amend: str | None = None,
+        deny_list: _Path | None = None,
+        accept: _Path | None = None,
+        unread_because: str | None = None,
     ) -> Submitted:
         """Scans the files, signs the attestations in the TOML file `answers`, and submits the work (contractors).
 
@@ -119,7 +119,7 @@ class Client:
             raise refusal(result["report"])
         return cast(Download, result)
 
-    def sync(self, state: _Path, *, purpose: Optional[Literal["training", "evaluation", "redistribution"]] = None) -> Sync:
+    def sync(self, state: _Path, *, purpose: Literal["training", "evaluation", "redistribution"] | None = None) -> Sync:
         """Reads what is new in the log into the file `state`, which `pairs` and `verify_dir` take as `status`."""
         return cast(Sync, self._run(["sync"], {"state": state, "purpose": purpose}))
 
@@ -127,10 +127,10 @@ class Client:
         self,
         directory: _Path,
         *,
-        state: Optional[_Path] = None,
-        copies: Optional[str] = None,
-        backups: Optional[str] = None,
-        derived: Optional[str] = None,
+        state: _Path | None = None,
+        copies: str | None = None,
+        backups: str | None = None,
+        derived: str | None = None,
     ) -> Purge:
         """Deletes recalled submissions from a downloaded release, and keeps suspended ones (consumers).
 
@@ -148,8 +148,8 @@ class Client:
         run: str,
         model: str,
         kind: Literal["evaluation", "training"] = "evaluation",
-        submissions: Optional[Iterable[str]] = None,
-        results: Optional[_Path] = None,
+        submissions: Iterable[str] | None = None,
+        results: _Path | None = None,
     ) -> Use:
         """Signs that a run used a release, or only `submissions` of it (consumers). Repeating it records nothing new.
 
@@ -172,7 +172,9 @@ class Client:
 
 def _require_signature(sign: bool) -> None:
     if sign is not True:
-        raise UnusableInput("nothing was signed: pass sign=True once the key's holder agrees to the answers and clauses")
+        raise UnusableInput(
+            "nothing was signed: pass sign=True once the key's holder agrees to the statements"
+        )
 
 
 def _each(paths: _Paths) -> list[str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Literal, Optional, TypedDict
+from typing import Any, Literal, TypedDict
 
 
 class ScanFinding(TypedDict):
@@ -95,7 +95,7 @@ class Sync(TypedDict):
     recalled: list[str]
     """Submissions to delete."""
     not_usable: int
-    witnessed_at: Optional[str]
+    witnessed_at: str | None
 
 
 class Purge(TypedDict):

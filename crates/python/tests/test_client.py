@@ -98,6 +98,8 @@ def test_each_failure_has_its_exception(admin: attestry.Client) -> None:
     found = attestry.scan(Path("-notes é.txt"), deny_list="deny.txt")
     assert not found["clean"] and found["findings"][0]["category"] == "deny-list"
     with pytest.raises(attestry.Refused):
-        ana.submit("request.txt", ["work", "-notes é.txt"], answers="answers.toml", out="out", deny_list="deny.txt", sign=True)
+        ana.submit(
+            "request.txt", ["work", "-notes é.txt"], answers="answers.toml", out="out", deny_list="deny.txt", sign=True
+        )
     with pytest.raises(attestry.ServiceError, match="cannot be reached"):
         attestry.Client("http://127.0.0.1:1", "ana.pem", trust="ana.pem.log").sync("log.state")

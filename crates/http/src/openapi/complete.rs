@@ -44,7 +44,8 @@ pub(super) fn complete(mut document: Value) -> Value {
             }
         }
     }
-    describe_pairs(&mut document["components"]);
+    let schemas = document["components"]["schemas"].clone();
+    simplify(&mut document["components"], &schemas);
     document
 }
 
@@ -81,12 +82,15 @@ fn bytes() -> Value {
     json!({ "type": "string", "format": "binary" })
 }
 
-/// A body that is not JSON is bytes, not an array of numbers.
+/// Corrects the bodies that handlers pass through: bytes are not an array of numbers, and stored JSON is not a string.
 fn describe_bytes(value: &mut Value) {
     for (name, member) in value.as_object_mut().into_iter().flatten() {
         match name.contains('/') {
             true if !name.ends_with("json") && member["schema"]["type"] == "array" => {
                 member["schema"] = bytes();
+            }
+            true if name == JSON && member["schema"]["type"] == "string" => {
+                member["schema"] = json!({ "type": "object" });
             }
             true => {}
             false => describe_bytes(member),
@@ -94,12 +98,16 @@ fn describe_bytes(value: &mut Value) {
     }
 }
 
-/// Describes tuples as arrays of a fixed length, since client generators reject `items: false`.
-fn describe_pairs(value: &mut Value) {
+/// Rewrites the derived forms that client generators reject.
+fn simplify(value: &mut Value, schemas: &Value) {
     match value {
-        Value::Array(elements) => elements.iter_mut().for_each(describe_pairs),
+        Value::Array(elements) => elements.iter_mut().for_each(|it| simplify(it, schemas)),
         Value::Object(members) => {
-            members.values_mut().for_each(describe_pairs);
+            if let Some(merged) = members.get("allOf").and_then(|parts| merged(parts, schemas)) {
+                members.remove("allOf");
+                members.extend(merged);
+            }
+            members.values_mut().for_each(|it| simplify(it, schemas));
             if members.get("items") == Some(&Value::Bool(false)) {
                 fix_length(members);
             }
@@ -108,6 +116,18 @@ fn describe_pairs(value: &mut Value) {
     }
 }
 
+/// One object in place of a closed object and further members, which nothing could satisfy together.
+fn merged(parts: &Value, schemas: &Value) -> Option<Map<String, Value>> {
+    let [closed, more] = parts.as_array()?.as_slice() else { return None };
+    let closed = &schemas[closed["$ref"].as_str()?.rsplit('/').next()?];
+    let mut merged = closed.as_object().filter(|_| closed["additionalProperties"] == false)?.clone();
+    merged.get_mut("properties")?.as_object_mut()?.extend(more["properties"].as_object()?.clone());
+    let required = merged.entry("required").or_insert_with(|| json!([])).as_array_mut()?;
+    required.extend(more["required"].as_array().into_iter().flatten().cloned());
+    Some(merged)
+}
+
+/// Describes a tuple as an array of a fixed length.
 fn fix_length(tuple: &mut Map<String, Value>) {
     let Some(Value::Array(mut items)) = tuple.remove("prefixItems") else { return };
     tuple.extend(["minItems", "maxItems"].map(|limit| (limit.to_owned(), items.len().into())));

@@ -138,7 +138,7 @@ async fn show(
 /// SUBMISSION or SUBMISSION SHA256 per line, sorted, each ending in a line feed.
 #[utoipa::path(
     put, path = "/api/v1/cases/{id}/list", operation_id = "keep_case_list", tag = "Takedown",
-    request_body(content = String, content_type = "text/plain"),
+    request_body(content((String = "text/plain"), (Vec<u8> = "application/octet-stream"))),
     params(("id" = Uuid, Path, description = "Case")),
     responses(
         (status = 201, body = ListInfo, description = "The reference to the list, for use in a case step"),
