@@ -12,7 +12,7 @@ use attestry_store::{clearance::duplicates::FlaggedFile, ledger::SubmissionRecor
 use attestry_vault::{KeysError, VaultError};
 use uuid::Uuid;
 
-use self::similar::Reach;
+use self::similar::{Examined, Reach};
 use super::ClearanceService;
 use crate::{
     ServiceError,
@@ -126,7 +126,20 @@ impl ClearanceService {
         gone.retain(|it| !contents.work.contains_key(&it.sha256));
         let gone = self.no_longer_duplicates(gone, is_partial).await?;
         let mut affected = self.intake.unflag(gone).await?;
+        let mut by_bans: Vec<_> =
+            new.iter().filter(|it| it.flag == Flag::ErasedContent).copied().collect();
         affected.extend(self.intake.flag(new).await?);
+        if !by_bans.is_empty() {
+            // A ban that was lifted during this comparison could not remove the flags that were not written yet.
+            let mut banned = self.banned_among(&contents).await?;
+            for Examined { file, text, .. } in examined.iter().chain(&request_examined) {
+                if !self.intake.text_bans_on(text).await?.is_empty() {
+                    banned.insert(*file);
+                }
+            }
+            by_bans.retain(|it| !banned.contains(&it.sha256));
+            self.intake.unflag(by_bans).await?;
+        }
         let standing = self.intake.flagged(record.id).await?;
         affected.retain(|it| *it != record.id);
         // The other side may have been corrected since a duplicate was flagged.
