@@ -136,7 +136,7 @@ fn text(runs: &[std::ops::Range<u32>], nth: u32) -> Vec<u8> {
     words.map(|word| format!("word{word} ")).collect::<String>().into_bytes()
 }
 
-/// No background job runs before the reviews, so each decision has to index the files itself.
+/// Each review follows its upload at once, without waiting for the background job that indexes files.
 #[tokio::test]
 async fn an_edited_copy_is_a_duplicate_and_a_shared_template_is_not() {
     let it = Rivals::new().await;
