@@ -27,11 +27,7 @@ use super::{
     storage::StorageArguments,
 };
 use crate::{
-    app::{
-        self, Listening, StartError,
-        backends::Backends,
-        reload::{Reloaded, Reloader},
-    },
+    app::{self, Listening, StartError, backends::Backends, reload::Reloader},
     config::{Identity, Listen, Storage},
 };
 
@@ -273,10 +269,10 @@ fn reloads(reloader: Reloader) -> Result<impl Future<Output = ()> + Send, Failur
     Ok(async move {
         while asked.recv().await.is_some() {
             match reloader.reload().await {
-                Ok(Reloaded::InForce(digest)) => {
+                Ok(app::reload::Reloaded::InForce(digest)) => {
                     tracing::info!(%digest, "policies reloaded: a new version is in effect");
                 }
-                Ok(Reloaded::Unchanged(digest)) => {
+                Ok(app::reload::Reloaded::Unchanged(digest)) => {
                     tracing::info!(%digest, "policies reloaded: nothing changed");
                 }
                 Err(error) => {

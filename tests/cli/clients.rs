@@ -94,15 +94,19 @@ fn schemathesis_finds_no_server_error_and_no_undeclared_response() {
         run
     };
     let token = scene.at("portal.token");
-    let create = ["service-account", "create", "portal", "--program", "pilot", "--token-file", &token];
+    let create =
+        ["service-account", "create", "portal", "--program", "pilot", "--token-file", &token];
     scene.run("eve", &create).exits(DONE);
     let mut portal = schemathesis("eve", "");
     portal.env("FUZZ_TOKEN", format!("Bearer {}", fs::read_to_string(token).unwrap().trim()));
     succeeds(portal.args(["--include-tag", "Portal"]));
-    for (member, settings) in [("lena", &*real), ("cara", &real), ("lab", &real), ("eve", &real), ("admin", "")] {
+    for (member, settings) in
+        [("lena", &*real), ("cara", &real), ("lab", &real), ("eve", &real), ("admin", "")]
+    {
         let said = succeeds(&mut schemathesis(member, settings));
         // A few routes take only another kind of credential.
-        let unauthenticated = said.split_once("401 Unauthorized (").and_then(|it| it.1.split_once(' '));
+        let unauthenticated =
+            said.split_once("401 Unauthorized (").and_then(|it| it.1.split_once(' '));
         assert!(unauthenticated.is_none_or(|(count, _)| count.len() == 1), "{said}");
     }
     scene.run("lena", &["status", &ids[0]]).exits(DONE);

@@ -124,6 +124,7 @@ const MAGIC: &[u8; 16] = b"attestry kek v1\n";
 const FILE_BYTES: usize = MAGIC.len() + 4 + KEY_BYTES + HASH_BYTES;
 const WRAP_LABEL: &[u8] = b"attestry/submission-key/v1";
 const FILE_MODE: u32 = 0o600;
+#[cfg(unix)]
 const DIRECTORY_MODE: u32 = 0o700;
 
 /// Key-encryption keys in a directory, one file per epoch, readable by the owner alone.

@@ -120,7 +120,8 @@ fn simplify(value: &mut Value, schemas: &Value) {
 fn merged(parts: &Value, schemas: &Value) -> Option<Map<String, Value>> {
     let [closed, more] = parts.as_array()?.as_slice() else { return None };
     let closed = &schemas[closed["$ref"].as_str()?.rsplit('/').next()?];
-    let mut merged = closed.as_object().filter(|_| closed["additionalProperties"] == false)?.clone();
+    let mut merged =
+        closed.as_object().filter(|_| closed["additionalProperties"] == false)?.clone();
     merged.get_mut("properties")?.as_object_mut()?.extend(more["properties"].as_object()?.clone());
     let required = merged.entry("required").or_insert_with(|| json!([])).as_array_mut()?;
     required.extend(more["required"].as_array().into_iter().flatten().cloned());
