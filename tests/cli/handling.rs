@@ -109,7 +109,7 @@ fn a_release_survives_git_caches_litter_and_zip_but_no_change() {
     let count = litter(&release, ids);
     survives(&released, "release", count);
     assert_eq!(released.export("1.0", "release").0, DONE);
-    for prefix in ["", "release/"] {
+    for prefix in ["", "data/release/"] {
         zip(&release, prefix, &scene.path("release.zip"));
         let report = survives(&released, "release.zip", count);
         assert!(!report.to_string().contains("attestry-verify-"), "{report}");
@@ -117,6 +117,11 @@ fn a_release_survives_git_caches_litter_and_zip_but_no_change() {
     fs::write(release.join(&mail).with_file_name("more.txt"), "").unwrap();
     zip(&release, "", &scene.path("release.zip"));
     assert_eq!(codes(&released.verify(&scene.path("release.zip"), &[]).1), ["file-extra"]);
+    // Without its list of members, it does not pass for an archive of loose statements.
+    let bare = copied(&scene.path("committed/statements"), &scene.path("bare"));
+    zip(&bare, "statements/", &scene.path("bare.zip"));
+    let (code, report) = released.verify(&scene.path("bare.zip"), &[]);
+    assert_eq!((code, report["unmatched"].as_array().unwrap().len()), (REFUSED, 1), "{report}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-"""Schemathesis hooks: sign every request with FUZZ_KEY or send FUZZ_TOKEN, and keep the service from calling other hosts."""
+"""Schemathesis hooks: authenticate with FUZZ_KEY or FUZZ_TOKEN, and keep the service from calling other hosts."""
 
 import os
 

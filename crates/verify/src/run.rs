@@ -175,7 +175,8 @@ fn judge_all(
     }
     report.is_status_unused =
         followed.is_some() && folders.is_empty() && report.packs.is_empty() && combined.is_empty();
-    report.unmatched.extend(releases_not_read(&arguments.paths, &folders, named()));
+    let not_read = releases_not_read(&arguments.paths, &report.unindexed, &folders, named());
+    report.unmatched.extend(not_read);
     report.decide();
     if let (Some(path), Some(memory)) = (&arguments.cache, memory) {
         write_cache(path, &memory.into_cache().to_bytes())?;
@@ -419,14 +420,16 @@ fn unmatched(
     all.map(|(name, kind)| Unmatched::new(name, kind)).collect()
 }
 
-/// Statements of releases somewhere below a directory that was given: whoever verifies it would take the
+/// Statements of releases somewhere in a directory or archive that was given: whoever verifies it would take the
 /// files beside them for verified.
 fn releases_not_read<'v>(
     paths: &[PathBuf],
+    archives: &[String],
     folders: &[ReleaseFolder],
     verdicts: impl Iterator<Item = (&'v str, &'v StatementVerdict)>,
 ) -> Vec<Unmatched> {
-    let directories: Vec<&PathBuf> = paths.iter().filter(|path| path.is_dir()).collect();
+    let directories = paths.iter().map(PathBuf::as_path).filter(|path| path.is_dir());
+    let directories: Vec<&Path> = directories.chain(archives.iter().map(Path::new)).collect();
     let releases = verdicts.filter(|(name, verdict)| {
         matches!(verdict.event, Some(Event::Release(_)))
             && directories.iter().any(|directory| Path::new(name).starts_with(directory))

@@ -35,7 +35,7 @@ pub struct Program {
 /// One account.
 #[derive(clap::Args)]
 pub struct Named {
-    /// Name of the account: lower-case letters, digits and hyphens.
+    /// Name of the account: a-z, 0-9 and hyphens.
     #[arg(value_parser = name)]
     name: String,
     #[command(flatten)]
@@ -64,7 +64,7 @@ fn name(text: &str) -> Result<String, &'static str> {
     let fits = |it: char| it.is_ascii_alphanumeric() || "-_.".contains(it);
     match !text.is_empty() && text.chars().all(fits) {
         true => Ok(text.to_owned()),
-        false => Err("use lower-case letters, digits and hyphens"),
+        false => Err("use a-z, 0-9 and hyphens"),
     }
 }
 

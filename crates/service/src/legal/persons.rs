@@ -109,6 +109,14 @@ impl LegalService {
     ) -> Result<Vec<JournalRecord>, ServiceError> {
         let mut records = Vec::new();
         if !is_own_id(order.target.submission) {
+            // A backup from before the signature still has the originals of its draft.
+            if order.target.files.is_none()
+                && let Some(draft) =
+                    self.kernel.destroyer().portal_draft(order.target.submission).await?
+            {
+                let (submission, ordered, leaf) = (draft.vault_id, order.ordered, order.leaf);
+                records.push(JournalRecord { submission, ordered, leaf, files: None });
+            }
             return Ok(records);
         }
         for draft in self.kernel.destroyer().drafts_of(order.target.submission).await? {

@@ -26,7 +26,7 @@ pub(crate) struct Unzipped {
 }
 
 impl Unzipped {
-    /// Extracts a file if it is an archive with a release at its top or in one folder.
+    /// Extracts a file if it is an archive with a release in it.
     pub(crate) fn of(path: &Path) -> Result<Option<Self>, InputError> {
         let Some(archive) = open(path) else { return Ok(None) };
         let failed = |source| InputError::Read { path: path.to_owned(), source };
@@ -37,15 +37,18 @@ impl Unzipped {
         Ok(Some(unzipped))
     }
 
-    /// The directory to verify. With anything but litter beside the release, it is the whole archive, which fails.
+    /// The directory to verify. With anything but litter beside the release, it is a folder above it, which fails.
     pub(crate) fn directory(&self, handling: &Handling) -> PathBuf {
-        let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
-        let mut paths =
-            entries.filter(|entry| !handling.ignore_litter(entry)).map(|entry| entry.path());
-        match (paths.next(), paths.next()) {
-            (Some(only), None) if ReleaseFolder::at(&only).is_some() => only,
-            _ => self.folder.clone(),
+        let mut directory = self.folder.clone();
+        while ReleaseFolder::at(&directory).is_none() {
+            let entries = fs::read_dir(&directory).into_iter().flatten().flatten();
+            let mut entries = entries.filter(|entry| !handling.ignore_litter(entry));
+            match (entries.next(), entries.next()) {
+                (Some(only), None) if only.path().is_dir() => directory = only.path(),
+                _ => break,
+            }
         }
+        directory
     }
 
     /// Names files by the archive instead of the temporary folder.
@@ -78,7 +81,7 @@ fn open(path: &Path) -> Option<Archive> {
     let mut magic = [0; 2];
     file.read_exact(&mut magic).ok().filter(|()| magic == *b"PK")?;
     let mut archive = ZipArchive::new(BufReader::new(File::open(path).ok()?)).ok()?;
-    let is_list = |name: &str| name.split(['/', '\\']).take(2).any(|part| part == MEMBERS);
+    let is_list = |name: &str| name.rsplit(['/', '\\']).next() == Some(MEMBERS);
     let has_list = !has_index(path)
         && (0..archive.len()).any(|number| {
             archive
