@@ -125,7 +125,7 @@ fn a_real_folder_goes_from_submission_to_erasure() {
     accept(&scene, &study).exits(DONE);
     let released = release(&scene, "1.0");
     let has = |files: &[String], name: &str| files.iter().any(|file| file.contains(name));
-    for name in ["docs/memo.docx", "budget.xlsx", "LICENSE", ".git/HEAD"] {
+    for name in ["docs/memo.docx", "budget.xlsx", "LICENSE", "%2Egit/HEAD"] {
         assert!(has(&released, name), "{name}: {released:#?}");
     }
     for name in ["node_modules", "build.log", ".DS_Store", "Icon", "~$"] {
