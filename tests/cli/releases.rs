@@ -340,7 +340,8 @@ fn what_is_withdrawn_afterwards_is_left_out_and_said() {
         }
     }
     let (code, report) = released.verify(&scene.path("before"), &[]);
-    assert_eq!((code, codes(&report)), (REFUSED, vec!["withdrawn"]), "{report}");
+    // Their `tasks.jsonl` still permits it, which is reported too.
+    assert_eq!((code, codes(&report)), (REFUSED, vec!["file-changed", "withdrawn"]), "{report}");
 
     released.create("1.1");
     let diff = scene.run("lab", &["release", "diff", "pilot", "1.0", "1.1"]).exits(DONE).json();

@@ -31,7 +31,7 @@ fn what_is_written_outlives_a_search() {
 
     // The session is over meanwhile, and the key goes with it.
     site.end_session();
-    site.enter("main a[href^='/search?']", "Sign in");
+    site.enter("main a[href$='#search']", "Sign in");
     until("no key is left", || (browser.run(KEYS_KEPT) == json!([])).then_some(()));
     browser.wait("return document.getElementById('sign-in').dataset.ready === 'yes'");
     browser.choose("#key-file", scene.key("lena").as_ref());

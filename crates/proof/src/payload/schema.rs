@@ -148,7 +148,10 @@ fn requiring(path: &[&str]) -> Value {
 
 #[test]
 fn the_published_schema_is_that_of_the_types() {
-    let generated = format!("{:#}\n", generate());
+    let mut generated = generate();
+    // Another crate of the build may turn on `preserve_order`.
+    generated.sort_all_objects();
+    let generated = format!("{generated:#}\n");
     if std::env::var_os("ATTESTRY_RENEW").is_some() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/payloads.schema.json");
         return std::fs::write(file, generated).unwrap();
