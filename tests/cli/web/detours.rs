@@ -35,7 +35,7 @@ fn what_is_written_outlives_a_search() {
     until("no key is left", || (browser.run(KEYS_KEPT) == json!([])).then_some(()));
     browser.wait("return document.getElementById('sign-in').dataset.ready === 'yes'");
     browser.choose("#key-file", scene.key("lena").as_ref());
-    site.shows("Search");
+    site.shows("Copyright: notice under the DMCA");
     site.keys("#words", &format!("mail.txt{ENTER}"));
     says(&site, &id);
     site.fill_in("concerned", &id);
