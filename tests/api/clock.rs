@@ -28,6 +28,7 @@ use attestry::{
     vault::{FileKek, Vault, VaultParts, local_objects},
     webhook::Reach,
 };
+use attestry_scrub::ocr::Ocr;
 use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
 use tokio::sync::oneshot;
@@ -51,7 +52,11 @@ impl Clock for Ahead {
 static POLICIES: LazyLock<Arc<Policies>> =
     LazyLock::new(|| Arc::new(Policies::load(assets::policies()).unwrap()));
 
-async fn service(directory: &Path, clock: Arc<dyn Clock>) -> (Arc<Service>, Option<Stores>) {
+async fn service(
+    directory: &Path,
+    clock: Arc<dyn Clock>,
+    ocr: Option<Arc<dyn Ocr>>,
+) -> (Arc<Service>, Option<Stores>) {
     let storage = Storage::new(directory.join("data"), None);
     std::fs::create_dir_all(storage.vault()).unwrap();
     let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
@@ -95,7 +100,8 @@ async fn service(directory: &Path, clock: Arc<dyn Clock>) -> (Arc<Service>, Opti
         entropy: Arc::clone(&entropy),
     };
     let vault = Vault::open(parts).await.unwrap();
-    let service = Service::new(log, ledger, vault, policies, clock, entropy, true);
+    let service =
+        Service::new(log, ledger, vault, policies, clock, entropy, true).with_picture_reader(ocr);
     service.replay_journal().await.unwrap();
     service.register_policies().await.unwrap();
     (Arc::new(service), stores)
@@ -103,7 +109,12 @@ async fn service(directory: &Path, clock: Arc<dyn Clock>) -> (Arc<Service>, Opti
 
 /// A service whose clock is `server.clock_ahead` ahead, with one administrator.
 pub async fn start() -> Server {
-    let (server, code) = unopened().await;
+    start_with(None).await
+}
+
+/// The same with an OCR engine.
+pub async fn start_with(ocr: Option<Arc<dyn Ocr>>) -> Server {
+    let (server, code) = unopened_with(ocr).await;
     server.enroll(&server.admin, &code).await;
     server.open_program("pilot").await;
     server
@@ -111,9 +122,13 @@ pub async fn start() -> Server {
 
 /// The same without administrator, and the code that makes one.
 pub async fn unopened() -> (Server, String) {
+    unopened_with(None).await
+}
+
+async fn unopened_with(ocr: Option<Arc<dyn Ocr>>) -> (Server, String) {
     let directory = tempfile::tempdir().unwrap();
     engine::assign(directory.path()).await;
-    let server = serve(directory, Arc::default()).await;
+    let server = serve(directory, Arc::default(), ocr).await;
     let code = server.service.invite_first_admin().await.unwrap().unwrap().code;
     (server, code)
 }
@@ -121,11 +136,16 @@ pub async fn unopened() -> (Server, String) {
 /// Stops the service and starts it again on the same data, with the same clock.
 pub async fn restarted(server: Server) -> Server {
     let (admin, ahead) = (server.admin.clone(), Arc::clone(&server.clock_ahead));
-    Server { admin, ..serve(crate::support::stopped(server).await, ahead).await }
+    Server { admin, ..serve(crate::support::stopped(server).await, ahead, None).await }
 }
 
-async fn serve(directory: tempfile::TempDir, ahead: Arc<AtomicI64>) -> Server {
-    let (service, stores) = service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead)))).await;
+async fn serve(
+    directory: tempfile::TempDir,
+    ahead: Arc<AtomicI64>,
+    ocr: Option<Arc<dyn Ocr>>,
+) -> Server {
+    let (service, stores) =
+        service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead))), ocr).await;
     let address = SocketAddr::from(([127, 0, 0, 1], 0));
     let listener = Listener::bind(address, None, false).await.unwrap();
     let url = listener.base_url();

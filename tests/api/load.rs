@@ -3,13 +3,15 @@
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
 use attestry::http::{self, AppState, EntriesAccess, limits::Limits, server::Listener};
+use attestry_proof::payload::withdrawal::Scope;
+use attestry_service::kernel::own_ids::own_id;
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
     net::TcpStream,
     sync::oneshot,
 };
 
-use crate::support::{Answer, Refusal, Server};
+use crate::support::{Answer, Draft, Refusal, Server, hold, hold_on, random, withdrawal};
 
 const BUSY: Refusal = (503, "busy", "Busy");
 const WAIT: Duration = Duration::from_millis(100);
@@ -116,6 +118,32 @@ async fn slow_senders_do_not_keep_readers_out() {
     slow.pop();
     settle().await;
     scene.post(vec![b'x'; 10]).await.status(400);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_overloaded_service_sheds_attestations_and_takes_withdrawals_and_holds() {
+    // Half of this room is none, so the front is always behind.
+    let scene = Scene::new(Limits { with_body_max: 1, ..Limits::default() }).await;
+    let server = &scene.server;
+    let (owner, officer) = (server.contractor().await, server.member(&["legal"]).await);
+    let id = server.submission(&owner).await;
+    let size = server.size();
+    let attestation = server.draft(&owner).signed(&owner).encode();
+    let shed = scene.post(attestation.clone()).await;
+    assert_eq!(shed.header("retry-after"), "1");
+    shed.refused((429, "too-many-requests", "Too many requests"));
+    let post = server.http.post(format!("{}/entries", scene.front)).body(attestation.clone());
+    scene.send(post).await.refused_concisely(429, "Too many requests");
+    assert_eq!(server.size(), size);
+
+    let held = hold(server, &officer, own_id(random()), hold_on(&[id]));
+    scene.post(held.signed(&officer).encode()).await.status(201);
+    let payload = withdrawal(server.service.policies().clauses(), id, Scope::Everything).to_bytes();
+    scene
+        .post(Draft::new(&owner, id, payload, server.now()).signed(&owner).encode())
+        .await
+        .status(201);
+    server.register(&attestation).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -27,6 +27,9 @@ const PIECE_BYTES: usize = 64 << 10;
 /// Pauses before a request is sent again after a load balancer lost it.
 const RETRY_PAUSES: [Duration; 2] = [Duration::from_millis(100), Duration::from_millis(500)];
 
+/// Seconds before a statement is sent again after an overloaded service refused it.
+const OVERLOAD_PAUSES: [u64; 4] = [1, 2, 4, 8];
+
 pub(super) type TransferError = Box<dyn Error + Send + Sync>;
 
 /// When the connection last took bytes of the request, and how many it has taken.
@@ -40,7 +43,14 @@ pub(super) async fn exchange(
     let (http, request) = request.build_split();
     let request = request?;
     let spare = request.try_clone().filter(is_safe_to_repeat);
-    let first = attempt(&http, request, silence).await?;
+    let mut first = attempt(&http, request, silence).await?;
+    for pause in OVERLOAD_PAUSES {
+        let is_shed = first.status() == StatusCode::TOO_MANY_REQUESTS;
+        let again = spare.as_ref().filter(|it| is_shed && is_registration(it));
+        let Some(request) = again.and_then(Request::try_clone) else { break };
+        tokio::time::sleep(Duration::from_secs(pause)).await;
+        first = attempt(&http, request, silence).await?;
+    }
     // A load balancer answers 502 if the node that it chose stopped just then.
     if first.status() != StatusCode::BAD_GATEWAY {
         return Ok(first);
@@ -63,7 +73,11 @@ pub(super) async fn exchange(
 fn is_safe_to_repeat(request: &Request) -> bool {
     request.method().is_safe()
         || request.headers().contains_key(AUTHORIZATION)
-        || request.url().path().ends_with("/api/v1/statements")
+        || is_registration(request)
+}
+
+fn is_registration(request: &Request) -> bool {
+    request.url().path().ends_with("/api/v1/statements")
 }
 
 async fn attempt(
@@ -162,6 +176,8 @@ mod tests {
             (post("/api/v1/statements"), vec![502, 502, 502], 502),
             (post("/api/v1/statements"), vec![503], 503),
             (post("/api/v1/notices"), vec![502], 502),
+            (post("/api/v1/statements"), vec![429, 201], 201),
+            (post("/api/v1/invitations").bearer_auth("token"), vec![429], 429),
         ] {
             *statuses.lock().unwrap() = answers;
             let answer = exchange(request, Duration::from_secs(60)).await.unwrap();

@@ -1,21 +1,15 @@
-//! Middleware of a node: a request sees everything that any node had acknowledged when it arrived.
+//! On a node, a request sees everything that any node had acknowledged when it arrived.
 
-use attestry_api::problem::Problem;
-use axum::{
-    extract::{Request, State},
-    middleware::Next,
-    response::{IntoResponse as _, Response},
-};
+use attestry_service::ServiceError;
 
-use super::App;
+use super::AppState;
 
 /// Routes that report on this node, and must answer during an outage.
 const ABOUT_THIS_NODE: [&str; 3] = ["/health", "/metrics", "/assets/"];
 
-pub(super) async fn refresh(State(app): App, request: Request, next: Next) -> Response {
-    let is_exempt = ABOUT_THIS_NODE.iter().any(|route| request.uri().path().starts_with(route));
-    if !is_exempt && let Err(error) = app.service.refresh().await {
-        return Problem::from(error).into_response();
+pub(super) async fn refresh(app: &AppState, path: &str) -> Result<(), ServiceError> {
+    if !app.service.is_node() || ABOUT_THIS_NODE.iter().any(|route| path.starts_with(route)) {
+        return Ok(());
     }
-    next.run(request).await
+    Box::pin(app.service.refresh()).await
 }

@@ -7,6 +7,7 @@
 
 use std::{
     collections::HashMap,
+    convert::Infallible,
     future::{Ready, ready},
     io::{self, IoSlice},
     net::SocketAddr,
@@ -17,15 +18,14 @@ use std::{
 };
 
 use axum::{
-    Router,
-    body::Body,
-    extract::{ConnectInfo, Request, State},
-    middleware::{self, Next},
+    BoxError, Router,
+    body::{Body, Bytes, HttpBody},
+    extract::{ConnectInfo, Request},
     response::Response,
 };
 use axum_server::accept::Accept;
 use futures_util::{
-    FutureExt as _,
+    FutureExt as _, TryFutureExt as _,
     future::{BoxFuture, Fuse, FusedFuture as _},
 };
 use http_body_util::BodyExt as _;
@@ -36,6 +36,7 @@ use tokio::{
     net::TcpStream,
 };
 use tokio_util::sync::CancellationToken;
+use tower_service::Service;
 
 /// Most connections, however many file descriptors there are.
 const OPEN_MAX: u64 = 16_384;
@@ -123,8 +124,8 @@ impl Connections {
 
 impl Accept<TcpStream, Router> for Connections {
     type Stream = Watched;
-    type Service = Router;
-    type Future = Ready<io::Result<(Watched, Router)>>;
+    type Service = Counted;
+    type Future = Ready<io::Result<(Watched, Counted)>>;
 
     fn accept(&self, stream: TcpStream, router: Router) -> Self::Future {
         let connection = Arc::new(Connection {
@@ -133,31 +134,46 @@ impl Accept<TcpStream, Router> for Connections {
             evicted: CancellationToken::new(),
         });
         let number = self.admit(&connection);
-        let counting = middleware::from_fn_with_state(Arc::clone(&connection), serve);
-        let router = Router::new().fallback_service(router).layer(counting);
+        let counted = Counted { router, connection: Arc::clone(&connection) };
         let over = Arc::clone(&connection).over(self.0.idle_max).boxed().fuse();
-        ready(Ok((Watched { stream, connection, over, all: self.clone(), number }, router)))
+        ready(Ok((Watched { stream, connection, over, all: self.clone(), number }, counted)))
     }
 }
 
-/// Counts a request until the last of its response is handed over.
-async fn serve(
-    State(connection): State<Arc<Connection>>,
-    mut request: Request,
-    next: Next,
-) -> Response {
-    if let Some(peer) = connection.peer {
-        request.extensions_mut().insert(ConnectInfo(peer));
+/// The router for one connection. It counts a request until the last of its response is handed over.
+#[derive(Clone)]
+pub(super) struct Counted {
+    router: Router,
+    connection: Arc<Connection>,
+}
+
+impl<B> Service<Request<B>> for Counted
+where
+    B: HttpBody<Data = Bytes, Error: Into<BoxError>> + Send + 'static,
+{
+    type Response = Response;
+    type Error = Infallible;
+    type Future = BoxFuture<'static, Result<Response, Infallible>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
     }
-    lock(&connection.activity).requests += 1;
-    let serving = Serving(connection);
-    next.run(request).await.map(|body| {
-        // The closure lives as long as the body, whose size hint this mapping keeps.
-        Body::new(body.map_err(move |error| {
-            let _serving = &serving;
-            error
-        }))
-    })
+
+    fn call(&mut self, mut request: Request<B>) -> Self::Future {
+        if let Some(peer) = self.connection.peer {
+            request.extensions_mut().insert(ConnectInfo(peer));
+        }
+        lock(&self.connection.activity).requests += 1;
+        let serving = Serving(Arc::clone(&self.connection));
+        let counted = |body: Body| {
+            // The closure lives as long as the body, whose size hint this mapping keeps.
+            Body::new(body.map_err(move |error| {
+                let _serving = &serving;
+                error
+            }))
+        };
+        self.router.call(request).map_ok(|response| response.map(counted)).boxed()
+    }
 }
 
 struct Serving(Arc<Connection>);

@@ -5,21 +5,16 @@
 
 use attestry_api::problem::Problem;
 use axum::{
-    body::HttpBody as _,
-    extract::{Request, State},
     http::StatusCode,
-    middleware::Next,
     response::{IntoResponse as _, Response},
 };
 
-use super::App;
+use super::AppState;
 
 /// Seconds after which a caller may try again.
 const RETRY_AFTER_S: u16 = 5;
 
-pub(super) async fn explain(State(app): App, request: Request, next: Next) -> Response {
-    let body_bytes = request.body().size_hint().lower();
-    let response = next.run(request).await;
+pub(super) async fn explain(app: &AppState, body_bytes: u64, response: Response) -> Response {
     let problem = response.extensions().get::<Problem>();
     let has_failed = problem.is_some_and(|it| it.is("internal") || it.is("unavailable"));
     if !has_failed || !app.service.is_disk_full(body_bytes).await {

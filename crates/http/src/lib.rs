@@ -3,9 +3,11 @@
 #![forbid(unsafe_code)]
 
 pub mod auth;
+mod backlog;
 mod cluster;
 mod connections;
 mod disk_full;
+mod front;
 pub mod limits;
 pub mod link_rate;
 pub mod metrics;
@@ -27,9 +29,9 @@ use attestry_connectors::webhook::Reach;
 use attestry_service::Service;
 use axum::{
     Router,
-    extract::{DefaultBodyLimit, MatchedPath, Request, State},
+    extract::{DefaultBodyLimit, State},
     http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header},
-    middleware::{self, Next},
+    middleware,
     response::{IntoResponse as _, Response},
 };
 use metrics_exporter_prometheus::PrometheusHandle;
@@ -40,7 +42,10 @@ use tower_http::{
 };
 use utoipa_axum::router::OpenApiRouter;
 
-use self::limits::{Admission, BodyUse, Limits};
+use self::{
+    front::{Front, RouteKind},
+    limits::Limits,
+};
 
 /// Longest time for a request that does not carry files.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
@@ -95,61 +100,36 @@ pub fn router_beside(
     [pages, patient_pages]: [Router<AppState>; 2],
 ) -> Router {
     app.service.set_public_url(&app.base_url);
-    let admission = Arc::new(Admission::new(limits));
-    let body = |body_use| {
-        middleware::from_fn_with_state((Arc::clone(&admission), body_use), limits::watch)
-    };
+    let front = Arc::new(Front::new(app.clone(), limits));
+    let as_kind = |kind| middleware::from_fn_with_state((Arc::clone(&front), kind), front::serve);
     let (api, mut document) =
         OpenApiRouter::with_openapi(openapi::document()).merge(routes::api()).split_for_parts();
     let (draft_files, their_paths) = routes::portal::files::routes().split_for_parts();
     document.paths.merge(their_paths.paths);
-    let quick = api
-        .merge(routes::unlisted())
-        .merge(openapi::browser(document))
-        .merge(pages)
-        .layer(middleware::from_fn(time_limit));
+    let quick = api.merge(routes::unlisted()).merge(openapi::browser(document)).merge(pages);
     let patient = routes::intake::files::packs()
         .merge(routes::intake::beforehand::routes())
         .merge(routes::legal::attached::patient())
         .merge(patient_pages);
-    let whole = quick.merge(patient).layer(body(BodyUse::Whole));
-    let files =
-        routes::intake::files::streaming().merge(draft_files).layer(body(BodyUse::Streamed));
+    let files = routes::intake::files::streaming().merge(draft_files);
     let request_id = HeaderName::from_static("x-request-id");
-    let mut routes = whole.merge(files);
-    if app.service.is_node() {
-        routes = routes.layer(middleware::from_fn_with_state(app.clone(), cluster::refresh));
-    }
-    routes
+    let nosniff = HeaderValue::from_static("nosniff");
+    // Each call of `layer` boxes every route again, and a request clones all boxes inside each one. A tuple is one box.
+    quick
+        .layer(as_kind(RouteKind::Quick))
+        .merge(patient.layer(as_kind(RouteKind::Patient)))
+        .merge(files.layer(as_kind(RouteKind::Streaming)))
         .fallback(|| async { Problem::not_found(NO_ROUTE) })
         .method_not_allowed_fallback(method_not_allowed)
-        .layer(middleware::from_fn_with_state(admission, limits::admit))
-        .layer(middleware::from_fn_with_state(app.clone(), disk_full::explain))
-        .layer(middleware::from_fn(problem::unify))
-        .layer(middleware::from_fn_with_state(app.clone(), metrics::measure))
-        .layer(CatchPanicLayer::custom(panicked))
-        .layer(DefaultBodyLimit::max(auth::BODY_BYTES_MAX))
-        .layer(SetResponseHeaderLayer::if_not_present(
-            header::X_CONTENT_TYPE_OPTIONS,
-            HeaderValue::from_static("nosniff"),
+        .layer((
+            SetRequestIdLayer::new(request_id.clone(), MakeRequestUuid),
+            PropagateRequestIdLayer::new(request_id),
+            SetResponseHeaderLayer::if_not_present(header::X_CONTENT_TYPE_OPTIONS, nosniff),
+            DefaultBodyLimit::max(auth::BODY_BYTES_MAX),
+            CatchPanicLayer::custom(panicked),
+            middleware::from_fn_with_state(Arc::clone(&front), front::admit),
         ))
-        .layer(PropagateRequestIdLayer::new(request_id.clone()))
-        .layer(SetRequestIdLayer::new(request_id, MakeRequestUuid))
         .with_state(app)
-}
-
-async fn time_limit(request: Request, next: Next) -> Response {
-    match tokio::time::timeout(REQUEST_TIMEOUT, next.run(request)).await {
-        Ok(response) => response,
-        Err(_) => Problem::new(
-            StatusCode::SERVICE_UNAVAILABLE,
-            "timeout",
-            "Timed out",
-            "the request timed out; a statement in it may still have been logged; send it again \
-             to find out (registration is idempotent)",
-        )
-        .into_response(),
-    }
 }
 
 async fn method_not_allowed() -> Problem {
@@ -180,14 +160,6 @@ pub fn wants_page(headers: &HeaderMap) -> bool {
     accepted
         .filter_map(|value| value.to_str().ok())
         .any(|value| value.contains("application/xhtml+xml"))
-}
-
-/// The route pattern of a request, for metrics; never the path itself, which names submissions.
-fn route_of(request: &Request) -> String {
-    request
-        .extensions()
-        .get::<MatchedPath>()
-        .map_or_else(|| "none".to_owned(), |path| path.as_str().to_owned())
 }
 
 /// Extractor alias for the shared state.

@@ -18,10 +18,8 @@ use std::{
 use attestry_api::problem::Problem;
 use axum::{
     body::{Body, BodyDataStream, Bytes, HttpBody as _},
-    extract::{ConnectInfo, Request, State},
+    extract::{ConnectInfo, Request},
     http::StatusCode,
-    middleware::Next,
-    response::{IntoResponse as _, Response},
 };
 use futures_util::{FutureExt as _, StreamExt as _, stream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -94,6 +92,25 @@ impl Admission {
         }
     }
 
+    /// Waits for room for the request, or refuses it soon.
+    pub(super) fn admit<'a>(
+        &'a self,
+        request: &Request,
+    ) -> impl Future<Output = Result<Admitted, Problem>> + use<'a> {
+        let has_body = !request.body().is_end_stream();
+        let is_exempt = !has_body && request.uri().path() == crate::probes::LIVE;
+        let peer = request.extensions().get::<ConnectInfo<SocketAddr>>().map(|info| info.0.ip());
+        async move {
+            if is_exempt {
+                return Ok(Admitted { _room: None, _peer: None });
+            }
+            let enter = |peer| self.peers.enter(peer).ok_or_else(too_many_from_peer);
+            let _peer = peer.filter(|_| has_body).map(enter).transpose()?;
+            let room = if has_body { &self.with_body } else { &self.without_body };
+            Ok(Admitted { _room: Some(self.room(room, 1).await.ok_or_else(busy)?), _peer })
+        }
+    }
+
     /// `None` if there is no room for `permits` in time.
     async fn room(&self, room: &Arc<Semaphore>, permits: u32) -> Option<OwnedSemaphorePermit> {
         if let Ok(permit) = Arc::clone(room).try_acquire_many_owned(permits) {
@@ -109,71 +126,62 @@ fn busy() -> Problem {
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "busy", "Busy", detail)
 }
 
-/// Serves the request once there is room for it, or refuses it soon.
-pub(super) async fn admit(
-    State(admission): State<Arc<Admission>>,
-    request: Request,
-    next: Next,
-) -> Response {
-    if request.body().is_end_stream() {
-        if request.uri().path() == crate::probes::LIVE {
-            return next.run(request).await;
-        }
-        let Some(_room) = admission.room(&admission.without_body, 1).await else {
-            return busy().into_response();
-        };
-        return next.run(request).await;
-    }
-    let peer = request.extensions().get::<ConnectInfo<SocketAddr>>().map(|info| info.0.ip());
-    let _peer = match peer.map(|peer| admission.peers.enter(peer)) {
-        None => None,
-        Some(Some(guest)) => Some(guest),
-        Some(None) => {
-            let detail = "too many concurrent requests from this address; wait for some to finish";
-            let (status, title) = (StatusCode::TOO_MANY_REQUESTS, "Too many requests");
-            return Problem::new(status, "too-many-requests", title, detail).into_response();
-        }
-    };
-    let Some(_room) = admission.room(&admission.with_body, 1).await else {
-        return busy().into_response();
-    };
-    next.run(request).await
+fn too_many_from_peer() -> Problem {
+    let detail = "too many concurrent requests from this address; wait for some to finish";
+    Problem::new(StatusCode::TOO_MANY_REQUESTS, "too-many-requests", "Too many requests", detail)
 }
 
-/// Passes the body on as it comes, and gives up on senders that are too slow.
-pub(super) async fn watch(
-    State((admission, body_use)): State<(Arc<Admission>, BodyUse)>,
-    request: Request,
-    next: Next,
-) -> Response {
-    if request.body().is_end_stream() {
-        return next.run(request).await;
-    }
-    // Lives until there is an answer: what was read is in memory until then.
-    let held = Arc::new(Held::default());
-    let (parts, body) = request.into_parts();
-    let incoming = Incoming {
-        body: body.into_data_stream(),
-        admission,
-        body_use,
-        held: Arc::clone(&held),
-        received: 0,
-        waited: Duration::ZERO,
-    };
-    let pieces = stream::unfold(incoming, |mut incoming| async move {
-        let piece = incoming.next().await?;
-        Some((piece, incoming))
-    });
-    let response = next.run(Request::from_parts(parts, Body::from_stream(pieces))).await;
-    match (Verdict::of(held.verdict.load(Ordering::Relaxed)), body_use) {
-        // Whoever streams has said what is stored, and from where to go on.
-        (Verdict::Fine, _) | (Verdict::Slow, BodyUse::Streamed) => response,
-        (Verdict::Slow, BodyUse::Whole) => {
-            let detail = "the request body arrived too slowly; send it again";
-            let (status, title) = (StatusCode::REQUEST_TIMEOUT, "Request timeout");
-            Problem::new(status, "too-slow", title, detail).into_response()
+/// The room that a request takes while it is served.
+pub(super) struct Admitted {
+    _room: Option<OwnedSemaphorePermit>,
+    _peer: Option<Guest>,
+}
+
+/// A body that is passed on as it comes, unless its sender is too slow. Keep it until there is an answer: what was
+/// read is in memory until then.
+pub(super) struct Watch {
+    held: Arc<Held>,
+    body_use: BodyUse,
+}
+
+impl Watch {
+    /// `None` for an empty body.
+    pub(super) fn begin(
+        admission: &Arc<Admission>,
+        body_use: BodyUse,
+        body: &mut Body,
+    ) -> Option<Self> {
+        if body.is_end_stream() {
+            return None;
         }
-        (Verdict::NoRoom, _) => busy().into_response(),
+        let held = Arc::new(Held::default());
+        let incoming = Incoming {
+            body: std::mem::take(body).into_data_stream(),
+            admission: Arc::clone(admission),
+            body_use,
+            held: Arc::clone(&held),
+            received: 0,
+            waited: Duration::ZERO,
+        };
+        *body = Body::from_stream(stream::unfold(incoming, |mut incoming| async move {
+            let piece = incoming.next().await?;
+            Some((piece, incoming))
+        }));
+        Some(Self { held, body_use })
+    }
+
+    /// What to answer instead of the handler, if the body was cut off.
+    pub(super) fn refusal(self) -> Option<Problem> {
+        match (Verdict::of(self.held.verdict.load(Ordering::Relaxed)), self.body_use) {
+            // Whoever streams has said what is stored, and from where to go on.
+            (Verdict::Fine, _) | (Verdict::Slow, BodyUse::Streamed) => None,
+            (Verdict::Slow, BodyUse::Whole) => {
+                let detail = "the request body arrived too slowly; send it again";
+                let (status, title) = (StatusCode::REQUEST_TIMEOUT, "Request timeout");
+                Some(Problem::new(status, "too-slow", title, detail))
+            }
+            (Verdict::NoRoom, _) => Some(busy()),
+        }
     }
 }
 

@@ -2,24 +2,25 @@
 
 use std::{
     sync::{Mutex, PoisonError},
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 use axum::{
-    extract::{Request, State},
-    http::Method,
-    middleware::Next,
-    response::Response,
+    extract::{MatchedPath, Request},
+    http::{Method, StatusCode},
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
-use super::{AppState, probes, route_of};
+use super::{AppState, probes};
 
 /// Upper bounds of the buckets for durations, in seconds.
 const SECONDS: [f64; 12] =
     [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
 /// Upper bounds of the buckets for batch sizes.
 const ENTRIES: [f64; 8] = [1.0, 4.0, 16.0, 64.0, 128.0, 256.0, 512.0, 1024.0];
+
+/// How often samples are folded into their buckets. Until then, or until a scrape, each one takes memory.
+const UPKEEP_EVERY: Duration = Duration::from_secs(5);
 
 /// The recorder of this process: there can be one, and services that share the process share it.
 static RECORDER: Mutex<Option<PrometheusHandle>> = Mutex::new(None);
@@ -40,6 +41,16 @@ pub fn install() -> Result<PrometheusHandle, BuildError> {
         .set_buckets_for_metric(Matcher::Suffix("_entries".into()), &ENTRIES)?
         .install_recorder()?;
     register_zeros();
+    let upkept = handle.clone();
+    let upkeep = move || {
+        loop {
+            std::thread::sleep(UPKEEP_EVERY);
+            upkept.run_upkeep();
+        }
+    };
+    if let Err(error) = std::thread::Builder::new().name("metrics".to_owned()).spawn(upkeep) {
+        tracing::warn!(%error, "metrics will take memory until they are scraped");
+    }
     Ok(recorder.insert(handle).clone())
 }
 
@@ -73,16 +84,28 @@ pub(super) async fn render(app: &AppState) -> String {
     app.metrics.render()
 }
 
-pub(super) async fn measure(State(_): State<AppState>, request: Request, next: Next) -> Response {
-    let route = route_of(&request);
-    let method = label_of(request.method());
-    let started = Instant::now();
-    let response = next.run(request).await;
-    let status = response.status().as_u16().to_string();
-    metrics::counter!("attestry_requests_total", "route" => route.clone(), "method" => method, "status" => status)
-        .increment(1);
-    metrics::histogram!("attestry_request_seconds", "route" => route).record(started.elapsed());
-    response
+/// A request that is being served.
+pub(super) struct Measurement {
+    /// The route's pattern; never the path itself, which names submissions.
+    route: Option<MatchedPath>,
+    method: &'static str,
+    started: Instant,
+}
+
+impl Measurement {
+    pub(super) fn begin(request: &Request) -> Self {
+        let (route, method) = (request.extensions().get().cloned(), label_of(request.method()));
+        Self { route, method, started: Instant::now() }
+    }
+
+    pub(super) fn end(self, status: StatusCode) {
+        let route = self.route.as_ref().map_or("none", MatchedPath::as_str).to_owned();
+        let (method, status) = (self.method, status.as_str().to_owned());
+        metrics::counter!("attestry_requests_total", "route" => route.clone(), "method" => method, "status" => status)
+            .increment(1);
+        metrics::histogram!("attestry_request_seconds", "route" => route)
+            .record(self.started.elapsed());
+    }
 }
 
 /// The method, if it is a common one: callers make up others, and each label value takes memory for

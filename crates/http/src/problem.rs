@@ -1,10 +1,8 @@
-//! Middleware that turns every refusal into problem details.
+//! Turns every refusal into problem details.
 
 use attestry_api::problem::Problem;
 use axum::{
-    extract::Request,
     http::{StatusCode, header},
-    middleware::Next,
     response::{IntoResponse, Response},
 };
 
@@ -14,12 +12,14 @@ const FRAMEWORK_TEXT_BYTES_MAX: usize = 4096;
 /// Routes whose callers read CBOR.
 pub(super) const SCRAPI_ROUTES: [&str; 2] = ["/entries", "/.well-known/scitt-keys"];
 
+/// Whether callers of this path read CBOR.
+pub(super) fn is_concise(path: &str) -> bool {
+    SCRAPI_ROUTES.iter().any(|route| path.starts_with(route))
+}
+
 /// Gives every refusal the form that its route promises: CBOR on SCRAPI's routes whoever refused,
 /// and problem details for what the framework refuses in plain text before a handler runs.
-pub(super) async fn unify(request: Request, next: Next) -> Response {
-    let path = request.uri().path();
-    let concise = SCRAPI_ROUTES.iter().any(|route| path.starts_with(route));
-    let response = next.run(request).await;
+pub(super) async fn unify(concise: bool, response: Response) -> Response {
     if concise && let Some(problem) = response.extensions().get::<Problem>() {
         return problem.concise();
     }

@@ -248,6 +248,7 @@ impl Shared {
                 .record(head)
                 .map_err(|error| self.stop(Stopped::Guard(error.to_string())))?;
         }
+        metrics::counter!("attestry_guard_writes_total").increment(1);
         Ok(self.sign(head)?)
     }
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use sha2::{Digest as _, Sha256};
@@ -80,19 +81,25 @@ pub trait Ocr: Debug + Send + Sync {
 /// Wraps an engine so that it reads each image once. The text stays in memory until the wrapper is dropped.
 #[must_use]
 pub fn cached(engine: Arc<dyn Ocr>) -> Arc<dyn Ocr> {
-    Arc::new(Cached { engine, cache: Mutex::default() })
+    cached_within(engine, CACHED_LINES_MAX)
 }
+
+/// As [`cached`], but it remembers no further image once it has so many lines.
+#[doc(hidden)]
+#[must_use]
+pub fn cached_within(engine: Arc<dyn Ocr>, lines_max: usize) -> Arc<dyn Ocr> {
+    Arc::new(Cached { engine, results: Mutex::default(), lines: AtomicUsize::new(0), lines_max })
+}
+
+/// What was read in one image. It is locked while the engine reads, so that a second caller waits for the result.
+type Slot = Arc<Mutex<Option<Vec<LineWithWords>>>>;
 
 struct Cached {
     engine: Arc<dyn Ocr>,
-    cache: Mutex<Cache>,
-}
-
-#[derive(Default)]
-struct Cache {
     /// By width and SHA-256 of the pixels.
-    results: BTreeMap<(u32, Vec<u8>), Vec<LineWithWords>>,
-    lines: usize,
+    results: Mutex<BTreeMap<(u32, Vec<u8>), Slot>>,
+    lines: AtomicUsize,
+    lines_max: usize,
 }
 
 impl Debug for Cached {
@@ -112,17 +119,19 @@ impl Ocr for Cached {
 
     fn lines_with_words(&self, picture: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
         let key = (picture.width, Sha256::digest(&picture.pixels).to_vec());
-        let lock = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = lock().results.get(&key).cloned();
-        if let Some(lines) = known {
-            return Ok(lines);
+        let mut results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
+        let slot = match self.lines.load(Ordering::Relaxed) < self.lines_max {
+            true => Arc::clone(results.entry(key).or_default()),
+            false => results.get(&key).cloned().unwrap_or_default(),
+        };
+        drop(results);
+        let mut known = slot.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(lines) = &*known {
+            return Ok(lines.clone());
         }
         let lines = self.engine.lines_with_words(picture)?;
-        let mut cache = lock();
-        if cache.lines < CACHED_LINES_MAX {
-            cache.lines += lines.len().max(1);
-            cache.results.insert(key, lines.clone());
-        }
+        self.lines.fetch_add(lines.len().max(1), Ordering::Relaxed);
+        *known = Some(lines.clone());
         Ok(lines)
     }
 }

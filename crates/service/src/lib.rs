@@ -241,6 +241,7 @@ impl Service {
     /// Finishes what is queued and releases the log.
     pub async fn close(self) {
         self.end_rounds();
+        self.intake.stop_reading().await;
         let (sweeper, kernel) = self.dismantle();
         sweeper.join_within(std::time::Duration::ZERO).await;
         if let Some(kernel) = Arc::into_inner(kernel) {

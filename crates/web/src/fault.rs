@@ -3,11 +3,11 @@
 
 use askama::Template;
 use attestry_api::problem::{Denial, Problem};
-use attestry_http::{App, NO_ROUTE, wants_page};
+use attestry_http::{AppState, NO_ROUTE, wants_page};
 use attestry_policy::takedown::Need;
 use attestry_service::legal::causes;
 use axum::{
-    extract::{Request, State},
+    extract::Request,
     http::{StatusCode, header},
     middleware::Next,
     response::Response,
@@ -103,18 +103,20 @@ struct FaultPage<'a> {
     request_id: &'a str,
 }
 
-/// Shows a refusal as a page to whoever wants pages.
-pub(super) async fn for_people(State(app): App, request: Request, next: Next) -> Response {
+/// Whether a refusal of this request is shown as a page.
+pub(super) fn is_for_people(request: &Request) -> bool {
     let path = request.uri().path();
-    let is_for_people = !path.starts_with("/api/") || path.starts_with(SIGN_IN_ROUTES);
-    if !is_for_people || !wants_page(request.headers()) {
-        return next.run(request).await;
-    }
+    (!path.starts_with("/api/") || path.starts_with(SIGN_IN_ROUTES))
+        && wants_page(request.headers())
+}
+
+/// Shows a refusal as a page.
+pub(super) async fn for_people(app: &AppState, request: Request, next: Next) -> Response {
     let (parts, body) = request.into_parts();
     let asked = parts.clone();
     let response = next.run(Request::from_parts(parts, body)).await;
     let Some(problem) = response.extensions().get::<Problem>() else { return response };
-    let frame = Frame::of(&app, &asked).await;
+    let frame = Frame::of(app, &asked).await;
     let mut page = page(&frame, problem, &response);
     for name in [header::RETRY_AFTER, header::ALLOW] {
         if let Some(value) = response.headers().get(&name) {

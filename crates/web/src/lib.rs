@@ -29,13 +29,16 @@ mod transparency;
 mod typed;
 mod words;
 
+use std::sync::Arc;
+
 use attestry_http::{
     self as http, AppState, limits::Limits, routes::legal::notices::NOTICE_BYTES_MAX,
 };
 use axum::{
     Router,
-    extract::DefaultBodyLimit,
-    middleware,
+    extract::{DefaultBodyLimit, Request, State},
+    middleware::{self, Next},
+    response::Response,
     routing::{get, post},
 };
 
@@ -58,13 +61,28 @@ pub fn router(app: AppState, limits: Limits) -> Router {
         let refused = pages.map(|it| it.route_layer(middleware::from_fn(prefix::refuse_page)));
         return http::router_beside(app, limits, refused);
     }
-    let faults = middleware::from_fn_with_state(app.clone(), fault::for_people);
-    let is_plain_loopback = loopback::is_plain(&app.base_url);
-    let router = http::router_beside(app, limits, pages).layer(faults);
-    match is_plain_loopback {
-        true => router.layer(middleware::from_fn(loopback::cookies)),
-        false => router,
+    let state = (loopback::is_plain(&app.base_url), Arc::new(app.clone()));
+    http::router_beside(app, limits, pages)
+        .layer(middleware::from_fn_with_state(state, for_browsers))
+}
+
+/// Shows refusals as pages, and on plain loopback renames cookies.
+async fn for_browsers(
+    State((is_plain_loopback, app)): State<(bool, Arc<AppState>)>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    if is_plain_loopback {
+        loopback::accept_cookies(request.headers_mut());
     }
+    let mut response = match fault::is_for_people(&request) {
+        true => Box::pin(fault::for_people(&app, request, next)).await,
+        false => next.run(request).await,
+    };
+    if is_plain_loopback {
+        loopback::set_cookies(response.headers_mut());
+    }
+    response
 }
 
 fn pages() -> Router<AppState> {

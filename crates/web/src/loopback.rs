@@ -4,12 +4,7 @@
 //! also set without that attribute, under a second name that only such a service accepts.
 
 use attestry_http::oidc::fetch::require_confidential;
-use axum::{
-    extract::Request,
-    http::{HeaderMap, HeaderName, HeaderValue, header},
-    middleware::Next,
-    response::Response,
-};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 
 /// Requires `Secure`.
 const HOST: &str = "__Host-";
@@ -21,18 +16,20 @@ pub(super) fn is_plain(base_url: &str) -> bool {
     require_confidential(base_url).is_ok_and(|url| url.scheme() == "http")
 }
 
-/// Translates between the two names. Copies come last, so a cookie with the usual name takes precedence.
-pub(super) async fn cookies(mut request: Request, next: Next) -> Response {
-    copy(request.headers_mut(), header::COOKIE, |line| {
+/// Gives a request's cookies their usual names. Copies come last, so a cookie with the usual name takes precedence.
+pub(super) fn accept_cookies(headers: &mut HeaderMap) {
+    copy(headers, header::COOKIE, |line| {
         let pairs = line.split(';').filter_map(|pair| pair.trim().strip_prefix(LOOPBACK));
         pairs.map(|pair| format!("{HOST}{pair}")).collect()
     });
-    let mut response = next.run(request).await;
-    copy(response.headers_mut(), header::SET_COOKIE, |line| {
+}
+
+/// Sets each cookie of a response under its second name too.
+pub(super) fn set_cookies(headers: &mut HeaderMap) {
+    copy(headers, header::SET_COOKIE, |line| {
         let plain = |cookie: &str| format!("{LOOPBACK}{}", cookie.replace("; Secure", ""));
         line.strip_prefix(HOST).map(plain).into_iter().collect()
     });
-    response
 }
 
 /// Appends the lines that `copies` makes of each line of a header.

@@ -315,12 +315,12 @@ pub async fn finish(
     send(client, submission.out, prepared, output).await
 }
 
-async fn send(
+/// Sends files and statements; returns the position of each statement.
+pub(super) async fn deliver(
     client: &Client,
-    out: &Path,
     prepared: &Prepared,
     output: &Output,
-) -> Result<Vec<Submitted>, Failure> {
+) -> Result<Vec<u64>, Failure> {
     let progress = progress(output, "sending");
     upload::send(client, prepared.id, &prepared.sources, &progress).await?;
     progress.finish_and_clear();
@@ -332,6 +332,16 @@ async fn send(
         let bytes = super::facts::for_registration(client.signer()?, statement, payload)?;
         places.push(client.register(bytes).await?.index);
     }
+    Ok(places)
+}
+
+async fn send(
+    client: &Client,
+    out: &Path,
+    prepared: &Prepared,
+    output: &Output,
+) -> Result<Vec<Submitted>, Failure> {
+    let places = deliver(client, prepared, output).await?;
     let mut submitted = Vec::with_capacity(places.len());
     for ((statement, payload), index) in prepared.statements.iter().zip(places) {
         let kind = payload.kind().as_str().to_owned();

@@ -8,6 +8,7 @@ pub(crate) mod metafile;
 pub(crate) mod pixels;
 pub(crate) mod png;
 pub(crate) mod raster;
+mod resample;
 pub(crate) mod riff;
 pub(crate) mod tiff;
 

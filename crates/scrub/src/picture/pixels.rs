@@ -2,10 +2,10 @@
 
 use std::io::Cursor;
 
-use image::imageops::FilterType;
 use image::metadata::Orientation;
 use image::{AnimationDecoder as _, DynamicImage, GrayImage, ImageDecoder, ImageFormat, Limits};
 
+use super::resample::{Filter, resample};
 use super::{gif, png, riff};
 use crate::kind::Kind;
 use crate::ocr::Gray;
@@ -176,18 +176,12 @@ pub(crate) fn for_reading(picture: &GrayImage) -> Gray {
     const ENOUGH: u64 = 16_000_000;
     let (width, height) = picture.dimensions();
     let count = u64::from(width) * u64::from(height);
-    let picture = DynamicImage::from(picture.clone());
-    let resized = if count < DOUBLED_BELOW {
-        picture.resize_exact(width * 2, height * 2, FilterType::CatmullRom)
+    if count < DOUBLED_BELOW {
+        resample(picture, (width * 2, height * 2), Filter::CatmullRom)
     } else if count > ENOUGH {
-        picture.resize_exact(width / 2, height / 2, FilterType::Triangle)
+        resample(picture, (width / 2, height / 2), Filter::Triangle)
     } else {
-        picture
-    };
-    Gray {
-        width: resized.width(),
-        height: resized.height(),
-        pixels: resized.into_luma8().into_raw(),
+        Gray { width, height, pixels: picture.as_raw().clone() }
     }
 }
 

@@ -238,6 +238,7 @@ impl IntakeService {
 
     /// Makes sure that submissions are not found any more.
     pub(crate) async fn forget_terms(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
+        self.workers.forget(submissions);
         let _alone = self.index.changing.lock().await;
         Ok(self.kernel.ledger.search().forget(submissions).await?)
     }

@@ -14,6 +14,7 @@ mod grouped;
 mod index;
 pub mod manifests;
 pub mod names;
+mod reads;
 #[doc(hidden)]
 pub mod removals;
 pub mod scan;
@@ -21,9 +22,11 @@ mod similar;
 #[doc(hidden)]
 pub mod sketch;
 pub(crate) mod texts;
+mod unscanned;
 pub(crate) mod words;
+mod workers;
 
-use std::sync::{Arc, atomic::AtomicBool};
+use std::sync::{Arc, Weak, atomic::AtomicBool};
 
 use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
 
@@ -41,13 +44,15 @@ pub(crate) struct IntakeService {
     pub(crate) lists: manifests::ListBudget,
     scan_queue: beforehand::ScanQueue,
     index: index::Index,
-    /// Held while the files of a submission are read for the index.
-    reading: tokio::sync::Mutex<()>,
+    reads: tokio::sync::Mutex<reads::Reads>,
+    workers: workers::Workers,
+    /// For work that outlasts the request that began it.
+    this: Weak<Self>,
 }
 
 impl IntakeService {
     pub(crate) fn new(kernel: &Arc<Kernel>) -> Arc<Self> {
-        Arc::new(Self {
+        Arc::new_cyclic(|this| Self {
             kernel: Arc::clone(kernel),
             pictures: Slot::new(),
             name_model: Slot::new(),
@@ -55,7 +60,9 @@ impl IntakeService {
             lists: manifests::ListBudget::new(),
             scan_queue: beforehand::ScanQueue::new(),
             index: index::Index::default(),
-            reading: tokio::sync::Mutex::new(()),
+            reads: tokio::sync::Mutex::default(),
+            workers: workers::Workers::new(),
+            this: Weak::clone(this),
         })
     }
 }

@@ -3,13 +3,12 @@
 //! files.
 
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::BTreeSet,
     io::{self, Read, Seek, SeekFrom},
     sync::{
         Arc, Mutex,
         atomic::{AtomicBool, Ordering},
     },
-    time::{Duration, Instant},
 };
 
 use attestry_log::LogError;
@@ -34,7 +33,7 @@ use serde::Deserialize;
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
-use super::IntakeService;
+use super::{IntakeService, unscanned::PAGE};
 use crate::{
     ServiceError,
     kernel::{
@@ -46,10 +45,6 @@ use crate::{
 
 /// Severity from which a finding has to be removed, or accepted with a reason.
 pub const THRESHOLD: Severity = Severity::High;
-/// Submissions in one question.
-const PAGE: u32 = 100;
-/// Time for which one whose search failed is left alone.
-const LEFT_ALONE: Duration = Duration::from_secs(60);
 /// A contractor's report larger than this is not read; one of as many findings as there may be is
 /// smaller.
 pub(crate) const REPORT_BYTES_MAX: u64 = 128 << 20;
@@ -77,42 +72,7 @@ impl IntakeService {
         Ok(())
     }
 
-    /// Scans one page of what is due. A submission whose scan failed is noted in `failed` and skipped for a while.
-    pub(crate) async fn scan_page(
-        &self,
-        failed: &mut HashMap<Uuid, Instant>,
-    ) -> Result<(), ServiceError> {
-        if !self.kernel.policies().has_scan_rules() {
-            return Ok(());
-        }
-        failed.retain(|_, at| at.elapsed() < LEFT_ALONE);
-        // Skipped submissions must not crowd others out of the page.
-        let limit = PAGE.saturating_add(u32::try_from(failed.len()).unwrap_or(u32::MAX));
-        for record in self.kernel.ledger.people().submissions_unscanned(limit).await? {
-            if self.kernel.is_closing() {
-                break;
-            }
-            if failed.contains_key(&record.id) {
-                continue;
-            }
-            let (lease, scan) = (format!("scan:{}", record.id), self.scan_unless_done(&record));
-            if let Err(error) = self.kernel.unless_taken(&lease, Box::pin(scan)).await {
-                tracing::warn!(submission = %record.id, %error, "scan failed and will be retried");
-                failed.insert(record.id, Instant::now());
-            }
-        }
-        Ok(())
-    }
-
-    /// Another node may have scanned it since it was listed.
-    async fn scan_unless_done(&self, listed: &SubmissionRecord) -> Result<(), ServiceError> {
-        match self.kernel.ledger.submission(listed.id).await? {
-            Some(record) if record.scan == listed.scan => self.scan(listed).await,
-            _ => Ok(()),
-        }
-    }
-
-    async fn scan(&self, record: &SubmissionRecord) -> Result<(), ServiceError> {
+    pub(super) async fn scan(&self, record: &SubmissionRecord) -> Result<(), ServiceError> {
         let submission = record.id;
         let about = self.kernel.statements_about(submission).await?;
         // Without these there is nothing to search or to compare with; an erased one was said once.
@@ -159,7 +119,8 @@ impl IntakeService {
             files.extend(manifest.files().iter().map(|file| (file.path.clone(), file.sha256)));
         }
         let scanner = |policies: &Policies| Ok(Scanner::new(policies.scan_rules()?.clone()));
-        self.search_files(submission, files, scanner).await
+        let pictures = self.pictures.get().map(|engine| self.workers.ocr_for(submission, engine));
+        self.search_files_with(submission, files, pictures, scanner).await
     }
 
     /// Searches files of a submission with the scanner that `scanner` makes of the policies in force.
@@ -190,16 +151,18 @@ impl IntakeService {
         // Whoever gives up this search ends it: the next piece of a file is not read any more.
         let stop = StopOnDrop(watch.clone());
         let policies = self.kernel.policies();
-        let searched = tokio::task::spawn_blocking(move || {
-            let scanner = scanner(&policies).map_err(|error| malformed(&error))?;
-            let sealed = &sealed;
-            let file = |(name, sha256)| File::opened_by(name, move || sealed.open(sha256));
-            let files = files.into_iter().map(file).collect();
-            Ok::<_, ServiceError>(search(scanner, pictures, files))
-        })
-        .await;
+        let searched = self
+            .workers
+            .run(move || {
+                let scanner = scanner(&policies).map_err(|error| malformed(&error))?;
+                let sealed = &sealed;
+                let file = |(name, sha256)| File::opened_by(name, move || sealed.open(sha256));
+                let files = files.into_iter().map(file).collect();
+                Ok::<_, ServiceError>(search(scanner, pictures, files))
+            })
+            .await;
         drop(stop);
-        let report = searched.map_err(|error| malformed(&error))??;
+        let report = searched??;
         match watch.take_error().map(io::Error::downcast::<VaultError>) {
             Some(Ok(error)) if ServiceError::is_outage(&error) => Err(error.into()),
             Some(Ok(error)) => Err(malformed(&error)),

@@ -1,9 +1,8 @@
-//! Indexes the text in files. It follows the index of the log at its own pace.
+//! Reads the text in files for the index.
 
 use std::{
     collections::{BTreeMap, HashSet},
     sync::Arc,
-    time::{Duration, Instant},
 };
 
 use attestry_proof::hash::Hash;
@@ -27,16 +26,7 @@ pub(crate) const FILE_BYTES_MAX: u64 = 64 << 20;
 /// Text of one file that is read.
 pub(super) const TEXT_BYTES_MAX: usize = 16 << 20;
 /// Distinct words of one submission.
-const WORDS_MAX: usize = 500_000;
-/// Time after which the background job begins no other submission in one round.
-const ROUND: Duration = Duration::from_secs(1);
-/// Submissions of one round, which share a commit.
-const ROUND_SUBMISSIONS: u32 = 64;
-/// How long a search waits for files that are not read yet, and how long a clearance decision does.
-const SEARCH_WAITS: Duration = Duration::from_secs(3);
-const DECISION_WAITS: Duration = Duration::from_secs(10);
-/// With more submissions than this to read, a decision is left for later.
-const BACKLOG: u64 = 200;
+pub(super) const WORDS_MAX: usize = 500_000;
 
 /// A stored file of a submission.
 pub(crate) struct ListedFile {
@@ -73,81 +63,29 @@ impl IntakeService {
         self.kernel.ledger.search().texts()
     }
 
-    /// Reads files for a moment; returns whether there were any.
-    ///
-    /// # Errors
-    /// A failing store or vault.
-    pub(crate) async fn read_texts(&self) -> Result<bool, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(false) };
-        let _alone = self.reading.lock().await;
-        let due = texts.due(ROUND_SUBMISSIONS).await?;
-        if due.is_empty() {
-            return Ok(false);
-        }
-        let (started, scanner) = (Instant::now(), self.transcriber(true)?);
-        let (mut round, mut terms) = (Vec::new(), 0);
-        for due in due {
-            let submission = due.submission;
-            let read = self.text_of(submission, &scanner).await;
-            let mut text = unless_damaged(submission, read)?
-                .unwrap_or_else(|| TextTerms { unread: 1, ..TextTerms::default() });
-            if text.unread > 0 {
-                let record = self.kernel.ledger.submission(submission).await?;
-                text.program = record.map(|record| record.program);
-            }
-            terms +=
-                text.words.len() + text.sketches.iter().map(|it| it.marks.len()).sum::<usize>();
-            round.push((due, text));
-            if terms >= WORDS_MAX || started.elapsed() >= ROUND {
-                break;
-            }
-        }
-        texts.keep_texts(&round).await?;
-        Ok(true)
-    }
-
-    /// Reads every file that is due, however long it takes.
-    pub(crate) async fn read_all_texts(&self) -> Result<(), ServiceError> {
-        while Box::pin(self.read_texts()).await? {}
-        Ok(())
-    }
-
-    /// The same before a search, which does not wait long; returns how many submissions are left.
-    pub(crate) async fn read_newest_texts(&self) -> Result<u64, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(0) };
-        let started = Instant::now();
-        // A round that is cut off is lost, so none begins late.
-        let read = async {
-            while started.elapsed() < ROUND && Box::pin(self.read_texts()).await? {}
-            Ok::<_, ServiceError>(())
+    /// What the index keeps of a submission's files, or that they cannot be read.
+    pub(super) async fn text_or_unread(
+        &self,
+        submission: Uuid,
+        scanner: &Scanner,
+    ) -> Result<TextTerms, ServiceError> {
+        let scanner = match self.pictures.get() {
+            Some(engine) => scanner.clone().with_ocr(self.workers.ocr_for(submission, engine)),
+            None => scanner.clone(),
         };
-        if let Ok(Err(error)) = tokio::time::timeout(SEARCH_WAITS, read).await {
-            tracing::warn!(%error, "files could not be indexed before a search");
+        let read = self.text_of(submission, &Arc::new(scanner)).await;
+        let mut text = unless_damaged(submission, read)?
+            .unwrap_or_else(|| TextTerms { unread: 1, ..TextTerms::default() });
+        if text.unread > 0 {
+            let record = self.kernel.ledger.submission(submission).await?;
+            text.program = record.map(|record| record.program);
         }
-        Ok(texts.count_due().await?)
-    }
-
-    /// Returns once the index has the text of every file that is logged now, however long that takes.
-    pub(crate) async fn complete_texts(&self) -> Result<(), ServiceError> {
-        self.catch_up().await?;
-        self.read_all_texts().await
-    }
-
-    /// The same for a limited time; returns whether the index is complete.
-    pub(crate) async fn await_texts(&self) -> Result<bool, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(true) };
-        self.catch_up().await?;
-        if texts.count_due().await? > BACKLOG {
-            // Callers retry, and would take the processor from the job that they wait for.
-            tokio::time::sleep(ROUND).await;
-            return Ok(false);
-        }
-        let read = tokio::time::timeout(DECISION_WAITS, self.read_all_texts()).await;
-        read.map_or(Ok(false), |read| read.map(|()| true))
+        Ok(text)
     }
 
     /// Removes the text of erased files from the index; the other files of these submissions are read again.
     pub(crate) async fn forget_texts(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
+        self.workers.forget(submissions);
         match self.texts() {
             Some(texts) if !submissions.is_empty() => Ok(texts.reread(submissions).await?),
             _ => Ok(()),
@@ -214,7 +152,7 @@ impl IntakeService {
         let bytes = opened.into_bytes().await.map_err(VaultError::from)?;
         let (scanner, name) = (Arc::clone(scanner), file.path.clone());
         let read = move || then(scanner.transcribe(&name, &bytes, TEXT_BYTES_MAX));
-        tokio::task::spawn_blocking(read).await.map_err(|error| malformed(&error))
+        self.workers.run(read).await
     }
 
     async fn text_of(

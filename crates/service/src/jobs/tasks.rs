@@ -141,7 +141,7 @@ impl Task<Service> for Scan {
     }
 
     fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
-        Box::pin(async { service.intake.scan_page(&mut self.failed).await.map(|()| Next::Tick) })
+        Box::pin(async { service.intake.scan_all(&mut self.failed).await.map(|()| Next::Tick) })
     }
 }
 

@@ -62,7 +62,7 @@ impl RegistrationService {
             self.judge_content(&key, header.subject, &payload).await?;
         self.kernel.check_clauses(&payload)?;
         if let Payload::Hold(said) = &payload {
-            effects.extend(self.legal.name_custodians(&key, said.body()).await?);
+            effects.extend(Box::pin(self.legal.name_custodians(&key, said.body())).await?);
         }
 
         let valid = Precondition::Key { thumbprint: header.issuer, version: key.version };
@@ -119,13 +119,28 @@ impl RegistrationService {
         {
             require_submission_id(id)?;
         }
+        match (kind.speaker(), subject) {
+            (Speaker::Contractor, Subject::Submission(submission))
+                if kind != StatementKind::CounterNotice =>
+            {
+                self.judge_owner(key, submission, payload).await
+            }
+            // Boxed, so that the many attestations have a small future.
+            _ => Box::pin(self.judge_official(key, subject, payload)).await,
+        }
+    }
+
+    async fn judge_official(
+        &self,
+        key: &KeyRecord,
+        subject: Subject,
+        payload: &Payload,
+    ) -> Result<Judgement, ServiceError> {
+        let kind = payload.kind();
         match (kind.speaker(), subject, payload) {
             (_, _, Payload::CounterNotice(said)) => {
                 let judgement = self.legal.judge_counter_notice(key, said.body()).await?;
                 require_capacity(key, payload).map(|()| judgement)
-            }
-            (Speaker::Contractor, Subject::Submission(submission), _) => {
-                self.judge_owner(key, submission, payload).await
             }
             (_, Subject::Submission(submission), Payload::Review(said)) => {
                 let judgement = match payload.waiver() {
@@ -181,7 +196,7 @@ impl RegistrationService {
     ) -> Result<Judgement, ServiceError> {
         let withdrawal = payload.kind() == StatementKind::Withdrawal;
         let owner = if withdrawal {
-            self.withdrawing_owner(key, submission).await?
+            Box::pin(self.withdrawing_owner(key, submission)).await?
         } else {
             self.kernel.authorize(Some(key), Action::Attest, Thing::OwnSubmission(submission))?;
             key.key.thumbprint()
@@ -206,7 +221,8 @@ impl RegistrationService {
         if let Payload::Withdrawal(said) = payload
             && let Scope::Purposes(purposes) = &said.body().scope
         {
-            effects.extend(self.releases.notices_of_narrowing(submission, purposes).await?);
+            effects
+                .extend(Box::pin(self.releases.notices_of_narrowing(submission, purposes)).await?);
         }
         Ok((vec![owned], effects))
     }
@@ -219,7 +235,7 @@ impl RegistrationService {
     ) -> Result<(), ServiceError> {
         let earlier = payload.envelope().and_then(|envelope| envelope.supersedes);
         let Some(earlier) = earlier.map(|digest| digest.0) else { return Ok(()) };
-        let found = self.kernel.statements_about(submission).await?.kind_of(earlier);
+        let found = Box::pin(self.kernel.statements_about(submission)).await?.kind_of(earlier);
         match found == Some(payload.kind()) {
             true => Ok(()),
             false => Err(ServiceError::SupersedesNothing { leaf: earlier }),

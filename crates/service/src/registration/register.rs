@@ -47,7 +47,7 @@ impl RegistrationService {
         match self.kernel.ledger.find_statement(issued_at, statement.leaf_hash()).await? {
             Some(index) => Ok(Logged {
                 index,
-                receipt: self.kernel.log.receipt(index).await?,
+                receipt: Box::pin(self.kernel.log.receipt(index)).await?,
                 appended: false,
             }),
             None => Err(refusal),
@@ -70,7 +70,7 @@ impl RegistrationService {
         let logged = self.append_judged(candidate, statement, (payload, facts)).await?;
         // A statement that was logged before had its consequences; whoever has its bytes may send it.
         if let Some(follow_up) = follows.filter(|_| logged.appended) {
-            self.follow_up(follow_up).await;
+            Box::pin(self.follow_up(follow_up)).await;
         }
         Ok(logged)
     }
@@ -82,26 +82,30 @@ impl RegistrationService {
         (payload, facts): Attached<'_>,
     ) -> Result<Logged, ServiceError> {
         match self.kernel.append(self.releases.keep_signed_facts(candidate, facts).await?).await {
-            Err(LogError::Stale(precondition)) => {
-                // Something changed between judgement and transaction: judge once more on what
-                // holds now.
-                self.kernel.forget_key(statement.header().issuer);
-                if let Precondition::Policy { .. } = precondition {
-                    // The new rules are logged, and in force in a moment.
-                    tokio::time::sleep(POLICY_CHANGE).await;
-                }
-                self.kernel.refresh().await?;
-                tracing::debug!(?precondition, "a precondition changed; evaluating again");
-                let candidate = self.judge(statement, payload).await?;
-                match self
-                    .kernel
-                    .append(self.releases.keep_signed_facts(candidate, facts).await?)
-                    .await
-                {
-                    Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),
-                    result => Ok(result?),
-                }
+            Err(LogError::Stale(changed)) => {
+                Box::pin(self.judge_again(changed, statement, (payload, facts))).await
             }
+            result => Ok(result?),
+        }
+    }
+
+    /// Something changed between judgement and transaction: judges once more, on what holds now.
+    async fn judge_again(
+        &self,
+        precondition: Precondition,
+        statement: &SignedStatement,
+        (payload, facts): Attached<'_>,
+    ) -> Result<Logged, ServiceError> {
+        self.kernel.forget_key(statement.header().issuer);
+        if let Precondition::Policy { .. } = precondition {
+            // The new rules are logged, and in force in a moment.
+            tokio::time::sleep(POLICY_CHANGE).await;
+        }
+        self.kernel.refresh().await?;
+        tracing::debug!(?precondition, "a precondition changed; evaluating again");
+        let candidate = self.judge(statement, payload).await?;
+        match self.kernel.append(self.releases.keep_signed_facts(candidate, facts).await?).await {
+            Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),
             result => Ok(result?),
         }
     }

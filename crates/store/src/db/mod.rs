@@ -79,7 +79,10 @@ impl Pool {
     /// Waits for every connection to close.
     pub(crate) async fn close(&self) {
         match self {
-            Self::Sqlite(pool) => pool.close().await,
+            Self::Sqlite(pool) => {
+                pool.close().await;
+                crate::sqlite::checkpoint::finished().await;
+            }
             Self::Postgres { pool, .. } => pool.close().await,
         }
     }
@@ -89,10 +92,12 @@ impl Session {
     /// Commits the transaction, if there is one.
     pub(crate) async fn commit(self) -> Result<(), sqlx::Error> {
         match self.0 {
-            Connection::SqliteTransaction(transaction) => transaction.commit().await,
-            Connection::PostgresTransaction(transaction) => transaction.commit().await,
-            Connection::Sqlite(_) | Connection::Postgres(_) => Ok(()),
+            Connection::SqliteTransaction(transaction) => transaction.commit().await?,
+            Connection::PostgresTransaction(transaction) => transaction.commit().await?,
+            Connection::Sqlite(_) | Connection::Postgres(_) => return Ok(()),
         }
+        metrics::counter!("attestry_sql_commits_total").increment(1);
+        Ok(())
     }
 }
 

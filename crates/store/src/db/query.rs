@@ -137,6 +137,7 @@ macro_rules! run_on {
 
 impl Statement {
     fn run(self, on: Executor<'_>, wanted: Wanted) -> Answer<'_, Outcome> {
+        metrics::counter!("attestry_sql_statements_total").increment(1);
         async move {
             match on {
                 Executor::Connection(connection) => self.on(connection, wanted).await,

@@ -21,6 +21,8 @@ struct Submission {
     withdrawn: bool,
     /// Whether a case locks it.
     locked: bool,
+    /// Whether its erasure was ordered before this batch.
+    is_ordered: bool,
     /// Position of the last statement by a person.
     said: LeafIndex,
     /// Position of the last scan.
@@ -75,6 +77,7 @@ impl Facts {
                     keys.insert(*thumbprint);
                 }
                 Precondition::SubmissionOf { submission, .. }
+                | Precondition::NotOrdered { submission }
                 | Precondition::LastSaid { submission, .. }
                 | Precondition::LastScan { submission, .. }
                 | Precondition::Standing { submission, .. } => {
@@ -87,7 +90,6 @@ impl Facts {
                     codes.insert(*code_digest);
                 }
                 Precondition::NotHeld { .. }
-                | Precondition::NotOrdered { .. }
                 | Precondition::Matters { .. }
                 | Precondition::HoldInPlace { .. }
                 | Precondition::Case { .. }
@@ -109,6 +111,8 @@ impl Facts {
         let admins = if asks_admins { load_admins(connection).await? } else { HashMap::new() };
         let (submissions, drafts) =
             load_submissions(connection, &Vec::from_iter(submissions)).await?;
+        let ordered = submissions.iter().filter(|(_, known)| known.is_ordered).map(|(id, _)| *id);
+        let legal = legal::Facts::load(connection, candidates, ordered.collect()).await?;
         Ok(Self {
             keys: load_keys(connection, &Vec::from_iter(keys)).await?,
             submissions,
@@ -117,7 +121,7 @@ impl Facts {
             admins,
             holders: load_holders(connection, holders).await?,
             invitations: load_invitations(connection, &Vec::from_iter(codes)).await?,
-            legal: legal::Facts::load(connection, candidates).await?,
+            legal,
             releases: releases::Facts::load(connection, candidates).await?,
             uses: uses::Facts::load(connection, candidates).await?,
             agreements: agreements::Facts::load(connection, candidates).await?,
@@ -283,6 +287,7 @@ impl Facts {
                         owner: *owner,
                         withdrawn: false,
                         locked: false,
+                        is_ordered: false,
                         said: index,
                         scan: None,
                         cleared: PurposeSet::default(),
@@ -358,6 +363,7 @@ type SubmissionRow = (
     Option<u8>,
     Option<Vec<u8>>,
     Option<bool>,
+    bool,
 );
 
 /// Submissions, and drafts of them.
@@ -371,16 +377,19 @@ async fn load_submissions(
     for group in row_groups(ids) {
         let sql = format!(
             "WITH asked (id) AS (VALUES {})
-             SELECT asked.id, submissions.owner, withdrawn, quarantined > 0, said_index, scan_index, cleared, drafts.owner, state = 'open' FROM asked
+             SELECT asked.id, submissions.owner, withdrawn, quarantined > 0, said_index, scan_index, cleared, drafts.owner, state = 'open',
+                 ordered_index IS NOT NULL FROM asked
              LEFT JOIN submissions ON submissions.id = asked.id
-             LEFT JOIN drafts ON drafts.submission = asked.id",
+             LEFT JOIN drafts ON drafts.submission = asked.id
+             WHERE submissions.id IS NOT NULL OR drafts.submission IS NOT NULL",
             placeholders(1, group.len())
         );
         let query = group.iter().fold(db::query_as(sqlx::AssertSqlSafe(sql)), |query, id| {
             query.bind(id.as_bytes().as_slice())
         });
         let rows: Vec<SubmissionRow> = query.fetch_all(&mut *connection).await?;
-        for (id, owner, withdrawn, locked, said, scan, cleared, begun_by, open) in rows {
+        for (id, owner, withdrawn, locked, said, scan, cleared, begun_by, open, is_ordered) in rows
+        {
             let id = Uuid::from_slice(&id).map_err(|_| corrupt("submission", 0))?;
             if let (Some(owner), Some(withdrawn), Some(locked), Some(said), Some(cleared)) =
                 (owner, withdrawn, locked, said, cleared)
@@ -390,8 +399,10 @@ async fn load_submissions(
                 let scan = scan.map(index_of).transpose()?;
                 let cleared =
                     PurposeSet::from_bits(cleared).ok_or_else(|| corrupt("submission", said.0))?;
-                submissions
-                    .insert(id, Submission { owner, withdrawn, locked, said, scan, cleared });
+                submissions.insert(
+                    id,
+                    Submission { owner, withdrawn, locked, is_ordered, said, scan, cleared },
+                );
             }
             if let (Some(begun_by), Some(open)) = (begun_by, open) {
                 let begun_by = Hash::from_slice(&begun_by).ok_or_else(|| corrupt("draft", 0))?;

@@ -1,6 +1,7 @@
 //! The embedded default: SQLite files in WAL mode, every commit synchronous.
 
 pub mod audit;
+pub(crate) mod checkpoint;
 pub mod files;
 pub mod keyring;
 pub mod ledger;

@@ -1,6 +1,6 @@
 //! How a SQLite file is opened: the settings that durability rests on.
 
-use std::{path::Path, time::Duration};
+use std::{path::Path, sync::Arc, time::Duration};
 
 use futures_util::FutureExt as _;
 use sqlx::{
@@ -8,6 +8,7 @@ use sqlx::{
     sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous},
 };
 
+use super::checkpoint::{self, Checkpointer};
 use crate::{db::Pool, ledger::StoreError};
 
 /// How long a writer waits for another process before it gives up.
@@ -53,8 +54,9 @@ pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error
         .foreign_keys(true)
         .statement_cache_capacity(STATEMENTS_KEPT)
         .pragma("temp_store", "memory")
-        // Whoever commits past this many pages waits until they are all in their places.
-        .pragma("wal_autocheckpoint", "1000");
+        .pragma("wal_autocheckpoint", checkpoint::PAGES_MAX.to_string());
+    let is_writer = !matches!(role, PoolRole::Readers { .. });
+    let checkpointer = is_writer.then(|| Arc::new(Checkpointer::new(options.clone())));
     // Page caches in KiB, each for one connection.
     let (options, connections) = match role {
         PoolRole::Writer => {
@@ -74,7 +76,7 @@ pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error
         .idle_timeout(None)
         .max_lifetime(None)
         .test_before_acquire(false)
-        .after_release(|connection, _| is_reusable(connection).boxed())
+        .after_release(move |connection, _| release(connection, checkpointer.clone()).boxed())
         .connect_with(options)
         .await
 }
@@ -84,6 +86,18 @@ pub(super) fn driver(pool: &Pool) -> &SqlitePool {
     pool.sqlite().unwrap_or_else(|| {
         unreachable!("stores on PostgreSQL leave this crate only as trait objects")
     })
+}
+
+/// Returns whether the connection goes back to the pool.
+async fn release(
+    connection: &mut SqliteConnection,
+    checkpointer: Option<Arc<Checkpointer>>,
+) -> Result<bool, sqlx::Error> {
+    let is_reusable = is_reusable(connection).await?;
+    if let Some(checkpointer) = checkpointer.filter(|_| is_reusable) {
+        checkpointer.between_writes(connection).await;
+    }
+    Ok(is_reusable)
 }
 
 /// On a full disk or an I/O error SQLite rolls a transaction back by itself. The driver's own rollback then fails, and

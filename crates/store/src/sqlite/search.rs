@@ -198,7 +198,8 @@ impl Search for SearchTerms {
             " ON CONFLICT DO UPDATE SET members = members | excluded.members",
         );
         async move {
-            let submissions: BTreeSet<Uuid> = terms.iter().map(|(_, id)| *id).collect();
+            let runs = || terms.chunk_by(|one, next| one.1 == next.1);
+            let submissions: BTreeSet<Uuid> = runs().map(|run| run[0].1).collect();
             let submissions = Vec::from_iter(submissions);
             let mut transaction = self.writer.begin().await?;
             upsert_rows(&mut transaction, SUBMISSIONS, 1, &submissions, |query, id| {
@@ -207,9 +208,11 @@ impl Search for SearchTerms {
             .await?;
             let numbers = numbers_of(&mut transaction, &submissions).await?;
             let mut rows: HashMap<(Term, Block), i64> = HashMap::new();
-            for (term, submission) in terms {
-                let number = numbers[submission];
-                *rows.entry((*term, number.block())).or_default() |= number.bit();
+            for run in runs() {
+                let number = numbers[&run[0].1];
+                for (term, _) in run {
+                    *rows.entry((*term, number.block())).or_default() |= number.bit();
+                }
             }
             // In the order of the table, which is then written from left to right.
             let mut rows = Vec::from_iter(rows);

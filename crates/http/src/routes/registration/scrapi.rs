@@ -1,6 +1,8 @@
 //! SCRAPI (draft-ietf-scitt-scrapi): registration and receipts, in CBOR. An entry's id is its
 //! position.
 
+use std::sync::Arc;
+
 use attestry_api::problem::{ConciseProblem, Problem};
 use attestry_proof::{
     cose::key::{encode_key_set, encode_key_with_id},
@@ -8,6 +10,7 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use axum::{
+    Extension,
     body::Bytes,
     extract::{Path, State},
     http::{HeaderMap, HeaderValue, StatusCode, header},
@@ -15,7 +18,7 @@ use axum::{
 };
 use utoipa_axum::{router::OpenApiRouter, routes};
 
-use crate::{App, AppState, open::ReadsLog};
+use crate::{App, AppState, backlog::Backlog, open::ReadsLog};
 
 pub(in crate::routes) const COSE: &str = "application/cose";
 /// The media type that RFC 9943 registers for the same bytes.
@@ -41,15 +44,18 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         (status = 201, body = Vec<u8>, description = "Registered; the body is the receipt", content_type = "application/cose"),
         (status = 400, description = "Malformed statement, wrong audience, stale time, payload missing"),
         (status = 403, description = "Key not enrolled or revoked, signature invalid, not allowed"),
+        (status = 429, description = "Overloaded; nothing was logged"),
     )
 )]
 async fn register(
     State(app): App,
+    Extension(backlog): Extension<Arc<Backlog>>,
     headers: HeaderMap,
     body: Bytes,
 ) -> Result<Response, ConciseProblem> {
     require_content_type(&headers, SCITT_STATEMENT)
         .or_else(|_| require_content_type(&headers, COSE))?;
+    let _pending = backlog.enter(&[&body])?;
     let logged = app.service.register(&body).await?;
     let location = format!("{}/entries/{}", app.base_url, logged.index);
     let location = HeaderValue::from_str(&location).unwrap_or(HeaderValue::from_static("/entries"));

@@ -1,12 +1,14 @@
 //! Registering statements, one or many, with JSON answers.
 
+use std::sync::Arc;
+
 use attestry_api::{
     problem::Problem,
     registration::statements::{BulkResult, Registered},
 };
 use attestry_proof::cose::statement::split_statements;
 use axum::{
-    Json,
+    Extension, Json,
     body::Bytes,
     extract::State,
     http::{HeaderMap, StatusCode, header},
@@ -17,7 +19,7 @@ use serde::de::DeserializeOwned;
 use utoipa_axum::{router::OpenApiRouter, routes};
 
 use super::scrapi::{COSE, SCITT_STATEMENT};
-use crate::{App, AppState};
+use crate::{App, AppState, backlog::Backlog};
 
 /// Most statements in one request.
 pub const BULK_STATEMENTS_MAX: usize = 256;
@@ -49,18 +51,31 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         (status = 409, body = Problem, description = "Submission withdrawn, or files of the manifest not stored"),
         (status = 413, body = Problem, description = "Too large"),
         (status = 422, body = Problem, description = "Invalid payload or clauses"),
+        (status = 429, body = Problem, description = "Overloaded; nothing was logged"),
     )
 )]
-async fn register(State(app): App, headers: HeaderMap, body: Bytes) -> Result<Response, Problem> {
+async fn register(
+    State(app): App,
+    Extension(backlog): Extension<Arc<Backlog>>,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<Response, Problem> {
     let content_type =
         headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     match content_type.split(';').next().unwrap_or_default().trim() {
         // Generated clients send bytes only as the last of these.
         COSE | SCITT_STATEMENT | "application/octet-stream" => {
+            let _pending = backlog.enter(&[&body])?;
             let logged = app.service.register(&body).await?;
             Ok((StatusCode::CREATED, Json(Registered::new(&logged))).into_response())
         }
-        COSE_SEQUENCE => Ok(Json(register_all(&app, &body).await?).into_response()),
+        COSE_SEQUENCE => {
+            let statements = split_statements(&body, BULK_STATEMENTS_MAX)
+                .map_err(|error| Problem::malformed(error.to_string()))?;
+            let _pending = backlog.enter(&statements)?;
+            let statements = statements.into_iter().map(|it| body.slice_ref(it)).collect();
+            Ok(Json(register_all(&app, statements).await).into_response())
+        }
         _ => Err(Problem::new(
             StatusCode::UNSUPPORTED_MEDIA_TYPE,
             "content-type",
@@ -70,14 +85,11 @@ async fn register(State(app): App, headers: HeaderMap, body: Bytes) -> Result<Re
     }
 }
 
-async fn register_all(app: &AppState, body: &[u8]) -> Result<Vec<BulkResult>, Problem> {
-    let statements = split_statements(body, BULK_STATEMENTS_MAX)
-        .map_err(|error| Problem::malformed(error.to_string()))?;
-    // Owned copies: each registration is its own task, so that signatures are verified on every
-    // core.
+async fn register_all(app: &AppState, statements: Vec<Bytes>) -> Vec<BulkResult> {
+    // Each registration is its own task, so that signatures are verified on every core.
     let mut tasks = Vec::with_capacity(statements.len());
     for statement in statements {
-        let (service, statement) = (std::sync::Arc::clone(&app.service), statement.to_vec());
+        let service = Arc::clone(&app.service);
         tasks.push(tokio::spawn(async move { service.register(&statement).await }));
     }
     let results = stream::iter(tasks).buffered(BULK_STATEMENTS_MAX).map(|joined| match joined {
@@ -90,7 +102,7 @@ async fn register_all(app: &AppState, body: &[u8]) -> Result<Vec<BulkResult>, Pr
             "an internal error occurred while registering this statement",
         )),
     });
-    Ok(results.collect().await)
+    results.collect().await
 }
 
 fn refused(problem: Problem) -> BulkResult {

@@ -4,11 +4,9 @@
 //! U.S. Bureau of Labor Statistics' Standard Occupational Classification (2018, and retired codes of 2010), and the unit groups of
 //! the International Labour Organization's ISCO-08. A payload with another code still parses, because it may be in a log already.
 
-use super::{
-    Payload,
-    effort::{OccupationCode, OccupationScheme},
-    text::Jurisdiction,
-};
+use std::{collections::BTreeMap, sync::LazyLock};
+
+use super::{Payload, effort::OccupationCode, text::Jurisdiction};
 
 /// Code, English name, German name and subdivisions.
 const COUNTRIES: &str = include_str!("countries.tsv");
@@ -51,10 +49,12 @@ impl Country {
     /// The country of a jurisdiction; `None` if there is no such country or subdivision.
     #[must_use]
     pub fn of(place: &Jurisdiction) -> Option<Self> {
+        static BY_CODE: LazyLock<BTreeMap<&str, Country>> =
+            LazyLock::new(|| Country::all().map(|it| (it.code, it)).collect());
         let mut parts = place.as_str().split('-');
-        let code = parts.next()?;
-        let country = Self::all().find(|it| it.code == code)?;
-        let is_listed = |part: &str| country.subdivisions.split(' ').any(|known| known == part);
+        let country = *BY_CODE.get(parts.next()?)?;
+        let is_listed =
+            |part: &str| country.subdivisions.split_ascii_whitespace().any(|known| known == part);
         parts.next().is_none_or(is_listed).then_some(country)
     }
 }
@@ -97,14 +97,20 @@ impl ListedOccupation {
     /// The occupation of a code. An O*NET specialty such as `15-1299.08` gives the occupation that it belongs to.
     #[must_use]
     pub fn of(code: &OccupationCode) -> Option<Self> {
-        match code.scheme() {
-            OccupationScheme::Isco08 => Self::all().find(|it| it.code == code.as_str()),
-            OccupationScheme::OnetSoc => {
-                let soc = code.as_str().get(..SOC_CHARS)?;
-                Self::all().find(|it| it.code.starts_with(soc))
+        static BY_CODE: LazyLock<BTreeMap<&str, ListedOccupation>> = LazyLock::new(|| {
+            let mut by_code = BTreeMap::new();
+            for it in ListedOccupation::all() {
+                by_code.entry(without_specialty(it.code)).or_insert(it);
             }
-        }
+            by_code
+        });
+        BY_CODE.get(without_specialty(code.as_str())).copied()
     }
+}
+
+/// The SOC code within an O*NET-SOC code. An ISCO-08 code is shorter, and stays whole.
+fn without_specialty(code: &str) -> &str {
+    code.get(..SOC_CHARS).unwrap_or(code)
 }
 
 /// A code that has the right form and stands for nothing.

@@ -94,7 +94,8 @@ impl ClearanceService {
         };
         let [work, request] =
             [&contents.work, &contents.request].map(|it| Reach::REVIEW.largest(it));
-        let is_partial = work.len() + request.len() > 0 && !self.intake.await_texts().await?;
+        let is_partial =
+            work.len() + request.len() > 0 && !self.intake.await_texts(Some(record.id)).await?;
         let (mut examined, mut request_examined) = (Vec::new(), Vec::new());
         if !is_partial {
             examined = self.examine((record.id, &contents), &work, Reach::REVIEW).await?;

@@ -163,7 +163,7 @@ impl ClearanceService {
             flags.extend(self.intake.flagged_for(erased).await?);
         }
         flags.retain(|it| it.flag == Flag::ErasedContent);
-        if !flags.is_empty() && !self.intake.await_texts().await? {
+        if !flags.is_empty() && !self.intake.await_texts(None).await? {
             return Err(ServiceError::Busy);
         }
         let mut caused = Vec::new();

@@ -109,21 +109,19 @@ pub(in crate::sql) struct Facts {
 }
 
 impl Facts {
+    /// `ordered` has those of the batch's submissions whose erasure was ordered.
     pub(in crate::sql) async fn load(
         connection: &mut Connection,
         candidates: &[Candidate],
+        ordered: HashSet<Uuid>,
     ) -> Result<Self, StoreError> {
-        let (mut holding, mut ordering) = (HashSet::new(), HashSet::new());
+        let mut holding = HashSet::new();
         let (mut holds, mut cases) = (HashSet::new(), HashSet::new());
         let (mut extended, mut answered) = (HashSet::new(), HashSet::new());
         let (mut counting, mut due, mut links) = (HashSet::new(), HashSet::new(), HashSet::new());
         for precondition in candidates.iter().flat_map(|candidate| &candidate.preconditions) {
             match precondition {
                 Precondition::NotHeld { submission } => drop(holding.insert(*submission)),
-                Precondition::NotOrdered { submission }
-                | Precondition::SubmissionOf { submission, .. } => {
-                    ordering.insert(*submission);
-                }
                 Precondition::Matters { submission, .. } => drop(counting.insert(*submission)),
                 Precondition::HoldInPlace { hold } => drop(holds.insert(*hold)),
                 Precondition::Case { case, .. } => drop(cases.insert(*case)),
@@ -138,9 +136,6 @@ impl Facts {
             "SELECT asked.id FROM asked CROSS JOIN submissions ON submissions.id = asked.id WHERE {}",
             is_held()
         );
-        let ordered =
-            "SELECT asked.id FROM asked CROSS JOIN submissions ON submissions.id = asked.id
-            WHERE ordered_index IS NOT NULL";
         let in_place = "SELECT asked.id FROM asked CROSS JOIN holds ON holds.id = asked.id
             WHERE released_index IS NULL";
         let due_a_case =
@@ -148,7 +143,7 @@ impl Facts {
             WHERE case_due = 1";
         Ok(Self {
             held: ids(connection, &held, holding).await?,
-            ordered: ids(connection, ordered, ordering).await?,
+            ordered,
             holds: ids(connection, in_place, holds).await?,
             cases: load_cases(connection, cases).await?,
             extensions: count_in(connection, EXTENSIONS, extended).await?,

@@ -1,0 +1,92 @@
+//! What every request passes through on its way to a handler, in two middleware functions.
+
+use std::sync::Arc;
+
+use attestry_api::problem::Problem;
+use axum::{
+    body::HttpBody as _,
+    extract::{Request, State},
+    http::StatusCode,
+    middleware::Next,
+    response::{IntoResponse as _, Response},
+};
+
+use super::{
+    AppState, REQUEST_TIMEOUT,
+    backlog::Backlog,
+    cluster, disk_full,
+    limits::{Admission, BodyUse, Limits, Watch},
+    metrics::Measurement,
+    problem,
+};
+
+/// The state of both.
+pub(super) struct Front {
+    app: AppState,
+    admission: Arc<Admission>,
+    backlog: Arc<Backlog>,
+}
+
+impl Front {
+    pub(super) fn new(app: AppState, limits: Limits) -> Self {
+        let backlog = Arc::new(Backlog::new(limits));
+        Self { app, admission: Arc::new(Admission::new(limits)), backlog }
+    }
+}
+
+/// What a route may take.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum RouteKind {
+    /// A body in memory, and [`REQUEST_TIMEOUT`].
+    Quick,
+    /// A body in memory, and any time.
+    Patient,
+    /// A streamed body, and any time.
+    Streaming,
+}
+
+/// For every request: admits and measures it, and gives a refusal its form.
+pub(super) async fn admit(
+    State(front): State<Arc<Front>>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let measurement = Measurement::begin(&request);
+    let is_concise = problem::is_concise(request.uri().path());
+    let body_bytes = request.body().size_hint().lower();
+    request.extensions_mut().insert(Arc::clone(&front.backlog));
+    let response = match front.admission.admit(&request).await {
+        Ok(_room) => next.run(request).await,
+        Err(refusal) => refusal.into_response(),
+    };
+    let response = disk_full::explain(&front.app, body_bytes, response).await;
+    let response = problem::unify(is_concise, response).await;
+    measurement.end(response.status());
+    response
+}
+
+/// For a request that has a route: limits its body and its time.
+pub(super) async fn serve(
+    State((front, kind)): State<(Arc<Front>, RouteKind)>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    if let Err(error) = cluster::refresh(&front.app, request.uri().path()).await {
+        return Problem::from(error).into_response();
+    }
+    let body_use = if kind == RouteKind::Streaming { BodyUse::Streamed } else { BodyUse::Whole };
+    let watch = Watch::begin(&front.admission, body_use, request.body_mut());
+    let response = match kind {
+        RouteKind::Quick => tokio::time::timeout(REQUEST_TIMEOUT, next.run(request))
+            .await
+            .unwrap_or_else(|_| timed_out()),
+        RouteKind::Patient | RouteKind::Streaming => next.run(request).await,
+    };
+    watch.and_then(Watch::refusal).map_or(response, Problem::into_response)
+}
+
+fn timed_out() -> Response {
+    let detail = "the request timed out; a statement in it may still have been logged; send it \
+                  again to find out (registration is idempotent)";
+    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "timeout", "Timed out", detail).into_response()
+}

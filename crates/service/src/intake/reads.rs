@@ -1,0 +1,186 @@
+//! When the files of submissions are read for the index, and who waits for that.
+//!
+//! Each read is a task of its own, so it goes on when a caller stops waiting. Callers take turns to begin reads and to
+//! store what was read.
+
+use std::{
+    collections::{HashMap, HashSet},
+    time::{Duration, Instant},
+};
+
+use attestry_store::legal::search::{DueText, TextTerms, Texts};
+use tokio::task::{Id, JoinSet};
+use uuid::Uuid;
+
+use super::{IntakeService, texts::WORDS_MAX, workers::at_once};
+use crate::ServiceError;
+
+/// Time after which a round stores what it has.
+const ROUND: Duration = Duration::from_secs(1);
+/// How long a round waits for slow reads, if there are no others.
+const POLL: Duration = Duration::from_millis(50);
+/// Submissions of one round, which share a commit.
+const ROUND_SUBMISSIONS: u32 = 64;
+/// How long a search waits for files that are not read yet, and how long a clearance decision does.
+const SEARCH_WAITS: Duration = Duration::from_secs(3);
+const DECISION_WAITS: Duration = Duration::from_secs(10);
+/// Decisions about other submissions do not wait for a read that has taken this long. It is compared with them when it
+/// is decided itself.
+const SLOW: Duration = Duration::from_secs(4);
+/// With more submissions than this to read, a decision is left for later.
+const BACKLOG: u64 = 200;
+
+/// The reads that were begun and are not stored yet.
+#[derive(Default)]
+pub(super) struct Reads {
+    tasks: JoinSet<Result<TextTerms, ServiceError>>,
+    running: HashMap<Id, (DueText, Instant)>,
+    done: Vec<(DueText, TextTerms)>,
+}
+
+impl Reads {
+    fn has(&self, submission: Uuid) -> bool {
+        let (running, done) = (self.running.values(), self.done.iter());
+        let mut all = running.map(|(due, _)| due).chain(done.map(|(due, _)| due));
+        all.any(|due| due.submission == submission)
+    }
+
+    fn slow(&self) -> impl Iterator<Item = Uuid> {
+        let slow = self.running.values().filter(|(_, begun)| begun.elapsed() >= SLOW);
+        slow.map(|(due, _)| due.submission)
+    }
+
+    fn is_full(&self) -> bool {
+        let marks = |text: &TextTerms| text.sketches.iter().map(|it| it.marks.len()).sum::<usize>();
+        self.done.iter().map(|(_, text)| text.words.len() + marks(text)).sum::<usize>() >= WORDS_MAX
+    }
+
+    /// Waits for the next read to end; returns whether one did in time.
+    async fn collect(&mut self, within: Duration) -> Result<bool, ServiceError> {
+        let joined = tokio::time::timeout(within, self.tasks.join_next_with_id()).await;
+        let Ok(Some(joined)) = joined else { return Ok(false) };
+        let (id, read) = joined.unwrap_or_else(|error| (error.id(), Err(ServiceError::Busy)));
+        if let Some((due, _)) = self.running.remove(&id) {
+            self.done.push((due, read?));
+        }
+        Ok(true)
+    }
+}
+
+impl IntakeService {
+    /// Reads files for a moment; returns whether there were any.
+    ///
+    /// # Errors
+    /// A failing store or vault.
+    pub(crate) async fn read_texts(&self) -> Result<bool, ServiceError> {
+        let Some(texts) = self.texts() else { return Ok(false) };
+        let mut reads = self.reads.lock().await;
+        let due = texts.due(ROUND_SUBMISSIONS).await?;
+        // What was erased during its read is not due any more, and must still be collected.
+        let has_work = !(due.is_empty() && reads.running.is_empty() && reads.done.is_empty());
+        if has_work {
+            self.round(texts, &mut reads, due).await?;
+        }
+        Ok(has_work)
+    }
+
+    async fn round(
+        &self,
+        texts: &dyn Texts,
+        reads: &mut Reads,
+        mut due: Vec<DueText>,
+    ) -> Result<(), ServiceError> {
+        let (scanner, slots) = (self.transcriber(false)?, at_once());
+        due.retain(|it| !reads.has(it.submission));
+        let (mut due, started) = (due.into_iter(), Instant::now());
+        while started.elapsed() < ROUND && !reads.is_full() {
+            while reads.running.len() < slots
+                && let Some(next) = due.next()
+                && let Some(this) = self.this.upgrade()
+            {
+                let scanner = scanner.clone();
+                let read = async move { this.text_or_unread(next.submission, &scanner).await };
+                reads.running.insert(reads.tasks.spawn(read).id(), (next, Instant::now()));
+            }
+            let are_slow = reads.slow().count() == reads.running.len();
+            let left = ROUND.saturating_sub(started.elapsed());
+            if !reads.collect(if are_slow { POLL } else { left }).await? {
+                break;
+            }
+        }
+        if !reads.done.is_empty() {
+            texts.keep_texts(&reads.done).await?;
+            reads.done.clear();
+        }
+        Ok(())
+    }
+
+    /// Reads every file that is due, however long it takes.
+    pub(crate) async fn read_all_texts(&self) -> Result<(), ServiceError> {
+        while Box::pin(self.read_texts()).await? {}
+        Ok(())
+    }
+
+    /// The same before a search, which does not wait long; returns how many submissions are left.
+    pub(crate) async fn read_newest_texts(&self) -> Result<u64, ServiceError> {
+        let Some(texts) = self.texts() else { return Ok(0) };
+        let started = Instant::now();
+        let read = async {
+            while started.elapsed() < ROUND && Box::pin(self.read_texts()).await? {}
+            Ok::<_, ServiceError>(())
+        };
+        if let Ok(Err(error)) = tokio::time::timeout(SEARCH_WAITS, read).await {
+            tracing::warn!(%error, "files could not be indexed before a search");
+        }
+        Ok(texts.count_due().await?)
+    }
+
+    /// Returns once the index has the text of every file that is logged now, however long that takes.
+    pub(crate) async fn complete_texts(&self) -> Result<(), ServiceError> {
+        self.catch_up().await?;
+        self.read_all_texts().await
+    }
+
+    /// The same for a limited time; returns whether the index is complete. For a decision about one submission, slow
+    /// reads of others do not count.
+    pub(crate) async fn await_texts(&self, deciding: Option<Uuid>) -> Result<bool, ServiceError> {
+        let Some(texts) = self.texts() else { return Ok(true) };
+        self.catch_up().await?;
+        if texts.count_due().await? > BACKLOG {
+            // Callers retry, and would take the processor from the job that they wait for.
+            tokio::time::sleep(ROUND).await;
+            return Ok(false);
+        }
+        // What arrives from now on is not waited for: it may never end.
+        let needed = texts.due(u32::MAX).await?.into_iter().map(|due| due.submission);
+        let read = Box::pin(self.read_needed(texts, needed.collect(), deciding));
+        let read = tokio::time::timeout(DECISION_WAITS, read).await;
+        read.map_or(Ok(false), |read| read.map(|()| true))
+    }
+
+    async fn read_needed(
+        &self,
+        texts: &dyn Texts,
+        mut needed: HashSet<Uuid>,
+        deciding: Option<Uuid>,
+    ) -> Result<(), ServiceError> {
+        while !needed.is_empty() {
+            let mut reads = self.reads.lock().await;
+            for slow in reads.slow().filter(|slow| deciding.is_some_and(|own| own != *slow)) {
+                needed.remove(&slow);
+            }
+            let mut due = texts.due(u32::MAX).await?;
+            due.retain(|it| needed.contains(&it.submission));
+            if due.is_empty() {
+                break;
+            }
+            self.round(texts, &mut reads, due).await?;
+        }
+        Ok(())
+    }
+
+    /// Ends the reads, which keep the service alive.
+    pub(crate) async fn stop_reading(&self) {
+        self.reads.lock().await.tasks.shutdown().await;
+    }
+}

@@ -1,0 +1,74 @@
+//! What an append costs in SQL statements and syncs. A change of these numbers changes the speed of every append: run
+//! `attestry bench append` before you raise one.
+
+use std::process::Command;
+
+use futures_util::future::join_all;
+
+use crate::support::{Server, engine, new_id};
+
+const NAME: &str = "append_cost::statements_and_syncs_grow_with_batches_and_not_with_entries";
+/// Set in the process that runs this test alone. The counters are those of a whole process.
+const ALONE: &str = "TEST_ALONE";
+
+/// Reading the head, earlier copies, the policy, submissions and keys; then five writes.
+const LEDGER_STATEMENTS: u64 = 10;
+/// Looking for the keys, reading the newest leaf, and the insert.
+const KEYRING_STATEMENTS: u64 = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Cost {
+    statements: u64,
+    commits: u64,
+    guard_writes: u64,
+}
+
+async fn cost_of(work: impl Future) -> Cost {
+    let counters = || {
+        let text = attestry::http::metrics::install().unwrap().render();
+        ["sql_statements", "sql_commits", "guard_writes"].map(|name| {
+            let prefix = format!("attestry_{name}_total ");
+            text.lines()
+                .find_map(|line| line.strip_prefix(&prefix))
+                .unwrap()
+                .parse::<u64>()
+                .unwrap()
+        })
+    };
+    let before = counters();
+    work.await;
+    let after = counters();
+    let [statements, commits, guard_writes] = [0, 1, 2].map(|at| after[at] - before[at]);
+    Cost { statements, commits, guard_writes }
+}
+
+#[tokio::test]
+async fn statements_and_syncs_grow_with_batches_and_not_with_entries() {
+    if std::env::var_os(ALONE).is_none() {
+        let mut alone = Command::new(std::env::current_exe().unwrap());
+        let output = alone.args([NAME, "--exact"]).env(ALONE, "yes").output().unwrap();
+        let printed = String::from_utf8_lossy(&output.stdout);
+        assert!(printed.contains("ok. 1 passed"), "{printed}");
+        return;
+    }
+    engine::stay_on_sqlite();
+    // This service runs no background jobs.
+    let server: Server = crate::clock::start().await;
+    let member = server.contractor().await;
+    let statement = |id| server.draft_about(&member, id).signed(&member).encode();
+    server.register(&statement(new_id())).await;
+
+    let id = new_id();
+    let statements = LEDGER_STATEMENTS + KEYRING_STATEMENTS;
+    let first = cost_of(server.register(&statement(id))).await;
+    assert_eq!(first, Cost { statements, commits: 2, guard_writes: 1 });
+    let next = cost_of(server.register(&statement(id))).await;
+    assert_eq!(next, Cost { statements: LEDGER_STATEMENTS, commits: 1, guard_writes: 1 });
+
+    let many: Vec<_> = (0..64).map(|_| statement(new_id())).collect();
+    let registered =
+        join_all(many.iter().map(|it| async { server.service.register(it).await.unwrap() }));
+    let Cost { statements, commits, guard_writes: batches } = cost_of(registered).await;
+    assert_eq!(statements, LEDGER_STATEMENTS * batches + KEYRING_STATEMENTS * (commits - batches));
+    assert!(commits < 64, "{commits} commits");
+}
