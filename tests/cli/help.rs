@@ -60,6 +60,8 @@ const GROUPS: [(&str, &[&str]); 14] = [
         "bench",
         &[
             "append",
+            "intake",
+            "soak",
             "combined-pack",
             "drafts",
             "pack",
@@ -215,6 +217,8 @@ fn a_measurement_is_one_object() {
     for name in ["entries_per_second", "latency_ms_p50", "latency_ms_p99", "bytes_per_entry"] {
         assert!(report[name].as_f64().is_some_and(|number| number > 0.0), "{name}: {report}");
     }
+    let run = attestry(&["--json", "bench", "intake", "--submissions", "2", "--memo-every", "0"]);
+    assert_eq!(run.exits(DONE).json()["cleared"], 2);
     let run = attestry(&["--json", "bench", "content", "--documents", "3", "--queries", "2"]);
     assert!(run.exits(DONE).json()["index_bytes"].as_u64().is_some_and(|bytes| bytes > 0));
     let documents = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/people");

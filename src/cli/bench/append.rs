@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
     process::ExitCode,
     sync::Arc,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use attestry_api::transparency::log::About;
@@ -19,10 +19,13 @@ use attestry_platform::{
 use serde::Serialize;
 
 use super::{
-    child::ServiceProcess,
+    child::{ServiceProcess, Subject},
+    fill::fill,
     load::{self, Load, Shape, Taken},
     machine::{self, Machine, StrictVerification, median},
+    members::Join,
     receipts::{Receipts, Signatures},
+    search::unsearched,
     statements::{self, Batch, Prepared},
 };
 use crate::cli::{
@@ -52,9 +55,14 @@ pub struct Arguments {
     /// New data directory to use and keep. Default: a temporary one.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Empty PostgreSQL database to fill instead of SQLite. Its password is read from ATTESTRY_DATABASE_PASSWORD.
-    #[arg(long, value_name = "URL")]
-    database: Option<String>,
+    /// Consecutive statements that are about one submission.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..))]
+    per_submission: u16,
+    /// Entries to fill the log with before measuring.
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    prefill: u32,
+    #[command(flatten)]
+    subject: Subject,
 }
 
 /// What was found.
@@ -75,6 +83,8 @@ struct Report {
     entries_per_second_shared_roots: f64,
     latency_ms_p50_shared_roots: f64,
     latency_ms_p99_shared_roots: f64,
+    /// Of both rounds, until the search index has them too. Not measured after a prefill.
+    entries_per_second_indexed: Option<f64>,
     /// Measured only on SQLite.
     bytes_per_entry: Option<f64>,
     memory_peak_bytes: Option<u64>,
@@ -94,19 +104,21 @@ struct Report {
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let temporary = tempfile::tempdir().map_err(Failure::service)?;
     let data = arguments.data.clone().unwrap_or_else(|| temporary.path().join("data"));
-    let report = measure(arguments, &data)?;
+    let report = block_on(measure(arguments, &data, &temporary.path().join("trust.policy")))?;
     print(&report, output);
     output.json(&report);
     Ok(ExitCode::SUCCESS)
 }
 
-fn measure(arguments: &Arguments, data: &Path) -> Result<Report, Failure> {
-    let entries = arguments.entries as usize;
+async fn measure(arguments: &Arguments, data: &Path, trust: &Path) -> Result<Report, Failure> {
+    let per_submission = usize::from(arguments.per_submission);
+    let entries = (arguments.entries as usize).next_multiple_of(per_submission);
     let connections = usize::from(arguments.connections);
     let shape = arguments.bulk.map_or(Shape::Single, |bulk| Shape::Bulk(bulk.into()));
-    let service = ServiceProcess::start_on(data, arguments.database.as_deref())?;
-    let (about, contractors) = block_on(enrol(service.url(), service.admin_code()?))?;
-    let batch = statements::prepare(2 * entries, &contractors, &about.origin, &about.clause_sets)?;
+    let service = arguments.subject.start(data)?;
+    let (about, contractors, officer) = set_up(&service, trust, arguments.prefill).await?;
+    let size = (2 * entries, per_submission);
+    let batch = statements::prepare(size, &contractors, &about.origin, &about.clause_sets)?;
     let Batch { mut statements, payload_bytes, signed_bytes } = batch;
     let statement_bytes = statements.iter().map(|one| one.bytes.len()).max().unwrap_or_default();
     let fdatasync_ms = machine::fdatasync_ms(data)?;
@@ -117,15 +129,18 @@ fn measure(arguments: &Arguments, data: &Path) -> Result<Report, Failure> {
     let shared = statements.split_off(entries);
     let strict_before = strict()?;
     let processor_before = service.processor_seconds();
-    let each = block_on(drive.run(statements, Signatures::Each))?;
+    let each = drive.run(statements, Signatures::Each).await?;
     let processor = service.processor_seconds().zip(processor_before);
     let strict_between = strict()?;
-    let shared = block_on(drive.run(shared, Signatures::Shared))?;
+    let shared = drive.run(shared, Signatures::Shared).await?;
     let strict_after = strict()?;
     let memory_peak_bytes = service.memory_peak_bytes();
+    let indexing = Instant::now();
+    let is_indexed = arguments.prefill == 0 && unsearched(&officer, Duration::MAX).await? == 0;
+    let until_indexed = each.elapsed + shared.elapsed + 2 * STRICT_TIME + indexing.elapsed();
     service.stop()?;
 
-    let stored = arguments.database.is_none().then(|| stored_bytes(data)).transpose()?;
+    let stored = arguments.subject.database.is_none().then(|| stored_bytes(data)).transpose()?;
     let machine = Machine::this();
     let per_second = |taken: &Taken| entries as f64 / taken.elapsed.as_secs_f64();
     let (each_rate, shared_rate) = (per_second(&each), per_second(&shared));
@@ -149,7 +164,10 @@ fn measure(arguments: &Arguments, data: &Path) -> Result<Report, Failure> {
         entries_per_second_shared_roots: shared_rate,
         latency_ms_p50_shared_roots: shared_p50,
         latency_ms_p99_shared_roots: shared_p99,
-        bytes_per_entry: stored.map(|bytes| bytes as f64 / (2 * entries) as f64),
+        entries_per_second_indexed: is_indexed
+            .then(|| (2 * entries) as f64 / until_indexed.as_secs_f64()),
+        bytes_per_entry: stored
+            .map(|bytes| bytes as f64 / (2 * entries + arguments.prefill as usize) as f64),
         memory_peak_bytes,
         service_processor_us_per_entry: processor
             .map(|(after, before)| (after - before) * 1e6 / entries as f64),
@@ -168,12 +186,17 @@ fn measure(arguments: &Arguments, data: &Path) -> Result<Report, Failure> {
     })
 }
 
-/// Makes the first administrator, who invites the contractors, who enrol.
-async fn enrol(url: &str, admin_code: &str) -> Result<(About, Vec<LocalSigner>), Failure> {
-    let signer = LocalSigner::from_seed(&random_bytes(&OsEntropy)).map_err(Failure::service)?;
-    let admin = Client::with_key(url, signer).await?;
-    admin.enroll(admin_code).await?;
-    Ok((admin.about().await?, contractors(&admin, url).await?))
+/// Enrolls the contractors and a legal officer, and fills the log.
+async fn set_up(
+    service: &ServiceProcess,
+    trust: &Path,
+    prefill: u32,
+) -> Result<(About, Vec<LocalSigner>, Client), Failure> {
+    let (join, admin) = Join::first(service, trust).await?;
+    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let contractors = contractors(&admin, service.url()).await?;
+    fill(prefill as usize, &admin, &contractors).await?;
+    Ok((admin.about().await?, contractors, officer))
 }
 
 /// Invites and enrols those who sign in turn.
@@ -271,6 +294,9 @@ fn print(report: &Report, output: &Output) {
     output.row("latency p50, ms", report.latency_ms_p50_shared_roots, 1);
     output.row("latency p99, ms", report.latency_ms_p99_shared_roots, 1);
     output.heading("both");
+    if let Some(rate) = report.entries_per_second_indexed {
+        output.row("entries per second, until searchable", rate, 0);
+    }
     if let Some(bytes) = report.bytes_per_entry {
         output.row("bytes stored per entry", bytes, 0);
     }

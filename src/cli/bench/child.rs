@@ -3,7 +3,7 @@
 use std::{
     fs,
     io::BufReader,
-    path::Path,
+    path::{Path, PathBuf},
     process::{Child, ChildStdout, Command, Stdio},
     time::{Duration, Instant},
 };
@@ -15,6 +15,30 @@ use crate::cli::{configuration, output::Failure};
 /// How long the service may take to stop once it was told to.
 const STOP_WITHIN: Duration = Duration::from_secs(60);
 const STOP_POLL: Duration = Duration::from_millis(20);
+
+/// Which service is measured.
+#[derive(clap::Args)]
+pub struct Subject {
+    /// Empty PostgreSQL database to fill instead of SQLite. Its password is read from ATTESTRY_DATABASE_PASSWORD.
+    #[arg(long, value_name = "URL")]
+    pub database: Option<String>,
+    /// Another build of attestry to run as the service, for comparison. Default: this one.
+    #[arg(long, value_name = "PROGRAM")]
+    service: Option<PathBuf>,
+}
+
+impl Subject {
+    /// Starts it on this data directory.
+    ///
+    /// # Errors
+    /// See [`ServiceProcess::start`].
+    pub fn start(&self, data: &Path) -> Result<ServiceProcess, Failure> {
+        match &self.service {
+            Some(program) => ServiceProcess::run(program, data, self.database.as_deref(), &[]),
+            None => ServiceProcess::start_on(data, self.database.as_deref()),
+        }
+    }
+}
 
 /// A running service; killed when dropped before it was stopped.
 pub struct ServiceProcess {
@@ -57,7 +81,15 @@ impl ServiceProcess {
         database: Option<&str>,
         flags: &[&str],
     ) -> Result<Self, Failure> {
-        let program = std::env::current_exe().map_err(Failure::service)?;
+        Self::run(&std::env::current_exe().map_err(Failure::service)?, data, database, flags)
+    }
+
+    fn run(
+        program: &Path,
+        data: &Path,
+        database: Option<&str>,
+        flags: &[&str],
+    ) -> Result<Self, Failure> {
         let mut command = Command::new(program);
         command
             .args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"])
@@ -114,6 +146,12 @@ impl ServiceProcess {
         peak_of(&status)
     }
 
+    /// Memory that it has resident now.
+    pub fn memory_bytes(&self) -> Option<u64> {
+        let status = fs::read_to_string(format!("/proc/{}/status", self.process.id())).ok()?;
+        bytes_of(&status, "VmRSS:")
+    }
+
     /// Processor time it has used; `None` where the system does not say.
     pub fn processor_seconds(&self) -> Option<f64> {
         let stat = fs::read_to_string(format!("/proc/{}/stat", self.process.id())).ok()?;
@@ -152,7 +190,11 @@ impl Drop for ServiceProcess {
 
 /// `VmHWM` of `/proc/PID/status`, in bytes.
 pub(super) fn peak_of(status: &str) -> Option<u64> {
-    let value = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
+    bytes_of(status, "VmHWM:")
+}
+
+fn bytes_of(status: &str, name: &str) -> Option<u64> {
+    let value = status.lines().find_map(|line| line.strip_prefix(name))?;
     let kibibytes: u64 = value.trim().strip_suffix(" kB")?.trim().parse().ok()?;
     Some(kibibytes * 1024)
 }

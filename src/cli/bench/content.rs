@@ -78,6 +78,13 @@ impl Draws {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (self.0 >> 11) as f64 / (1_u64 << 53) as f64
     }
+
+    /// The next invented word.
+    pub(super) fn word(&mut self) -> &'static str {
+        static BY_RANK: LazyLock<Vec<String>> =
+            LazyLock::new(|| (0..=VOCABULARY as u32).map(word).collect());
+        &BY_RANK[VOCABULARY.powf(self.unit()) as usize]
+    }
 }
 
 /// Measures and prints.
@@ -211,11 +218,9 @@ fn request(words: String) -> ContentSearchRequest {
 
 /// Words as frequent as Zipf's law has it, and one that no other document has.
 fn document(number: u32) -> String {
-    static BY_RANK: LazyLock<Vec<String>> =
-        LazyLock::new(|| (0..=VOCABULARY as u32).map(word).collect());
     let (mut text, mut draws) = (String::new(), Draws(u64::from(number)));
     for at in 1..=WORDS {
-        text.push_str(&BY_RANK[VOCABULARY.powf(draws.unit()) as usize]);
+        text.push_str(draws.word());
         text.push(if at % 12 == 0 { '\n' } else { ' ' });
     }
     text + &own_word(number)

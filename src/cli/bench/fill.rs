@@ -36,7 +36,7 @@ pub async fn fill(
     let mut submissions = Vec::with_capacity(entries);
     while submissions.len() < entries {
         let count = STATEMENTS_AT_ONCE.min(entries - submissions.len());
-        let batch = statements::prepare(count, signers, &about.origin, &about.clause_sets)?;
+        let batch = statements::prepare((count, 1), signers, &about.origin, &about.clause_sets)?;
         let ids = batch.statements.iter().enumerate();
         let ids = ids.map(|(number, it)| Ok((number % signers.len(), subject_of(it)?)));
         submissions.extend(ids.collect::<Result<Vec<_>, Failure>>()?);

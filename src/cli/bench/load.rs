@@ -88,7 +88,7 @@ impl Load {
 
     async fn work(
         self: Arc<Self>,
-        mut sender: SendRequest<Full<Bytes>>,
+        mut sender: Connection,
         next: Arc<AtomicUsize>,
     ) -> Result<Latencies, Failure> {
         let step = self.shape.statements();
@@ -161,7 +161,10 @@ pub async fn get(address: SocketAddr, path: &str) -> Result<Bytes, Failure> {
     exchange(&mut connect(address).await?, request).await
 }
 
-async fn connect(address: SocketAddr) -> Result<SendRequest<Full<Bytes>>, Failure> {
+/// A connection that sends one request at a time.
+pub(super) type Connection = SendRequest<Full<Bytes>>;
+
+pub(super) async fn connect(address: SocketAddr) -> Result<Connection, Failure> {
     let failed = |error: &dyn std::fmt::Display| {
         Failure::service(format!("cannot connect to {address}: {error}"))
     };
@@ -174,16 +177,24 @@ async fn connect(address: SocketAddr) -> Result<SendRequest<Full<Bytes>>, Failur
     Ok(sender)
 }
 
-async fn exchange(
-    sender: &mut SendRequest<Full<Bytes>>,
+/// The status and body of the answer.
+pub(super) async fn answer(
+    sender: &mut Connection,
     request: Request<Full<Bytes>>,
-) -> Result<Bytes, Failure> {
+) -> Result<(StatusCode, Bytes), Failure> {
     let broken =
         |error: hyper::Error| Failure::service(format!("the connection was lost: {error}"));
     sender.ready().await.map_err(broken)?;
     let response = sender.send_request(request).await.map_err(broken)?;
     let status = response.status();
-    let body = response.into_body().collect().await.map_err(broken)?.to_bytes();
+    Ok((status, response.into_body().collect().await.map_err(broken)?.to_bytes()))
+}
+
+async fn exchange(
+    sender: &mut Connection,
+    request: Request<Full<Bytes>>,
+) -> Result<Bytes, Failure> {
+    let (status, body) = answer(sender, request).await?;
     if status == StatusCode::CREATED || status == StatusCode::OK {
         return Ok(body);
     }

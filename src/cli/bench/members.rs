@@ -8,10 +8,26 @@ use attestry_platform::{
     entropy::{OsEntropy, random_bytes},
     keys::LocalSigner,
 };
-use attestry_proof::log::{note::VerifierKey, trust::TrustPolicy};
+use attestry_proof::{
+    cose::Subject,
+    log::{note::VerifierKey, trust::TrustPolicy},
+    payload::Payload,
+};
+use uuid::Uuid;
 
 use super::child::ServiceProcess;
-use crate::cli::{output::Failure, pin::Pin};
+use crate::cli::{facts, output::Failure, pin::Pin, submit};
+
+/// Signs and registers a payload, without fetching the proofs that a member would keep.
+///
+/// # Errors
+/// The service refuses.
+pub async fn state(client: &Client, subject: Uuid, payload: &Payload) -> Result<(), Failure> {
+    let (signer, now) = (client.signer()?, chrono::Utc::now().timestamp());
+    let statement =
+        submit::sign(signer, client.origin(), Subject::Submission(subject), now, payload)?;
+    client.register(facts::for_registration(signer, &statement, payload)?).await.map(drop)
+}
 
 /// How members come in.
 pub struct Join<'a> {

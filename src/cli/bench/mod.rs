@@ -10,17 +10,20 @@ mod content;
 mod drafts;
 mod erase;
 mod fill;
+mod intake;
 mod invented;
 mod latency;
 mod load;
 mod machine;
 mod members;
+mod office;
 mod offline;
 mod pack;
 mod receipts;
 mod release;
 mod search;
 mod similar;
+mod soak;
 mod statements;
 mod takedown;
 mod verify;
@@ -34,6 +37,10 @@ use super::output::{Failure, Output};
 pub enum Command {
     /// Register statements over HTTP with a temporary service, and verify every receipt.
     Append(append::Arguments),
+    /// Take whole submissions of Office files through upload, scan, indexing, review and clearance.
+    Intake(intake::Arguments),
+    /// Run a mixed load for a long time, then overload the service; fails on errors or growing memory.
+    Soak(soak::Arguments),
     /// Export an audit pack of a large submission, and verify it.
     Pack(pack::Arguments),
     /// Export one audit pack of many submissions, and verify it.
@@ -60,6 +67,8 @@ pub enum Command {
 pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Append(arguments) => append::run(&arguments, output),
+        Command::Intake(arguments) => intake::run(&arguments, output),
+        Command::Soak(arguments) => soak::run(&arguments, output),
         Command::Pack(arguments) => pack::run(&arguments, output),
         Command::CombinedPack(arguments) => combined::run(&arguments, output),
         Command::Drafts(arguments) => drafts::run(&arguments, output),

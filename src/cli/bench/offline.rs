@@ -59,7 +59,7 @@ pub fn hold(count: usize) -> Result<Held, Failure> {
     let policies = assets::policies();
     let first = genesis(&signers, ORIGIN, &policies, Utc::now()).map_err(Failure::service)?;
     let Batch { statements, signed_bytes, .. } =
-        statements::prepare(count, &contractors, ORIGIN, &clause_sets(&policies)?)?;
+        statements::prepare((count, 1), &contractors, ORIGIN, &clause_sets(&policies)?)?;
     let first_leaves = first.iter().map(|candidate| candidate.leaf_hash);
     let leaves: Vec<Hash> = first_leaves.chain(statements.iter().map(|one| one.leaf)).collect();
 

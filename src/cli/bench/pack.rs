@@ -28,7 +28,7 @@ use crate::{
 };
 
 /// Answers that fit any files.
-const ANSWERS: &str = "01-board-memo/answers.toml";
+pub(super) const ANSWERS: &str = "01-board-memo/answers.toml";
 /// The company that they name.
 pub const EMPLOYER: &str = "Haldenbrook";
 /// What was asked for, each time.

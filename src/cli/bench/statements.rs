@@ -25,6 +25,7 @@ use attestry_proof::{
 };
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
+use uuid::Uuid;
 
 use crate::cli::output::Failure;
 
@@ -59,32 +60,35 @@ pub struct Batch {
     pub signed_bytes: usize,
 }
 
-/// Makes `count` statements about as many submissions, signed by the contractors in turn, on every
-/// core.
+/// Makes `count` statements, each run of `per_submission` about one new submission, signed by the contractors in turn,
+/// on every core.
 ///
 /// # Errors
 /// A log without a text for statements about effort.
 pub fn prepare(
-    count: usize,
+    (count, per_submission): (usize, usize),
     contractors: &[LocalSigner],
     origin: &str,
     clause_sets: &[ClauseSetInfo],
 ) -> Result<Batch, Failure> {
     let template = Template::new(clause_sets, origin)?;
     let sample = contractors.first().ok_or_else(|| Failure::usage("there is no signing key"))?;
-    let (_, payload_bytes, signed_bytes) = template.sign(sample, 0)?;
+    let (_, payload_bytes, signed_bytes) = template.sign(sample, random_uuid(&OsEntropy), 0)?;
+    let ids: Vec<Uuid> =
+        (0..count.div_ceil(per_submission)).map(|_| random_uuid(&OsEntropy)).collect();
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let share = count.div_ceil(threads).max(1);
     let ranges = (0..count).step_by(share).map(|start| start..(start + share).min(count));
     let parts = std::thread::scope(|scope| {
-        let template = &template;
+        let (template, ids) = (&template, &ids);
         let workers: Vec<_> = ranges
             .map(|range| {
                 scope.spawn(move || -> Result<Vec<Prepared>, Failure> {
                     let sign = |number: usize| {
-                        let signer = &contractors[number % contractors.len()];
+                        let submission = number / per_submission;
+                        let signer = &contractors[submission % contractors.len()];
                         let age_s = (count - number) / STATEMENTS_PER_SECOND;
-                        template.sign(signer, age_s as i64).map(|(made, ..)| made)
+                        template.sign(signer, ids[submission], age_s as i64).map(|(made, ..)| made)
                     };
                     range.map(sign).collect()
                 })
@@ -130,10 +134,10 @@ impl Template {
         })
     }
 
-    /// A payload about a submission of its own, with a salt of its own.
-    fn payload(&self) -> Result<Payload, Failure> {
+    /// A payload with a salt of its own.
+    fn payload(&self, submission: Uuid) -> Result<Payload, Failure> {
         let mut envelope = self.envelope.clone();
-        envelope.subject = SubmissionId(random_uuid(&OsEntropy));
+        envelope.subject = SubmissionId(submission);
         let salt = Salt(random_bytes(&OsEntropy));
         let attestation = Attestation::new(salt, envelope, self.body.clone());
         attestation.map(Payload::from).map_err(Failure::service)
@@ -165,7 +169,7 @@ impl Template {
     /// The statement that lists one side of a submission.
     pub(super) fn listing(
         &self,
-        submission: uuid::Uuid,
+        submission: Uuid,
         side: &attestry_proof::manifest::Manifest,
         signer: &LocalSigner,
     ) -> Result<Prepared, Failure> {
@@ -175,9 +179,19 @@ impl Template {
         Ok(self.sign_payload(&said.map_err(Failure::service)?.into(), signer, 0)?.0)
     }
 
+    /// A statement about a new submission, signed now.
+    pub(super) fn fresh(&self, signer: &LocalSigner) -> Result<Prepared, Failure> {
+        Ok(self.sign(signer, random_uuid(&OsEntropy), self.issued_at - Utc::now().timestamp())?.0)
+    }
+
     /// A statement that claims to be `age_s` seconds old; bytes of its payload; bytes signed.
-    fn sign(&self, signer: &LocalSigner, age_s: i64) -> Result<(Prepared, usize, usize), Failure> {
-        self.sign_payload(&self.payload()?, signer, age_s)
+    fn sign(
+        &self,
+        signer: &LocalSigner,
+        submission: Uuid,
+        age_s: i64,
+    ) -> Result<(Prepared, usize, usize), Failure> {
+        self.sign_payload(&self.payload(submission)?, signer, age_s)
     }
 
     fn sign_payload(
@@ -300,7 +314,7 @@ mod tests {
     #[test]
     fn statements_are_valid_distinct_and_of_one_size() {
         let contractors = contractors();
-        let batch = prepare(9, &contractors, "log.example", &clause_sets()).unwrap();
+        let batch = prepare((9, 1), &contractors, "log.example", &clause_sets()).unwrap();
         assert_eq!(batch.statements.len(), 9);
         assert!((1000..1400).contains(&batch.payload_bytes), "{}", batch.payload_bytes);
         let (mut subjects, mut leaves) = (HashSet::new(), HashSet::new());
@@ -319,7 +333,7 @@ mod tests {
 
     #[test]
     fn a_log_without_the_text_and_a_bench_without_signers_are_refused() {
-        assert!(prepare(1, &contractors(), "log.example", &[]).is_err());
-        assert!(prepare(1, &[], "log.example", &clause_sets()).is_err());
+        assert!(prepare((1, 1), &contractors(), "log.example", &[]).is_err());
+        assert!(prepare((1, 1), &[], "log.example", &clause_sets()).is_err());
     }
 }
