@@ -13,7 +13,6 @@ use attestry_api::{
     releases::ReleaseRequest,
 };
 use attestry_client::Client;
-use attestry_proof::cose::Subject;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
 use uuid::Uuid;
@@ -21,21 +20,20 @@ use uuid::Uuid;
 use super::{
     child::{ServiceProcess, peak_of},
     machine::Machine,
-    members::Join,
+    members::{Join, state},
     pack::submit_all,
 };
 use crate::cli::{
     block_on,
     office::Signing,
     output::{Failure, Output},
-    register::register,
     review::{Verdict, draft},
     submit,
     verify::judge,
 };
 
-/// Submissions under way at once.
-const CONCURRENCY: usize = 8;
+/// Submissions under way at once. Each waits for a checkpoint, and a key may have 64 drafts.
+const CONCURRENCY: usize = 48;
 /// Longest wait for the next submission to be cleared.
 const CLEARED_WITHIN: Duration = Duration::from_secs(120);
 
@@ -135,7 +133,7 @@ async fn submit_cleared(
         let verdict = Verdict { reasons: Vec::new(), findings: Vec::new() };
         let review =
             draft(reviewer, &catalogue, id, &Signing::unasked(folder.clone()), verdict).await?;
-        register(reviewer, Subject::Submission(id), &review, &folder).await?;
+        state(reviewer, id, &review).await?;
         fs::remove_dir_all(&folder).map_err(Failure::service)?;
         Ok(id)
     };
