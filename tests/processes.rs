@@ -86,6 +86,18 @@ async fn a_report_is_drawn_page_by_page() {
 }
 
 #[tokio::test]
+async fn the_renderer_starts_with_most_of_its_memory_limit_unused() {
+    let note = tempfile::NamedTempFile::new().unwrap();
+    let head = format!("{}\n{}\n", env!("CARGO_BIN_EXE_attestry"), note.path().display());
+    let input = [head.into_bytes(), file("crates/scrub/tests/files/pdf/plain.pdf")].concat();
+    let wrapper = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/support/drawer.sh");
+    PageDrawer::at(wrapper.into()).pages(&input).await.unwrap();
+    let note = fs::read_to_string(note.path()).unwrap();
+    let kibibytes: u64 = note.split_whitespace().nth(1).unwrap().parse().unwrap();
+    assert!(kibibytes < 256 << 10, "{note}");
+}
+
+#[tokio::test]
 async fn a_page_without_end_is_given_up() {
     // Shown once each time, it ends where forms are inside each other too deeply.
     assert!(drawer().page(&form("/F Do"), 1).await.is_ok());

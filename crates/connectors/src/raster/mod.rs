@@ -139,6 +139,8 @@ impl PageDrawer {
     async fn ask(&self, pdf: &[u8], page: Option<u32>) -> Result<Vec<u8>, DrawError> {
         let mut command = Command::new(&self.program);
         command.arg(COMMAND).args(page.map(|page| format!("--page={page}"))).env_clear();
+        // By default mimalloc reserves 1 GiB at startup, which is all that the process may map.
+        command.env("MIMALLOC_ARENA_RESERVE", "64MiB");
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
         // Also if whoever asked has gone meanwhile.
         command.kill_on_drop(true);
