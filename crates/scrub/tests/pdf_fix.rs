@@ -16,7 +16,8 @@ fn file(name: &str) -> Vec<u8> {
 
 /// A folder of its own below the build's, so that tests do not meet.
 fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("pdf-fix").join(name);
+    let test = std::thread::current().name().unwrap_or_default().replace("::", "-");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("pdf-fix").join(test).join(name);
     std::fs::create_dir_all(&folder).expect("a folder");
     folder
 }
