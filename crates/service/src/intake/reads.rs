@@ -73,6 +73,7 @@ impl IntakeService {
     /// # Errors
     /// A failing store or vault.
     pub(crate) async fn read_texts(&self) -> Result<bool, ServiceError> {
+        self.workers.expire(Instant::now());
         let Some(texts) = self.texts() else { return Ok(false) };
         let mut reads = self.reads.lock().await;
         let due = texts.due(ROUND_SUBMISSIONS).await?;

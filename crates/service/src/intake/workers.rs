@@ -1,6 +1,10 @@
 //! What scans and the search index read files with: threads, and OCR that they share.
 
-use std::{num::NonZeroUsize, sync::Arc};
+use std::{
+    num::NonZeroUsize,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use attestry_scrub::ocr::{self, Ocr};
 use lru::LruCache;
@@ -10,8 +14,10 @@ use uuid::Uuid;
 use super::scan::malformed;
 use crate::{ServiceError, kernel::sync::Mutex};
 
-/// Submissions whose images were read by the scan or by the index, and not yet by the other.
+/// Submissions whose OCR results are kept for the scan and the index, which may read them more than once.
 const SHARED_SUBMISSIONS: NonZeroUsize = NonZeroUsize::new(512).unwrap();
+/// How long they are kept.
+const SHARED_FOR: Duration = Duration::from_secs(300);
 /// Lines that are remembered for each of them.
 const SHARED_LINES_MAX: usize = 1_000;
 
@@ -25,8 +31,11 @@ pub(super) fn at_once() -> usize {
 #[derive(Clone)]
 pub(super) struct Workers {
     idle: Arc<Mutex<Vec<ThreadPool>>>,
-    images: Arc<Mutex<LruCache<Uuid, Arc<dyn Ocr>>>>,
+    images: Arc<Mutex<LruCache<Uuid, Shared>>>,
 }
+
+/// An engine that remembers one submission's images, and since when.
+type Shared = (Arc<dyn Ocr>, Instant);
 
 impl Workers {
     pub(super) fn new() -> Self {
@@ -54,14 +63,24 @@ impl Workers {
         tokio::task::spawn_blocking(run).await.map_err(|error| malformed(&error))?
     }
 
-    /// The engine for one submission. The second caller gets what the first has read, and the text is dropped with it.
+    /// The engine for one submission. Later callers get what earlier ones have read.
     pub(super) fn ocr_for(&self, submission: Uuid, engine: Arc<dyn Ocr>) -> Arc<dyn Ocr> {
         let mut images = self.images.lock();
-        images.pop(&submission).unwrap_or_else(|| {
-            let shared = ocr::cached_within(engine, SHARED_LINES_MAX);
-            images.put(submission, Arc::clone(&shared));
-            shared
-        })
+        // Peeking keeps the entries in the order of their age.
+        if let Some((shared, _)) = images.peek(&submission) {
+            return Arc::clone(shared);
+        }
+        let shared = ocr::cached_within(engine, SHARED_LINES_MAX);
+        images.put(submission, (Arc::clone(&shared), Instant::now()));
+        shared
+    }
+
+    /// Drops the text that has been kept for long enough.
+    pub(super) fn expire(&self, now: Instant) {
+        let mut images = self.images.lock();
+        while images.peek_lru().is_some_and(|(_, (_, since))| now >= *since + SHARED_FOR) {
+            images.pop_lru();
+        }
     }
 
     /// Drops the text of these submissions' images.
@@ -96,15 +115,19 @@ mod tests {
     }
 
     #[test]
-    fn an_image_is_read_once_for_scan_and_index_and_not_kept_after_an_erasure() {
+    fn an_image_is_read_once_for_scan_and_index_and_kept_until_it_expires_or_is_erased() {
         let (workers, engine) = (Workers::new(), Arc::new(Counting::default()));
         let image = Gray { width: 1, height: 1, pixels: vec![0] };
         let reads_after = |submission: u128| {
             workers.ocr_for(Uuid::from_u128(submission), engine.clone()).lines(&image).unwrap();
             engine.0.load(Ordering::SeqCst)
         };
-        assert_eq!([1, 2, 1, 1].map(reads_after), [1, 2, 2, 3]);
+        assert_eq!([1, 2, 1, 1].map(reads_after), [1, 2, 2, 2]);
         workers.forget(&[Uuid::from_u128(2)]);
-        assert_eq!(reads_after(2), 4);
+        assert_eq!(reads_after(2), 3);
+        workers.expire(Instant::now());
+        assert_eq!([1, 2].map(reads_after), [3, 3]);
+        workers.expire(Instant::now() + SHARED_FOR);
+        assert_eq!([1, 2].map(reads_after), [4, 5]);
     }
 }
