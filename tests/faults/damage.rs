@@ -285,7 +285,7 @@ pub fn people(fixture: &Fixture) -> Vec<Damage> {
         damage("signing_keys", contractor, "DELETE FROM programs WHERE name = 'main'"),
         damage("programs", "*", "UPDATE programs SET profile = zeroblob(99) WHERE name = 'main'"),
         damage("programs", "*", "UPDATE programs SET profile = x'' WHERE name = 'main'"),
-        invented("persons", "zeroblob(16), NULL, zeroblob(99)"),
+        invented("persons", "zeroblob(16), NULL, zeroblob(99), NULL"),
         invented("identities", "zeroblob(32), zeroblob(16)"),
         invented("sessions", "zeroblob(32), zeroblob(16), zeroblob(32), 'key', 1, 1, 9"),
         invented("key_approvals", "7, zeroblob(32), zeroblob(32), zeroblob(32)"),
