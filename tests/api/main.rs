@@ -28,6 +28,7 @@ mod drafts;
 mod duplicates;
 mod files;
 mod flags;
+mod index_backlog;
 mod invitations;
 mod keys;
 mod limits;

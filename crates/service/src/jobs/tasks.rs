@@ -95,8 +95,8 @@ impl Task<Service> for CatchUp {
     }
 }
 
-/// Indexes one page per tick while the log grows, so that appends keep the processor. Once the log is idle, pages follow
-/// each other with pauses as long as they took.
+/// Keeps up with the log, so that searches and decisions find no backlog. Files cost far more to read: they get one round
+/// per tick while the log grows, and otherwise pauses as long as each round took.
 #[derive(Default)]
 pub(super) struct Index {
     size: Option<TreeSize>,
@@ -115,7 +115,10 @@ impl Task<Service> for Index {
         Box::pin(async {
             let (started, size) = (Instant::now(), service.log().head().size);
             let is_idle = self.size.replace(size) == Some(size);
-            let more = service.follow_log().await? || service.read_texts().await?;
+            if service.follow_log().await? {
+                return Ok(Next::After(Duration::ZERO));
+            }
+            let more = service.read_texts().await?;
             Ok(if more && is_idle { Next::After(started.elapsed()) } else { Next::Tick })
         })
     }

@@ -43,11 +43,25 @@ pub enum PoolRole {
 /// # Errors
 /// Whatever SQLite reports.
 pub async fn open(path: &Path, role: PoolRole) -> Result<SqlitePool, sqlx::Error> {
+    open_with(path, role, SqliteSynchronous::Full).await
+}
+
+/// Opens the writer of a database that is derived from another. A power failure may lose its last commits, in order,
+/// but none from before a [`settle`].
+pub(super) async fn open_derived(path: &Path) -> Result<SqlitePool, sqlx::Error> {
+    open_with(path, PoolRole::Writer, SqliteSynchronous::Normal).await
+}
+
+async fn open_with(
+    path: &Path,
+    role: PoolRole,
+    synchronous: SqliteSynchronous,
+) -> Result<SqlitePool, sqlx::Error> {
     let options = SqliteConnectOptions::new()
         .filename(path)
         .create_if_missing(!matches!(role, PoolRole::Readers { .. }))
         .journal_mode(SqliteJournalMode::Wal)
-        .synchronous(SqliteSynchronous::Full)
+        .synchronous(synchronous)
         // On macOS, a plain fsync does not reach the disk.
         .pragma("fullfsync", "on")
         .busy_timeout(BUSY_TIMEOUT)

@@ -69,7 +69,7 @@ impl SearchTerms {
     /// Opens or creates the file beside the ledger at `ledger`.
     pub(crate) async fn beside(ledger: &Path) -> Result<Self, StoreError> {
         let path = ledger.with_file_name(FILE_NAME);
-        let writer = pool::open(&path, PoolRole::Writer).await?;
+        let writer = pool::open_derived(&path).await?;
         migrations::search().run(&writer).await?;
         let readers = pool::open(&path, PoolRole::Readers { connections: 2 }).await?;
         Ok(Self { writer: Pool::Sqlite(writer), readers: Pool::Sqlite(readers) })
