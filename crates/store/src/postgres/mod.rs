@@ -159,7 +159,7 @@ impl Database {
         self.upgrade().await?;
         let search = SearchTerms::beside(&local.join("ledger.db")).await?;
         let (writer, readers) = (self.pool(Role::Ledger), self.pool(Role::Readers));
-        let tokens = SpentTokens { writer: self.pool(Role::Tokens) };
+        let tokens = SpentTokens::new(self.pool(Role::Tokens));
         let mut nodes = None;
         if let (Some(id), Pool::Postgres { pool, .. }) = (self.node, &readers) {
             let control = pools::connections(&self.options, Role::Membership, self.node);

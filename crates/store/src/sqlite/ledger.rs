@@ -29,7 +29,7 @@ impl SqliteLedger {
         let readers = pool::open(path, PoolRole::Readers { connections: READERS }).await?;
         let tokens = pool::open(&path.with_file_name(TOKENS_FILE), PoolRole::Tokens).await?;
         migrations::tokens().run(&tokens).await?;
-        let tokens = SpentTokens { writer: Pool::Sqlite(tokens) };
+        let tokens = SpentTokens::new(Pool::Sqlite(tokens));
         let search = SearchTerms::beside(path).await?;
         Ok(Self::new(Pool::Sqlite(writer), Pool::Sqlite(readers), tokens, search))
     }
