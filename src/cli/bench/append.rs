@@ -83,8 +83,8 @@ struct Report {
     entries_per_second_shared_roots: f64,
     latency_ms_p50_shared_roots: f64,
     latency_ms_p99_shared_roots: f64,
-    /// Of both rounds, until the search index has them too. Not measured after a prefill.
-    entries_per_second_indexed: Option<f64>,
+    /// The same, until the search index has them too.
+    entries_per_second_indexed: f64,
     /// Measured only on SQLite.
     bytes_per_entry: Option<f64>,
     memory_peak_bytes: Option<u64>,
@@ -92,6 +92,7 @@ struct Report {
     strict_verify_per_second_per_core: f64,
     ratio_to_strict_times_cores: f64,
     ratio_to_strict_times_cores_shared_roots: f64,
+    ratio_to_strict_times_cores_indexed: f64,
     fdatasync_ms: f64,
     machine: Machine,
 }
@@ -127,17 +128,22 @@ async fn measure(arguments: &Arguments, data: &Path, trust: &Path) -> Result<Rep
 
     let drive = Drive { address: address_of(service.url())?, about: &about, connections, shape };
     let shared = statements.split_off(entries);
+    // Indexing is part of the cost, and would slow the measurement of the bound.
+    let indexed = async || {
+        let started = Instant::now();
+        unsearched(&officer, Duration::MAX).await.map(|_| started.elapsed())
+    };
+    indexed().await?;
     let strict_before = strict()?;
     let processor_before = service.processor_seconds();
     let each = drive.run(statements, Signatures::Each).await?;
+    indexed().await?;
     let processor = service.processor_seconds().zip(processor_before);
     let strict_between = strict()?;
     let shared = drive.run(shared, Signatures::Shared).await?;
+    let indexed_rate = entries as f64 / (shared.elapsed + indexed().await?).as_secs_f64();
     let strict_after = strict()?;
     let memory_peak_bytes = service.memory_peak_bytes();
-    let indexing = Instant::now();
-    let is_indexed = arguments.prefill == 0 && unsearched(&officer, Duration::MAX).await? == 0;
-    let until_indexed = each.elapsed + shared.elapsed + 2 * STRICT_TIME + indexing.elapsed();
     service.stop()?;
 
     let stored = arguments.subject.database.is_none().then(|| stored_bytes(data)).transpose()?;
@@ -164,8 +170,7 @@ async fn measure(arguments: &Arguments, data: &Path, trust: &Path) -> Result<Rep
         entries_per_second_shared_roots: shared_rate,
         latency_ms_p50_shared_roots: shared_p50,
         latency_ms_p99_shared_roots: shared_p99,
-        entries_per_second_indexed: is_indexed
-            .then(|| (2 * entries) as f64 / until_indexed.as_secs_f64()),
+        entries_per_second_indexed: indexed_rate,
         bytes_per_entry: stored
             .map(|bytes| bytes as f64 / (2 * entries + arguments.prefill as usize) as f64),
         memory_peak_bytes,
@@ -181,6 +186,7 @@ async fn measure(arguments: &Arguments, data: &Path, trust: &Path) -> Result<Rep
             shared_rate,
             [strict_between, strict_after],
         ),
+        ratio_to_strict_times_cores_indexed: ratio(indexed_rate, [strict_between, strict_after]),
         fdatasync_ms,
         machine,
     })
@@ -293,10 +299,11 @@ fn print(report: &Report, output: &Output) {
     output.row("share of strict verification × cores", ratio, 2);
     output.row("latency p50, ms", report.latency_ms_p50_shared_roots, 1);
     output.row("latency p99, ms", report.latency_ms_p99_shared_roots, 1);
+    output.heading("the same, until searchable");
+    output.row("entries per second", report.entries_per_second_indexed, 0);
+    let ratio = report.ratio_to_strict_times_cores_indexed;
+    output.row("share of strict verification × cores", ratio, 2);
     output.heading("both");
-    if let Some(rate) = report.entries_per_second_indexed {
-        output.row("entries per second, until searchable", rate, 0);
-    }
     if let Some(bytes) = report.bytes_per_entry {
         output.row("bytes stored per entry", bytes, 0);
     }

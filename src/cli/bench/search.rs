@@ -31,7 +31,7 @@ const COMPLETE: u32 = 16;
 /// Longest time for one kind of search.
 const KIND_TIME_MAX: Duration = Duration::from_secs(60);
 /// Time from one look whether all can be found by its words to the next.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// How much there is.
 #[derive(clap::Args)]
