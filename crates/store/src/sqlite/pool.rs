@@ -73,14 +73,11 @@ async fn open_with(
     let checkpointer = is_writer.then(|| Arc::new(Checkpointer::new(options.clone())));
     // Page caches in KiB, each for one connection.
     let (options, connections) = match role {
-        PoolRole::Writer => {
-            (options.pragma("cache_size", "-32768").pragma("secure_delete", "on"), 1)
+        PoolRole::Writer | PoolRole::Keyring => {
+            (options.pragma("cache_size", "-16384").pragma("secure_delete", "on"), 1)
         }
         PoolRole::Readers { connections } => {
             (options.pragma("cache_size", "-8192").pragma("query_only", "on"), connections)
-        }
-        PoolRole::Keyring => {
-            (options.pragma("cache_size", "-65536").pragma("secure_delete", "on"), 1)
         }
         PoolRole::Tokens => (options.pragma("cache_size", "-2048"), 1),
     };
