@@ -21,7 +21,7 @@ use attestry_store::{
 use attestry_vault::{KeysError, SubmissionKey, open_payload};
 use uuid::Uuid;
 
-use super::{IntakeService, words::words};
+use super::{IntakeService, scan::malformed, words::words};
 use crate::{ServiceError, kernel::own_ids::own_id};
 
 /// Entries of one round.
@@ -30,6 +30,8 @@ const PAGE: u32 = 512;
 const NEWEST_WITHIN: Duration = Duration::from_secs(2);
 /// Terms of one transaction.
 const TERMS_AT_ONCE: usize = 32_768;
+/// Payloads are read in groups of about this many bytes.
+const BYTES_AT_ONCE: usize = 512 << 10;
 /// Lines of a summary that are random numbers: their parts are no words, and each would be a row of its own.
 const RANDOM: [&str; 2] = ["Submission", "Salt"];
 /// Whose key the terms are made with: that of an id nobody has.
@@ -50,11 +52,19 @@ struct Sealed {
     index: LeafIndex,
     digest: Hash,
     body: Vec<u8>,
+    key: SubmissionKey,
+}
+
+/// The file list that a manifest statement commits to.
+struct Listed {
+    submission: Uuid,
+    index: LeafIndex,
+    commitment: Hash,
 }
 
 /// Terms of submissions, as they are collected.
-struct Collected<'a> {
-    key: &'a SubmissionKey,
+struct Collected {
+    key: SubmissionKey,
     terms: Vec<(Term, Uuid)>,
     /// The terms of each text among them: most of what one statement says, the next one says too.
     known: HashMap<String, Vec<Term>>,
@@ -76,19 +86,25 @@ impl IntakeService {
         let last_leaf = Some(last.leaf_hash);
         next = LeafIndex(last.index.0 + 1);
         let more = entries.len() == PAGE as usize;
-        let mut collected = Collected { key: &key, terms: Vec::new(), known: HashMap::new() };
-        let said = self.searchable(&entries).await?;
-        self.kernel.vault.remember_keys(&said.iter().map(|it| it.submission).collect()).await?;
-        for Sealed { submission, index, digest, body } in said {
-            match self.collect(submission, (digest, &body), &mut collected).await {
-                Ok(()) => {}
-                Err(error @ ServiceError::Store(_)) => return Err(error),
-                // Skipping it would hide its duplicates for good.
-                Err(ServiceError::Vault(error)) if error.is_transient() => return Err(error.into()),
-                // What is damaged is found by `fsck`; nothing after it waits for that.
-                Err(error) => {
-                    tracing::error!(%submission, %index, %error, "could not be indexed for search");
-                }
+        let mut collected =
+            Collected { key: key.clone(), terms: Vec::new(), known: HashMap::new() };
+        let mut said = self.searchable(&entries).await?;
+        while !said.is_empty() {
+            let mut bytes = 0;
+            let fits = |it: &&Sealed| {
+                bytes += it.body.len();
+                bytes <= BYTES_AT_ONCE
+            };
+            let count = said.iter().take_while(fits).count().max(1);
+            let group: Vec<Sealed> = said.drain(..count).collect();
+            // This takes tens of milliseconds, for which requests would wait on the runtime's threads.
+            let read = move || (collected.add_statements(&group), collected);
+            let lists;
+            (lists, collected) =
+                tokio::task::spawn_blocking(read).await.map_err(|error| malformed(&error))?;
+            for Listed { submission, index, commitment } in lists {
+                let added = self.collect_files(submission, commitment, &mut collected).await;
+                skip_damaged(submission, index, added)?;
             }
             if collected.terms.len() >= TERMS_AT_ONCE {
                 self.keep_terms(&mut collected).await?;
@@ -124,9 +140,20 @@ impl IntakeService {
             let submission = Uuid::from_slice(&entry.subject).ok()?;
             let is_own =
                 under.is_none_or(|under| under == submission) && submission.get_version_num() != 8;
-            is_own.then_some(Sealed { submission, index: entry.index, digest, body })
+            is_own.then_some((submission, entry.index, digest, body))
         });
-        Ok(said.collect())
+        let said: Vec<_> = said.collect();
+        self.kernel.vault.remember_keys(&said.iter().map(|it| it.0).collect()).await?;
+        let mut searchable = Vec::with_capacity(said.len());
+        for (submission, index, digest, body) in said {
+            match self.kernel.vault.existing_key(submission).await {
+                Ok(key) => searchable.push(Sealed { submission, index, digest, body, key }),
+                // Erased meanwhile.
+                Err(KeysError::Destroyed { .. } | KeysError::Unknown { .. }) => {}
+                Err(error) => skip_damaged(submission, index, Err(error.into()))?,
+            }
+        }
+        Ok(searchable)
     }
 
     /// The first entry that was not read. What was made from another log, or with another key, begins
@@ -180,35 +207,11 @@ impl IntakeService {
         Ok(size.0.saturating_sub(next))
     }
 
-    async fn collect(
-        &self,
-        submission: Uuid,
-        (digest, body): (Hash, &[u8]),
-        collected: &mut Collected<'_>,
-    ) -> Result<(), ServiceError> {
-        let key = match self.kernel.vault.existing_key(submission).await {
-            Ok(key) => key,
-            // Erased meanwhile.
-            Err(KeysError::Destroyed { .. } | KeysError::Unknown { .. }) => return Ok(()),
-            Err(error) => return Err(error.into()),
-        };
-        let bytes = open_payload(&key, submission, &digest, body)?;
-        let payload = Payload::parse(&bytes, true)?;
-        for (_, text) in payload.summary().into_iter().filter(|(label, _)| !RANDOM.contains(label))
-        {
-            collected.add_words(submission, text);
-        }
-        if let Payload::Manifest(said) = &payload {
-            self.collect_files(submission, said.body().commitment.0, collected).await?;
-        }
-        Ok(())
-    }
-
     async fn collect_files(
         &self,
         submission: Uuid,
         commitment: Hash,
-        collected: &mut Collected<'_>,
+        collected: &mut Collected,
     ) -> Result<(), ServiceError> {
         let Some(record) = self.kernel.ledger.manifest(submission, commitment).await? else {
             return Ok(());
@@ -219,7 +222,7 @@ impl IntakeService {
         let manifest = self.stored_manifest(submission, record.openings).await?;
         for file in manifest.files() {
             collected.add_words(submission, file.path.clone());
-            collected.terms.push((file_term(collected.key, &file.sha256), submission));
+            collected.terms.push((file_term(&collected.key, &file.sha256), submission));
             if collected.terms.len() >= TERMS_AT_ONCE {
                 self.keep_terms(collected).await?;
             }
@@ -227,7 +230,7 @@ impl IntakeService {
         Ok(())
     }
 
-    async fn keep_terms(&self, collected: &mut Collected<'_>) -> Result<(), ServiceError> {
+    async fn keep_terms(&self, collected: &mut Collected) -> Result<(), ServiceError> {
         let terms = std::mem::take(&mut collected.terms);
         collected.known.clear();
         if terms.is_empty() {
@@ -257,13 +260,60 @@ impl IntakeService {
     }
 }
 
-impl Collected<'_> {
+impl Collected {
+    /// Adds the words of statements; returns the file lists that they name.
+    fn add_statements(&mut self, said: &[Sealed]) -> Vec<Listed> {
+        let mut lists = Vec::new();
+        for sealed @ &Sealed { submission, index, .. } in said {
+            match self.add_statement(sealed) {
+                Ok(list) => {
+                    lists.extend(list.map(|commitment| Listed { submission, index, commitment }));
+                }
+                Err(error) => report_damaged(submission, index, &error),
+            }
+        }
+        lists
+    }
+
+    fn add_statement(&mut self, said: &Sealed) -> Result<Option<Hash>, ServiceError> {
+        let bytes = open_payload(&said.key, said.submission, &said.digest, &said.body)?;
+        let payload = Payload::parse(&bytes, true)?;
+        for (_, text) in payload.summary().into_iter().filter(|(label, _)| !RANDOM.contains(label))
+        {
+            self.add_words(said.submission, text);
+        }
+        Ok(match &payload {
+            Payload::Manifest(manifest) => Some(manifest.body().commitment.0),
+            _ => None,
+        })
+    }
+
     fn add_words(&mut self, submission: Uuid, text: String) {
         let terms_of =
-            |text: &String| words(text).iter().map(|word| word_term(self.key, word)).collect();
+            |text: &String| words(text).iter().map(|word| word_term(&self.key, word)).collect();
         let terms = self.known.entry(text).or_insert_with_key(terms_of);
         self.terms.extend(terms.iter().map(|term| (*term, submission)));
     }
+}
+
+/// An outage stays an error, since skipping the entry would hide its duplicates for good.
+fn skip_damaged(
+    submission: Uuid,
+    index: LeafIndex,
+    indexed: Result<(), ServiceError>,
+) -> Result<(), ServiceError> {
+    match indexed {
+        Err(error @ ServiceError::Store(_)) => return Err(error),
+        Err(ServiceError::Vault(error)) if error.is_transient() => return Err(error.into()),
+        Err(error) => report_damaged(submission, index, &error),
+        Ok(()) => {}
+    }
+    Ok(())
+}
+
+/// `fsck` finds what is damaged; later entries do not wait for that.
+fn report_damaged(submission: Uuid, index: LeafIndex, error: &ServiceError) {
+    tracing::error!(%submission, %index, %error, "could not be indexed for search");
 }
 
 fn made_with(key: &SubmissionKey) -> Hash {
