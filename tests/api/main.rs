@@ -54,6 +54,7 @@ mod rotation;
 mod routes;
 mod scans;
 mod sessions;
+mod shutdown;
 mod slow_scan;
 mod statements;
 mod submissions;

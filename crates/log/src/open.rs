@@ -271,7 +271,7 @@ impl Open {
         let sequencing = sequencer::run(Arc::clone(&shared), waiting);
         let sequencer = OwnThread::run("sequencer", sequencing).map_err(OpenError::Thread)?;
         let publisher =
-            tokio::spawn(publisher::run(Arc::clone(&shared), heads, checkpoints.clone()));
+            tokio::spawn(publisher::run(Arc::downgrade(&shared), heads, checkpoints.clone()));
         Ok(Log { shared, queue, checkpoints, sequencer, publisher })
     }
 }

@@ -1,6 +1,9 @@
 //! Publishes the acknowledged head as a checkpoint, at most once a second.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{Arc, Weak},
+    time::Duration,
+};
 
 use attestry_platform::keys::SignError;
 use attestry_proof::{
@@ -45,20 +48,17 @@ pub(super) fn sign(shared: &Shared, head: Head) -> Result<Published, SignError> 
     Ok(Published { head, note: note.to_bytes(), signed_at: shared.clock.now().timestamp() })
 }
 
-/// Runs until the log is dropped.
+/// Runs until the log is dropped. `shared` owns the sender of `heads`, so a strong reference would keep the guard locked forever.
 pub(super) async fn run(
-    shared: Arc<Shared>,
+    shared: Weak<Shared>,
     mut heads: watch::Receiver<TreeSize>,
     published: watch::Sender<Arc<Published>>,
 ) {
     while heads.changed().await.is_ok() {
         // Receipts do not need checkpoints, so a signer that fails holds up nothing else and is asked again.
-        while let Err(error) = publish(&shared, &published) {
+        while let Some(Err(error)) = shared.upgrade().map(|shared| publish(&shared, &published)) {
             tracing::error!(%error, "a checkpoint could not be signed; will retry");
             tokio::time::sleep(CHECKPOINT_INTERVAL).await;
-            if heads.has_changed().is_err() {
-                return;
-            }
         }
         tokio::time::sleep(CHECKPOINT_INTERVAL).await;
     }
