@@ -33,7 +33,7 @@ use attestry_http::{
     oidc::Oidc,
     server::{ListenError, Listener},
 };
-use attestry_log::{Open, guard::lock_directory, lineage};
+use attestry_log::{Open, guard::DirectoryLock, lineage};
 use attestry_platform::{
     clock::{Clock, SystemClock},
     disk::Disk,
@@ -102,7 +102,7 @@ pub struct Application {
     identity: Identity,
     jobs: Runner,
     /// Held so that no second process uses the data directory.
-    _lock: std::fs::File,
+    _lock: DirectoryLock,
 }
 
 impl Application {
@@ -144,7 +144,7 @@ impl Application {
             first_start::refuse_second_log(storage, &backends, identity.origin.as_deref())?;
         }
         make_private(&storage.data)?;
-        let lock = lock_directory(&storage.data)?;
+        let lock = DirectoryLock::acquire(&storage.data)?;
         let policies = load_policies(&identity)?;
         let office = identity.office_program.as_deref();
         let office =

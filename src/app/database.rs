@@ -9,7 +9,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use attestry_log::guard::{GuardError, lock_directory};
+use attestry_log::guard::{DirectoryLock, GuardError};
 use attestry_remote::RemoteError;
 use attestry_store::postgres::{Address, Contents, Database, Imported, PostgresError};
 
@@ -164,7 +164,7 @@ pub async fn migrate(
     if !is_switched && !has_sqlite(storage) {
         return Err(nothing());
     }
-    let _lock = lock_directory(&storage.data)?;
+    let _lock = DirectoryLock::acquire(&storage.data)?;
     let database = Database::claim(address).await?;
     let imported = match database.contents() {
         Contents::Log if is_switched => None,

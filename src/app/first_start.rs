@@ -2,7 +2,7 @@
 
 use attestry_log::{
     OpenError,
-    guard::{Guard, lock_directory},
+    guard::{DirectoryLock, Guard},
 };
 use attestry_platform::keys::LogSigners;
 use attestry_proof::size::TreeSize;
@@ -20,7 +20,7 @@ pub(super) fn refuse_second_log(
     if let Some(head) = backends.remembered(storage, origin)? {
         if is_local {
             // Another service's guard is in use, not ahead.
-            lock_directory(&storage.guard)?;
+            DirectoryLock::acquire(&storage.guard)?;
         }
         return Err(OpenError::Rollback { remembered: head.size, found: TreeSize(0) }.into());
     }

@@ -7,7 +7,7 @@ use std::{
 
 use attestry_log::{
     fsck::{Findings, extent},
-    guard::{Guard, GuardError, lock_directory},
+    guard::{DirectoryLock, Guard, GuardError},
 };
 use attestry_platform::{
     entropy::OsEntropy,
@@ -102,7 +102,7 @@ pub async fn fsck_on(
         }
         _ => {}
     }
-    let _lock = lock_directory(&storage.data)?;
+    let _lock = DirectoryLock::acquire(&storage.data)?;
     Scope { storage, backends, open_files, with_guard: true, progress }.check().await
 }
 

@@ -9,7 +9,7 @@ mod vault;
 
 use std::path::PathBuf;
 
-use attestry_log::guard::lock_directory;
+use attestry_log::guard::DirectoryLock;
 use attestry_platform::keys::LogSigners;
 use attestry_remote::{Bucket, Ownership};
 use attestry_store::postgres::Address;
@@ -54,7 +54,7 @@ pub(crate) async fn migrate(
     if Locations::of(to, storage) == Locations::default() {
         return Ok(moved);
     }
-    let _lock = lock_directory(&storage.data)?;
+    let _lock = DirectoryLock::acquire(&storage.data)?;
     let mut present = Backends::from(database::claim(storage, address, false).await?);
     if !present.has_ledger(storage) {
         return Err(no_log(storage));

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use attestry::log::guard::lock_directory;
+use attestry::log::guard::DirectoryLock;
 
 use crate::support::{Server, stopped};
 
@@ -14,7 +14,7 @@ async fn a_service_that_outlives_its_server_releases_the_guard() {
     let (service, data) = (Arc::clone(&server.service), server.directory.path().join("data"));
     // Like a job or a request that is still running when the server closes.
     let last_user = tokio::spawn(async move {
-        while lock_directory(&data).is_err() {
+        while DirectoryLock::acquire(&data).is_err() {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
         drop(service);

@@ -20,6 +20,8 @@ use attestry_proof::{hash::Hash, size::TreeSize};
 use attestry_store::ledger::Head;
 
 use super::journal::{FileJournal, Journal, JournalError};
+#[doc(hidden)]
+pub use super::lock::DirectoryLock;
 
 const MAGIC: &[u8; 16] = b"attestry/guard/1";
 const SLOT_BYTES: usize = 512;
@@ -120,7 +122,7 @@ pub struct FileGuard {
     state: Mutex<State>,
     journal: FileJournal,
     /// Held for its lock alone.
-    _lock: File,
+    _lock: DirectoryLock,
 }
 
 struct State {
@@ -135,7 +137,7 @@ impl FileGuard {
     /// # Errors
     /// [`GuardError::Locked`] or [`GuardError::Io`].
     pub fn open(directory: &Path, origin: &str) -> Result<Self, GuardError> {
-        let lock = lock_directory(directory)?;
+        let lock = DirectoryLock::acquire(directory)?;
         let path = directory.join("head");
         let file = match fs::OpenOptions::new().read(true).write(true).open(&path) {
             Ok(file) => Some(file),

@@ -15,6 +15,7 @@ pub mod fsck;
 pub mod guard;
 pub mod journal;
 pub mod lineage;
+mod lock;
 mod open;
 mod proofs;
 mod publisher;

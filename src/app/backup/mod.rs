@@ -19,7 +19,7 @@ use std::{
 };
 
 use attestry_client::failure::{Failure, REFUSED};
-use attestry_log::{guard::lock_directory, lineage};
+use attestry_log::{guard::DirectoryLock, lineage};
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
     disk::Disk,
@@ -110,7 +110,7 @@ pub(crate) async fn backup(
     backends.check(storage, true).await.map_err(Failure::usage)?;
     let working = storage.data.join(WORKING);
     make_private(&working).map_err(Failure::usage)?;
-    let _lock = lock_directory(&working)
+    let _lock = DirectoryLock::acquire(&working)
         .map_err(|error| Failure::usage(format!("another backup may be running: {error}")))?;
     let (data, keys) = (Place::open(to, backends)?, Place::open(keys_to, backends)?);
     let copy = Storage::new(working.join("copy"), None);

@@ -2,14 +2,13 @@
 //! verified, so a refusal leaves nothing behind.
 
 use std::{
-    fs::{self, File},
-    io,
+    fs, io,
     path::{Path, PathBuf},
     sync::Arc,
 };
 
 use attestry_client::failure::{Failure, REFUSED};
-use attestry_log::guard::lock_directory;
+use attestry_log::guard::DirectoryLock;
 use attestry_platform::{entropy::OsEntropy, keys::LogSigners};
 use attestry_proof::hash::Hash;
 use attestry_store::{
@@ -63,7 +62,7 @@ pub(super) async fn run(
     backends: Backends,
     source: (&str, &str),
     is_repeated: bool,
-) -> Result<(File, Backends, Progress), Failure> {
+) -> Result<(DirectoryLock, Backends, Progress), Failure> {
     let storage = request.storage;
     let unusable =
         |error: io::Error| Failure::usage(format!("{}: {error}", storage.data.display()));
@@ -88,7 +87,7 @@ pub(super) async fn run(
     }
     let backends = backends.with_database(database);
     make_private(&storage.data).map_err(Failure::usage)?;
-    let lock = lock_directory(&storage.data).map_err(Failure::usage)?;
+    let lock = DirectoryLock::acquire(&storage.data).map_err(Failure::usage)?;
     Progress::default().write(storage)?;
     clear(storage).map_err(unusable)?;
     let verified = match verify(request, &backends, source, is_repeated).await {

@@ -11,7 +11,7 @@ mod succeed;
 use std::sync::Arc;
 
 use attestry_client::failure::Failure;
-use attestry_log::guard::{Guard, GuardError, lock_directory};
+use attestry_log::guard::{DirectoryLock, Guard, GuardError};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::payload::succession::Succession;
 use attestry_remote::Ownership;
@@ -88,7 +88,7 @@ async fn in_place(
     request: &Request<'_>,
     backends: Backends,
     found: Option<Progress>,
-) -> Result<(std::fs::File, Backends, Progress), Failure> {
+) -> Result<(DirectoryLock, Backends, Progress), Failure> {
     let storage = request.storage;
     let nothing = || {
         Failure::usage(format!(
@@ -99,7 +99,7 @@ async fn in_place(
     if !storage.log_keys().is_dir() {
         return Err(nothing());
     }
-    let lock = lock_directory(&storage.data).map_err(Failure::usage)?;
+    let lock = DirectoryLock::acquire(&storage.data).map_err(Failure::usage)?;
     let database = match request.address.filter(|_| found.is_some()) {
         Some(address) => Some(Database::claim(address).await.map_err(Failure::usage)?),
         None => database::claim(storage, request.address, false).await.map_err(Failure::usage)?,

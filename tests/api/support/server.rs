@@ -6,7 +6,7 @@ use attestry::{
     app::{Application, Listening, fsck::fsck_on as check},
     config::{Identity, Listen, Storage},
     http::{EntriesAccess, oidc::settings::OidcSettings},
-    log::guard::lock_directory,
+    log::guard::DirectoryLock,
     service::Service,
     service::jobs::Tick,
     webhook::Reach,
@@ -307,7 +307,7 @@ pub async fn stopped(server: Server) -> tempfile::TempDir {
     let deadline = std::time::Instant::now() + PATIENCE;
     // It may still be finishing what it had begun; the guard is the last that it lets go.
     for held in [&storage.data, &storage.guard] {
-        while let Err(error) = lock_directory(held) {
+        while let Err(error) = DirectoryLock::acquire(held) {
             assert!(std::time::Instant::now() < deadline, "{error}");
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
