@@ -2,6 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+#[macro_use]
 mod names;
 
 use std::{net::SocketAddr, sync::Arc};
