@@ -23,6 +23,10 @@ pub struct Problem {
     /// The deciding rules, if the policy denied the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) policy: Option<Box<DecidedBy>>,
+    /// Whether the detail names the dependency that failed.
+    #[serde(skip)]
+    #[schema(ignore)]
+    pub(crate) names_dependency: bool,
     /// Seconds after which to try again.
     #[serde(skip)]
     #[schema(ignore)]

@@ -14,10 +14,9 @@ use axum::{
 use super::{
     AppState, REQUEST_TIMEOUT,
     backlog::Backlog,
-    cluster, disk_full,
     limits::{Admission, BodyUse, Limits, Watch},
     metrics::Measurement,
-    problem,
+    outage, problem, refresh,
 };
 
 /// The state of both.
@@ -59,7 +58,7 @@ pub(super) async fn admit(
         Ok(_room) => next.run(request).await,
         Err(refusal) => refusal.into_response(),
     };
-    let response = disk_full::explain(&front.app, body_bytes, response).await;
+    let response = outage::explain(&front.app, body_bytes, response).await;
     let response = problem::unify(is_concise, response).await;
     measurement.end(response.status());
     response
@@ -71,7 +70,7 @@ pub(super) async fn serve(
     mut request: Request,
     next: Next,
 ) -> Response {
-    if let Err(error) = cluster::refresh(&front.app, request.uri().path()).await {
+    if let Err(error) = refresh::before(&front.app, request.method(), request.uri().path()).await {
         return Problem::from(error).into_response();
     }
     let body_use = if kind == RouteKind::Streaming { BodyUse::Streamed } else { BodyUse::Whole };

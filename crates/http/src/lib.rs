@@ -4,9 +4,7 @@
 
 pub mod auth;
 mod backlog;
-mod cluster;
 mod connections;
-mod disk_full;
 mod front;
 pub mod limits;
 pub mod link_rate;
@@ -15,9 +13,11 @@ pub mod notice_rate;
 pub mod oidc;
 pub mod open;
 mod openapi;
+mod outage;
 mod probes;
 mod problem;
 pub mod purpose;
+mod refresh;
 pub mod routes;
 pub mod server;
 pub mod session;

@@ -5,6 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_service::{ServiceError, kernel::health::Dependency};
 use axum::{
     extract::{MatchedPath, Request},
     http::{Method, StatusCode},
@@ -65,16 +66,16 @@ fn register_zeros() {
 /// All metrics as text. How it is with checkpoints is looked up now: where none is signed any more, nothing happens
 /// that would be counted.
 pub(super) async fn render(app: &AppState) -> String {
-    let is_ready = probes::not_ready(app).await.is_none();
-    let is_disk_full = app.service.is_disk_full(0).await;
-    // Without the database, the last count stays.
-    match tokio::time::timeout(probes::DATABASE_WAIT_MAX, app.service.overdue_cases()).await {
-        Ok(Ok(overdue)) => metrics::gauge!("attestry_cases_overdue").set(overdue as f64),
-        Ok(Err(error)) => tracing::warn!(%error, "overdue cases could not be counted"),
-        Err(_) => tracing::warn!("overdue cases could not be counted in time"),
+    let (not_ready, failing, ()) =
+        tokio::join!(probes::not_ready(app), app.service.failing_dependencies(), count_work(app));
+    let flag = |is_set: bool| f64::from(u8::from(is_set));
+    metrics::gauge!("attestry_ready").set(flag(not_ready.is_none()));
+    metrics::gauge!("attestry_log_stopped").set(flag(probes::not_live(app).is_some()));
+    metrics::gauge!("attestry_disk_full").set(flag(failing.contains(&Dependency::Disk)));
+    for dependency in Dependency::ALL {
+        metrics::gauge!("attestry_dependency_up", "dependency" => dependency.label())
+            .set(flag(!failing.contains(&dependency)));
     }
-    metrics::gauge!("attestry_ready").set(f64::from(u8::from(is_ready)));
-    metrics::gauge!("attestry_disk_full").set(f64::from(u8::from(is_disk_full)));
     let log = app.service.log();
     // The checkpoint first, for the log only grows.
     let checkpoint = log.checkpoint();
@@ -82,6 +83,25 @@ pub(super) async fn render(app: &AppState) -> String {
     metrics::gauge!("attestry_checkpoint_timestamp_seconds").set(checkpoint.signed_at as f64);
     metrics::gauge!("attestry_checkpoint_waiting_entries").set(waiting as f64);
     app.metrics.render()
+}
+
+/// Without the database, the last values stay.
+async fn count_work(app: &AppState) {
+    let count = async {
+        let backed_up_at = app.service.backed_up_at().await?.unwrap_or(0);
+        metrics::gauge!("attestry_backup_timestamp_seconds").set(backed_up_at as f64);
+        app.service.log().refuse_if_lost()?;
+        let (pending, waiting_s) = app.service.erasure_backlog().await?;
+        metrics::gauge!("attestry_erasures_pending").set(pending as f64);
+        metrics::gauge!("attestry_erasure_waiting_seconds").set(waiting_s as f64);
+        metrics::gauge!("attestry_cases_overdue").set(app.service.overdue_cases().await? as f64);
+        Ok::<_, ServiceError>(())
+    };
+    match tokio::time::timeout(probes::DATABASE_WAIT_MAX, count).await {
+        Ok(Ok(())) => {}
+        Ok(Err(error)) => tracing::warn!(%error, "some metrics could not be updated"),
+        Err(_) => tracing::warn!("some metrics could not be updated in time"),
+    }
 }
 
 /// A request that is being served.

@@ -3,8 +3,8 @@
 //! Order of a batch, and what a crash between two steps means:
 //! 1. the ledger commits entries, payloads, tiles and head in one transaction (before: nothing
 //!    happened);
-//! 2. the guard records the head (before: the batch is there but nobody was told; recovery records
-//!    it);
+//! 2. the guard records the head, if that extends the one it holds (before: the batch is there but
+//!    nobody was told; recovery records it);
 //! 3. the root is signed and every waiter gets its receipt (before: a client asks again and gets
 //!    the same position).
 
@@ -13,6 +13,7 @@
 mod edge;
 pub mod fsck;
 pub mod guard;
+mod history;
 pub mod journal;
 pub mod lineage;
 mod lock;
@@ -20,7 +21,6 @@ mod open;
 mod proofs;
 mod publisher;
 mod sequencer;
-mod shared_guard;
 
 use std::sync::{Arc, RwLock};
 
@@ -67,7 +67,7 @@ struct Shared {
     note_key: VerifierKey,
     ledger: Arc<dyn Ledger>,
     guard: Arc<dyn Guard>,
-    guarded: shared_guard::Guarded,
+    history: history::History,
     edge: edge::Edge,
     lineage: attestry_proof::payload::succession::Lineage,
     signers: LogSigners,
@@ -102,8 +102,8 @@ pub enum Stopped {
     /// A commit had an unknown outcome that could not be settled.
     #[error("the outcome of a commit could not be determined: {0}")]
     UnknownOutcome(String),
-    /// The guard could not be written.
-    #[error("the guard could not be written: {0}")]
+    /// The guard failed, or it and the ledger are not on one history.
+    #[error("{0}")]
     Guard(String),
     /// The head could not be signed.
     #[error("the head could not be signed: {0}")]
@@ -241,14 +241,13 @@ impl Shared {
 
     /// Steps 2 and 3 of a batch, and of recovery: remember the head, then sign its root. Blocks
     /// until a local guard is on disk, so it is for the sequencer's own thread and for opening.
-    async fn acknowledge(&self, head: Head) -> Result<Arc<Acknowledged>, LogError> {
-        if self.guard.is_shared() {
-            self.advance_guard(head, false).await?;
-        } else {
-            self.guard
-                .record(head)
-                .map_err(|error| self.stop(Stopped::Guard(error.to_string())))?;
-        }
+    async fn acknowledge(
+        &self,
+        head: Head,
+        base: Option<Head>,
+    ) -> Result<Arc<Acknowledged>, LogError> {
+        self.advance_guard(head, base).await?;
+        self.refuse_if_stopped()?;
         metrics::counter!("attestry_guard_writes_total").increment(1);
         Ok(self.sign(head)?)
     }

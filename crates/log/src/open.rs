@@ -251,7 +251,7 @@ impl Open {
             origin: self.origin,
             note_key,
             lineage,
-            guarded: Default::default(),
+            history: Default::default(),
             edge: Default::default(),
             ledger: self.ledger,
             guard: self.guard,
@@ -262,10 +262,13 @@ impl Open {
             head_changed,
             stopped: RwLock::new(None),
         });
-        shared.acknowledge(head).await.map_err(|error| match error {
+        shared.acknowledge(head, None).await.map_err(|error| match error {
             LogError::Stopped(reason) => reason,
             other => Stopped::Guard(other.to_string()),
         })?;
+        if let Some(fence) = shared.ledger.fence() {
+            fence.anchor_to(Arc::downgrade(&shared) as _);
+        }
         let checkpoints = watch::Sender::new(Arc::new(publisher::sign(&shared, head)?));
         let (queue, waiting) = mpsc::channel(QUEUE_ENTRIES);
         let sequencing = sequencer::run(Arc::clone(&shared), waiting);

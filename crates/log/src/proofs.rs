@@ -9,7 +9,7 @@ use attestry_proof::{
     },
     size::{LeafIndex, TreeSize},
 };
-use attestry_store::ledger::Head;
+use attestry_store::ledger::{Head, StoreError};
 
 use super::{Log, LogError, Shared, publisher, sign_root};
 
@@ -38,7 +38,7 @@ impl Snapshot {
 
 impl Log {
     /// The log as it was when the batch ended that made it `size` entries long; `None` if none ended
-    /// there. The root is the one that was committed then, so nothing new is signed.
+    /// there. Its root is proved to lie on the acknowledged history before it is signed.
     ///
     /// # Errors
     /// [`LogError::Beyond`] for a size that is not acknowledged, or a failing store or signer.
@@ -51,6 +51,9 @@ impl Log {
         let batch = self.shared.ledger.batch_of(last).await?;
         let Some(batch) = batch.filter(|batch| batch.size == size) else { return Ok(None) };
         let head = Head { size, root: batch.root };
+        if !self.shared.is_one_history(acknowledged, head).await? {
+            return Err(StoreError::Corrupt { what: "batch", place: size.0 }.into());
+        }
         let note = publisher::sign(&self.shared, head)?.note;
         let origin = self.shared.lineage.origin_at(&self.shared.origin, size.0);
         let signature = sign_root(&self.shared.signers, origin, head)?;

@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 
 use attestry_proof::{cose::receipt::RootSignature, log::edge::Growth, size::LeafIndex};
 use attestry_store::ledger::{
-    AppendError, Appended, BATCH_ENTRIES_MAX, Candidate, Outcome, StoreError,
+    AppendError, Appended, BATCH_ENTRIES_MAX, Candidate, Head, Outcome, StoreError,
 };
 use tokio::sync::{mpsc, oneshot};
 use uuid::Uuid;
@@ -90,7 +90,8 @@ async fn commit(shared: &Arc<Shared>, queue: &Queue, candidates: &[Candidate]) -
     let Some(growth) = appended.growth else {
         return Ok(appended.outcomes.into_iter().map(|outcome| place(outcome, None)).collect());
     };
-    let acknowledged = shared.acknowledge(appended.head).await?;
+    let (size, root) = growth.base();
+    let acknowledged = shared.acknowledge(appended.head, Some(Head { size, root })).await?;
     metrics::gauge!("attestry_log_entries").set(appended.head.size.0 as f64);
     let new = (growth, Arc::clone(&acknowledged.signature));
     Ok(appended.outcomes.into_iter().map(|outcome| place(outcome, Some(&new))).collect())
@@ -110,6 +111,7 @@ async fn append(
     let doubt = match shared.ledger.append_batch(batch, at_ms, candidates).await {
         Ok(appended) => return Ok(appended),
         Err(AppendError::NotCommitted(error)) => {
+            shared.refuse_if_stopped()?;
             tracing::warn!(%error, "a batch was not committed");
             return Err(LogError::NotCommitted(error.to_string()));
         }
@@ -127,16 +129,16 @@ async fn settle(
     doubt: &str,
 ) -> Result<Appended, LogError> {
     let stop = |reason: String| LogError::from(shared.stop(Stopped::UnknownOutcome(reason)));
-    match once_reachable(queue, || shared.ledger.find_batch(batch)).await {
+    match once_reachable(shared, queue, || shared.ledger.find_batch(batch)).await {
         Ok(None) => Err(LogError::NotCommitted(doubt.to_owned())),
         Ok(Some(head)) => {
             // It is there. What is missing is only the answer: which position each candidate has.
-            shared.acknowledge(head).await?;
+            shared.acknowledge(head, None).await?;
             let mut outcomes = Vec::with_capacity(candidates.len());
             for candidate in candidates {
                 let find =
                     || shared.ledger.find_statement(candidate.issued_at, candidate.leaf_hash);
-                let found = once_reachable(queue, find).await;
+                let found = once_reachable(shared, queue, find).await;
                 outcomes.push(match found.map_err(|error| stop(error.to_string()))? {
                     Some(index) => Outcome::AlreadyLogged(index),
                     // Which precondition failed is not recorded; whoever judges again finds out.
@@ -152,14 +154,18 @@ async fn settle(
     }
 }
 
-/// Asks until the database can be reached, or the log is closed.
+/// Asks until the database can be reached, or the log is closed or has stopped.
 async fn once_reachable<T, F: Future<Output = Result<T, StoreError>>>(
+    shared: &Shared,
     queue: &Queue,
     ask: impl Fn() -> F,
 ) -> Result<T, StoreError> {
     loop {
         match ask().await {
-            Err(error) if error.is_unavailable() && !queue.is_closed() => {}
+            Err(error)
+                if error.is_unavailable()
+                    && !queue.is_closed()
+                    && shared.refuse_if_stopped().is_ok() => {}
             answer => return answer,
         }
         tokio::time::sleep(RETRY_AFTER).await;

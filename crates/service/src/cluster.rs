@@ -15,9 +15,15 @@ impl Service {
         self.kernel.ledger.nodes().is_some()
     }
 
-    /// Makes everything that other nodes have committed count here too. Call it before each request.
+    /// Makes everything that other nodes have committed count here too, and checks that the ledger has lost nothing.
+    /// Call it before each request.
     pub fn refresh(&self) -> BoxFuture<'_, Result<(), ServiceError>> {
         self.kernel.refresh()
+    }
+
+    /// Reports a request that failed for no fault of its own, so that the next health checks look closer.
+    pub fn suspect_dependencies(&self) {
+        self.kernel.health.suspect_all();
     }
 
     /// Keeps a value that any node can redeem once, under a name that no one can guess.

@@ -510,7 +510,19 @@ impl ServiceError {
         Self::is_outage(self)
     }
 
-    /// The same for any error: such a store fails with an I/O error of kind `NotConnected` as the cause.
+    /// Whether a store or the key service failed, rather than something being gone or damaged. Work that meets such an
+    /// error must be repeated, never skipped.
+    pub(crate) fn is_transient(&self) -> bool {
+        match self {
+            Self::Store(error) => matches!(error, StoreError::Engine(_)),
+            Self::Files(error) => matches!(error, FilesError::Engine(_)),
+            Self::Vault(error) => error.is_transient(),
+            Self::Log(error) => matches!(error, LogError::NotCommitted(_) | LogError::Stopped(_)),
+            error => matches!(error, Self::Journal(_)),
+        }
+    }
+
+    /// As [`Self::is_unreachable`], for any error: such a store fails with an I/O error of kind `NotConnected` as the cause.
     #[doc(hidden)]
     #[must_use]
     pub fn is_outage(error: &(dyn std::error::Error + 'static)) -> bool {

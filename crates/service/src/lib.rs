@@ -89,7 +89,7 @@ pub struct Service {
     audit: Arc<AuditService>,
     registration: Arc<RegistrationService>,
     portal: Arc<PortalService>,
-    /// Runs the jobs that need no configuration: deleting abandoned drafts, and a node's heartbeat.
+    /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, and checking a shared guard.
     sweeper: Runner,
     is_shutting_down: AtomicBool,
 }
@@ -132,6 +132,9 @@ impl Service {
         sweeper.spawn(&intake, Box::new(jobs::Sweep));
         if kernel.ledger.nodes().is_some() {
             sweeper.spawn(&kernel, Box::new(jobs::Heartbeat));
+        }
+        if kernel.log.has_shared_guard() {
+            sweeper.spawn(&kernel, Box::new(jobs::Reconcile));
         }
         Self {
             kernel,

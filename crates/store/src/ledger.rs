@@ -153,6 +153,13 @@ pub enum StoreError {
 }
 
 impl StoreError {
+    /// The database did not answer in the time that the caller allows.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn timed_out() -> Self {
+        Self::Engine(sqlx::Error::PoolTimedOut)
+    }
+
     /// Whether the database is out of reach for now.
     #[must_use]
     pub fn is_unavailable(&self) -> bool {
@@ -490,6 +497,18 @@ pub trait Ledger: Send + Sync {
 
     /// Cosignatures of witnesses on checkpoints.
     fn cosignatures(&self) -> &dyn Cosignatures;
+
+    /// What keeps the ledger off a database that lacks acknowledged entries, if it has that.
+    #[doc(hidden)]
+    fn fence(&self) -> Option<&crate::fence::Fence> {
+        None
+    }
+
+    /// Commits a transaction that stores `filler` and deletes it again, for health checks.
+    #[doc(hidden)]
+    fn probe_write<'a>(&'a self, _filler: &'a [u8]) -> BoxFuture<'a, Result<(), StoreError>> {
+        self.ping()
+    }
 
     /// Reads one page and answers, for health checks.
     fn ping(&self) -> BoxFuture<'_, Result<(), StoreError>>;

@@ -10,6 +10,8 @@ pub mod clearance;
 pub mod confidential;
 mod db;
 pub mod effects;
+#[doc(hidden)]
+pub mod fence;
 pub mod files;
 pub mod identity;
 pub mod keyring;

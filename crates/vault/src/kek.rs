@@ -60,6 +60,12 @@ pub trait KeyEncryption: Send + Sync {
     fn refresh(&self) -> BoxFuture<'_, Result<(), KekError>> {
         Box::pin(std::future::ready(Ok(())))
     }
+
+    /// Checks that the place where the keys are kept can be read, and not just a copy in memory.
+    #[doc(hidden)]
+    fn probe(&self) -> BoxFuture<'_, Result<(), KekError>> {
+        Box::pin(async { self.current_epoch().await.map(drop) })
+    }
 }
 
 /// Why a key-encryption key cannot be used.
@@ -196,6 +202,14 @@ impl Inner {
         Ok(())
     }
 
+    fn require_stored(&self) -> Result<(), KekError> {
+        let has_keys = !self.keys.read().unwrap_or_else(PoisonError::into_inner).is_empty();
+        if read_directory(&self.dir, Leftovers::Keep)?.is_empty() && has_keys {
+            return Err(at(&self.dir)(io::Error::other("its key files are gone")));
+        }
+        Ok(())
+    }
+
     fn destroy(&self, epoch: Epoch) -> Result<(), KekError> {
         let mut keys = self.keys.write().unwrap_or_else(PoisonError::into_inner);
         if keys.last_key_value().is_some_and(|(newest, _)| *newest == epoch) {
@@ -259,6 +273,10 @@ impl KeyEncryption for FileKek {
 
     fn refresh(&self) -> BoxFuture<'_, Result<(), KekError>> {
         Box::pin(self.blocking(Inner::reload))
+    }
+
+    fn probe(&self) -> BoxFuture<'_, Result<(), KekError>> {
+        Box::pin(self.blocking(Inner::require_stored))
     }
 }
 

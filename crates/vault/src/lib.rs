@@ -23,6 +23,7 @@ mod object_keys;
 mod pack;
 mod padding;
 mod payload;
+mod probe;
 mod read;
 mod records;
 #[cfg(test)]

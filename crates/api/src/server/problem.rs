@@ -2,7 +2,7 @@
 
 use attestry_log::LogError;
 use attestry_proof::cose::{StatementError, message::MessageError, transparent::AttachmentError};
-use attestry_service::ServiceError;
+use attestry_service::{ServiceError, kernel::health::Dependency};
 use attestry_vault::{KeysError, UploadError, VaultError};
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -43,9 +43,46 @@ impl Problem {
             status,
             detail: detail.into(),
             policy: None,
+            names_dependency: false,
             retry_after_s: RETRY_AFTER_S,
             mend: None,
         }
+    }
+
+    /// The request failed because these dependencies do.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn outage(failing: &[Dependency]) -> Self {
+        let title = if failing == [Dependency::Database] {
+            "Database unavailable"
+        } else {
+            "Storage unavailable"
+        };
+        let names = failing.iter().map(|dependency| match dependency {
+            Dependency::Database => "its database",
+            Dependency::Guard => "its guard",
+            Dependency::Vault => "its object store (the vault of files)",
+            Dependency::KeyService => "its key service",
+            _ => "its disk",
+        });
+        let detail =
+            format!("the service cannot reach {}; try again", Vec::from_iter(names).join(" or "));
+        let problem = Self::new(StatusCode::SERVICE_UNAVAILABLE, "unavailable", title, detail);
+        Self { names_dependency: true, ..problem }
+    }
+
+    /// Whether [`Problem::outage`] made it.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn names_dependency(&self) -> bool {
+        self.names_dependency
+    }
+
+    /// The same problem with another detail.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_detail(self, detail: String) -> Self {
+        Self { detail, ..self }
     }
 
     /// Says when to try again, where that is not at once.
@@ -151,6 +188,10 @@ impl<E: Into<Problem>> From<E> for ConciseProblem {
 
 impl From<ServiceError> for Problem {
     fn from(error: ServiceError) -> Self {
+        if let Some(dependency) = Dependency::behind(&error) {
+            tracing::error!(%error, dependency = dependency.label(), "the request failed");
+            return Self::outage(&[dependency]);
+        }
         let (status, kind, title) = classify(&error);
         let policy = match &error {
             ServiceError::Forbidden(refusal) => Some(Box::new(DecidedBy {
@@ -166,12 +207,8 @@ impl From<ServiceError> for Problem {
             let detail = match status {
                 // It may have stopped between the commit and the answer.
                 _ if kind == "stopped" => STOPPED_DETAIL,
-                _ if title == DATABASE_DOWN.2 => DATABASE_DOWN_DETAIL,
-                _ if title == STORAGE_DOWN.2 => STORAGE_DOWN_DETAIL,
                 _ if kind == "busy" => "the service is busy; try again in a moment",
-                StatusCode::SERVICE_UNAVAILABLE => {
-                    "the service cannot write right now and stored nothing; try again"
-                }
+                StatusCode::SERVICE_UNAVAILABLE => "the service cannot write right now; try again",
                 _ => {
                     "an internal error occurred; the operator can find the cause in the service \
                      log"
@@ -192,26 +229,6 @@ impl From<VaultError> for Problem {
 const UNPROCESSABLE: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
 
 const NOT_FOUND: (StatusCode, &str, &str) = (StatusCode::NOT_FOUND, "not-found", "Not found");
-
-const DATABASE_DOWN: (StatusCode, &str, &str) =
-    (StatusCode::SERVICE_UNAVAILABLE, "unavailable", "Database unavailable");
-
-const DATABASE_DOWN_DETAIL: &str = "the service cannot reach its database; try again";
-
-const STORAGE_DOWN: (StatusCode, &str, &str) =
-    (StatusCode::SERVICE_UNAVAILABLE, "unavailable", "Storage unavailable");
-
-const STORAGE_DOWN_DETAIL: &str =
-    "the service cannot reach its object store or key service; try again";
-
-fn is_database_down(error: &VaultError) -> bool {
-    match error {
-        VaultError::Keyring(error) => error.is_unavailable(),
-        VaultError::Keys(KeysError::Keyring(error)) => error.is_unavailable(),
-        VaultError::Files(error) => error.is_unavailable(),
-        _ => false,
-    }
-}
 
 impl From<UploadError> for Problem {
     fn from(error: UploadError) -> Self {
@@ -280,12 +297,12 @@ fn classify(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
         E::NotFound { .. } | E::Beyond { .. } | E::NoSuchPosition { .. } => NOT_FOUND,
         E::Malformed { .. } => (S::BAD_REQUEST, "malformed-request", "Malformed request"),
         E::TooLarge { .. } => (S::PAYLOAD_TOO_LARGE, "too-large", "Too large"),
-        E::Store(error) if error.is_unavailable() => DATABASE_DOWN,
-        E::Files(error) if error.is_unavailable() => DATABASE_DOWN,
         E::Log(error) => log(error),
         E::Vault(error) => vault(error),
         E::Busy => (S::SERVICE_UNAVAILABLE, "busy", "Busy"),
-        error if error.is_unreachable() => STORAGE_DOWN,
+        error if error.is_unreachable() => {
+            (S::SERVICE_UNAVAILABLE, "unavailable", "Storage unavailable")
+        }
         E::Journal(_) => (S::SERVICE_UNAVAILABLE, "unavailable", "Service cannot erase"),
         error => release(error),
     }
@@ -339,7 +356,7 @@ fn statement(error: &StatementError) -> (StatusCode, &'static str, &'static str)
     }
 }
 
-fn vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
+const fn vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
     use StatusCode as S;
     match error {
         VaultError::FileUnknown { .. } => (S::NOT_FOUND, "not-found", "Not found"),
@@ -349,8 +366,6 @@ fn vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
         VaultError::ObjectKeyGone { .. } | VaultError::Keys(KeysError::Destroyed { .. }) => {
             (S::GONE, "erased", "Erased")
         }
-        _ if is_database_down(error) => DATABASE_DOWN,
-        _ if ServiceError::is_outage(error) => STORAGE_DOWN,
         _ => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
     }
 }
@@ -377,18 +392,11 @@ pub(crate) fn upload_problem(error: &UploadError) -> Problem {
 fn vault_problem(error: &VaultError) -> Problem {
     match error {
         VaultError::FileUnknown { .. } => Problem::not_found(error.to_string()),
-        _ if is_database_down(error) => {
-            tracing::error!(%error, "the vault failed");
-            let (status, kind, title) = DATABASE_DOWN;
-            Problem::new(status, kind, title, DATABASE_DOWN_DETAIL)
-        }
-        _ if ServiceError::is_outage(error) => {
-            tracing::error!(%error, "the vault failed");
-            let (status, kind, title) = STORAGE_DOWN;
-            Problem::new(status, kind, title, STORAGE_DOWN_DETAIL)
-        }
         _ => {
             tracing::error!(%error, "the vault failed");
+            if let Some(dependency) = Dependency::behind_vault(error) {
+                return Problem::outage(&[dependency]);
+            }
             Problem::new(
                 StatusCode::INTERNAL_SERVER_ERROR,
                 "internal",

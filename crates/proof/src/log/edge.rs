@@ -128,7 +128,7 @@ impl Edge {
         let tails = tails(&peaks);
         let (levels, full_tiles) = self.tiles(size, &rows);
         let edge = Self { size, levels, peaks };
-        Growth { edge, old_size: self.size, rows, tails, full_tiles }
+        Growth { edge, old_size: self.size, old_root: self.root(), rows, tails, full_tiles }
     }
 
     fn peak(&self, height: usize) -> Option<Hash> {
@@ -181,6 +181,7 @@ impl Edge {
 pub struct Growth {
     edge: Edge,
     old_size: TreeSize,
+    old_root: Hash,
     rows: Vec<Row>,
     /// By height: the root of the leaves right of the last complete node of that height.
     tails: Vec<Option<Hash>>,
@@ -188,6 +189,13 @@ pub struct Growth {
 }
 
 impl Growth {
+    /// Size and root of the tree that the batch extends.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn base(&self) -> (TreeSize, Hash) {
+        (self.old_size, self.old_root)
+    }
+
     /// The edge after the batch.
     #[must_use]
     pub const fn edge(&self) -> &Edge {

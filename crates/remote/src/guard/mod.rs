@@ -14,7 +14,7 @@ use std::{
 };
 
 use attestry_log::{
-    guard::{Guard, GuardError},
+    guard::{Guard, GuardError, record_by_swapping},
     journal::Journal,
 };
 use attestry_proof::{hash::Hash, size::TreeSize};
@@ -29,6 +29,8 @@ use self::{
 
 /// Holds u64be size ‖ root, or nothing while the guard is only armed.
 const HEAD: &str = "head";
+/// Overwritten to find out whether writes work again.
+const HEALTH_PROBE: &str = "probe-health";
 
 /// A guard and its journals in an object store that enforces conditional writes. Calls block, and a failed one leaves
 /// the guard usable.
@@ -87,15 +89,22 @@ impl Guard for BucketGuard {
     }
 
     fn record(&self, head: Head) -> Result<(), GuardError> {
-        self.register.call(|it| async move { it.raise(head).await })
+        record_by_swapping(self, &self.register.place.url_of(HEAD), head)
     }
 
     fn is_shared(&self) -> bool {
         true
     }
 
-    fn advance(&self, from: Option<Head>, to: Head) -> Result<bool, GuardError> {
-        self.register.call(|it| async move { it.advance(from, to).await })
+    fn replace(&self, from: Option<Head>, to: Head) -> Result<bool, GuardError> {
+        self.register.call(|it| async move { it.replace(from, to).await })
+    }
+
+    fn probe(&self) -> Result<(), GuardError> {
+        self.register.call(|it| async move {
+            it.fetch().await?;
+            it.place.put(HEALTH_PROBE, &[], PutMode::Overwrite).await.map(drop)
+        })
     }
 
     fn journal(&self) -> &dyn Journal {
@@ -173,7 +182,7 @@ impl Register {
         Err(Fault::conflicts())
     }
 
-    async fn advance(&self, from: Option<Head>, to: Head) -> Result<bool, Fault> {
+    async fn replace(&self, from: Option<Head>, to: Head) -> Result<bool, Fault> {
         let last = self.last();
         if last.head == from && from != Some(to) && self.swap(last, Some(to)).await? {
             return Ok(true);
@@ -185,24 +194,6 @@ impl Register {
             }
             if self.swap(seen, Some(to)).await? {
                 return Ok(true);
-            }
-        }
-        Err(Fault::conflicts())
-    }
-
-    /// Stores `head` unless the guard has got that far.
-    async fn raise(&self, head: Head) -> Result<(), Fault> {
-        for _ in 0..CONFLICTS_MAX {
-            let seen = self.fetch().await?;
-            match seen.head {
-                Some(held) if held.size == head.size && held != head => {
-                    return Err(Fault::Io(invalid("it holds a different root for this size")));
-                }
-                Some(held) if held.size >= head.size => return Ok(()),
-                _ => {}
-            }
-            if self.swap(seen, Some(head)).await? {
-                return Ok(());
             }
         }
         Err(Fault::conflicts())

@@ -57,6 +57,12 @@ delegate! {
     async fn is_disk_full(&'a self, wanted: u64) -> bool;
     #[doc(hidden)]
     async fn last_backup(&'a self, caller: &'a KeyRecord) -> Result<Option<i64>, ServiceError>;
+    #[doc(hidden)]
+    async fn failing_dependencies(&'a self) -> Vec<crate::kernel::health::Dependency>;
+    #[doc(hidden)]
+    async fn backed_up_at(&'a self) -> Result<Option<i64>, ServiceError>;
+    #[doc(hidden)]
+    async fn erasure_backlog(&'a self) -> Result<(u64, i64), ServiceError>;
     async fn storage(&'a self, caller: &'a KeyRecord) -> Result<Option<StorageTold>, ServiceError>;
 }
 

@@ -5,6 +5,7 @@ pub mod export;
 mod facade;
 pub mod fsck;
 pub mod growth;
+mod health;
 pub mod storage;
 
 use std::sync::Arc;

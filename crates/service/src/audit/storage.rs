@@ -51,11 +51,7 @@ impl AuditService {
         caller: &KeyRecord,
     ) -> Result<Option<i64>, ServiceError> {
         self.kernel.authorize(Some(caller), Action::Invite, Thing::Program(&caller.program))?;
-        if let Some(nodes) = self.kernel.ledger.nodes() {
-            return Ok(nodes.last_backup().await?);
-        }
-        let Some(disk) = self.disk.get() else { return Ok(None) };
-        Ok(tokio::task::spawn_blocking(move || disk.last_backup()).await.ok().flatten())
+        self.backed_up_at().await
     }
 
     /// How much room there is; `None` if that cannot be found out, which is in the operator's log.

@@ -18,7 +18,7 @@ use uuid::Uuid;
 use super::ClearanceService;
 use crate::{
     ServiceError,
-    kernel::{genesis::timestamp, state::state},
+    kernel::{genesis::timestamp, setback, state::state},
 };
 
 /// Submissions in one question.
@@ -31,7 +31,7 @@ const SAME_SECOND: Duration = Duration::from_millis(250);
 /// Notes what could not be done now; it is found again.
 pub(crate) fn left_for_later(submission: Uuid, done: Result<(), ServiceError>) {
     if let Err(error) = done {
-        tracing::warn!(%submission, %error, "follow-up work for a statement failed; will retry");
+        setback::note(format_args!("follow-up work for submission {submission} failed"), &error);
     }
 }
 
@@ -55,7 +55,7 @@ impl ClearanceService {
         });
         join_all(words).await;
         is_behind |= self.check_statuses().await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "suspensions and recalls could not be checked; will retry");
+            setback::note("suspensions and recalls could not be checked", &error);
             false
         });
         Ok(is_behind)

@@ -14,6 +14,7 @@ use crate::{
         destruction::Destroyer,
         own_ids::require_submission_id,
         read::no_submission,
+        setback,
     },
 };
 
@@ -144,7 +145,10 @@ impl IntakeService {
             match self.delete_draft(draft.1).await {
                 Ok(()) => swept.drafts += 1,
                 Err(error) => {
-                    tracing::warn!(%error, submission = %draft.1, "an abandoned draft could not be deleted yet");
+                    setback::note(
+                        format_args!("the abandoned draft {} could not be deleted", draft.1),
+                        &error,
+                    );
                 }
             }
         }
@@ -176,7 +180,10 @@ impl IntakeService {
             // Its sender finished, or gave up, meanwhile.
             Ok(()) | Err(UploadError::NotOpen) => true,
             Err(error) => {
-                tracing::warn!(%error, %submission, "an upload could not be abandoned");
+                setback::note(
+                    format_args!("an upload of submission {submission} could not be abandoned"),
+                    &error,
+                );
                 false
             }
         }

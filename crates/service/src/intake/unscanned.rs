@@ -11,7 +11,7 @@ use tokio::sync::Semaphore;
 use uuid::Uuid;
 
 use super::{IntakeService, workers::at_once};
-use crate::ServiceError;
+use crate::{ServiceError, kernel::setback};
 
 /// Submissions in one query.
 pub(super) const PAGE: u32 = 100;
@@ -69,7 +69,10 @@ impl IntakeService {
             for (submission, outcome) in ended {
                 begun.insert(submission, Some(Instant::now()));
                 if let Err(error) = outcome {
-                    tracing::warn!(%submission, %error, "scan failed and will be retried");
+                    setback::note(
+                        format_args!("the scan of submission {submission} failed"),
+                        &error,
+                    );
                     failed.insert(submission, Instant::now());
                 }
             }

@@ -14,7 +14,10 @@ use std::sync::{Arc, Weak};
 use attestry_connectors::{mail::Courier, timestamp::Authority, webhook::Caller, witness::Witness};
 
 use self::runner::Task;
-pub(crate) use self::{membership::Heartbeat, tasks::Sweep};
+pub(crate) use self::{
+    membership::{Heartbeat, Reconcile},
+    tasks::Sweep,
+};
 pub use self::{runner::Runner, tick::Tick};
 use crate::Service;
 
@@ -28,6 +31,13 @@ impl Job {
         Self(Box::new(tasks::CatchUp))
     }
 
+    /// Deletes what this node stored for cases that an outage kept from opening.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn clean_up() -> Self {
+        Self(Box::new(tasks::CleanUp))
+    }
+
     /// Adds new log entries to the search index.
     #[must_use]
     pub fn index() -> Self {
@@ -37,7 +47,7 @@ impl Job {
     /// Drops what this node keeps of content that other nodes erase. Every node of several must run it.
     #[must_use]
     pub fn purge() -> Self {
-        Self(Box::new(membership::Purge))
+        Self(Box::<membership::Purge>::default())
     }
 
     /// Scans submissions for sensitive data.

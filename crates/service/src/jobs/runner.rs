@@ -5,12 +5,22 @@ use std::{
     time::Duration,
 };
 
+use attestry_platform::clock::{Clock as _, SystemClock};
 use futures_util::future::BoxFuture;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::{Job, Tick, tick::Subscription};
-use crate::{Service, ServiceError, kernel::Kernel};
+use crate::{
+    Service, ServiceError,
+    kernel::{Kernel, setback},
+};
+
+/// Runs that a node sits out after it has given up a lease, so that another node gets to take it.
+const TURNS_SKIPPED: u32 = 3;
+/// The label of these metrics is `name`, because Prometheus sets `job` itself.
+const RUNS: &str = "attestry_job_runs_total";
+const LAST_SUCCESS: &str = "attestry_job_last_success_timestamp_seconds";
 
 /// When a job runs next.
 #[derive(Clone, Copy, Debug)]
@@ -23,7 +33,7 @@ pub(crate) enum Next {
 /// Where a job runs when there are several nodes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Scope {
-    /// On the node that holds the lease of the job's name.
+    /// On the node that holds the lease of the job's name, until a run fails there.
     OneNode,
     /// On every node.
     EveryNode,
@@ -44,7 +54,7 @@ pub(crate) trait Target: Send + Sync + 'static {
 
 /// One job. Its runs never overlap.
 pub(crate) trait Task<T>: Send {
-    /// Its name in the service's log.
+    /// Its name in the service's log, in metrics and in leases.
     fn name(&self) -> &'static str;
 
     fn scope(&self) -> Scope {
@@ -103,6 +113,8 @@ pub(super) async fn drive<T: Target>(
 ) {
     let started = target.upgrade().map(|target| (target.closing().clone(), task.start(&target)));
     let Some((closing, mut next)) = started else { return };
+    let (job, mut turns_to_skip) = (task.name(), 0_u32);
+    register_metrics(job);
     loop {
         let due = async {
             match next {
@@ -116,20 +128,63 @@ pub(super) async fn drive<T: Target>(
             () = due => {}
         }
         let Some(target) = target.upgrade() else { return };
-        let (job, scope, retry) = (task.name(), task.scope(), task.retry());
-        let run = task.run(&target);
-        let outcome = match (target.kernel(), scope) {
-            (Some(kernel), Scope::OneNode) => {
-                kernel.if_leading(job, run).await.map(|next| next.unwrap_or(retry))
+        let (scope, retry) = (task.scope(), task.retry());
+        if turns_to_skip > 0 {
+            (turns_to_skip, next) = (turns_to_skip - 1, retry);
+            continue;
+        }
+        let (outcome, has_setback) = setback::during(run_in_scope(&*target, &mut *task)).await;
+        next = outcome.as_ref().ok().copied().flatten().unwrap_or(retry);
+        match outcome {
+            Ok(None) => continue,
+            Ok(Some(_)) if !has_setback => {
+                count_run(job, "succeeded");
+                let now =
+                    target.kernel().map_or_else(|| SystemClock.now().timestamp(), Kernel::now);
+                metrics::gauge!(LAST_SUCCESS, "name" => job).set(now as f64);
+                continue;
             }
-            (Some(kernel), Scope::EveryNode) => kernel.refreshed(run).await,
-            (None, _) | (_, Scope::Membership) => run.await,
-        };
-        next = outcome.unwrap_or_else(|error| {
-            tracing::warn!(job, %error, "job failed and will be retried");
-            retry
-        });
+            Ok(Some(_)) => {}
+            Err(error) => {
+                tracing::warn!(job, %error, "job failed and will be retried");
+                if let Some(kernel) = target.kernel().filter(|_| error.is_transient()) {
+                    kernel.health.suspect_all();
+                }
+            }
+        }
+        count_run(job, "failed");
+        // If this fails too, so does the heartbeat, and the lease ends with the membership.
+        if let (Some(kernel), Scope::OneNode) = (target.kernel(), scope)
+            && !kernel.is_closing()
+            && kernel.resign(job).await.unwrap_or(false)
+        {
+            (turns_to_skip, next) = (TURNS_SKIPPED, retry);
+        }
     }
+}
+
+/// One run; `None` if it was another node's to do.
+async fn run_in_scope<T: Target>(
+    target: &T,
+    task: &mut dyn Task<T>,
+) -> Result<Option<Next>, ServiceError> {
+    let (job, scope) = (task.name(), task.scope());
+    let run = task.run(target);
+    match (target.kernel(), scope) {
+        (Some(kernel), Scope::OneNode) => kernel.if_leading(job, run).await,
+        (Some(kernel), Scope::EveryNode) => kernel.refreshed(run).await.map(Some),
+        (None, _) | (_, Scope::Membership) => run.await.map(Some),
+    }
+}
+
+/// Exports a job's series before its first run, so that a job that never succeeds shows too.
+fn register_metrics(job: &'static str) {
+    metrics::gauge!(LAST_SUCCESS, "name" => job).increment(0.0);
+    metrics::counter!(RUNS, "name" => job, "outcome" => "failed").increment(0);
+}
+
+fn count_run(job: &'static str, outcome: &'static str) {
+    metrics::counter!(RUNS, "name" => job, "outcome" => outcome).increment(1);
 }
 
 #[cfg(test)]

@@ -14,7 +14,10 @@ use uuid::Uuid;
 
 use super::runner::{Next, Scope, Target, Task};
 use crate::{
-    Service, ServiceError, intake::IntakeService, kernel::Kernel, notifications::outbox::Round,
+    Service, ServiceError,
+    intake::IntakeService,
+    kernel::{Kernel, setback},
+    notifications::outbox::Round,
     transparency::timestamps::Attempts,
 };
 
@@ -58,25 +61,25 @@ impl Service {
     pub fn catch_up(&self) -> BoxFuture<'_, Result<(), ServiceError>> {
         Box::pin(async {
             if let Err(error) = Box::pin(self.legal.hold_later_matches()).await {
-                tracing::warn!(%error, "new matches will be put under their legal holds later");
+                setback::note("new matches could not be put under their legal holds", &error);
             }
             let is_behind = self.clearance.publish_due().await?;
             // Only once all of a large change is published, so that few notices cover it.
             if !is_behind && let Err(error) = self.releases.notify_consumers().await {
-                tracing::warn!(%error, "consumers will be notified later");
+                setback::note("consumers could not be notified", &error);
             }
             if let Err(error) = self.legal.remind_custodians().await {
-                tracing::warn!(%error, "custodians will be reminded later");
+                setback::note("custodians could not be reminded", &error);
             }
             if let Err(error) = self.legal.open_retention_cases().await {
-                tracing::warn!(%error, "retention periods will be checked later");
+                setback::note("retention periods could not be checked", &error);
             }
             if let Err(error) = self.notifications.complete_recoveries().await {
-                tracing::warn!(%error, "lost keys will be replaced later");
+                setback::note("lost keys could not be replaced", &error);
             }
             let followed = self.legal.follow_cases().await;
             if let Err(error) = Box::pin(self.portal.follow_drafts()).await {
-                tracing::warn!(%error, "events about drafts will be recorded later");
+                setback::note("events about drafts could not be recorded", &error);
             }
             followed
         })
@@ -92,6 +95,23 @@ impl Task<Service> for CatchUp {
 
     fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
         Box::pin(async { service.catch_up().await.map(|()| Next::Tick) })
+    }
+}
+
+pub(super) struct CleanUp;
+
+impl Task<Service> for CleanUp {
+    fn name(&self) -> &'static str {
+        "clean-up"
+    }
+
+    /// It refreshes by itself, and only if there is work.
+    fn scope(&self) -> Scope {
+        Scope::Membership
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async { service.legal.clean_up_unopened().await.map(|()| Next::Tick) })
     }
 }
 
@@ -180,10 +200,11 @@ impl Task<Service> for Mail {
             if service.now() >= self.remind_at {
                 self.remind_at = service.now() + REMIND_EVERY_S;
                 if let Err(error) = service.legal.remind_officers().await {
-                    tracing::warn!(%error, "legal officers will be reminded later");
+                    setback::note("legal officers could not be reminded", &error);
                 }
             }
             if service.send_due(self.courier.as_mut()).await? == Round::NoServer {
+                setback::fail_run();
                 return Ok(Next::After(MAIL_RETRY));
             }
             let is_behind = self.courier.is_some() && service.notifications.has_mail_due().await?;
@@ -226,7 +247,10 @@ impl Task<Service> for Cosign {
     fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
         Box::pin(async {
             if let Err(error) = service.cosign_due(&self.0, &mut self.1).await {
-                tracing::warn!(%error, witness = self.0.name(), "cosigning will be retried");
+                setback::note(
+                    format_args!("{} could not be asked to cosign", self.0.name()),
+                    &error,
+                );
             }
             Ok(Next::Tick)
         })

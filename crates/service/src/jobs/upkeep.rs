@@ -1,4 +1,4 @@
-//! Periodic work on the stores behind the vault, which only the composition root knows.
+//! Periodic work on the stores behind the vault and the guard, which only the composition root knows.
 
 use std::time::Duration;
 
@@ -9,38 +9,71 @@ use super::{
     Job,
     runner::{Next, Scope, Task},
 };
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, kernel::setback};
 
-struct Upkeep {
+/// Its error is a message for the service's log.
+type Work = BoxFuture<'static, Result<(), String>>;
+
+struct Periodic {
+    name: &'static str,
+    scope: Scope,
+    first: Next,
     every: Duration,
-    work: Box<dyn Fn(Vault) -> BoxFuture<'static, ()> + Send>,
+    work: Box<dyn Fn(Vault) -> Work + Send>,
 }
 
+#[doc(hidden)]
 impl Job {
     /// Runs `work` on every node, at the first tick and then at this interval. It reports its own failures.
-    #[doc(hidden)]
     #[must_use]
     pub fn upkeep(
         every: Duration,
         work: impl Fn(Vault) -> BoxFuture<'static, ()> + Send + 'static,
     ) -> Self {
-        Self(Box::new(Upkeep { every, work: Box::new(work) }))
+        Self::fallible_upkeep(every, move |vault| {
+            let work = work(vault);
+            Box::pin(async {
+                work.await;
+                Ok(())
+            })
+        })
+    }
+
+    /// As [`Job::upkeep`], for work whose failure fails the run.
+    #[must_use]
+    pub fn fallible_upkeep(every: Duration, work: impl Fn(Vault) -> Work + Send + 'static) -> Self {
+        let (name, scope, first) = ("upkeep", Scope::EveryNode, Next::Tick);
+        Self(Box::new(Periodic { name, scope, first, every, work: Box::new(work) }))
+    }
+
+    /// Runs `work` at this interval for as long as the process serves, even without its database.
+    #[must_use]
+    pub fn presence(every: Duration, work: impl Fn() -> Work + Send + 'static) -> Self {
+        let (name, scope, first) = ("presence", Scope::Membership, Next::After(Duration::ZERO));
+        Self(Box::new(Periodic { name, scope, first, every, work: Box::new(move |_| work()) }))
     }
 }
 
-impl Task<Service> for Upkeep {
+impl Task<Service> for Periodic {
     fn name(&self) -> &'static str {
-        "upkeep"
+        self.name
     }
 
     fn scope(&self) -> Scope {
-        Scope::EveryNode
+        self.scope
+    }
+
+    fn start(&mut self, _: &Service) -> Next {
+        self.first
     }
 
     fn run<'a>(&'a mut self, service: &'a Service) -> BoxFuture<'a, Result<Next, ServiceError>> {
-        let (work, next) = ((self.work)(service.kernel.vault.clone()), Next::After(self.every));
+        let (name, next) = (self.name, Next::After(self.every));
+        let work = (self.work)(service.kernel.vault.clone());
         Box::pin(async move {
-            work.await;
+            if let Err(error) = work.await {
+                setback::note(format_args!("the {name} job failed"), &error);
+            }
             Ok(next)
         })
     }

@@ -1,12 +1,12 @@
 //! Being one node of several: following what the others change, and work that only one may do at a time. On a single
-//! node, everything here does nothing or just runs the work.
+//! node, a refresh only checks the ledger, and everything else just runs the work.
 
 use std::{
     sync::atomic::{AtomicU64, Ordering},
     time::Duration,
 };
 
-use attestry_store::postgres::Nodes;
+use attestry_store::{ledger::StoreError, postgres::Nodes};
 use futures_util::future::BoxFuture;
 use tokio::{sync::RwLock, time::timeout};
 use tokio_util::sync::CancellationToken;
@@ -54,23 +54,34 @@ impl Cluster {
 
 impl Kernel {
     /// Makes everything that any node committed before this call count here too: entries, revocations, destroyed keys
-    /// and policies. Concurrent calls share one query.
+    /// and policies. Fails if the ledger has lost acknowledged entries. Concurrent calls share one query.
     pub(crate) fn refresh(&self) -> Work<'_, ()> {
         Box::pin(async {
-            let Some(nodes) = self.ledger.nodes() else { return Ok(()) };
-            timeout(REFRESH_WAIT_MAX, self.refresh_from(nodes))
-                .await
-                .unwrap_or(Err(ServiceError::Busy))
+            self.log.refuse_if_lost()?;
+            let refreshed = timeout(REFRESH_WAIT_MAX, self.refresh_once()).await;
+            // A connection that was refused for that reason only shows as an outage.
+            self.log.refuse_if_lost()?;
+            refreshed.unwrap_or(Err(StoreError::timed_out().into()))
         })
     }
 
-    async fn refresh_from(&self, nodes: &Nodes) -> Result<(), ServiceError> {
+    async fn refresh_once(&self) -> Result<(), ServiceError> {
         let begun_before = self.cluster.refreshes_begun.load(Ordering::SeqCst);
         let mut seen = self.cluster.seen.lock().await;
         if seen.refresh > begun_before {
             return Ok(());
         }
+        self.log.refuse_if_lost()?;
         let refresh = self.cluster.refreshes_begun.fetch_add(1, Ordering::SeqCst) + 1;
+        match self.ledger.nodes() {
+            Some(nodes) => self.follow_nodes(nodes, &mut seen).await?,
+            None => self.log.verify_ledger().await?,
+        }
+        seen.refresh = refresh;
+        Ok(())
+    }
+
+    async fn follow_nodes(&self, nodes: &Nodes, seen: &mut Seen) -> Result<(), ServiceError> {
         let state = nodes.state().await?;
         if seen.members.replace(state.members) != Some(state.members) {
             self.forget_all_keys();
@@ -82,7 +93,6 @@ impl Kernel {
         if state.policy_version > self.policy_version() {
             self.follow_policies().await?;
         }
-        seen.refresh = refresh;
         Ok(())
     }
 
@@ -146,11 +156,18 @@ impl Kernel {
         job: &str,
         work: Work<'_, T>,
     ) -> Result<Option<T>, ServiceError> {
-        let Some(nodes) = self.ledger.nodes() else { return work.await.map(Some) };
+        let Some(nodes) = self.ledger.nodes() else { return self.refreshed(work).await.map(Some) };
         self.within_term(Box::pin(async move {
             if nodes.leads(job).await? { self.refreshed(work).await.map(Some) } else { Ok(None) }
         }))
         .await
+    }
+
+    /// Gives up a job's lease. Returns whether there is another node to take it.
+    pub(crate) async fn resign(&self, job: &str) -> Result<bool, ServiceError> {
+        let Some(nodes) = self.ledger.nodes() else { return Ok(false) };
+        nodes.resign(job).await?;
+        Ok(nodes.others().await? > 0)
     }
 
     /// Runs `work` on the newest state.

@@ -11,6 +11,8 @@ pub(crate) mod destruction;
 pub mod explain;
 mod facade;
 pub mod genesis;
+#[doc(hidden)]
+pub mod health;
 pub(crate) mod judgement;
 mod keys;
 pub(crate) mod limiter;
@@ -20,6 +22,7 @@ pub mod policies;
 pub mod read;
 pub(crate) mod safeguards;
 pub mod sealing;
+pub(crate) mod setback;
 pub mod state;
 pub(crate) mod statements;
 pub(crate) mod sync;
@@ -55,6 +58,7 @@ pub(crate) struct Kernel {
     pub(crate) streams: Limiter,
     /// The same for anonymous download links, so that they cannot starve signed-in users.
     pub(crate) link_streams: Limiter,
+    pub(crate) health: health::Health,
     policies: RwLock<Arc<Policies>>,
     policy_version: AtomicU64,
     public_entries: bool,
@@ -74,7 +78,7 @@ impl Kernel {
         entropy: Arc<dyn Entropy>,
         public_entries: bool,
     ) -> Arc<Self> {
-        Arc::new(Self {
+        let kernel = Arc::new(Self {
             log,
             ledger,
             vault,
@@ -83,13 +87,22 @@ impl Kernel {
             closing: CancellationToken::new(),
             streams: Limiter::new(64),
             link_streams: Limiter::new(16),
+            health: health::Health::default(),
             policies: RwLock::new(policies),
             policy_version: AtomicU64::new(0),
             public_entries,
             keys: Mutex::new(LruCache::new(KEYS_CACHED)),
             keys_forgotten: AtomicU64::new(0),
             cluster: cluster::Cluster::new(),
-        })
+        });
+        if let Some(fence) = kernel.ledger.fence() {
+            // An entry encrypted under a cached key that the server lacks could never be read again.
+            let kernel = Arc::downgrade(&kernel);
+            fence.on_new_server(move || {
+                kernel.upgrade().iter().for_each(|it| it.vault.forget_keys())
+            });
+        }
+        kernel
     }
 
     /// Unix seconds.

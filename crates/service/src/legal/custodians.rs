@@ -29,6 +29,7 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         judgement::Judgement,
+        setback,
     },
     notifications::{members::link, outbox::Recipient},
 };
@@ -390,6 +391,6 @@ fn what_to_keep(said: &Hold) -> String {
 
 fn noted(hold: Uuid, done: Result<(), ServiceError>) {
     if let Err(error) = done {
-        tracing::warn!(%hold, %error, "custodians could not be notified; will retry");
+        setback::note(format_args!("the custodians of {hold} could not be notified"), &error);
     }
 }

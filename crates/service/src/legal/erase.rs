@@ -34,7 +34,7 @@ use crate::{
     ServiceError,
     clearance::status::left_for_later,
     intake::banned::REFUSED_FILES,
-    kernel::{genesis::timestamp, own_ids::is_own_id},
+    kernel::{genesis::timestamp, own_ids::is_own_id, setback},
     upgrade,
 };
 
@@ -113,9 +113,11 @@ impl LegalService {
             };
             let due = self.kernel.destroyer().not_held(due).await?;
             tracing::debug!(due = due.len(), stuck = stuck.len(), "erasure orders");
-            if !due.is_empty() {
-                done += self.erase(&due).await?;
+            let erased = if due.is_empty() { 0 } else { self.erase(&due).await? };
+            if erased < due.len() as u64 || !stuck.is_empty() {
+                setback::fail_run();
             }
+            done += erased;
         }
     }
 

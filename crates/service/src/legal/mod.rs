@@ -39,6 +39,8 @@ pub(crate) struct LegalService {
     releases: Arc<ReleasesService>,
     /// Erasure orders that failed, and the Unix second of the next attempt.
     stuck_orders: Mutex<HashMap<LeafIndex, i64>>,
+    /// Cases that failed to open on this node, and whose files could not be deleted yet.
+    unopened_cases: Mutex<Vec<uuid::Uuid>>,
     /// Held while erasure orders are carried out, or one about a person is given.
     erasing: tokio::sync::Mutex<()>,
     /// Held while an escalation about a recipient is recorded.
@@ -68,6 +70,7 @@ impl LegalService {
             clearance: Arc::clone(clearance),
             releases: Arc::clone(releases),
             stuck_orders: Mutex::new(HashMap::new()),
+            unopened_cases: Mutex::new(Vec::new()),
             erasing: tokio::sync::Mutex::new(()),
             escalating: tokio::sync::Mutex::new(()),
             counted_cases: tokio::sync::Mutex::default(),

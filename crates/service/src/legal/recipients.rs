@@ -25,6 +25,7 @@ use super::LegalService;
 use crate::{
     ServiceError,
     kernel::authorize::{Action, Thing},
+    kernel::setback,
     notifications::outbox::open_beside,
 };
 
@@ -292,7 +293,10 @@ impl LegalService {
             after = Some(*last);
             for (case, recipient) in due {
                 if let Err(error) = self.write_to(case, recipient).await {
-                    tracing::warn!(%case, %recipient, %error, "a recipient could not be notified; will retry");
+                    setback::note(
+                        format_args!("{recipient} could not be notified of case {case}"),
+                        &error,
+                    );
                 }
             }
         }
@@ -338,6 +342,7 @@ impl LegalService {
                     match self.download_at(release, entry.index).await {
                         Ok(Some(by)) => downloads.push((by, entry.index)),
                         Ok(None) => {}
+                        Err(error) if error.is_transient() => return Err(error),
                         // `fsck` names it; nobody else need wait for it.
                         Err(error) => {
                             tracing::error!(%release, index = %entry.index, %error, "unreadable");

@@ -12,6 +12,7 @@ use super::LegalService;
 use crate::{
     ServiceError,
     kernel::authorize::{Action, Thing},
+    kernel::setback,
 };
 
 /// Most submissions of one case: officers decide about all of them together.
@@ -67,7 +68,10 @@ impl LegalService {
     pub(crate) async fn open_retention_cases(&self) -> Result<(), ServiceError> {
         for program in self.kernel.ledger.retention().programs_due(self.kernel.now(), PAGE).await? {
             if let Err(error) = self.open_cases_in(&program).await {
-                tracing::warn!(program = program.name, %error, "the retention check failed; will retry");
+                setback::note(
+                    format_args!("the retention check of {} failed", program.name),
+                    &error,
+                );
             }
         }
         Ok(())

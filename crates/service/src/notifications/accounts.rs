@@ -16,6 +16,7 @@ use crate::{
         account_links::EMAIL_LINK_MINUTES, replace::RECOVERY_DAYS, wrapped_keys::NewWrappedKey,
     },
     kernel::authorize::{Action, Thing},
+    kernel::setback,
 };
 
 /// Keys read at a time.
@@ -107,7 +108,10 @@ impl NotificationsService {
                 }
                 Ok(false) => {}
                 Err(error) => {
-                    tracing::warn!(%error, lost = %request.lost, "a key will be replaced later");
+                    setback::note(
+                        format_args!("the key {} could not be replaced", request.lost),
+                        &error,
+                    );
                 }
             }
         }

@@ -170,6 +170,7 @@ impl NotificationsService {
                 let Some(courier) = courier.as_deref_mut() else { continue };
                 let delivery = match self.outgoing(&record, &sealed).await {
                     Ok(outgoing) => courier.deliver(&outgoing).await,
+                    Err(error) if error.is_transient() => return Err(error),
                     Err(error) => {
                         tracing::warn!(id = %record.id, %error, "a message cannot be decrypted");
                         Delivery::Never("it cannot be decrypted".into())

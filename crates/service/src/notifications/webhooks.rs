@@ -28,6 +28,7 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         sealing::sealed_under,
+        setback,
     },
 };
 
@@ -222,6 +223,13 @@ impl NotificationsService {
                 reply
             }
             Ok(None) => Answer::Never("the webhook was removed".into()).into(),
+            Err(error) if error.is_transient() => {
+                setback::note(
+                    format_args!("the webhook delivery {} could not be read", record.id),
+                    &error,
+                );
+                Answer::Later("the service could not read it".into()).into()
+            }
             Err(error) => {
                 tracing::warn!(id = %record.id, %error, "a webhook delivery cannot be decrypted");
                 Answer::Never("it cannot be decrypted".into()).into()

@@ -37,6 +37,7 @@ impl ReleasesService {
             let about = (release.id, Occasion::ConsentNarrowed);
             match self.notifications.notices(about, recipient, &[(&release, &[submission])]).await {
                 Ok(notices) => messages.extend(notices),
+                Err(error) if error.is_transient() => return Err(error),
                 Err(error) => {
                     tracing::error!(%submission, %recipient, %error, "a recipient could not be notified")
                 }

@@ -66,6 +66,7 @@ impl ReleasesService {
         for ((_, recipient, change), (release, submissions)) in &notices {
             match self.consumer_notices(*change, *recipient, (release, submissions)).await {
                 Ok(written) => messages.extend(written),
+                Err(error) if error.is_transient() => return Err(error),
                 Err(error) => {
                     tracing::error!(%recipient, %error, "a consumer could not be notified")
                 }

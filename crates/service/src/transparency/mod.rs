@@ -5,11 +5,14 @@ pub mod timestamps;
 mod witnessed;
 pub mod witnesses;
 
-use std::sync::{Arc, OnceLock};
+use std::{
+    collections::HashSet,
+    sync::{Arc, OnceLock},
+};
 
 use attestry_connectors::witness::Witness;
 
-use crate::kernel::Kernel;
+use crate::kernel::{Kernel, sync::Mutex};
 
 /// The transparency domain: the domains that it depends on, then its own state.
 pub(crate) struct TransparencyService {
@@ -19,6 +22,8 @@ pub(crate) struct TransparencyService {
     /// The checkpoint that they are all shown.
     witness_round: witnesses::Round,
     renewals: witnessed::Renewals,
+    /// The names of those whose last attempt on this node failed.
+    failing_witnesses: Mutex<HashSet<String>>,
 }
 
 impl TransparencyService {
@@ -28,6 +33,7 @@ impl TransparencyService {
             witnesses: OnceLock::new(),
             witness_round: witnesses::Round::default(),
             renewals: witnessed::Renewals::default(),
+            failing_witnesses: Mutex::new(HashSet::new()),
         })
     }
 }

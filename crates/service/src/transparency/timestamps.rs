@@ -14,7 +14,7 @@ use attestry_proof::{
 use attestry_store::transparency::timestamps::TimestampRecord;
 
 use super::TransparencyService;
-use crate::ServiceError;
+use crate::{ServiceError, kernel::setback};
 
 /// Seconds from an attempt that failed to the next; each wait after that is twice as long.
 const FIRST_WAIT_S: i64 = 60;
@@ -65,7 +65,11 @@ impl TransparencyService {
         metrics::gauge!("attestry_timestamp_waiting_seconds").set(waiting_s.max(0) as f64);
         let every_s = i64::try_from(authority.every().as_secs()).unwrap_or(i64::MAX);
         let due = last.map_or(now, |last| last.stored_at.saturating_add(every_s));
-        if checkpoint.head.size <= covered || now < due.max(attempts.not_before) {
+        if checkpoint.head.size <= covered || now < due {
+            return Ok(());
+        }
+        if now < attempts.not_before {
+            setback::fail_run();
             return Ok(());
         }
         let outcome = self.stamp(authority, &checkpoint).await?;
@@ -75,6 +79,7 @@ impl TransparencyService {
             Ok(()) => *attempts = Attempts::default(),
             Err(problem) => {
                 attempts.fail(now, every_s);
+                setback::fail_run();
                 if waiting_s > every_s.saturating_mul(INTERVALS_MAX) {
                     tracing::error!(%problem, waiting_s, "the latest timestamp is too old");
                 } else {

@@ -17,7 +17,7 @@ use attestry_proof::{
 use attestry_store::transparency::cosignatures::{ConflictRecord, CosignatureRecord};
 
 use super::{TransparencyService, timestamps::Attempts, witnessed::RENEW_AFTER_S};
-use crate::ServiceError;
+use crate::{ServiceError, kernel::setback};
 
 /// Intervals that an entry may wait for a cosignature before the witness is late.
 const INTERVALS_MAX: i64 = 3;
@@ -119,9 +119,11 @@ impl TransparencyService {
         let is_stale = checkpoint.head.size == covered && age_s >= RENEW_AFTER_S.max(every_s);
         let is_due = checkpoint.head.size > covered || is_stale;
         if !is_due || now < attempts.not_before() {
+            self.note_witness(name, !is_due);
             return Ok(());
         }
         let outcome = self.cosign(witness, &checkpoint, covered).await?;
+        self.note_witness(name, outcome.is_ok());
         let word = if outcome.is_ok() { "stored" } else { "failed" };
         metrics::counter!("attestry_cosignatures_total", "witness" => name.to_owned(), "outcome" => word)
             .increment(1);
@@ -144,6 +146,19 @@ impl TransparencyService {
             }
         }
         Ok(())
+    }
+
+    /// All witnesses share one lease, because they share a round. Only if all fail can this node be at fault.
+    fn note_witness(&self, name: &str, is_working: bool) {
+        let mut failing = self.failing_witnesses.lock();
+        if is_working {
+            failing.remove(name);
+            return;
+        }
+        failing.insert(name.to_owned());
+        if failing.len() >= self.witnesses.get().map_or(0, Vec::len) {
+            setback::fail_run();
+        }
     }
 
     async fn last_by(&self, witness: &Witness) -> Result<Option<CosignatureRecord>, ServiceError> {

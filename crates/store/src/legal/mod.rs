@@ -336,4 +336,14 @@ pub trait Legal: Send + Sync {
 
     /// Makes sure that nothing deleted is left in the database's files.
     fn settle(&self) -> BoxFuture<'_, Result<(), StoreError>>;
+
+    /// The erasure orders that are neither carried out nor suspended by a legal hold on their submission: how many, and
+    /// the position of the oldest.
+    #[doc(hidden)]
+    fn erasure_backlog(&self) -> BoxFuture<'_, Result<(u64, Option<LeafIndex>), StoreError>> {
+        Box::pin(async {
+            let orders = self.erasures_pending(None, u32::MAX).await?;
+            Ok((orders.len() as u64, orders.first().map(|order| order.ordered)))
+        })
+    }
 }

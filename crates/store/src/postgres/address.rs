@@ -72,7 +72,8 @@ impl Address {
         if options.get_application_name().is_none() {
             options = options.application_name("attestry");
         }
-        Ok(Self(options.statement_cache_capacity(STATEMENTS_KEPT)))
+        // PgBouncer refuses this startup parameter by default, and no float is read as text.
+        Ok(Self(options.extra_float_digits(None).statement_cache_capacity(STATEMENTS_KEPT)))
     }
 
     pub(super) const fn options(&self) -> &PgConnectOptions {

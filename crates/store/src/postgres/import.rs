@@ -46,7 +46,7 @@ impl Database {
         progress: Progress<'_>,
     ) -> Result<Imported, PostgresError> {
         let (ledger, keyring) = (SqlLedger::open(ledger).await?, SqlKeyring::open(keyring).await?);
-        let target = self.pool(Role::Ledger);
+        let target = self.pool(Role::Ledger, None);
         let imported = self.copy(&ledger, &keyring, &target, progress).await;
         target.close().await;
         keyring.close().await;
@@ -59,7 +59,7 @@ impl Database {
     /// # Errors
     /// The statement fails.
     pub async fn finish_import(&self) -> Result<(), PostgresError> {
-        let target = self.pool(Role::Ledger);
+        let target = self.pool(Role::Ledger, None);
         let finished = db::query("DELETE FROM pending_import").execute(&target).await.map(drop);
         target.close().await;
         Ok(finished?)

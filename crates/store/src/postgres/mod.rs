@@ -2,8 +2,10 @@
 //! because its terms must not reach a backup.
 
 mod address;
+mod failover;
 mod import;
 mod nodes;
+mod pooler;
 mod pools;
 pub(crate) mod schema;
 mod snapshot;
@@ -12,13 +14,13 @@ use std::{path::Path, sync::Arc};
 
 use sqlx::{PgConnection, postgres::PgConnectOptions};
 
-use self::pools::Role;
 pub use self::{
     address::Address,
     import::Imported,
     nodes::{Lease, Nodes, SharedState},
     schema::Contents,
 };
+use self::{failover::Watch, pools::Role};
 use crate::{
     audit::{KeyringAudit, LedgerAudit},
     db::Pool,
@@ -110,6 +112,7 @@ impl Database {
             reason: reason.to_owned(),
         };
         let mut connection = address.connect().await?;
+        address.require_sessions(&mut connection).await?;
         schema::check_server(&mut connection).await?.map_err(unsuitable)?;
         let is_free = match is_node {
             true => pools::join(&mut connection).await?,
@@ -158,24 +161,30 @@ impl Database {
     pub async fn open(&self, local: &Path) -> Result<Stores, StoreError> {
         self.upgrade().await?;
         let search = SearchTerms::beside(&local.join("ledger.db")).await?;
-        let (writer, readers) = (self.pool(Role::Ledger), self.pool(Role::Readers));
-        let tokens = SpentTokens::new(self.pool(Role::Tokens));
+        let watch = Arc::<Watch>::default();
+        let pool = |role| self.pool(role, Some(&watch));
+        let (writer, readers) = (pool(Role::Ledger), pool(Role::Readers));
+        let tokens = SpentTokens::new(pool(Role::Tokens));
         let mut nodes = None;
         if let (Some(id), Pool::Postgres { pool, .. }) = (self.node, &readers) {
-            let control = pools::connections(&self.options, Role::Membership, self.node);
+            let control =
+                pools::connections(&self.options, Role::Membership, self.node, Some(&watch));
             nodes = Some(Nodes::register(id, control, pool.clone()).await?);
         }
         Ok(Stores {
             files: Arc::new(SqlFiles { writer: writer.clone(), readers: readers.clone() }),
-            keyring: Arc::new(SqlKeyring::new(self.pool(Role::Keyring), readers.clone())),
-            ledger: Arc::new(SqlLedger::new(writer, readers, tokens, search).among(nodes)),
+            keyring: Arc::new(SqlKeyring::new(pool(Role::Keyring), readers.clone())),
+            ledger: Arc::new(
+                SqlLedger::new(writer, readers, tokens, search, Arc::clone(&watch.fence))
+                    .among(nodes),
+            ),
         })
     }
 
     /// Opens the tables for checking, on connections that cannot write.
     #[must_use]
     pub fn audit(&self) -> Audit {
-        let pool = self.pool(Role::Audit);
+        let pool = self.pool(Role::Audit, None);
         Audit {
             ledger: Box::new(SqlLedgerAudit { pool: pool.clone(), _copy: None }),
             keyring: Box::new(SqlKeyringAudit { pool: pool.clone(), copy: None }),
@@ -186,15 +195,15 @@ impl Database {
     }
 
     async fn upgrade(&self) -> Result<(), StoreError> {
-        let pool = pools::connections(&self.options, Role::Ledger, self.node);
+        let pool = pools::connections(&self.options, Role::Ledger, self.node, None);
         let upgraded = schema::migrations().run(&pool).await;
         pool.close().await;
         Ok(upgraded?)
     }
 
-    fn pool(&self, role: Role) -> Pool {
+    fn pool(&self, role: Role, watch: Option<&Arc<Watch>>) -> Pool {
         Pool::Postgres {
-            pool: pools::connections(&self.options, role, self.node),
+            pool: pools::connections(&self.options, role, self.node, watch),
             write_lock: role.write_lock(self.node.is_some()),
         }
     }

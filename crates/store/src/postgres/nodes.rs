@@ -54,9 +54,7 @@ pub struct Lease<'a> {
 impl Lease<'_> {
     /// Frees the name now.
     pub async fn release(self) {
-        let release = sqlx::query("DELETE FROM cluster_leases WHERE name = $1 AND node = $2");
-        let release = release.bind(&self.name).bind(self.nodes.id);
-        let _left_to_the_heartbeat = release.execute(&self.nodes.control).await;
+        let _left_to_the_heartbeat = self.nodes.release(&self.name).await;
     }
 }
 
@@ -146,9 +144,20 @@ impl Nodes {
         Ok(SharedState { head, policy_version: policy.unsigned_abs(), members, keys })
     }
 
-    /// Whether this node runs a job. The first node to ask keeps it for as long as it is a member.
+    /// Whether this node runs a job. The first node to ask keeps it until it resigns or is no longer a member.
     pub async fn leads(&self, job: &str) -> Result<bool, StoreError> {
         self.take(&format!("job:{job}")).await
+    }
+
+    /// Gives up a job, so that the next node to ask runs it.
+    pub async fn resign(&self, job: &str) -> Result<(), StoreError> {
+        self.release(&format!("job:{job}")).await
+    }
+
+    async fn release(&self, name: &str) -> Result<(), StoreError> {
+        let release = sqlx::query("DELETE FROM cluster_leases WHERE name = $1 AND node = $2");
+        release.bind(name).bind(self.id).execute(&self.control).await?;
+        Ok(())
     }
 
     /// The lease of this name, unless another node or another task of this one holds it.
@@ -187,6 +196,13 @@ impl Nodes {
         const NOTE: &str =
             "UPDATE cluster_nodes SET purged = $2 WHERE id = $1 AND (purged >= 0 OR $3)";
         sqlx::query(NOTE).bind(self.id).bind(purge).bind(is_first).execute(&self.control).await?;
+        Ok(())
+    }
+
+    /// Lets erasures finish without this node, as if it were away, until it calls [`Nodes::enter`] again.
+    pub async fn skip_purges(&self) -> Result<(), StoreError> {
+        let skip = sqlx::query("UPDATE cluster_nodes SET purged = $2 WHERE id = $1");
+        skip.bind(self.id).bind(i64::MAX).execute(&self.control).await?;
         Ok(())
     }
 

@@ -1,12 +1,14 @@
 //! Connections: their session settings, and the advisory locks that order writes and keep other processes out.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use futures_util::FutureExt as _;
 use sqlx::{
-    Connection as _, PgConnection, PgPool,
+    PgConnection, PgPool,
     postgres::{PgConnectOptions, PgPoolOptions},
 };
+
+use super::failover::Watch;
 
 /// Calls an advisory lock function on the lock of a process that has the installation to itself (the first key is
 /// "ATTS"), or on the lock of nodes.
@@ -51,9 +53,6 @@ const LOOKUPS: &str =
     "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off;
     SET join_collapse_limit = 1; SET plan_cache_mode = force_generic_plan";
 
-/// A connection that was idle for longer is checked before use.
-const TRUSTED_IDLE: Duration = Duration::from_millis(250);
-
 /// What a pool is for.
 #[derive(Clone, Copy)]
 pub(super) enum Role {
@@ -89,7 +88,14 @@ impl Role {
 }
 
 /// A pool that connects on demand, and again after an outage. `node` is the ID of this process if it is one of several.
-pub(super) fn connections(options: &PgConnectOptions, role: Role, node: Option<i64>) -> PgPool {
+/// The pools of a service have a `watch`, which follows it through failovers.
+pub(super) fn connections(
+    options: &PgConnectOptions,
+    role: Role,
+    node: Option<i64>,
+    watch: Option<&Arc<Watch>>,
+) -> PgPool {
+    let (reusing, admitting) = (watch.cloned(), watch.cloned());
     // A writer also waits for the transactions queued before it.
     let (connections, wait_seconds, settings) = match role {
         Role::Ledger | Role::Keyring => (1, 30, LOOKUPS),
@@ -104,14 +110,26 @@ pub(super) fn connections(options: &PgConnectOptions, role: Role, node: Option<i
         .acquire_timeout(Duration::from_secs(wait_seconds))
         .idle_timeout(None)
         .max_lifetime(None)
-        .test_before_acquire(false)
-        .before_acquire(|connection, about| is_alive(connection, about.idle_for).boxed())
-        .after_connect(move |connection, _| set_up(connection, settings, node).boxed())
+        .test_before_acquire(watch.is_none())
+        .before_acquire(move |connection, about| {
+            let watch = reusing.clone();
+            async move {
+                let Some(watch) = watch else { return Ok(true) };
+                Ok(watch.may_reuse(connection, about).await)
+            }
+            .boxed()
+        })
+        .after_connect(move |connection, _| {
+            let watch = admitting.clone();
+            async move {
+                if let Some(watch) = watch {
+                    watch.admit(connection).await?;
+                }
+                set_up(connection, settings, node).await
+            }
+            .boxed()
+        })
         .connect_lazy_with(options.clone())
-}
-
-async fn is_alive(connection: &mut PgConnection, idle: Duration) -> Result<bool, sqlx::Error> {
-    Ok(idle < TRUSTED_IDLE || connection.ping().await.is_ok())
 }
 
 async fn set_up(

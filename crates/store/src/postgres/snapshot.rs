@@ -32,6 +32,13 @@ impl Address {
     /// # Errors
     /// The database holds no log of this version, or either side fails.
     pub async fn snapshot(&self, ledger: &Path, keyring: &Path) -> Result<(), PostgresError> {
+        match self.copy_snapshot(ledger, keyring).await {
+            Ok(()) => Ok(()),
+            Err(error) => Err(self.blame_pooler(error).await),
+        }
+    }
+
+    async fn copy_snapshot(&self, ledger: &Path, keyring: &Path) -> Result<(), PostgresError> {
         let unsuitable = |reason: &str| PostgresError::Unsuitable {
             database: self.to_string(),
             reason: reason.to_owned(),

@@ -20,6 +20,7 @@ use super::{
 };
 use crate::{
     db::{self, Connection, Query},
+    fence::{self, Fence},
     ledger::{
         AppendError, Appended, BatchId, Candidate, Head, Outcome, StoreError, StoredPayload,
         subject_bytes,
@@ -61,6 +62,7 @@ async fn write(
     candidates: &[Candidate],
 ) -> Result<(Appended, Option<Edge>), StoreError> {
     let head = read::head(connection).await?;
+    require_acknowledged(&ledger.fence, connection, head).await?;
     let size = head.map_or(TreeSize(0), |head| head.size);
     let edge = match ledger.cached_edge() {
         Some(edge) if edge.size() == size && head.is_none_or(|head| edge.root() == head.root) => {
@@ -99,6 +101,27 @@ async fn write(
         Appended { head: new_head, outcomes, growth: Some(Arc::<Growth>::new(growth)) },
         Some(edge),
     ))
+}
+
+/// Refuses to extend a ledger that lacks the acknowledged head. The guard would refuse the result, but by then the
+/// database would hold a second history, which `restore` cannot continue.
+async fn require_acknowledged(
+    fence: &Fence,
+    connection: &mut Connection,
+    stored: Option<Head>,
+) -> Result<(), StoreError> {
+    let Some(anchor) = fence.anchor() else { return Ok(()) };
+    let head = anchor.acknowledged_here();
+    if stored == Some(head) {
+        return Ok(());
+    }
+    let batch = db::query("SELECT 1 FROM batches WHERE size = ? AND root = ?");
+    let batch = batch.bind(number(head.size.0)).bind(head.root.as_bytes().as_slice());
+    let size = stored.map_or(TreeSize(0), |stored| stored.size);
+    if size > head.size && batch.fetch_optional(connection).await?.is_some() {
+        return Ok(());
+    }
+    Err(fence::lost(&*anchor, head, size).into())
 }
 
 /// Gives each candidate its outcome: known statements keep their place, failed preconditions drop,

@@ -1,6 +1,6 @@
 //! The ledger port: one connection writes, several read.
 
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 use attestry_proof::{
     cose::Subject,
@@ -22,6 +22,7 @@ use super::{
 use crate::{
     confidential::Confidential,
     db::{self, Pool},
+    fence::Fence,
     identity::{people::People, sessions::Sessions},
     ledger::{
         AppendError, Appended, BatchId, BatchRecord, Candidate, DraftOutcome, DraftRecord,
@@ -47,6 +48,7 @@ pub struct SqlLedger {
     search: SearchTerms,
     pub(super) cipher: Cipher,
     nodes: Option<Nodes>,
+    pub(super) fence: Arc<Fence>,
     /// Right edge as of the last batch committed here: a cache, checked against the head before
     /// use.
     edge: Mutex<Option<Edge>>,
@@ -58,6 +60,7 @@ impl SqlLedger {
         readers: Pool,
         tokens: SpentTokens,
         search: SearchTerms,
+        fence: Arc<Fence>,
     ) -> Self {
         Self {
             writer,
@@ -66,6 +69,7 @@ impl SqlLedger {
             search,
             cipher: Cipher::none(),
             nodes: None,
+            fence,
             edge: Mutex::new(None),
         }
     }
@@ -542,6 +546,30 @@ impl Ledger for SqlLedger {
 
     fn cosignatures(&self) -> &dyn Cosignatures {
         self
+    }
+
+    fn fence(&self) -> Option<&Fence> {
+        Some(&self.fence)
+    }
+
+    fn probe_write<'a>(&'a self, filler: &'a [u8]) -> BoxFuture<'a, Result<(), StoreError>> {
+        const INSERT: &str =
+            "INSERT INTO staged_payloads (subject, digest, body, staged_at) VALUES (?, ?, ?, 0)";
+        const DELETE: &str = "DELETE FROM staged_payloads WHERE subject = ? AND digest = ?";
+        async move {
+            let (subject, digest) = (Uuid::nil(), Hash::of(filler));
+            let (subject, digest) = (subject.as_bytes().as_slice(), digest.as_bytes().as_slice());
+            let mut transaction = self.writer.begin().await?;
+            db::query(INSERT)
+                .bind(subject)
+                .bind(digest)
+                .bind(filler)
+                .execute(&mut *transaction)
+                .await?;
+            db::query(DELETE).bind(subject).bind(digest).execute(&mut *transaction).await?;
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
     }
 
     fn ping(&self) -> BoxFuture<'_, Result<(), StoreError>> {

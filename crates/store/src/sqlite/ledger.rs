@@ -31,7 +31,13 @@ impl SqliteLedger {
         migrations::tokens().run(&tokens).await?;
         let tokens = SpentTokens::new(Pool::Sqlite(tokens));
         let search = SearchTerms::beside(path).await?;
-        Ok(Self::new(Pool::Sqlite(writer), Pool::Sqlite(readers), tokens, search))
+        Ok(Self::new(
+            Pool::Sqlite(writer),
+            Pool::Sqlite(readers),
+            tokens,
+            search,
+            Default::default(),
+        ))
     }
 
     /// The connection pool that writes, for the other stores kept in the same file.

@@ -1,6 +1,7 @@
 //! Health and metrics, for whoever runs the service.
 
 use attestry_export::verifier;
+use attestry_service::kernel::health::Dependency;
 use axum::{
     Json,
     extract::State,
@@ -15,11 +16,10 @@ use utoipa_axum::{router::OpenApiRouter, routes};
 use crate::{
     App, AppState,
     open::{Probes, ReadsLog},
-    probes::{self, DATABASE_SILENT, LOG_STOPPED},
+    probes,
 };
 
 const CONTRADICTED: &str = "a witness saw something that is not in this log";
-const DISK_FULL: &str = "the disk is full";
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
@@ -44,19 +44,19 @@ async fn verifier_page(_: ReadsLog) -> impl IntoResponse {
 /// The health of the service.
 #[derive(Serialize, ToSchema)]
 struct Health {
-    /// `ok`, or `stopped` when no more entries are accepted.
+    /// `ok`, or `stopped` when the log has stopped or a dependency fails.
     status: &'static str,
     /// Entries in the log.
     entries: u64,
     /// What is wrong. The service log has the details.
     #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<&'static str>,
+    reason: Option<String>,
     /// A problem that needs the operator's attention, although entries are still accepted.
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<&'static str>,
 }
 
-/// Check that the log accepts entries, the disk has space and the database responds.
+/// Check the log, the disk, the database, the guard, the vault and the key service.
 #[utoipa::path(
     get, path = "/health", tag = "Operations",
     responses(
@@ -66,29 +66,21 @@ struct Health {
 )]
 async fn health(State(app): App, _: Probes) -> Response {
     let entries = app.service.log().head().size.0;
-    let reason = ailment(&app).await;
-    let ok = reason.is_none();
+    let faults = probes::faults(&app).await;
+    let ok = faults.is_empty();
+    let reason = (!ok).then(|| faults.join("; "));
     // Whoever waited for a database that is silent does not wait for it again.
-    let answers = reason != Some(DATABASE_SILENT);
+    let answers =
+        !faults.contains(&Dependency::Database.failure()) && !app.service.log().is_history_lost();
     let warning = (answers && is_contradicted(&app).await).then_some(CONTRADICTED);
     let health = Health { status: if ok { "ok" } else { "stopped" }, entries, reason, warning };
     let status = if ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     (status, Json(health)).into_response()
 }
 
-/// Why nothing is accepted any more, if that is so. Anybody may ask, so the words are fixed.
+/// The first reason why the service cannot do all of its work, if there is one.
 pub async fn ailment(app: &AppState) -> Option<&'static str> {
-    if let Some(reason) = app.service.log().stopped() {
-        tracing::warn!(%reason, "health check: the log has stopped");
-        return Some(LOG_STOPPED);
-    }
-    if app.service.is_disk_full(0).await {
-        tracing::error!("the disk of the data directory is full: nothing can be stored");
-        return Some(DISK_FULL);
-    }
-    let error = app.service.ledger().ping().await.err()?;
-    tracing::error!(%error, "health check: the database is not responding");
-    Some(DATABASE_SILENT)
+    probes::faults(app).await.first().copied()
 }
 
 /// A database that fails has a word of its own.

@@ -16,7 +16,7 @@ use uuid::Uuid;
 use super::route::Staff;
 use crate::{
     ServiceError,
-    kernel::case_access::OPERATIONS,
+    kernel::{case_access::OPERATIONS, setback},
     legal::LegalService,
     notifications::{
         members::link,
@@ -33,7 +33,7 @@ impl LegalService {
     pub(crate) async fn route_notices(&self) {
         let Some(notices) = self.kernel.ledger.notices() else { return };
         if let Err(error) = self.route_unrouted(notices).await {
-            tracing::warn!(%error, "public notices could not be routed; will retry");
+            setback::note("public notices could not be routed", &error);
         }
     }
 
@@ -45,7 +45,10 @@ impl LegalService {
             after = last.opened;
             for record in &page {
                 if let Err(error) = self.route(notices, &staff, record).await {
-                    tracing::warn!(case = %record.id, %error, "a public notice could not be routed; will retry");
+                    setback::note(
+                        format_args!("the public notice {} could not be routed", record.id),
+                        &error,
+                    );
                 }
             }
         }

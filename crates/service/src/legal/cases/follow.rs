@@ -29,7 +29,11 @@ use super::{
     submitter::Outcome,
     unruled,
 };
-use crate::{ServiceError, kernel::genesis::timestamp, legal::LegalService};
+use crate::{
+    ServiceError,
+    kernel::{genesis::timestamp, setback},
+    legal::LegalService,
+};
 
 /// Cases or submissions in one question.
 const PAGE: u32 = 100;
@@ -65,7 +69,13 @@ impl LegalService {
     /// A failing store. What cannot be done in one case keeps no other waiting.
     pub(crate) async fn follow_cases(&self) -> Result<(), ServiceError> {
         for submission in self.kernel.ledger.legal().withdrawn_without_case(PAGE).await? {
-            noted(submission, self.open_withdrawal_case(submission).await);
+            let opened = self.open_withdrawal_case(submission).await;
+            let is_outage = opened.as_ref().is_err_and(ServiceError::is_transient);
+            noted(submission, opened);
+            // Each attempt spends a key, and the others would fail in the same way.
+            if is_outage {
+                break;
+            }
         }
         for record in self.kernel.ledger.parties().pending(PAGE).await? {
             noted(record.id, self.follow_party(&record).await);
@@ -74,7 +84,7 @@ impl LegalService {
             if due == Due::Order || due == Due::Finish {
                 // Before, so that nothing is ordered again that waits to be carried out.
                 if let Err(error) = self.erase_due().await {
-                    tracing::warn!(%error, "erasure orders could not be issued; will retry");
+                    setback::note("erasure orders could not be carried out", &error);
                 }
             }
             self.follow_all(due).await?;
@@ -204,7 +214,10 @@ impl LegalService {
                     tracing::debug!(submission = %it.submission, "erasure skipped: on legal hold or already ordered");
                 }
                 Err(error) => {
-                    tracing::warn!(submission = %it.submission, %error, "erasure could not be ordered");
+                    setback::note(
+                        format_args!("the erasure of {} could not be ordered", it.submission),
+                        &error,
+                    );
                 }
                 Ok(()) => {}
             }
@@ -318,6 +331,6 @@ impl LegalService {
 
 fn noted(id: Uuid, done: Result<(), ServiceError>) {
     if let Err(error) = done {
-        tracing::warn!(%id, %error, "a due case action failed; will retry");
+        setback::note(format_args!("a due case action for {id} failed"), &error);
     }
 }

@@ -130,6 +130,20 @@ impl LegalService {
         }
         if let Err(error) = self.kernel.destroyer().unopened_case(case).await {
             tracing::warn!(%case, %error, "could not clean up after a case that failed to open");
+            self.unopened_cases.lock().push(case);
+        }
+    }
+
+    /// Finishes the clean-ups that an outage interrupted. Until then, `fsck` and backups report their files as damage.
+    pub(crate) async fn clean_up_unopened(&self) -> Result<(), ServiceError> {
+        let mut is_refreshed = false;
+        loop {
+            let Some(case) = self.unopened_cases.lock().last().copied() else { return Ok(()) };
+            if !std::mem::replace(&mut is_refreshed, true) {
+                self.kernel.refresh().await?;
+            }
+            self.kernel.destroyer().unopened_case(case).await?;
+            self.unopened_cases.lock().retain(|it| *it != case);
         }
     }
 

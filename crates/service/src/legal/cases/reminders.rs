@@ -18,7 +18,7 @@ use chrono::TimeDelta;
 use uuid::Uuid;
 
 use super::{CaseOnBoard, route::Staff, rules_of, state_of};
-use crate::{ServiceError, legal::LegalService, notifications::members::link};
+use crate::{ServiceError, kernel::setback, legal::LegalService, notifications::members::link};
 
 /// A deadline is near this long before it, or in the second half of a shorter period.
 const NEAR: TimeDelta = TimeDelta::days(2);
@@ -85,7 +85,10 @@ impl LegalService {
         let mut digests = Digests::new();
         for case in &open {
             if let Err(error) = self.add_events(case, &staff, &noted, &mut digests).await {
-                tracing::warn!(case = %case.record.id, %error, "officers could not be reminded; will retry");
+                setback::note(
+                    format_args!("officers could not be reminded of case {}", case.record.id),
+                    &error,
+                );
             }
         }
         for ((person, kind), digest) in digests {

@@ -32,6 +32,18 @@ pub(super) async fn pending(
     rows.iter().map(erasure_of).collect()
 }
 
+/// A hold suspends an order only until the journal has it.
+pub(super) async fn backlog(pool: &Pool) -> Result<(u64, Option<LeafIndex>), StoreError> {
+    let [holds, _] = super::facts::count_matters();
+    let sql = format!(
+        "SELECT count(*), min(ordered_index) FROM erasures WHERE erased_index IS NULL AND (journalled = 1
+         OR NOT EXISTS (SELECT 1 FROM submissions WHERE submissions.id = erasures.submission AND {holds} > 0))"
+    );
+    let (count, oldest): (i64, Option<i64>) =
+        db::query_as(sqlx::AssertSqlSafe(sql)).fetch_one(pool).await?;
+    Ok((count.unsigned_abs(), oldest.map(index_of).transpose()?))
+}
+
 fn erasure_of(row: &Row) -> Result<ErasureRecord, StoreError> {
     let ordered = index_of(row.try_get(0)?)?;
     let bad = || corrupt("erasure order", ordered.0);

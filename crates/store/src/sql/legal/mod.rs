@@ -418,6 +418,10 @@ impl Legal for SqlLedger {
         .boxed()
     }
 
+    fn erasure_backlog(&self) -> BoxFuture<'_, Result<(u64, Option<LeafIndex>), StoreError>> {
+        erasures::backlog(&self.readers).boxed()
+    }
+
     fn erasures_of(&self, case: Uuid) -> BoxFuture<'_, Result<(u64, u64), StoreError>> {
         async move { erasures::of_case(&mut *self.readers.acquire().await?, case).await }.boxed()
     }

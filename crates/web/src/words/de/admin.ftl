@@ -196,7 +196,7 @@ health-title = Zustand des Logs
 health-goes-on = Läuft
 health-goes-on-means = Das Log nimmt neue Erklärungen an.
 health-stopped = Angehalten
-health-stopped-means = Neues wird nicht angenommen. Was im Log steht, lässt sich weiter lesen und prüfen.
+health-stopped-means = Neues wird möglicherweise nicht angenommen. Was im Log steht, lässt sich weiter lesen und prüfen.
 health-needs = Handlungsbedarf
 health-needs-repair = { $count ->
     [one] Die letzte Prüfung hat { $count } Fehler gefunden. Bewahren Sie eine Kopie von allem auf, wie es ist, und stellen Sie es dann aus einer Sicherung wieder her.

@@ -196,7 +196,7 @@ health-title = Log health
 health-goes-on = Running
 health-goes-on-means = The log is accepting new statements.
 health-stopped = Stopped
-health-stopped-means = The log is not accepting new statements. Existing entries can still be read and verified.
+health-stopped-means = New statements or files may be refused. Existing entries can still be read and verified.
 health-needs = Action required
 health-needs-repair = { $count ->
     [one] The last integrity check found { $count } problem. Preserve a copy of the current data, then restore from a backup.

@@ -1,0 +1,29 @@
+//! A request sees everything that any node had acknowledged when it arrived, or it is refused.
+
+use attestry_service::ServiceError;
+use axum::http::Method;
+
+use super::AppState;
+
+/// Routes that report on this node, and must answer during an outage.
+const ABOUT_THIS_NODE: [&str; 3] = ["/health", "/metrics", "/assets/"];
+/// Routes that append. The append checks the ledger in its own transaction, so a single node can save the query.
+const APPENDING: [&str; 2] = ["/api/v1/statements", "/entries"];
+/// Routes that a single node answers from memory.
+const FROM_MEMORY: [&str; 2] = ["/checkpoint", "/.well-known/scitt-keys"];
+
+pub(super) async fn before(
+    app: &AppState,
+    method: &Method,
+    path: &str,
+) -> Result<(), ServiceError> {
+    if ABOUT_THIS_NODE.iter().any(|route| path.starts_with(route)) {
+        return Ok(());
+    }
+    let needs_no_query =
+        method == Method::POST && APPENDING.contains(&path) || FROM_MEMORY.contains(&path);
+    if needs_no_query && !app.service.is_node() {
+        return Ok(app.service.log().refuse_if_lost()?);
+    }
+    app.service.refresh().await
+}

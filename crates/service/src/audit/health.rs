@@ -1,0 +1,75 @@
+//! What an operator watches: dependencies, backups and pending erasures.
+
+use futures_util::future::join_all;
+
+use super::AuditService;
+use crate::{ServiceError, kernel::health::Dependency};
+
+/// What a probe writes: more than fits into the free space of a database page.
+const FILLER_BYTES: usize = 64 << 10;
+
+impl AuditService {
+    /// The dependencies that fail now. It takes a few seconds at most.
+    pub(super) async fn failing_dependencies(&self) -> Vec<Dependency> {
+        let checks = Dependency::ALL.map(|dependency| async move {
+            let probe = |with_write| self.probe(dependency, with_write);
+            (!self.kernel.health.check(dependency, probe).await).then_some(dependency)
+        });
+        join_all(checks).await.into_iter().flatten().collect()
+    }
+
+    async fn probe(&self, dependency: Dependency, with_write: bool) -> Result<(), String> {
+        let kernel = &*self.kernel;
+        // Random, because a database or a file system may compress it.
+        let filler = || {
+            let mut filler = vec![0; FILLER_BYTES];
+            kernel.entropy.fill(&mut filler);
+            filler
+        };
+        match dependency {
+            Dependency::Disk if self.is_disk_full(0).await => Err("it is full".to_owned()),
+            Dependency::Disk => Ok(()),
+            // The cause is known, and nothing may be written to that database.
+            Dependency::Database if kernel.log.is_history_lost() => {
+                Err("it lacks acknowledged entries".to_owned())
+            }
+            Dependency::Database => {
+                kernel.log.verify_ledger().await.map_err(reason)?;
+                let probed = if with_write {
+                    kernel.ledger.probe_write(&filler()).await
+                } else {
+                    kernel.ledger.ping().await
+                };
+                probed.map_err(reason)
+            }
+            Dependency::Guard => kernel.log.probe_guard(with_write).await,
+            Dependency::Vault => {
+                kernel.vault.probe_objects(with_write.then(filler)).await.map_err(reason)
+            }
+            Dependency::KeyService => {
+                kernel.vault.probe_key_service(with_write).await.map_err(reason)
+            }
+        }
+    }
+
+    /// When the last undamaged backup was taken, Unix seconds.
+    pub(super) async fn backed_up_at(&self) -> Result<Option<i64>, ServiceError> {
+        if let Some(nodes) = self.kernel.ledger.nodes() {
+            return Ok(nodes.last_backup().await?);
+        }
+        let Some(disk) = self.disk.get() else { return Ok(None) };
+        Ok(tokio::task::spawn_blocking(move || disk.last_backup()).await.ok().flatten())
+    }
+
+    /// How many erasure orders wait to be carried out, and the age of the oldest in seconds.
+    pub(super) async fn erasure_backlog(&self) -> Result<(u64, i64), ServiceError> {
+        let (count, oldest) = self.kernel.ledger.legal().erasure_backlog().await?;
+        let Some(oldest) = oldest else { return Ok((count, 0)) };
+        let at_ms = self.kernel.ledger.committed_at(&[oldest]).await?.pop().flatten();
+        Ok((count, at_ms.map_or(0, |at_ms| (self.kernel.now() - at_ms / 1000).max(0))))
+    }
+}
+
+fn reason(error: impl std::fmt::Display) -> String {
+    error.to_string()
+}
