@@ -7,6 +7,7 @@ mod error;
 mod first_start;
 pub mod fsck;
 mod pairing;
+mod presence;
 pub mod reload;
 pub(crate) mod relocate;
 pub(crate) mod restore;
@@ -161,7 +162,7 @@ impl Application {
             Ok(service) => {
                 let service = Arc::new(service.with_office_program(office));
                 Self { service, stores, identity, jobs: Runner::new(tick), _lock: lock }
-                    .prepared(upkeep::job(&backends))
+                    .prepared([upkeep::job(&backends), presence::job(&backends)])
                     .await
             }
             Err(error) => {
@@ -201,6 +202,9 @@ impl Application {
         };
         let first = genesis::genesis(&signers, &origin, policies.files(), clock.now())?;
         let log = log.run(|| first).await?;
+        if !backends.has_remote_guard() {
+            presence::mark_guard(&storage.guard);
+        }
         let vault = open_vault(storage, backends, stores, &entropy).await?;
         let public_entries = identity.entries == EntriesAccess::Public;
         let service = Service::new(log, ledger, vault, policies, clock, entropy, public_entries);
@@ -210,12 +214,13 @@ impl Application {
 
     /// Does what comes before anything is served; if it cannot be done, closes every file, so that the
     /// next start finds nothing locked.
-    async fn prepared(mut self, upkeep: Option<Job>) -> Result<Self, StartError> {
+    async fn prepared(mut self, for_stores: [Option<Job>; 2]) -> Result<Self, StartError> {
         if let Err(error) = self.service.prepare().await {
             self.close().await;
             return Err(error.into());
         }
         self.jobs.start(&self.service, Job::catch_up());
+        self.jobs.start(&self.service, Job::clean_up());
         self.jobs.start(&self.service, Job::index());
         if self.identity.scan {
             self.jobs.start(&self.service, Job::scan());
@@ -223,7 +228,7 @@ impl Application {
         if self.service.is_node() {
             self.jobs.start(&self.service, Job::purge());
         }
-        if let Some(job) = upkeep {
+        for job in for_stores.into_iter().flatten() {
             self.jobs.start(&self.service, job);
         }
         Ok(self)

@@ -35,6 +35,34 @@ pub(crate) enum Kek {
     Transit(Arc<Transit>),
 }
 
+/// What a bucket is for. Each role can have variables of its own, such as `ATTESTRY_BACKUP_AWS_ACCESS_KEY_ID`.
+#[derive(Clone, Copy)]
+pub(crate) enum BucketRole {
+    Vault,
+    Guard,
+    Backup,
+    BackupKeys,
+}
+
+impl BucketRole {
+    pub(crate) const fn prefix(self) -> &'static str {
+        match self {
+            Self::Vault => "ATTESTRY_VAULT_",
+            Self::Guard => "ATTESTRY_GUARD_",
+            Self::Backup => "ATTESTRY_BACKUP_",
+            Self::BackupKeys => "ATTESTRY_BACKUP_KEYS_",
+        }
+    }
+
+    /// Whether this is the name of such a variable.
+    pub(crate) fn has_variable(name: &str) -> bool {
+        let roles = [Self::Vault, Self::Guard, Self::Backup, Self::BackupKeys];
+        roles
+            .iter()
+            .any(|role| name.strip_prefix(role.prefix()).is_some_and(S3Settings::is_variable))
+    }
+}
+
 impl From<Option<Database>> for Backends {
     fn from(database: Option<Database>) -> Self {
         Self::default().with_database(database)
@@ -50,8 +78,10 @@ impl Backends {
         instance_credentials: bool,
     ) -> Result<Self, RemoteError> {
         let mut backends = Self { kek, instance_credentials, ..Self::default() };
-        backends.vault = vault.map(|url| backends.parse("--vault", url)).transpose()?;
-        backends.guard = guard.map(|url| backends.parse("--guard", url)).transpose()?;
+        backends.vault =
+            vault.map(|url| backends.parse(BucketRole::Vault, "--vault", url)).transpose()?;
+        backends.guard =
+            guard.map(|url| backends.parse(BucketRole::Guard, "--guard", url)).transpose()?;
         if let (Some(vault), Some(guard)) = (&backends.vault, &backends.guard)
             && vault.overlaps(guard)
         {
@@ -62,26 +92,28 @@ impl Backends {
         Ok(backends)
     }
 
-    fn parse(&self, setting: &str, url: &str) -> Result<Bucket, RemoteError> {
+    fn parse(&self, role: BucketRole, setting: &str, url: &str) -> Result<Bucket, RemoteError> {
         let variable = |name: &str| std::env::var(name).ok();
-        Bucket::new(
-            setting,
-            url,
-            &S3Settings::from_variables(&variable, self.instance_credentials)?,
-        )
+        let settings =
+            S3Settings::with_overrides(role.prefix(), &variable, self.instance_credentials)?;
+        Bucket::new(setting, url, &settings)
     }
 
-    /// Any other prefix of the same S3 service, apart from the vault and the guard.
+    /// A prefix for backups, apart from the vault and the guard.
     ///
     /// # Errors
     /// The URL or the `AWS_*` variables are invalid.
     pub fn bucket(&self, url: &str) -> Result<Arc<dyn ObjectStore>, RemoteError> {
-        let bucket = self.parse("the S3 URL", url)?;
+        Ok(self.bucket_for(BucketRole::Backup, url)?.objects())
+    }
+
+    pub(super) fn bucket_for(&self, role: BucketRole, url: &str) -> Result<Bucket, RemoteError> {
+        let bucket = self.parse(role, "the S3 URL", url)?;
         match self.vault.iter().chain(&self.guard).find(|used| used.overlaps(&bucket)) {
             Some(used) => Err(RemoteError::Unsuitable(format!(
                 "{bucket} overlaps {used}, which the service uses; choose another prefix"
             ))),
-            None => Ok(bucket.objects()),
+            None => Ok(bucket),
         }
     }
 

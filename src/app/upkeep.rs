@@ -18,25 +18,37 @@ const ABANDONED_AFTER: TimeDelta = TimeDelta::hours(24);
 pub(super) fn job(backends: &Backends) -> Option<Job> {
     let (bucket, transit) = (backends.vault.clone(), backends.transit().cloned());
     (bucket.is_some() || transit.is_some()).then(|| {
-        Job::upkeep(EVERY, move |vault| Box::pin(run(bucket.clone(), transit.clone(), vault)))
+        Job::fallible_upkeep(EVERY, move |vault| {
+            Box::pin(run(bucket.clone(), transit.clone(), vault))
+        })
     })
 }
 
-async fn run(bucket: Option<Bucket>, transit: Option<Arc<Transit>>, vault: Vault) {
-    if let Some(bucket) = bucket {
-        match bucket.abort_uploads_before(SystemClock.now() - ABANDONED_AFTER).await {
-            Ok(0) => {}
-            Ok(uploads) => tracing::info!(uploads, "aborted abandoned multipart uploads"),
-            Err(error) => {
-                tracing::warn!(%error, "abandoned multipart uploads will be aborted later")
-            }
-        }
+async fn run(
+    bucket: Option<Bucket>,
+    transit: Option<Arc<Transit>>,
+    vault: Vault,
+) -> Result<(), String> {
+    let aborted = match bucket {
+        Some(bucket) => abort_uploads(&bucket).await,
+        None => Ok(()),
+    };
+    if let Some(transit) = transit {
+        let trimmed = trim(&transit, &vault).await;
+        trimmed
+            .map_err(|error| format!("old versions of the root key were not destroyed: {error}"))?;
     }
-    if let Some(transit) = transit
-        && let Err(error) = trim(&transit, &vault).await
-    {
-        tracing::warn!(%error, "old versions of the root key will be destroyed later");
+    aborted
+}
+
+async fn abort_uploads(bucket: &Bucket) -> Result<(), String> {
+    let uploads = bucket.abort_uploads_before(SystemClock.now() - ABANDONED_AFTER).await;
+    let uploads = uploads
+        .map_err(|error| format!("abandoned multipart uploads were not aborted: {error}"))?;
+    if uploads > 0 {
+        tracing::info!(uploads, "aborted abandoned multipart uploads");
     }
+    Ok(())
 }
 
 /// The keyring, not the age of a version, says whether it is still needed.

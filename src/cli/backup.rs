@@ -15,10 +15,11 @@ pub struct Arguments {
     #[command(flatten)]
     storage: StorageArguments,
     /// Directory or s3://BUCKET/PREFIX for the ledger, the keyring and the encrypted files. Backups older than 30 days
-    /// are deleted there.
+    /// are deleted there. For a bucket, ATTESTRY_BACKUP_AWS_* variables override AWS_*.
     #[arg(long, value_name = "DEST")]
     to: String,
-    /// Another such place for the secret keys. Restrict access to it.
+    /// Another such place for the secret keys. Restrict access to it: for a bucket, set
+    /// ATTESTRY_BACKUP_KEYS_AWS_ACCESS_KEY_ID and ATTESTRY_BACKUP_KEYS_AWS_SECRET_ACCESS_KEY.
     #[arg(long, value_name = "DEST")]
     keys_to: String,
 }
@@ -50,6 +51,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
              back up again. Otherwise run: attestry fsck"
         ));
     }
+    written.warnings.iter().for_each(|warning| output.caution(warning));
     output.json(&written);
     Ok(if written.damage.is_some() { ExitCode::from(REFUSED) } else { ExitCode::SUCCESS })
 }

@@ -24,10 +24,13 @@ use clap::{
 };
 
 use super::{login::Login, output::Output, serve};
+use crate::app::backends::BucketRole;
 
 const PREFIX: &str = "ATTESTRY_";
 /// ID and long name of the option that names the file.
 const CONFIG: &str = "config";
+/// Long name of a hidden option. A command that has it learns which of its options came from a variable or the file.
+const CONFIGURED: &str = "configured";
 /// Variables that have no flag, because other users can read a command line.
 const SECRET_VARIABLES: [&str; 2] =
     [super::storage::PASSWORD_VARIABLE, super::storage::TOKEN_VARIABLE];
@@ -55,8 +58,9 @@ pub(super) fn parse<P: Parser>() -> Result<P, clap::Error> {
 pub(super) fn parse_from<P: Parser>(mut arguments: Vec<OsString>) -> Result<P, clap::Error> {
     let settings = applicable(P::command(), &arguments)
         .map_err(|message| clap::Error::raw(ErrorKind::InvalidValue, format!("{message}\n")))?;
-    let (origins, flags): (Vec<String>, Vec<OsString>) =
+    let (mut origins, flags): (Vec<String>, Vec<OsString>) =
         settings.into_iter().filter_map(|it| Some((it.origin, it.flag?))).unzip();
+    origins.retain(|origin| !origin.is_empty());
     let end = arguments.iter().position(|it| it == "--").unwrap_or(arguments.len());
     let operands = arguments.split_off(end);
     P::try_parse_from(arguments.into_iter().chain(flags).chain(operands)).map_err(|mut error| {
@@ -156,7 +160,13 @@ fn applicable(program: Command, arguments: &[OsString]) -> Result<Vec<Setting>, 
     let open = command.get_arguments().filter(|option| {
         given.value_source(option.get_id().as_str()) != Some(ValueSource::CommandLine)
     });
-    Ok(open.filter_map(|option| settings.remove(option.get_long()?)).collect())
+    let (names, mut applied): (Vec<String>, Vec<Setting>) =
+        open.filter_map(|option| settings.remove_entry(option.get_long()?)).unzip();
+    if command.get_arguments().any(|option| option.get_long() == Some(CONFIGURED)) {
+        let flags = names.iter().map(|name| OsString::from(format!("--{CONFIGURED}={name}")));
+        applied.extend(flags.map(|flag| Setting { origin: String::new(), flag: Some(flag) }));
+    }
+    Ok(applied)
 }
 
 /// The options of `attestry serve` by long name, without `--config`.
@@ -192,6 +202,7 @@ fn warn_of_unknown_variables() {
         let is_known = known.contains(&name)
             || LOGIN_OPTIONS.map(variable).contains(&name)
             || SECRET_VARIABLES.contains(&name.as_str())
+            || BucketRole::has_variable(&name)
             || name == names::layout::FOLDER_VARIABLE;
         if name.starts_with(PREFIX) && !is_known {
             Output::new(false).caution(format_args!(

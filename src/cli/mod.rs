@@ -172,7 +172,7 @@ enum Command {
     Migrate(migrate::Arguments),
     /// Back up a service while it runs, with its secret keys in a separate place.
     Backup(backup::Arguments),
-    /// Verify and restore a backup, or continue a log that has lost entries or its guard.
+    /// Test or restore a backup, or continue a log that has lost entries or its guard.
     Restore(restore::Arguments),
     /// Validate policies, explain access decisions and replay clearance decisions.
     #[command(subcommand)]

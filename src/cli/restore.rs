@@ -6,10 +6,13 @@ use attestry_service::recovery::Recovered;
 
 use super::{
     block_on,
-    output::{Failure, Output},
+    output::{Failure, Output, REFUSED},
     storage::StorageArguments,
 };
-use crate::app::restore::{Request, restore};
+use crate::app::restore::{Request, Store, drill, restore};
+
+/// The successor with which backups were tested before there was `--drill`. It never ends a real log.
+const DRILL_SUCCESSOR: &str = "drill.invalid";
 
 /// What to restore, and where.
 #[derive(clap::Args)]
@@ -23,6 +26,10 @@ pub struct Arguments {
     /// The --keys-to of the backup.
     #[arg(long, value_name = "SRC", requires = "from")]
     keys_from: Option<String>,
+    /// Only test the backup, and report whether it is whole. No store of the service is used, whatever the options,
+    /// variables and configuration file say. It needs room for the databases in TMPDIR.
+    #[arg(long, requires = "from", conflicts_with = "accept_damage")]
+    drill: bool,
     /// New name under which the log continues if entries or the guard are lost. Never reuse a name.
     #[arg(long, value_name = "ORIGIN")]
     successor: Option<String>,
@@ -32,17 +39,50 @@ pub struct Arguments {
     /// Restore although files are missing or damaged, or fsck has other findings. Such files stay unreadable.
     #[arg(long)]
     accept_damage: bool,
+    /// Filled in by `configuration`.
+    #[arg(long, hide = true, value_name = "OPTION")]
+    configured: Vec<String>,
+}
+
+impl Arguments {
+    fn source(&self) -> Option<(&str, &str)> {
+        self.from.as_deref().zip(self.keys_from.as_deref())
+    }
+
+    fn unnamed_stores(&self) -> Vec<Store> {
+        let is_configured =
+            |store: Store| self.configured.iter().any(|name| name == store.option());
+        // The default guard follows from the data directory.
+        let is_derived = |store| {
+            store == Store::Guard && !self.storage.has_guard() && is_configured(Store::Data)
+        };
+        Store::ALL.into_iter().filter(|store| is_configured(*store) || is_derived(*store)).collect()
+    }
+
+    /// Whether this is the former drill command, and would reach anything but new directories.
+    fn is_unsafe_drill(&self) -> bool {
+        self.successor.as_deref().is_some_and(|name| name.eq_ignore_ascii_case(DRILL_SUCCESSOR))
+            && (self.from.is_none()
+                || self.storage.has_other_stores()
+                || !self.unnamed_stores().is_empty()
+                || self.storage.storage().guard.exists())
+    }
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    if arguments.drill || arguments.is_unsafe_drill() {
+        return run_drill(arguments, output);
+    }
+    let unnamed = arguments.unnamed_stores();
     let (storage, address) = (arguments.storage.storage(), arguments.storage.address()?);
     let request = Request {
         storage: &storage,
         address: address.as_ref(),
-        source: arguments.from.as_deref().zip(arguments.keys_from.as_deref()),
+        source: arguments.source(),
         successor: arguments.successor.as_deref(),
         is_confirmed: arguments.yes,
         accepts_damage: arguments.accept_damage,
+        unnamed: &unnamed,
     };
     let restored = block_on(async { restore(&request, arguments.storage.backends()?).await })?;
     if let Some(backup) = &restored.backup {
@@ -69,6 +109,40 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.line("Start the service with the same storage options.");
     output.json(&restored);
     Ok(ExitCode::SUCCESS)
+}
+
+fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let source = arguments.source().ok_or_else(|| {
+        Failure::usage(format!(
+            "{DRILL_SUCCESSOR} cannot succeed a log. To test a backup, run: attestry restore --drill --from SRC --keys-from SRC"
+        ))
+    })?;
+    if !arguments.drill {
+        output.caution(format_args!(
+            "--successor {DRILL_SUCCESSOR} would reach a service's stores here, so this runs as --drill and restores nothing"
+        ));
+    }
+    let drilled = block_on(async {
+        // Dropping the drill deletes its directory, which holds the log's secret keys.
+        let interrupted = super::serve::stop_signal()?;
+        tokio::select! {
+            drilled = drill(source, arguments.storage.allows_instance_credentials()) => drilled,
+            () = interrupted => Err(Failure::service("the drill was interrupted")),
+        }
+    })?;
+    match &drilled.damage {
+        None => output
+            .good(format_args!("the backup {} is whole, and every file decrypts", drilled.backup)),
+        Some(damage) => {
+            output.line(format_args!("The backup {} is DAMAGED. {damage}", drilled.backup))
+        }
+    }
+    output.line(format_args!("  origin   {}", drilled.origin));
+    output.line(format_args!("  entries  {}", drilled.entries));
+    output.line(format_args!("  taken    {}", drilled.created_at));
+    output.line("This was a drill: nothing was restored, and no store of the service was used.");
+    output.json(&drilled);
+    Ok(if drilled.whole { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) })
 }
 
 fn show(applied: &Recovered, output: &Output) {

@@ -80,6 +80,19 @@ impl StorageArguments {
         Storage::new(self.data.clone(), self.guard.clone().filter(|it| as_url(it).is_none()))
     }
 
+    pub const fn has_guard(&self) -> bool {
+        self.guard.is_some()
+    }
+
+    /// Whether any store is outside the data directory and its default guard.
+    pub const fn has_other_stores(&self) -> bool {
+        self.has_guard() || self.database.is_some() || self.vault.is_some() || self.kek.is_some()
+    }
+
+    pub const fn allows_instance_credentials(&self) -> bool {
+        self.s3_instance_credentials
+    }
+
     /// The PostgreSQL database that was named, with its password.
     pub fn address(&self) -> Result<Option<Address>, Failure> {
         let Some(url) = &self.database else { return Ok(None) };

@@ -40,6 +40,7 @@ pub(in crate::app) async fn findings(
     (origin, signers): (&str, &LogSigners),
     kek: Arc<dyn KeyEncryption>,
     objects: Arc<dyn ObjectStore>,
+    open_files: bool,
 ) -> Result<Findings, Failure> {
     let keys = Arc::new(SqliteKeyring::open(&copy.keyring()).await.map_err(Failure::refused)?);
     let keyring = SqliteKeyringAudit::open(&copy.keyring()).await.map_err(Failure::refused)?;
@@ -66,7 +67,7 @@ pub(in crate::app) async fn findings(
                 },
                 remembered: None,
                 journal: None,
-                open_files: false,
+                open_files,
             };
             if let Err(error) = check(&subject, &mut findings, &|_| {}).await {
                 findings.report(Place::whole("ledger.db"), error);

@@ -49,7 +49,10 @@ use self::{
     place::{Checksum, Place, overlap},
     pool::Pool,
 };
-use super::{backends::Backends, make_private, origin};
+use super::{
+    backends::{Backends, BucketRole},
+    make_private, origin,
+};
 use crate::config::Storage;
 
 /// In the data directory: holds the lock, and the copy of the databases while a backup runs.
@@ -74,6 +77,8 @@ pub(crate) struct Written {
     pub expired: Vec<String>,
     /// What `fsck` found wrong with the copy.
     pub damage: Option<String>,
+    /// What the operator should change, although the backup is complete.
+    pub warnings: Vec<String>,
 }
 
 /// What is backed up.
@@ -112,7 +117,8 @@ pub(crate) async fn backup(
     make_private(&working).map_err(Failure::usage)?;
     let _lock = DirectoryLock::acquire(&working)
         .map_err(|error| Failure::usage(format!("another backup may be running: {error}")))?;
-    let (data, keys) = (Place::open(to, backends)?, Place::open(keys_to, backends)?);
+    let data = Place::open(to, BucketRole::Backup, backends)?;
+    let keys = Place::open(keys_to, BucketRole::BackupKeys, backends)?;
     let copy = Storage::new(working.join("copy"), None);
     let written = write(source, &signers, (&data, &keys), &copy).await;
     let _gone = fs::remove_dir_all(&copy.data);
@@ -205,12 +211,23 @@ async fn write(
     };
     data.write(&in_backup(&id, MANIFEST), manifest.signed(&*signers.service)?).await?;
     let expired = retention::expire((data, keys), pool.spare(), now, &copy.data).await;
-    let expired = expired.map_err(|failure| {
+    let (expired, undeleted) = expired.map_err(|failure| {
         Failure::service(format!(
             "the backup {id} is complete, but expired backups could not be deleted: {failure}"
         ))
     })?;
+    let shared = data.has_credentials_of(keys).then(|| {
+        let prefix = BucketRole::BackupKeys.prefix();
+        format!(
+            "one set of credentials opens both --to and --keys-to, and so decrypts every backup; \
+             give --keys-to its own with {prefix}AWS_ACCESS_KEY_ID and {prefix}AWS_SECRET_ACCESS_KEY"
+        )
+    });
+    let undeleted = undeleted.map(|failure| {
+        format!("expired files stay in --to until a later backup can delete them; their keys are deleted. {failure}")
+    });
     Ok(Written {
+        warnings: shared.into_iter().chain(undeleted).collect(),
         id,
         origin: manifest.origin,
         entries: manifest.size,
@@ -324,7 +341,8 @@ async fn attempt(
     let read = read.await;
     ledger.close().await;
     let (first, origin, head, objects) = read?;
-    let findings = copy::findings(copy, (&first, signers), own, Arc::clone(&data.store)).await?;
+    let findings =
+        copy::findings(copy, (&first, signers), own, Arc::clone(&data.store), false).await?;
     Ok(match copy::describe(&findings) {
         Some(problem) if copy::lacks_root_key(&findings) => Err(problem),
         damage => Ok(Checked { origin, head, objects, damage, kek }),

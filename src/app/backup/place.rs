@@ -8,6 +8,7 @@ use std::{
 
 use attestry_client::failure::Failure;
 use attestry_proof::payload::fields::Digest;
+use attestry_remote::Bucket;
 use attestry_vault::local_objects;
 use attestry_verify::digest::ContentHasher;
 use bytes::Bytes;
@@ -17,7 +18,10 @@ use object_store::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::app::{backends::Backends, make_private};
+use crate::app::{
+    backends::{Backends, BucketRole},
+    make_private,
+};
 
 /// Larger files are uploaded in parts of this size. S3 allows 10,000 parts.
 const PART_BYTES: usize = 16 << 20;
@@ -34,14 +38,16 @@ pub(in crate::app) struct Place {
     pub store: Arc<dyn ObjectStore>,
     name: String,
     directory: Option<PathBuf>,
+    bucket: Option<Bucket>,
 }
 
 impl Place {
     /// Opens `s3://BUCKET/PREFIX` or a directory, which is created if it is missing.
-    pub fn open(location: &str, backends: &Backends) -> Result<Self, Failure> {
+    pub fn open(location: &str, role: BucketRole, backends: &Backends) -> Result<Self, Failure> {
         if location.contains("://") {
-            let store = backends.bucket(location).map_err(Failure::usage)?;
-            return Ok(Self::of(store, location));
+            let bucket = backends.bucket_for(role, location).map_err(Failure::usage)?;
+            let place = Self::of(bucket.objects(), location);
+            return Ok(Self { bucket: Some(bucket), ..place });
         }
         Self::directory(Path::new(location))
     }
@@ -54,7 +60,15 @@ impl Place {
     }
 
     pub fn of(store: Arc<dyn ObjectStore>, name: impl fmt::Display) -> Self {
-        Self { store, name: name.to_string(), directory: None }
+        Self { store, name: name.to_string(), directory: None, bucket: None }
+    }
+
+    /// Whether both are buckets that one set of credentials opens.
+    pub fn has_credentials_of(&self, other: &Self) -> bool {
+        self.bucket
+            .as_ref()
+            .zip(other.bucket.as_ref())
+            .is_some_and(|(one, other)| one.has_credentials_of(other))
     }
 
     pub fn failed(&self, error: impl fmt::Display) -> Failure {

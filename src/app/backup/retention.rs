@@ -23,30 +23,44 @@ fn begun_at(id: &str) -> Option<DateTime<Utc>> {
     Some(NaiveDateTime::parse_from_str(id.split_once('-')?.0, ID_TIME).ok()?.and_utc())
 }
 
-/// Deletes expired backups from both places, then the spare objects that no remaining backup lists. Returns the IDs.
+/// Deletes expired backups from both places, then the spare objects that no remaining backup lists. Returns the IDs,
+/// and the first failure to delete from `data`. Object Lock can cause one, and it must not keep the keys from going.
 pub(super) async fn expire(
     (data, keys): (&Place, &Place),
     mut spare: BTreeSet<Part>,
     now: DateTime<Utc>,
     scratch: &Path,
-) -> Result<Vec<String>, Failure> {
+) -> Result<(Vec<String>, Option<Failure>), Failure> {
     let (data_names, key_names) = (data.names(BACKUPS).await?, keys.names(BACKUPS).await?);
     let whole = complete(&data_names);
     let is_expired = |id: &str| {
         let kept = if whole.contains(&id) { KEPT } else { UNFINISHED_KEPT };
         begun_at(id).is_some_and(|at| now - at > kept)
     };
-    let mut expired = BTreeSet::new();
+    let (mut expired, mut undeleted) = (BTreeSet::new(), None);
+    let mut delete_data = async |name: &str| {
+        let deleted = data.delete(name).await;
+        let is_deleted = deleted.is_ok();
+        undeleted = undeleted.take().or(deleted.err());
+        is_deleted
+    };
     // First, so that a backup that is half deleted is not taken for a complete one.
     for id in whole.iter().filter(|id| is_expired(id)) {
-        data.delete(&in_backup(id, MANIFEST)).await?;
+        delete_data(&in_backup(id, MANIFEST)).await;
     }
-    for (place, names) in [(keys, &key_names), (data, &data_names)] {
-        for name in names {
-            if let Some((id, _)) = split(name).filter(|(id, _)| is_expired(id)) {
-                place.delete(name).await?;
-                expired.insert(id.to_owned());
-            }
+    let expired_id =
+        |name: &str| split(name).map(|(id, _)| id.to_owned()).filter(|id| is_expired(id));
+    for name in &key_names {
+        if let Some(id) = expired_id(name) {
+            keys.delete(name).await?;
+            expired.insert(id);
+        }
+    }
+    for name in &data_names {
+        if let Some(id) = expired_id(name)
+            && delete_data(name).await
+        {
+            expired.insert(id);
         }
     }
     for id in whole.iter().filter(|id| !is_expired(id)) {
@@ -60,7 +74,7 @@ pub(super) async fn expire(
         }
     }
     for part in spare {
-        data.delete(&part.name()).await?;
+        delete_data(&part.name()).await;
     }
-    Ok(Vec::from_iter(expired))
+    Ok((Vec::from_iter(expired), undeleted))
 }

@@ -1,58 +1,43 @@
 //! Verifies a backup and copies it into an empty installation. Only the data directory is written until all of it is
 //! verified, so a refusal leaves nothing behind.
 
-use std::{
-    fs, io,
-    path::{Path, PathBuf},
-    sync::Arc,
-};
+use std::{fs, io, path::PathBuf};
 
-use attestry_client::failure::{Failure, REFUSED};
+use attestry_client::failure::Failure;
 use attestry_log::guard::DirectoryLock;
-use attestry_platform::{entropy::OsEntropy, keys::LogSigners};
-use attestry_proof::hash::Hash;
+use attestry_platform::keys::LogSigners;
 use attestry_store::{
-    ledger::{Ledger as _, StoreError},
     postgres::{Contents, Database},
     sqlite::ledger::SqliteLedger,
 };
-use attestry_vault::FileKek;
-use futures_util::{TryStreamExt as _, stream};
 
 use super::{
     OVERRULE, Request,
     assess::plan,
     find_guard,
     progress::{self, Progress},
-    require_own_buckets,
+    source::{BACKUP_KEK, Backup},
+    stores::{self, Store},
 };
 use crate::{
     app::{
         backends::Backends,
         backup::{
-            copy::{describe, findings, lacks_root_key, rewrap},
-            manifest::{
-                BACKUPS, FILES, Manifest, OBJECTS, SIGNING_KEYS, SMALL_BYTES_MAX, Unverified,
-                complete, in_backup,
-            },
+            copy::{describe, rewrap},
+            manifest::OBJECTS,
             place::Place,
-            pool::{COPIES_AT_ONCE, Part, read_list},
         },
-        make_private, origin, record,
+        make_private, record,
     },
     config::Storage,
 };
 
-/// In the data directory, for the backup's own key-encryption key until the root key has left it.
-const BACKUP_KEK: &str = "backup-kek";
 /// What a directory may hold and still count as empty.
 const HARMLESS: [&str; 2] = ["lock", "lost+found"];
 
 /// A verified backup, whose databases and keys are in the data directory.
 struct Verified {
-    source: Place,
-    id: String,
-    kek: Arc<FileKek>,
+    backup: Backup,
     damage: Option<String>,
 }
 
@@ -126,158 +111,64 @@ fn clear(storage: &Storage) -> io::Result<()> {
     Ok(())
 }
 
-/// Opens a source, which may name one backup as `SRC/backups/ID`.
-fn open<'a>(location: &'a str, backends: &Backends) -> Result<(Place, Option<&'a str>), Failure> {
-    let folder = format!("/{BACKUPS}/");
-    let named = location.trim_end_matches('/').rsplit_once(folder.as_str());
-    let is_id = |id: &str| {
-        id.starts_with(|it: char| it.is_ascii_digit()) && id.contains("Z-") && !id.contains('/')
-    };
-    let (root, id) = match named.filter(|(_, id)| is_id(id)) {
-        Some((root, id)) => (root, Some(id)),
-        None => (location, None),
-    };
-    if !root.contains("://") && !Path::new(root).is_dir() {
-        return Err(Failure::usage(format!(
-            "there is no directory {root}; check --from and --keys-from"
-        )));
-    }
-    Ok((Place::open(root, backends)?, id))
-}
-
 async fn verify(
     request: &Request<'_>,
     backends: &Backends,
-    (from, keys_from): (&str, &str),
+    source: (&str, &str),
     is_repeated: bool,
 ) -> Result<Verified, Failure> {
     let storage = request.storage;
-    let ((source, named), (keys, _)) = (open(from, backends)?, open(keys_from, backends)?);
-    let names = source.names(BACKUPS).await?;
-    let id = named.or(complete(&names).pop()).ok_or_else(|| {
-        Failure::refused(format!(
-            "{source} holds no complete backup: none has a manifest. Check that --from is the --to of the backup"
-        ))
-    })?;
-    let target = Place::directory(&storage.data)?;
-    let (manifest, signers) = fetch_keys(storage, (&source, &keys, &target), id).await?;
-    for file in FILES {
-        let name = in_backup(id, file);
-        let required =
-            manifest.files.get(file).ok_or_else(|| source.damaged(&name, "is not listed"))?;
-        source.copy_existing(&name, Some((&target, file)), Some(*required)).await?;
+    let backup = Backup::fetch(storage, backends, source).await?;
+    let has_vault = stores::require_own_buckets(backends, &backup.signers).await?;
+    let guard = find_guard(storage, backends, &backup.first_origin)?;
+    stores::require_idle(storage, backends).await?;
+    let ledger = SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?;
+    let planned =
+        plan(request, (&ledger, &backup.first_origin), guard.as_deref(), &backup.signers).await;
+    ledger.close().await;
+    let ends_log = planned?.is_some();
+    let has_guard = guard.is_some_and(|guard| matches!(guard.read(), Ok(Some(_))));
+    let has_keys = !backends.kek_or_default(storage).is_unused().await.map_err(Failure::service)?;
+    if !is_repeated && !has_guard && (has_vault || has_keys) {
+        // Nothing would stop a service that still uses these stores, and each would destroy the other's files and keys.
+        return Err(Failure::usage(
+            "without the log's guard, restore to an empty --vault and an unused --kek: a service may still be using these",
+        ));
+    }
+    if ends_log {
+        let in_use = [(Store::Guard, has_guard), (Store::Vault, has_vault), (Store::Kek, has_keys)];
+        let in_use = in_use.into_iter().filter_map(|(store, is_used)| is_used.then_some(store));
+        stores::require_named(request, backends, in_use)?;
     }
 
-    let ledger = SqliteLedger::open(&storage.ledger()).await.map_err(|error| match error {
-        StoreError::Migration(_) => Failure::refused(format!(
-            "the backup {id} is from a newer version of Attestry; restore it with that version ({error})"
-        )),
-        error => Failure::refused(error),
-    })?;
-    let planned = async {
-        let first = origin(&ledger, None).await.map_err(Failure::refused)?;
-        let head = ledger.head().await.map_err(Failure::refused)?;
-        if head.is_none_or(|it| (it.size.0, it.root) != (manifest.size, manifest.root.0)) {
-            return Err(source.damaged("ledger.db", "does not have the manifest's head"));
-        }
-        let has_vault = require_own_buckets(backends, &signers).await?;
-        let guard = find_guard(storage, backends, &first)?;
-        plan(request, (&ledger, &first), guard.as_deref(), &signers).await?;
-        if !is_repeated && !guard.is_some_and(|guard| matches!(guard.read(), Ok(Some(_)))) {
-            require_unused(storage, backends, has_vault).await?;
-        }
-        Ok(first)
-    };
-    let planned = planned.await;
-    ledger.close().await;
-    let first = planned?;
-
-    let kek = FileKek::open(&storage.data.join(BACKUP_KEK), Arc::new(OsEntropy));
-    let kek = Arc::new(kek.map_err(Failure::refused)?);
     let vault = (!backends.has_remote_vault()).then(|| Place::directory(&storage.vault()));
     let vault = vault.transpose()?;
-    copy_objects(request, &source, vault.as_ref()).await?;
-    let objects = Arc::clone(&vault.as_ref().unwrap_or(&source).store);
-    let found = findings(storage, (&first, &signers), Arc::clone(&kek) as _, objects).await?;
+    copy_objects(request, &backup, vault.as_ref()).await?;
+    let found = backup.findings(storage, vault.as_ref(), false).await?;
     match describe(&found) {
-        Some(damage) if lacks_root_key(&found) => {
-            Err(Failure::refused(format!("the backup {id} cannot be decrypted. {damage}")))
-        }
-        Some(damage) if !request.accepts_damage => {
-            Err(Failure::refused(format!("the backup {id} is damaged. {damage}\n{OVERRULE}")))
-        }
-        damage => Ok(Verified { id: id.to_owned(), source, kek, damage }),
+        Some(damage) if !request.accepts_damage => Err(Failure::refused(format!(
+            "the backup {} is damaged. {damage}\n{OVERRULE}",
+            backup.id
+        ))),
+        damage => Ok(Verified { backup, damage }),
     }
 }
 
-/// Without the log's guard, nothing would stop a service that still uses these stores, and each would destroy the
-/// other's files and keys.
-async fn require_unused(
-    storage: &Storage,
-    backends: &Backends,
-    has_vault: bool,
-) -> Result<(), Failure> {
-    let is_unused = backends.kek_or_default(storage).is_unused().await.map_err(Failure::service)?;
-    match (has_vault, is_unused) {
-        (false, true) => Ok(()),
-        _ => Err(Failure::usage(
-            "without the log's guard, restore to an empty --vault and an unused --kek: a service may still be using these",
-        )),
-    }
-}
-
-/// Copies the keys, and verifies the manifest with them.
-async fn fetch_keys(
-    storage: &Storage,
-    (source, keys, target): (&Place, &Place, &Place),
-    id: &str,
-) -> Result<(Manifest, LogSigners), Failure> {
-    let unverified = Unverified::read(source, id).await?;
-    let fetch = async |manifest: &Manifest, name: &str, to: &str| {
-        let bytes = keys.read(&in_backup(id, name), SMALL_BYTES_MAX).await?;
-        let required = manifest.keys.get(name).map(|it| it.sha256.0);
-        match bytes.filter(|bytes| Some(Hash::of(bytes)) == required) {
-            Some(bytes) => target.write_secret(to, bytes.to_vec()).await,
-            None => Err(Failure::refused(format!(
-                "{keys} does not have the keys of the backup {id}: {name} is missing or differs. \
-                 Check that --keys-from is the --keys-to of that backup"
-            ))),
-        }
-    };
-    for name in SIGNING_KEYS {
-        fetch(&unverified.manifest, name, name).await?;
-    }
-    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::refused)?;
-    let manifest = unverified.verify(&signers.service.public_key());
-    let manifest =
-        manifest.ok_or_else(|| source.damaged("the manifest", "has an invalid signature"))?;
-    for name in manifest.keys.keys() {
-        if let Some(file) = name.strip_prefix("kek/").filter(|file| !file.contains('/')) {
-            fetch(&manifest, name, &format!("{BACKUP_KEK}/{file}")).await?;
-        }
-    }
-    Ok((manifest, signers))
-}
-
-/// Verifies every listed object, and copies it if there is a target. A damaged one is never copied.
+/// Verifies every listed object, and copies it if there is a target.
 async fn copy_objects(
     request: &Request<'_>,
-    source: &Place,
+    backup: &Backup,
     target: Option<&Place>,
 ) -> Result<(), Failure> {
-    let copy = |(part, required): (Part, _)| async move {
-        let name = part.name();
-        let target = target.map(|place| (place, name.as_str()));
-        match source.copy_existing(&name, target, Some(required)).await {
-            Err(failure) if failure.code() != REFUSED => Err(failure),
-            Err(failure) if !request.accepts_damage => {
-                Err(Failure::refused(format!("{failure}. {OVERRULE}")))
+    backup
+        .copy_objects(request.storage, target, |damage| {
+            if request.accepts_damage {
+                Ok(())
+            } else {
+                Err(Failure::refused(format!("{damage}. {OVERRULE}")))
             }
-            _ => Ok(()),
-        }
-    };
-    let listed = stream::iter(read_list(&request.storage.data.join(OBJECTS))?);
-    listed.try_for_each_concurrent(COPIES_AT_ONCE, copy).await
+        })
+        .await
 }
 
 /// Writes to the stores outside the data directory.
@@ -290,10 +181,10 @@ async fn install(
     backends.adopt(storage).await.map_err(Failure::service)?;
     if backends.has_remote_vault() {
         let vault = Place::of(backends.objects(storage).map_err(Failure::service)?, "the vault");
-        copy_objects(request, &verified.source, Some(&vault)).await?;
+        copy_objects(request, &verified.backup, Some(&vault)).await?;
     }
     let kek = backends.kek(storage).map_err(Failure::service)?;
-    rewrap(storage, &*verified.kek, &*kek).await?;
+    rewrap(storage, &*verified.backup.kek, &*kek).await?;
     LogSigners::mark_in_use(&storage.log_keys()).map_err(Failure::service)?;
     let mut spent = vec![OBJECTS.to_owned()];
     if let Some(database) = backends.database() {
@@ -310,7 +201,7 @@ async fn install(
     }
     let progress = Progress {
         is_copied: true,
-        backup: Some(verified.id),
+        backup: Some(verified.backup.id),
         damage: verified.damage,
         successor: None,
     };

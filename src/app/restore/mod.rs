@@ -4,8 +4,11 @@
 //! moves last, so an interrupted restore has signed nothing that anyone has seen.
 
 mod assess;
+mod drill;
 mod fetch;
 mod progress;
+mod source;
+mod stores;
 mod succeed;
 
 use std::sync::Arc;
@@ -14,19 +17,18 @@ use attestry_client::failure::Failure;
 use attestry_log::guard::{DirectoryLock, Guard, GuardError};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::payload::succession::Succession;
-use attestry_remote::Ownership;
 use attestry_service::recovery::Recovered;
 use attestry_store::postgres::{Address, Contents, Database};
 use serde::Serialize;
 
 use self::progress::Progress;
 pub(super) use self::progress::refuse_unfinished;
+pub(crate) use self::{drill::drill, stores::Store};
 use super::{
     backends::Backends,
     backup::copy::{describe, lacks_root_key},
     database,
     fsck::fsck_unguarded,
-    pairing,
     stores::Stores,
 };
 use crate::config::Storage;
@@ -40,6 +42,8 @@ pub(crate) struct Request<'a> {
     pub successor: Option<&'a str>,
     pub is_confirmed: bool,
     pub accepts_damage: bool,
+    /// The stores that came from a variable or the configuration file, and not from the command line.
+    pub unnamed: &'a [Store],
 }
 
 /// Ends each refusal that the operator can overrule.
@@ -115,11 +119,12 @@ async fn in_place(
         return Err(nothing());
     }
     backends.check_locations(storage, true).map_err(Failure::usage)?;
+    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
+    stores::require_own_buckets(&backends, &signers).await?;
+    stores::require_idle(storage, &backends).await?;
     if let Some(progress) = found {
         return Ok((lock, backends, progress));
     }
-    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
-    require_own_buckets(&backends, &signers).await?;
     let report =
         fsck_unguarded(storage, &backends, false, &|_| {}).await.map_err(Failure::usage)?;
     match describe(&report.findings) {
@@ -134,26 +139,6 @@ async fn in_place(
         ))),
         damage => Ok((lock, backends, Progress { is_copied: true, damage, ..Progress::default() })),
     }
-}
-
-/// Refuses buckets that hold anything but this log's data. Returns whether the vault's bucket holds that already.
-async fn require_own_buckets(backends: &Backends, signers: &LogSigners) -> Result<bool, Failure> {
-    let mut has_vault = false;
-    for (role, bucket) in [("vault", &backends.vault), ("guard", &backends.guard)] {
-        let Some(bucket) = bucket else { continue };
-        match bucket.ownership().await.map_err(Failure::service)? {
-            Ownership::Vacant => {}
-            Ownership::Owned(owner) if owner == pairing::owner(role, signers) => {
-                has_vault |= role == "vault";
-            }
-            _ => {
-                return Err(Failure::refused(format!(
-                    "{bucket} belongs to another log, or holds other data; check --{role}"
-                )));
-            }
-        }
-    }
-    Ok(has_vault)
 }
 
 /// Opens the guard of the log that was founded as `origin`; `None` if its directory is gone.

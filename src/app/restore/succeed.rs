@@ -25,6 +25,7 @@ use super::{
     assess::{plan, read_safeguards},
     find_guard, guard_failure,
     progress::Progress,
+    stores::{Store, require_named},
 };
 use crate::app::{BUILT_IN, backends::Backends, open_vault, origin, stores::Stores};
 
@@ -81,12 +82,14 @@ pub(super) async fn run(
     let guard = find_guard(storage, backends, &first)?;
     let replaced = guard.as_ref().map(|guard| guard.read()).transpose();
     let replaced = replaced.map_err(guard_failure)?.flatten();
+    let ended_guard = replaced.map(|_| Store::Guard);
     if progress.successor.as_deref() == Some(current) {
         if request.successor.is_some_and(|asked| asked != current) {
             return Err(Failure::usage(format!(
                 "the interrupted restore has begun {current}; finish it with --successor {current} --yes"
             )));
         }
+        require_named(request, backends, ended_guard)?;
     } else {
         let Some(succession) =
             plan(request, (&*ledger, &first), guard.as_deref(), &signers).await?
@@ -101,6 +104,11 @@ pub(super) async fn run(
                 damage,
             });
         };
+        // A backup went into new stores, or into stores that were named before it was copied.
+        let ledger_store = if request.address.is_some() { Store::Database } else { Store::Data };
+        let in_place =
+            [ledger_store, Store::Vault, Store::Kek].into_iter().filter(|_| backup.is_none());
+        require_named(request, backends, in_place.chain(ended_guard))?;
         progress.successor = Some(succession.new_origin().to_owned());
         let now = SystemClock.now();
         let entry = succession_entry(&signers, succession, now).map_err(Failure::usage)?;
@@ -120,7 +128,7 @@ pub(super) async fn run(
         guard.arm().map_err(unfinished)?;
     }
     if guard.read().map_err(unfinished)? != replaced
-        || !guard.advance(replaced, head).map_err(unfinished)?
+        || !guard.replace(replaced, head).map_err(unfinished)?
     {
         return Err(Failure::refused(format!(
             "another service has written to the guard meanwhile, so the log is not lost. Delete {}",

@@ -1,5 +1,6 @@
 //! A prefix in an S3 bucket, used as the vault or as the guard of one log.
 
+mod presence;
 mod requests;
 mod settings;
 mod store;
@@ -103,6 +104,13 @@ impl Bucket {
         let (one, other) = (&self.location, &other.location);
         one.bucket == other.bucket
             && (one.prefix.starts_with(&other.prefix) || other.prefix.starts_with(&one.prefix))
+    }
+
+    /// Whether both are reached with one identity at one service.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_credentials_of(&self, other: &Self) -> bool {
+        self.settings.has_credentials_of(&other.settings)
     }
 
     /// The prefix as a vault. Deleting an object removes all its versions and unfinished uploads.

@@ -62,6 +62,8 @@ pub(super) struct Requests {
     pub endpoint: String,
     pub region: String,
     pub credentials: AwsCredentialProvider,
+    /// What precedes `AWS_` in the variables that hold them.
+    pub credentials_prefix: String,
     pub transport: Transport,
     pub retry_max: Duration,
 }
@@ -237,12 +239,13 @@ impl Requests {
         if is_transient(status) {
             return self.unreachable(&format!("{status} {said}"));
         }
+        let prefix = &self.credentials_prefix;
         let advice = match said.split(':').next().unwrap_or_default() {
             "NoSuchBucket" => "check the name, or create the bucket",
             "InvalidAccessKeyId" | "SignatureDoesNotMatch" => {
-                "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+                &format!("check {prefix}AWS_ACCESS_KEY_ID and {prefix}AWS_SECRET_ACCESS_KEY")
             }
-            "ExpiredToken" | "InvalidToken" => "check AWS_SESSION_TOKEN",
+            "ExpiredToken" | "InvalidToken" => &format!("check {prefix}AWS_SESSION_TOKEN"),
             "RequestTimeTooSkewed" => "check this machine's clock",
             "PermanentRedirect" | "AuthorizationHeaderMalformed" => "check AWS_REGION",
             "" => "check AWS_ENDPOINT_URL",

@@ -61,6 +61,7 @@ impl S3Store {
             endpoint,
             region: settings.region.clone(),
             credentials: Arc::clone(s3.credentials()),
+            credentials_prefix: settings.credentials_prefix.clone(),
             transport,
             retry_max,
         };
