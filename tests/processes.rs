@@ -1,5 +1,4 @@
-//! What the service does in processes of their own: reading text in pictures, drawing pages, making PDF files. Apart from
-//! the other tests: between fork and exec a child holds every lock of its parent.
+//! What the service does in processes of their own: reading text in pictures, drawing pages, making PDF files.
 
 use std::{fs, path::Path, thread, time::Duration};
 
@@ -11,6 +10,8 @@ use attestry_scrub::{
     ocr::{Gray, Ocr as _, OcrError},
     recognize::Recognizer as _,
 };
+
+use crate::support::TIMEOUT;
 
 /// A picture of the scanner's tests: grey pixels of a screenshot, kept as a graymap.
 fn screenshot(name: &str) -> Gray {
@@ -104,7 +105,7 @@ async fn a_page_without_end_is_given_up() {
     let endless = form("/F Do /F Do");
     assert!(drawer().pages(&endless).await.is_ok());
     let drawer = drawer().with_time_max(Duration::from_secs(2));
-    let drawn = tokio::time::timeout(Duration::from_secs(20), drawer.page(&endless, 1)).await;
+    let drawn = tokio::time::timeout(TIMEOUT, drawer.page(&endless, 1)).await;
     // It may also have had all the memory that there is for it.
     let drawn = drawn.expect("nobody gives up");
     assert!(matches!(drawn, Err(DrawError::TooSlow | DrawError::Failed)), "{drawn:?}");

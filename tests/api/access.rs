@@ -12,7 +12,7 @@ use attestry_proof::{
 use reqwest::Method;
 use serde_json::json;
 
-use crate::{
+use crate::api::{
     sessions::sign_in,
     support::{Call, Member, Refusal, Server, Work, fsck},
 };

@@ -10,7 +10,7 @@ use attestry_proof::{
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     replacement::replace,
     reports::{report, says},
     sessions::sign_in,
@@ -154,7 +154,7 @@ async fn wrapped_keys_end_with_their_key_and_with_their_person() {
 
 #[tokio::test]
 async fn a_link_works_once_expires_is_rate_limited_and_reveals_no_member() {
-    let server = crate::clock::start().await;
+    let server = crate::api::clock::start().await;
     let ada = server.person(&["contractor"], ADA).await;
     let left = server.person(&["contractor"], "left@example.org").await;
     server.revoke(&server.admin, &left, "misuse").await.status(201);

@@ -3,7 +3,7 @@
 use attestry_proof::size::LeafIndex;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     releases::Scene,
     rotation::rotate,
     support::{Member, Refusal, Server, accepts, fsck},
@@ -18,7 +18,7 @@ const TOO_LARGE: Refusal = (413, "too-large", "Too large");
 const AGREEMENT: &str = "/api/v1/programs/pilot/agreement";
 const CONTENT: &str = "/api/v1/programs/pilot/releases/1.0/content";
 
-async fn set(server: &Server, by: &Member, text: Value) -> crate::support::Answer {
+async fn set(server: &Server, by: &Member, text: Value) -> crate::api::support::Answer {
     server.put(AGREEMENT).json(&json!({ "text": text })).by(by).send().await
 }
 
@@ -27,7 +27,7 @@ async fn set_for(
     by: &Member,
     whom: &Member,
     text: Value,
-) -> crate::support::Answer {
+) -> crate::api::support::Answer {
     let body = json!({ "text": text, "recipient": whom.thumbprint().to_string() });
     server.put(AGREEMENT).json(&body).by(by).send().await
 }
@@ -131,7 +131,7 @@ async fn only_its_administrators_set_one_and_only_consumers_accept_it() {
     );
     server.send(&partly, consumer).await.refused(MALFORMED);
     let mut other = read.clone();
-    other["number"] = json!(crate::takedown::matter_id());
+    other["number"] = json!(crate::api::takedown::matter_id());
     server.send(&accepts(server, consumer, &other), consumer).await.refused(MALFORMED);
     let unread = draft.clone().edit(read["sha256"].as_str().unwrap(), &"0".repeat(64));
     server.send(&unread, consumer).await.refused(SUPERSEDED);

@@ -5,9 +5,9 @@ use std::process::Command;
 
 use futures_util::future::join_all;
 
-use crate::support::{Server, engine, new_id};
+use crate::api::support::{Server, engine, new_id};
 
-const NAME: &str = "append_cost::statements_and_syncs_grow_with_batches_and_not_with_entries";
+const NAME: &str = "api::append_cost::statements_and_syncs_grow_with_batches_and_not_with_entries";
 /// Set in the process that runs this test alone. The counters are those of a whole process.
 const ALONE: &str = "TEST_ALONE";
 
@@ -53,7 +53,7 @@ async fn statements_and_syncs_grow_with_batches_and_not_with_entries() {
     }
     engine::stay_on_sqlite();
     // This service runs no background jobs.
-    let server: Server = crate::clock::start().await;
+    let server: Server = crate::api::clock::start().await;
     let member = server.contractor().await;
     let statement = |id| server.draft_about(&member, id).signed(&member).encode();
     server.register(&statement(new_id())).await;

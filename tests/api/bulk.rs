@@ -4,7 +4,7 @@ use attestry::http::routes::statements::BULK_STATEMENTS_MAX;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::Value;
 
-use crate::support::{Answer, Member, Server};
+use crate::api::support::{Answer, Member, Server};
 
 const MALFORMED: (u16, &str, &str) = (400, "malformed-request", "Malformed request");
 
@@ -38,7 +38,7 @@ async fn each_statement_has_its_own_result_in_order() {
     for at in [0, 2, 4] {
         let receipt = results[at]["registered"]["receipt"].as_str().unwrap();
         let receipt = STANDARD.decode(receipt).unwrap();
-        let position = crate::receipts::verify(&server, &receipt, &statements[at]).await;
+        let position = crate::api::receipts::verify(&server, &receipt, &statements[at]).await;
         assert_eq!(results[at]["registered"]["index"], position.index.0);
     }
     assert_eq!(results[5]["registered"]["index"], results[0]["registered"]["index"]);

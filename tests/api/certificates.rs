@@ -4,7 +4,7 @@ use std::{fs, path::Path, process::Command};
 
 use attestry_verify::{Arguments, Report};
 
-use crate::{
+use crate::api::{
     recipients::Taken,
     sessions::sign_in,
     support::{Server, purged},

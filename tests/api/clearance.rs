@@ -12,7 +12,7 @@ use attestry_proof::{
 };
 use serde_json::{Value, json};
 
-use crate::support::{Answer, Member, Refusal, Server, Work, fsck, new_id, review};
+use crate::api::support::{Answer, Member, Refusal, Server, Work, fsck, new_id, review};
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");

@@ -33,7 +33,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
 use tokio::sync::oneshot;
 
-use crate::support::{Member, ORIGIN, Refusal, Server, Token, engine};
+use crate::api::support::{Member, ORIGIN, Refusal, Server, Token, engine};
 
 const STALE: Refusal = (400, "stale-iat", "Issue time out of range");
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
@@ -136,7 +136,7 @@ async fn unopened_with(ocr: Option<Arc<dyn Ocr>>) -> (Server, String) {
 /// Stops the service and starts it again on the same data, with the same clock.
 pub async fn restarted(server: Server) -> Server {
     let (admin, ahead) = (server.admin.clone(), Arc::clone(&server.clock_ahead));
-    Server { admin, ..serve(crate::support::stopped(server).await, ahead, None).await }
+    Server { admin, ..serve(crate::api::support::stopped(server).await, ahead, None).await }
 }
 
 async fn serve(
@@ -200,7 +200,7 @@ async fn a_logged_statement_keeps_its_place_when_it_is_old_and_its_key_gone() {
     wait(&server, 400 * DAY);
     let size = server.size();
     let again = server.post("/entries").cose(&statement).send().await.status(201);
-    let position = crate::receipts::verify(&server, &again.body, &statement).await;
+    let position = crate::api::receipts::verify(&server, &again.body, &statement).await;
     assert_eq!((position.index.0, position.size), (index, size));
     assert_eq!(server.size(), size);
 }

@@ -19,7 +19,7 @@ use serde_json::json;
 use uuid::Uuid;
 use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
 
-use crate::{
+use crate::api::{
     reports::{pack_files, report, says},
     support::{Server, Step, Work, hold, hold_on, hold_release, review},
     takedown::{Scene, matter_id},

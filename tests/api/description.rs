@@ -2,7 +2,7 @@
 
 use std::{path::Path, process::Command};
 
-use crate::support::Server;
+use crate::api::support::Server;
 
 #[tokio::test]
 async fn the_description_is_openapi_3_1() {

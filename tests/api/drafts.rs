@@ -5,7 +5,7 @@ use attestry_proof::hash::Hash;
 use coset::cbor::Value as Cbor;
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     clock::{self, DAY, wait},
     support::{Member, Refusal, Server, effort, new_id},
 };
@@ -15,18 +15,28 @@ const ABANDONED: Refusal = (410, "abandoned", "Submission abandoned");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const NOT_YOURS: Refusal = (403, "not-yours", "Submission belongs to another key");
 
-async fn upload(server: &Server, by: &Member, id: Uuid, content: &[u8]) -> crate::support::Answer {
+async fn upload(
+    server: &Server,
+    by: &Member,
+    id: Uuid,
+    content: &[u8],
+) -> crate::api::support::Answer {
     let path = format!("/api/v1/submissions/{id}/files/{}", Hash::of(content));
     server.put(path).body(content).by(by).send().await
 }
 
-async fn stage(server: &Server, by: &Member, id: Uuid) -> crate::support::Answer {
+async fn stage(server: &Server, by: &Member, id: Uuid) -> crate::api::support::Answer {
     let payload = effort(server.service.policies().clauses(), id).to_bytes();
     let path = format!("/api/v1/submissions/{id}/payloads/{}", Hash::of(&payload));
     server.put(path).body(payload).by(by).send().await
 }
 
-async fn pack(server: &Server, by: &Member, id: Uuid, content: &[u8]) -> crate::support::Answer {
+async fn pack(
+    server: &Server,
+    by: &Member,
+    id: Uuid,
+    content: &[u8],
+) -> crate::api::support::Answer {
     let mut body = Vec::new();
     for item in [Hash::of(content).0.to_vec(), content.to_vec()] {
         coset::cbor::ser::into_writer(&Cbor::Bytes(item), &mut body).unwrap();
@@ -122,7 +132,7 @@ async fn an_upload_that_does_not_move_is_deleted() {
     let (still, moving) = (b"0123456789", b"abcdefghij");
     let part = async |content: &[u8], from: usize, to: usize| {
         let path = format!("/api/v1/submissions/{id}/files/{}", Hash::of(content));
-        let call = crate::support::Call::new(&server, reqwest::Method::PATCH, path)
+        let call = crate::api::support::Call::new(&server, reqwest::Method::PATCH, path)
             .header("content-type", "application/partial-upload")
             .header("upload-offset", from)
             .header("upload-length", content.len())

@@ -3,7 +3,7 @@
 use attestry_proof::hash::Hash;
 use serde_json::json;
 
-use crate::{
+use crate::api::{
     flags::Office,
     support::{Answer, Files, Member, Server, Work, fsck},
 };

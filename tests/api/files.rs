@@ -5,7 +5,7 @@ use reqwest::Method;
 use serde_json::json;
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     support::{Call, Member, Refusal, Server, Token, hold, hold_on, random},
     takedown::matter_id,
 };

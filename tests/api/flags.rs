@@ -4,7 +4,7 @@ use attestry::{assets, service::policies::Policies};
 use attestry_proof::payload::{Payload, flags::Flag};
 use serde_json::Value;
 
-use crate::{
+use crate::api::{
     sessions::sign_in,
     support::{Answer, Member, Server, Work, fsck, hold, hold_on, review, waiver},
     takedown::{self, matter_id},

@@ -5,10 +5,10 @@ use std::time::Duration;
 use attestry::service::jobs::{Job, Runner, Tick};
 use futures_util::future::join_all;
 
-use crate::{clock, support::new_id};
+use crate::api::{clock, support::new_id};
+use crate::support::TIMEOUT;
 
 const NEVER: Duration = Duration::from_secs(3600);
-const PATIENCE: Duration = Duration::from_secs(90);
 /// More than the index reads at once.
 const ENTRIES: usize = 600;
 
@@ -33,5 +33,5 @@ async fn one_tick_indexes_a_whole_backlog() {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, indexed).await.expect("the index stopped before the end");
+    tokio::time::timeout(TIMEOUT, indexed).await.expect("the index stopped before the end");
 }

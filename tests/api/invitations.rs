@@ -4,7 +4,7 @@ use attestry_proof::hash::Hash;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     clock::{self, wait},
     support::{Answer, Call, Member, Refusal, Server},
 };
@@ -176,7 +176,7 @@ async fn a_wrong_code_writes_nothing() {
     let url = format!("{}/api/v1/keys", server.url);
     let body = json!({ "code": "nonsense", "public_key": stranger.public_base64() });
     let text = body.to_string();
-    let token = crate::support::Token::new(&stranger, "POST", &url, text.as_bytes());
+    let token = crate::api::support::Token::new(&stranger, "POST", &url, text.as_bytes());
     let token = token.signed(&stranger);
     for _ in 0..2 {
         // Were it spent, the second time would be another refusal.

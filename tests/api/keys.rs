@@ -3,7 +3,7 @@
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use serde_json::{Value, json};
 
-use crate::support::{Answer, Member, Refusal, Server};
+use crate::api::support::{Answer, Member, Refusal, Server};
 
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
 const ENROLLED: Refusal = (409, "key-enrolled", "Key already enrolled");
@@ -81,7 +81,7 @@ async fn whoever_enrols_a_key_holds_it() {
     post(&body).by(&server.admin).send().await.refused(UNAUTHENTICATED);
     let url = format!("{}/api/v1/keys", server.url);
     let text = body.to_string();
-    let forged = crate::support::Token::new(&holder, "POST", &url, text.as_bytes());
+    let forged = crate::api::support::Token::new(&holder, "POST", &url, text.as_bytes());
     post(&body).token(forged.signed(&other)).send().await.refused(UNAUTHENTICATED);
     post(&body).by(&holder).send().await.status(201);
 }

@@ -3,7 +3,7 @@
 use reqwest::Method;
 use serde_json::json;
 
-use crate::support::{Call, Member, Refusal, Server};
+use crate::api::support::{Call, Member, Refusal, Server};
 
 const TOO_LARGE: Refusal = (413, "too-large", "Too large");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
@@ -77,7 +77,7 @@ async fn health_tells_the_size_of_the_log() {
 /// Anybody may ask, so what went wrong, and where, is for the operator's log.
 #[tokio::test]
 async fn health_says_in_fixed_words_what_is_wrong() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let server = Server::start().await;
     server.change("ALTER TABLE head RENAME TO elsewhere").await;
     let answer = server.get("/health").send().await.status(503).json();
@@ -89,7 +89,7 @@ async fn health_says_in_fixed_words_what_is_wrong() {
 
 #[tokio::test]
 async fn a_failing_database_ends_readiness_until_it_is_back_but_not_liveness() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let server = Server::start().await;
     let ok = json!({ "status": "ok" });
     assert_eq!(server.get("/health/ready").send().await.status(200).json(), ok);

@@ -14,7 +14,7 @@ use attestry_proof::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     clock::{self, wait},
     releases::{Scene, files_of},
     support::{Answer, Member, Refusal, Server, Work, accepts, fsck},

@@ -11,7 +11,8 @@ use tokio::{
     sync::oneshot,
 };
 
-use crate::support::{Answer, Draft, Refusal, Server, hold, hold_on, random, withdrawal};
+use crate::api::support::{Answer, Draft, Refusal, Server, hold, hold_on, random, withdrawal};
+use crate::support::{TIMEOUT, wait::eventually};
 
 const BUSY: Refusal = (503, "busy", "Busy");
 const WAIT: Duration = Duration::from_millis(100);
@@ -46,16 +47,25 @@ impl Scene {
         Self { server, front, address, _stop }
     }
 
-    /// Sends the head of a request and the first bytes of its body.
+    /// Sends the head of a request and, once the service has admitted it and asks for the body, the first bytes of that.
     async fn begin(&self, announced: usize, sent: usize) -> TcpStream {
         let mut stream = TcpStream::connect(self.address).await.unwrap();
         let head = format!(
             "POST /api/v1/statements HTTP/1.1\r\nhost: x\r\ncontent-type: application/cose\r\n\
-             content-length: {announced}\r\n\r\n"
+             expect: 100-continue\r\ncontent-length: {announced}\r\n\r\n"
         );
         stream.write_all(head.as_bytes()).await.unwrap();
+        let mut admitted = [0; 25];
+        tokio::time::timeout(TIMEOUT, stream.read_exact(&mut admitted)).await.unwrap().unwrap();
+        assert_eq!(&admitted, b"HTTP/1.1 100 Continue\r\n\r\n");
         stream.write_all(&vec![b'x'; sent]).await.unwrap();
         stream
+    }
+
+    /// Waits until a body of this size gets through, to be refused as malformed.
+    async fn admits(&self, bytes: usize) {
+        let is_admitted = async || (self.post(vec![b'x'; bytes]).await.status == 400).then_some(());
+        eventually("room for a body", is_admitted).await;
     }
 
     async fn post(&self, body: Vec<u8>) -> Answer {
@@ -86,17 +96,12 @@ async fn answer(stream: &mut TcpStream) -> String {
     let mut bytes = Vec::new();
     while !bytes.windows(4).any(|end| end == b"\r\n\r\n") {
         let mut some = [0; 1024];
-        let read = tokio::time::timeout(Duration::from_secs(30), stream.read(&mut some));
+        let read = tokio::time::timeout(TIMEOUT, stream.read(&mut some));
         let count = read.await.expect("an answer in time").unwrap();
         assert_ne!(count, 0, "closed after {:?}", String::from_utf8_lossy(&bytes));
         bytes.extend_from_slice(&some[..count]);
     }
     String::from_utf8_lossy(&bytes).into_owned()
-}
-
-/// Until all that was sent has been read.
-async fn settle() {
-    tokio::time::sleep(Duration::from_millis(200)).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -107,7 +112,6 @@ async fn slow_senders_do_not_keep_readers_out() {
     for _ in 0..3 {
         slow.push(scene.begin(1000, 10).await);
     }
-    settle().await;
     let refused = scene.post(vec![b'x'; 10]).await;
     assert_eq!(refused.header("retry-after"), "1");
     refused.refused(BUSY);
@@ -116,8 +120,7 @@ async fn slow_senders_do_not_keep_readers_out() {
     scene.send(post).await.refused_concisely(503, BUSY.2);
     scene.readable().await;
     slow.pop();
-    settle().await;
-    scene.post(vec![b'x'; 10]).await.status(400);
+    scene.admits(10).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -162,17 +165,21 @@ async fn bodies_share_a_bounded_memory() {
     let scene = Scene::new(limits).await;
     // Announcing much costs nobody anything.
     let _announcing = scene.begin(16 << 20, 10).await;
-    settle().await;
     scene.post(vec![b'x'; 1000]).await.status(400);
     // Having sent much does, until it is answered.
-    let sending = scene.begin(ROOM, ROOM - 1000).await;
-    settle().await;
-    scene.post(vec![b'x'; 10_000]).await.refused(BUSY);
+    let mut sending = scene.begin(ROOM, ROOM - 1000).await;
+    let refused = eventually("a full memory", async || {
+        // It is turned away itself if its last bytes meet a probe.
+        if sending.try_read(&mut [0]).is_ok() {
+            sending = scene.begin(ROOM, ROOM - 1000).await;
+        }
+        Some(scene.post(vec![b'x'; 10_000]).await).filter(|answer| answer.status != 400)
+    });
+    refused.await.refused(BUSY);
     scene.post(vec![b'x'; 100]).await.status(400);
     scene.readable().await;
     drop(sending);
-    settle().await;
-    scene.post(vec![b'x'; 10_000]).await.status(400);
+    scene.admits(10_000).await;
     // What never has room is refused as well.
     scene.post(vec![b'x'; ROOM + 1]).await.refused(BUSY);
 }
@@ -202,7 +209,7 @@ async fn a_sender_who_drips_is_given_up() {
         }
     });
     let mut status = [0; 13];
-    let read = tokio::time::timeout(Duration::from_secs(20), reading.read_exact(&mut status));
+    let read = tokio::time::timeout(TIMEOUT, reading.read_exact(&mut status));
     read.await.expect("an answer in time").unwrap();
     assert_eq!(&status, b"HTTP/1.1 408 ");
     dripping.abort();
@@ -213,9 +220,9 @@ async fn files_in_a_pack_are_not_waited_for_either() {
     let limits = Limits { idle_max: Duration::from_millis(300), ..Limits::default() };
     let scene = Scene::new(limits).await;
     let member = scene.server.contractor().await;
-    let path = format!("/api/v1/submissions/{}/files", crate::support::new_id());
+    let path = format!("/api/v1/submissions/{}/files", crate::api::support::new_id());
     let url = format!("{}{path}", scene.front);
-    let token = crate::support::Token::new(&member, "POST", &url, b"body").signed(&member);
+    let token = crate::api::support::Token::new(&member, "POST", &url, b"body").signed(&member);
     let mut stream = TcpStream::connect(scene.address).await.unwrap();
     let head = format!(
         "POST {path} HTTP/1.1\r\nhost: x\r\ncontent-type: application/cbor-seq\r\n\

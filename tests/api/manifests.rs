@@ -10,7 +10,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use serde_json::json;
 use uuid::Uuid;
 
-use crate::support::{self, Answer, Draft, Member, Refusal, Server, new_id, random};
+use crate::api::support::{self, Answer, Draft, Member, Refusal, Server, new_id, random};
 
 const OPENINGS: Refusal = (422, "openings", "Invalid openings");
 const NOT_STORED: Refusal = (409, "manifest-not-stored", "Manifest not stored");

@@ -5,7 +5,7 @@ use std::path::Path;
 use attestry_proof::payload::{fields::KeyId, hold::HoldScope};
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     support::{
         Member, Refusal, Server, Work, approval, fsck, hold, hold_on, hold_release, new_id, review,
     },
@@ -153,7 +153,7 @@ async fn invitations_name_people_properly_or_not_at_all() {
 
 #[tokio::test]
 async fn nothing_of_names_is_on_disk_in_the_clear() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let server = Server::start().await;
     let body = json!({
         "name": "sealed-titles", "title": "Quokka memoranda", "client": "Wombat Holdings",

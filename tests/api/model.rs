@@ -9,7 +9,7 @@ use serde_json::json;
 use tokio::{sync::oneshot, task::JoinHandle};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     clock::{self, DAY},
     duplicates::{BRIEF, HOOK, LICENSE},
     flags::{Office, RESTRICTS},
@@ -179,7 +179,7 @@ impl World {
         let copied = if self.below(5) < 2 { self.pick(|_| true) } else { None };
         let number = copied.map_or(self.known.len(), |at| self.known[at].content);
         // One id in 16 has a files key that no draft can be named after; the model wants the others.
-        let ids = std::iter::repeat_with(crate::support::new_id);
+        let ids = std::iter::repeat_with(crate::api::support::new_id);
         let id = ids.into_iter().find(|id| files_key_id(*id).get_version_num() != 8).unwrap();
         let (by, bytes) = (&self.contractors[owner], content(number));
         let sides = [BRIEF, &[LICENSE, HOOK, ("repo/work.txt", &bytes)]];

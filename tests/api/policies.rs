@@ -5,7 +5,7 @@ use attestry_policy::bundle::bundle_digest;
 use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
-use crate::support::{Answer, Member, Refusal, Server, new_id};
+use crate::api::support::{Answer, Member, Refusal, Server, new_id};
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");

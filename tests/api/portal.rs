@@ -8,7 +8,7 @@ use attestry_proof::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     clock,
     support::{
         Answer, Call, Member, Receiver, Refusal, Server, Work, fsck, hold, hold_on, hold_release,

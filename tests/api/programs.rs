@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::{Answer, Member, Refusal, Server, random};
+use crate::api::support::{Answer, Member, Refusal, Server, random};
 
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");

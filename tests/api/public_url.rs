@@ -10,7 +10,7 @@ use axum::Router;
 use reqwest::Method;
 use tokio::net::TcpListener;
 
-use crate::{
+use crate::api::{
     sessions::{Browser, answer_challenge},
     support::{Answer, Call, Server},
 };

@@ -17,7 +17,7 @@ use attestry_proof::{
 };
 use coset::cbor::Value;
 
-use crate::support::{ORIGIN, Refusal, Server, cbor};
+use crate::api::support::{ORIGIN, Refusal, Server, cbor};
 
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");

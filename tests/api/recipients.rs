@@ -5,7 +5,7 @@ use attestry_proof::payload::consumer::{Leftover, Remains};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     clock,
     releases::Scene,
     support::{
@@ -70,7 +70,7 @@ impl Taken {
         self.server().get("/api/v1/removals").by(by).send().await.status(200).json()
     }
 
-    async fn escalate(&self, case: Uuid, of: &Member, reason: &str) -> crate::support::Answer {
+    async fn escalate(&self, case: Uuid, of: &Member, reason: &str) -> crate::api::support::Answer {
         let path = format!("/api/v1/cases/{case}/recipients/{}/escalation", of.thumbprint());
         let call = self.server().post(path).json(&json!({ "reason": reason }));
         call.by(&self.officers.first).send().await
@@ -184,7 +184,7 @@ async fn what_somebody_handed_in_or_took_along_is_found_by_their_key() {
     assert_eq!(has(lab).await, both, "taken along");
     assert_eq!(has(&officers.owner).await, both, "handed in");
     assert_eq!(has(&officers.second).await, [""; 0]);
-    let new = crate::rotation::rotate(server, lab).await;
+    let new = crate::api::rotation::rotate(server, lab).await;
     for key in [lab, &new] {
         assert_eq!(has(key).await, both, "by the key before and the one now");
     }
@@ -199,11 +199,11 @@ async fn what_somebody_handed_in_or_took_along_is_found_by_their_key() {
 #[tokio::test]
 async fn who_has_a_new_key_is_asked_by_it() {
     let taken = Taken::new().await;
-    let new = crate::rotation::rotate(taken.server(), &taken.lab).await;
+    let new = crate::api::rotation::rotate(taken.server(), &taken.lab).await;
     let case = taken.officers.objected(&taken.works[0]).await;
     taken.officers.reaches(case, "propagating").await;
     assert_eq!(taken.recipients(case).await, told(&[(&new, "due")]));
-    let newer = crate::rotation::rotate(taken.server(), &new).await;
+    let newer = crate::api::rotation::rotate(taken.server(), &new).await;
     assert_eq!(taken.recipients(case).await, told(&[(&newer, "due")]));
     assert_eq!(taken.removals(&newer).await.as_array().unwrap().len(), 1);
     fsck(taken.officers.server).await;
@@ -346,7 +346,7 @@ const CHANGES: [(&str, &str); 9] = [
 
 #[tokio::test]
 async fn every_change_to_who_has_copies_is_named() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let taken = Taken::new().await;
     let Taken { officers, lab, works, release } = &taken;
     let other = taken.server().person(&["consumer"], "other@example.org").await;

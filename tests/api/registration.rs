@@ -4,7 +4,7 @@ use attestry_proof::{hash::Hash, payload::withdrawal::Scope};
 use serde_json::json;
 use uuid::Uuid;
 
-use crate::support::{Draft, Member, Refusal, Server, new_id, withdrawal};
+use crate::api::support::{Draft, Member, Refusal, Server, new_id, withdrawal};
 
 const SCHEMA: Refusal = (422, "payload-schema", "Invalid payload");
 const CLAUSES: Refusal = (422, "clauses", "Clauses do not match");
@@ -189,7 +189,7 @@ async fn a_revoked_key_signs_nothing_new_but_keeps_its_receipts() {
     assert_eq!((again["index"].as_u64(), again["appended"].as_bool()), (Some(index), Some(false)));
     let receipt = server.post("/entries").cose(&before).send().await.status(201);
     assert!(receipt.header("location").ends_with(&format!("/entries/{index}")));
-    crate::receipts::verify(&server, &receipt.body, &before).await;
+    crate::api::receipts::verify(&server, &receipt.body, &before).await;
     assert_eq!(server.size(), size);
 }
 

@@ -3,7 +3,7 @@
 use attestry::config::Storage;
 use serde_json::json;
 
-use crate::{
+use crate::api::{
     support::{Server, Work, accepts, arrived, findings, review, stopped, used},
     takedown::damage::execute,
 };
@@ -45,7 +45,7 @@ const CHANGES: [(&str, &str); 29] = [
 
 #[tokio::test]
 async fn every_change_to_releases_is_named() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let server = Server::start().await;
     let owner = server.person(&["contractor"], "ada@example.org").await;
     let reviewer = server.person(&["reviewer"], "bob@example.org").await;

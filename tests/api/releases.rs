@@ -20,7 +20,7 @@ use futures_util::StreamExt as _;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     support::{
         Answer, Draft, Member, Refusal, Server, Work, fsck, hold, hold_on, hold_release, review,
         withdrawal,

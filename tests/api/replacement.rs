@@ -8,7 +8,7 @@ use attestry_proof::payload::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::support::{
+use crate::api::support::{
     Answer, Draft, Member, Refusal, Server, Work, approval, effort, fsck, review, withdrawal,
 };
 

@@ -11,7 +11,7 @@ use std::{
 use uuid::Uuid;
 use zip::ZipArchive;
 
-use crate::{
+use crate::api::{
     accounts::mail,
     support::{Member, Server, Work},
 };

@@ -1,6 +1,6 @@
 //! Reviews, and what follows from them: cleared, sent back, and un-cleared by whatever comes after.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use attestry::service::policies::Policies;
 use attestry_proof::{
@@ -13,7 +13,8 @@ use attestry_proof::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::support::{Draft, Member, Refusal, Server, Work, new_id, review, withdrawal};
+use crate::api::support::{Draft, Member, Refusal, Server, Work, new_id, review, withdrawal};
+use crate::support::TIMEOUT;
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const SUPERSEDES_NOTHING: Refusal = (422, "supersedes-nothing", "Invalid superseded statement");
@@ -22,9 +23,6 @@ const OF_NOTHING: Refusal = (422, "review-of-nothing", "Invalid statement in rev
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const WITHDRAWN: Refusal = (409, "withdrawn", "Submission withdrawn");
-
-/// Longest wait for a public word that nobody waits for.
-const PUBLISHED_WITHIN: Duration = Duration::from_secs(10);
 
 /// A service with one attested submission and somebody who may review it.
 struct Scene {
@@ -74,7 +72,7 @@ impl Scene {
     /// Waits until this is the public word: the service says it within moments.
     async fn published(&self, (status, purposes): (&str, &[&str])) {
         let word = Some((status.to_owned(), purposes.iter().map(|it| (*it).to_owned()).collect()));
-        let deadline = Instant::now() + PUBLISHED_WITHIN;
+        let deadline = Instant::now() + TIMEOUT;
         while self.word().await != word {
             assert!(Instant::now() < deadline, "{word:?} was not published");
             self.server.run_jobs().await;
@@ -389,7 +387,7 @@ async fn one_that_cannot_be_decided_keeps_no_other_from_it() {
     // Without its key nothing that was said about the first can be read.
     server.service.vault().erase_submission(scene.id()).await.unwrap();
     scene.ask_for_scans().await;
-    let deadline = Instant::now() + PUBLISHED_WITHIN;
+    let deadline = Instant::now() + TIMEOUT;
     while server.shown(owner, other.id).await["state"] != "reviewed" {
         assert!(Instant::now() < deadline, "the second was not decided again");
         server.run_jobs().await;

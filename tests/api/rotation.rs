@@ -5,7 +5,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     sessions::sign_in,
     support::{Answer, Draft, Member, ORIGIN, Refusal, Server, Work, fsck, review, withdrawal},
 };

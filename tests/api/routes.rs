@@ -18,7 +18,7 @@ use std::{collections::BTreeSet, fmt::Write as _, path::Path};
 use reqwest::Method;
 use serde_json::Value;
 
-use crate::support::{Answer, Call};
+use crate::api::support::{Answer, Call};
 use requests::{ROUTES, request};
 use world::World;
 

@@ -20,11 +20,11 @@ use attestry_scrub::{
 };
 use serde_json::Value;
 
-use crate::support::{Member, Server, Work, by_reading, cbor, fsck, review};
+use crate::api::support::{Member, Server, Work, by_reading, cbor, fsck, review};
+use crate::support::TIMEOUT;
 
 /// A key of the right form, which opens nothing.
 const KEY: &str = "AWS_ACCESS_KEY_ID=AKIAQ3EGRLMZ7TPDW2XN\n";
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// A contractor and a reviewer under terms that ask for a scan and allow little risk.
 struct Scene {
@@ -75,7 +75,7 @@ impl Scene {
             if found.len() >= least {
                 return found;
             }
-            assert!(begun.elapsed() < PATIENCE, "{} {kind} statements", found.len());
+            assert!(begun.elapsed() < TIMEOUT, "{} {kind} statements", found.len());
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
@@ -225,7 +225,7 @@ async fn the_name_model_informs_contractor_and_reviewer_but_changes_no_report() 
     let scene = Scene::new().await;
     let Scene { server, owner, reviewer } = &scene;
     let work = Work::stored_with(server, owner, TEXT).await;
-    let cookie = crate::sessions::sign_in(server, reviewer).await.cookie();
+    let cookie = crate::api::sessions::sign_in(server, reviewer).await.cookie();
     let scan = async |query: &str| {
         let body = [cbor(&"a.txt".into()), cbor(&TEXT.as_bytes().to_vec().into())].concat();
         let call = server.post(format!("/api/v1/submissions/{}/findings{query}", work.id));

@@ -3,7 +3,7 @@
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     clock::{self, wait},
     support::{Answer, Call, Member, Refusal, Server, Token},
 };
@@ -242,7 +242,11 @@ async fn what_changes_something_needs_the_csrf_token() {
         let path = match method {
             Method::DELETE => CURRENT.to_owned(),
             _ => {
-                format!("/api/v1/submissions/{}/files/{}", crate::support::new_id(), "0".repeat(64))
+                format!(
+                    "/api/v1/submissions/{}/files/{}",
+                    crate::api::support::new_id(),
+                    "0".repeat(64)
+                )
             }
         };
         println!("{method} {path}");
@@ -311,7 +315,7 @@ async fn a_replaced_key_takes_its_sessions_with_it() {
     let (member, next) = (server.contractor().await, Member::new());
     let browser = sign_in(&server, &member).await;
     let (old, new) = (member.thumbprint(), next.thumbprint());
-    let message = format!("attestry/rotation/v1\n{}\n{old}\n{new}\n", crate::support::ORIGIN);
+    let message = format!("attestry/rotation/v1\n{}\n{old}\n{new}\n", crate::api::support::ORIGIN);
     let possession = URL_SAFE_NO_PAD.encode(next.sign(message.as_bytes()));
     let body = json!({
         "public_key": next.public_base64(), "possession": possession, "reason": "device-change",
@@ -430,7 +434,7 @@ async fn a_key_has_so_many_sessions_and_the_oldest_makes_room() {
 
 #[tokio::test]
 async fn a_session_is_kept_by_digest_only() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let server = Server::start().await;
     let member = server.contractor().await;
     let browser = sign_in(&server, &member).await;

@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use attestry::log::guard::DirectoryLock;
 
-use crate::support::{Server, stopped};
+use crate::api::support::{Server, stopped};
 
 #[tokio::test]
 async fn a_service_that_outlives_its_server_releases_the_guard() {

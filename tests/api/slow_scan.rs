@@ -8,12 +8,12 @@ use std::{
 use attestry::service::jobs::{Job, Runner, Tick};
 use attestry_scrub::ocr::{Gray, Line, Ocr, OcrError};
 
-use crate::{
+use crate::api::{
     clock,
     support::{Member, Server, Work, review},
 };
+use crate::support::TIMEOUT;
 
-const PATIENCE: Duration = Duration::from_secs(90);
 const IMAGE: &[u8] = include_bytes!("../../crates/scrub/tests/files/picture/screen-clean.png");
 
 /// An engine that answers only once the test lets it.
@@ -32,7 +32,7 @@ impl Ocr for Stuck {
     fn lines(&self, _: &Gray) -> Result<Vec<Line>, OcrError> {
         let mut state = self.state.lock().unwrap();
         state.0 += 1;
-        drop(self.changed.wait_timeout_while(state, 2 * PATIENCE, |state| !state.1).unwrap());
+        drop(self.changed.wait_timeout_while(state, 2 * TIMEOUT, |state| !state.1).unwrap());
         Ok(Vec::new())
     }
 }
@@ -40,7 +40,7 @@ impl Ocr for Stuck {
 async fn until(what: &str, is_so: impl AsyncFn() -> bool) {
     let begun = Instant::now();
     while !is_so().await {
-        assert!(begun.elapsed() < PATIENCE, "{what}");
+        assert!(begun.elapsed() < TIMEOUT, "{what}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }

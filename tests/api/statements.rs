@@ -7,7 +7,7 @@ use attestry_proof::key::Thumbprint;
 use coset::cbor::Value;
 use sha2::{Digest as _, Sha512};
 
-use crate::support::{Draft, Member, Message, Refusal, Server, cbor};
+use crate::api::support::{Draft, Member, Message, Refusal, Server, cbor};
 
 const MALFORMED: Refusal = (400, "malformed-statement", "Malformed statement");
 const SIGNATURE: Refusal = (403, "signature-invalid", "Signature does not verify");

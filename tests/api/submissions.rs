@@ -4,7 +4,7 @@ use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::support::{Member, Refusal, Server, effort, new_id};
+use crate::api::support::{Member, Refusal, Server, effort, new_id};
 
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
@@ -161,7 +161,7 @@ async fn a_payload_sent_ahead_serves_a_plain_statement() {
     stage(&draft.payload).await.status(204);
     assert!(!server.is_submission(draft.submission).await, "staging is not attesting");
     let answer = post().await.status(201);
-    crate::receipts::verify(&server, &answer.body, &statement).await;
+    crate::api::receipts::verify(&server, &answer.body, &statement).await;
     let ledger = server.service.ledger();
     assert!(ledger.staged_payload(draft.submission, digest).await.unwrap().is_none());
     let last = server.size().0 - 1;

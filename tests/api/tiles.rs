@@ -10,7 +10,7 @@ use attestry_proof::{
     size::{LeafIndex, TreeSize},
 };
 
-use crate::support::{Member, Refusal, Server};
+use crate::api::support::{Member, Refusal, Server};
 
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const IMMUTABLE: &str = "max-age=31536000, immutable";

@@ -5,7 +5,7 @@ use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::support::{Answer, Member, Server, Token};
+use crate::api::support::{Answer, Member, Server, Token};
 
 const PATH: &str = "/api/v1/submissions";
 
@@ -230,7 +230,7 @@ async fn every_route_that_is_not_public_asks_for_a_token() {
         (Method::GET, "/tile/entries/000.p/4".to_owned()),
     ] {
         println!("{method} {path}");
-        let call = crate::support::Call::new(&scene.server, method, path);
+        let call = crate::api::support::Call::new(&scene.server, method, path);
         let call = call.header("content-type", "application/cbor-seq");
         refused(call.send().await);
     }

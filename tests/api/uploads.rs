@@ -8,7 +8,7 @@ use reqwest::Method;
 use tokio::{io::AsyncWriteExt as _, net::TcpStream};
 use uuid::Uuid;
 
-use crate::support::{Answer, Call, Member, Refusal, Server, Token, cbor, random};
+use crate::api::support::{Answer, Call, Member, Refusal, Server, Token, cbor, random};
 
 const OFFSET: Refusal = (409, "upload-offset", "Upload offset does not match");
 const DIGEST: Refusal = (400, "digest-mismatch", "Digest mismatch");

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     releases::Scene,
     rotation::rotate,
     support::{Answer, Draft, Member, Refusal, Server, Step, Work, arrived, fsck, purged, used},
@@ -163,13 +163,13 @@ async fn only_consumers_of_the_program_speak_about_its_releases() {
     }
     // One that is no release, and one that another statement made.
     let mut unknown = release.clone();
-    unknown["id"] = json!(crate::takedown::matter_id());
+    unknown["id"] = json!(crate::api::takedown::matter_id());
     released.say(&used(server, &scene.consumer, &unknown, "1", &[])).await.refused(NOT_FOUND);
     let mut other = release.clone();
     other["leaf"] = json!("0".repeat(64));
     released.say(&used(server, &scene.consumer, &other, "1", &[])).await.refused(MALFORMED);
     // What the release does not have cannot have been used, arrived or removed.
-    let elsewhere = crate::support::new_id();
+    let elsewhere = crate::api::support::new_id();
     released.say(&released.use_of("1", &[works[0].id, elsewhere])).await.refused(MALFORMED);
     released.say(&arrived(server, &scene.consumer, release, 3)).await.refused(MALFORMED);
     let removed = purged(server, &scene.consumer, release, elsewhere);

@@ -8,7 +8,7 @@ use attestry_proof::payload::withdrawal::{Purpose, Scope};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     clock,
     recipients::{Taken, told},
     support::{Member, Receiver, Refusal, Server},
@@ -134,7 +134,7 @@ async fn whoever_loses_the_purpose_of_a_release_is_told_once() {
     let said = receiver.next().await.verified(webhook["secret"].as_str().unwrap());
     assert_eq!((&said["type"], &said["data"]["case"]), (&json!("consent.narrowed"), &Value::Null));
     assert_eq!(said["data"]["releases"][0]["submissions"], json!([work]), "{said}");
-    crate::support::fsck(taken.officers.server).await;
+    crate::api::support::fsck(taken.officers.server).await;
 }
 
 #[tokio::test]

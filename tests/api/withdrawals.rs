@@ -3,7 +3,7 @@
 use attestry_proof::size::LeafIndex;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     recipients::Taken,
     support::{Answer, Member, Refusal, Server},
 };

@@ -15,7 +15,7 @@ use attestry_proof::{
 };
 use serde_json::json;
 
-use crate::{
+use crate::api::{
     clock,
     support::{ORIGIN, Receiver, Refusal, Server, findings, fsck, stopped},
     witness::{Manner, Witness, quorum},
@@ -142,7 +142,9 @@ async fn the_witnessed_prefix_has_a_cosigned_checkpoint_that_is_renewed() {
     // The witness keeps real time, from which the service's clock may be five minutes off either way.
     clock::wait(&server, -200);
     let first = after_asking().await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    let signed_by = chrono::Utc::now().timestamp();
+    let has_passed = async || (chrono::Utc::now().timestamp() > signed_by).then_some(());
+    crate::support::wait::eventually("the witness's next second", has_passed).await;
     clock::wait(&server, 200);
     assert_eq!(after_asking().await, first, "it is too early");
     clock::wait(&server, 101);
@@ -191,7 +193,7 @@ async fn a_witness_that_limits_the_rate_is_asked_less_and_less_often() {
 
 #[tokio::test]
 async fn witnesses_that_fail_harm_nobody_and_nothing_false_is_kept() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let honest = Witness::start("honest.example", Manner::Honest);
     let failing = [
         ("forged.example", Manner::Forged),

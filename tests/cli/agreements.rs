@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::json;
 
-use crate::{
+use crate::cli::{
     releases::Released,
     support::{DONE, REFUSED, USAGE},
 };

@@ -11,7 +11,7 @@ use std::{
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, names, text},
 };
@@ -186,9 +186,9 @@ fn old_office_files_are_converted_and_unsafe_ones_are_named() {
     assert_eq!(alone.exits(USAGE).json()["fixed"]["notes"][0]["effect"], "refused");
 
     let mut without =
-        crate::support::program(&["scrub", &doc, "--anonymize", "--out", &at("none")]);
+        crate::cli::support::program(&["scrub", &doc, "--anonymize", "--out", &at("none")]);
     without.env("PATH", "/nowhere");
-    let refused = crate::support::finish(without).exits(USAGE);
+    let refused = crate::cli::support::finish(without).exits(USAGE);
     assert!(refused.stdout.contains("Save it as .docx"), "{refused:?}");
 }
 

@@ -13,7 +13,8 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
-const PATIENCE: Duration = Duration::from_secs(60);
+use crate::support::TIMEOUT;
+
 const STEP: Duration = Duration::from_millis(40);
 const STARTS_MAX: usize = 5;
 /// Key of an element in answers, by the standard.
@@ -101,7 +102,7 @@ impl Browser {
 
     /// Runs a function body until it gives something true.
     pub fn wait(&self, script: &str) {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         while self.run(script) != json!(true) {
             assert!(
                 Instant::now() < end,

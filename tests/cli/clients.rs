@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use crate::{releases::Released, review::handed_in, scene::Scene, support::DONE};
+use crate::cli::{releases::Released, review::handed_in, scene::Scene, support::DONE};
 
 const CLIENTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients");
 const TOOLS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/.tools/venv/bin");

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, fs, process::Command};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     export::{export, files, pack, resigned},
     releases::Released,
     scene::Scene,
@@ -199,6 +199,6 @@ fn a_case_pack_is_checked_for_completeness_and_links_to_a_file_with_a_registered
     let said = attestry(&[&verify[..], &["--status", &state]].concat()).exits(DONE).stdout;
     assert!(said.contains("VERIFIED: each submission is complete up to entry"), "{said}");
     for pack in [&pack, &single] {
-        crate::page::judged(pack, &trust).shows("native files");
+        crate::cli::page::judged(pack, &trust).shows("native files");
     }
 }

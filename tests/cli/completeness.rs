@@ -4,7 +4,7 @@ use std::fs;
 
 use attestry_proof::custody::{CustodyRecord, to_csv};
 
-use crate::{
+use crate::cli::{
     export::{cleared, export, files, pack, relisted, resigned},
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry},

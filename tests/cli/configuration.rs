@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use crate::support::{DONE, Service, USAGE, finish, names, program};
+use crate::cli::support::{DONE, Service, USAGE, finish, names, program};
 
 type Variables<'a> = &'a [(&'a str, &'a str)];
 

@@ -4,7 +4,7 @@ use std::{fs, path::Path};
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     browser::Browser,
     support::{DONE, Service, USAGE, attestry, names, text},
 };

@@ -1,16 +1,17 @@
 //! What a deployment relies on: the probes, and the files in `docs/deploy/`.
 
-use std::{fs, time::Duration};
+use std::fs;
 
 use serde_json::json;
 
-use crate::{
+use crate::cli::{
     mail::{MailServer, notice},
     scene::Scene,
     support::{DONE, Service, text},
     takedown::until,
     witness::{Manner, Witness, quorum},
 };
+use crate::support::TIMEOUT;
 
 const ALERTS: &str = include_str!("../../docs/deploy/alerts.yml");
 
@@ -19,7 +20,7 @@ fn status(scene: &Scene, path: &str) -> u16 {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let request = async {
         let get = reqwest::Client::new().get(format!("{}{path}", scene.url()));
-        get.timeout(Duration::from_secs(30)).send().await
+        get.timeout(TIMEOUT).send().await
     };
     runtime.block_on(request).unwrap().status().as_u16()
 }

@@ -4,7 +4,7 @@ use std::{fs, path::Path, process::Command};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     purge::published,
     releases::{Released, codes, python},
     support::{DONE, REFUSED},

@@ -11,12 +11,13 @@ use attestry_verify::Verdict;
 use serde_json::{Value, json};
 use zip::{CompressionMethod, ZipArchive, ZipWriter, write::SimpleFileOptions};
 
-use crate::{
+use crate::cli::{
     prepared::Prepared,
     review::{accept, reviewed_program},
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry},
 };
+use crate::support::Sample;
 
 /// A reviewed and cleared submission, and a legal officer.
 pub fn cleared() -> (Scene, String) {
@@ -128,8 +129,17 @@ fn a_pack_is_the_same_for_the_same_position_and_says_what_happened() {
 }
 
 #[test]
+fn a_sample_of_changes_to_a_pack_is_found() {
+    tamper(Sample::one_in(10));
+}
+
+#[test]
 #[ignore = "takes over a minute"]
 fn whatever_is_changed_in_a_pack_is_found() {
+    tamper(Sample::all());
+}
+
+fn tamper(mut sample: Sample) {
     let (scene, _) = exported();
     let trust = scene.at("trust.policy");
     let whole = files(&scene.at("whole.zip"));
@@ -151,7 +161,7 @@ fn whatever_is_changed_in_a_pack_is_found() {
     let report = judged(&path, &trust).unwrap();
     assert!(report.verified, "{}", report.to_text(false));
     assert!(whole.keys().any(|name| name.starts_with("files/deliverable/")), "no natives");
-    for name in whole.keys().filter(|name| *name != "pack.json") {
+    for name in sample.of(whole.keys().filter(|name| *name != "pack.json")) {
         let mut changed = whole.clone();
         let bytes = changed.get_mut(name).unwrap();
         let middle = bytes.len() / 2;
@@ -169,7 +179,9 @@ fn whatever_is_changed_in_a_pack_is_found() {
     each_field(&index(&whole), &mut |changed, field| {
         let mut files = whole.clone();
         files.insert("pack.json".into(), serde_json::to_vec_pretty(changed).unwrap());
-        refused(&files, field);
+        if sample.takes_next() {
+            refused(&files, field);
+        }
     });
 }
 

@@ -4,7 +4,7 @@ use std::{fs, os::unix::fs::symlink, path::Path, process::Command};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     purge::published,
     releases::{Released, codes, copied},
     support::{DONE, REFUSED, USAGE, names},

@@ -1,6 +1,6 @@
 //! Help, versions and mistakes in the command line.
 
-use crate::support::{DONE, USAGE, attestry};
+use crate::cli::support::{DONE, USAGE, attestry};
 
 const COMMANDS: [&str; 42] = [
     "service-account",

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     mail::MailServer,
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, text},

@@ -11,7 +11,7 @@ use std::{
     thread,
 };
 
-use crate::{
+use crate::cli::{
     proxy::{Line, Proxy},
     scene::Scene,
     support::{DONE, REFUSED, SERVICE, names},

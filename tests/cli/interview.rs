@@ -4,7 +4,7 @@ use std::{fs, process::Command};
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     scene::{Scene, answers},
     support::{DONE, REFUSED, Run, USAGE, attestry, finish, names, program},
 };
@@ -78,7 +78,7 @@ fn the_profile_is_asked_once_and_nothing_else_is_recorded() {
     scene.run("lena", &["export", &first, "--out", &pack, "--purpose", "legal"]).exits(DONE);
     attestry(&["verify", &pack, "--trust", &scene.trust()]).exits(DONE);
     let report = scene.at("report.pdf");
-    fs::write(&report, &crate::export::files(&pack)["report.pdf"]).unwrap();
+    fs::write(&report, &crate::cli::export::files(&pack)["report.pdf"]).unwrap();
     let text = Command::new("pdftotext").args(["-raw", &report, "-"]).output().unwrap().stdout;
     let text = String::from_utf8(text).unwrap().split_whitespace().collect::<Vec<_>>().join(" ");
     for words in [

@@ -4,7 +4,7 @@ use std::{fs, path::Path, process::Command};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     mail::MailServer,
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, text},

@@ -10,10 +10,11 @@ use std::{
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     scene::{Scene, answers},
     support::{DONE, REFUSED, Run, attestry, names},
 };
+use crate::support::TIMEOUT;
 
 const MEMO: &str = "docs/samples/01-board-memo/deliverable/Board memo - cold storage.docx";
 const MODEL: &str = "docs/samples/02-budget-model/deliverable/Eastgate budget model.xlsx";
@@ -61,7 +62,7 @@ fn id(run: Run, member: &str) -> String {
 }
 
 fn until(what: &str, mut is_so: impl FnMut() -> bool) {
-    let end = Instant::now() + Duration::from_secs(90);
+    let end = Instant::now() + TIMEOUT;
     while !is_so() {
         assert!(Instant::now() < end, "not in time: {what}");
         std::thread::sleep(Duration::from_millis(200));

@@ -4,7 +4,7 @@ use std::{fs, os::unix::fs::PermissionsExt as _, path::Path, process::Command};
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, SERVICE, USAGE, attestry, text},
 };

@@ -10,7 +10,7 @@ use std::{
 
 use serde_json::json;
 
-use crate::{
+use crate::cli::{
     releases::{Released, copied},
     support::{DONE, REFUSED, SERVICE, USAGE, attestry, finish},
 };

@@ -2,7 +2,7 @@
 
 use std::{fs, process::Command};
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, Run, USAGE, attestry, finish, program},
 };

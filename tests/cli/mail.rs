@@ -8,7 +8,7 @@ use std::{
 
 use serde_json::Value;
 
-use crate::support::{DONE, Service, USAGE, attestry, text};
+use crate::cli::support::{DONE, Service, USAGE, attestry, text};
 
 /// A mail server in a process of its own; killed when dropped.
 pub struct MailServer {

@@ -1,6 +1,6 @@
 //! `attestry enroll` and `attestry invite`.
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, SERVICE, USAGE, attestry},
 };

@@ -4,7 +4,7 @@ use std::{fs, path::Path};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     releases::{Released, codes, python},
     support::{DONE, REFUSED, Run, USAGE, attestry, names},
     sync::published,

@@ -8,7 +8,7 @@ use std::{
 
 use serde_json::Value;
 
-use crate::support::{DONE, REFUSED, Run, USAGE, finish, program, text};
+use crate::cli::support::{DONE, REFUSED, Run, USAGE, finish, program, text};
 
 /// The rules do not find the company.
 const MEMO: &str = "Vexlund, as usual, has the lowest price.\n";

@@ -5,17 +5,17 @@ use std::{
     net::{TcpListener, TcpStream},
     path::Path,
     process::{Child, Command, Stdio},
-    time::Duration,
 };
 
 use reqwest::{Certificate, Client, Method};
 
-use crate::{
+use crate::cli::{
     scene::MEMO,
     support::{DONE, Service, finish, program, text},
     takedown::until,
     tls::certificate,
 };
+use crate::support::TIMEOUT;
 
 const SITE: &str = include_str!("../../docs/deploy/nginx.conf");
 const SETTINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/deploy/attestry.toml");
@@ -131,7 +131,7 @@ fn members_enroll_and_upload_through_nginx_which_keeps_no_file_and_no_link() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let trusted = Certificate::from_pem(&fs::read(folder.join("cert.pem")).unwrap()).unwrap();
     let client = Client::builder().tls_certs_only([trusted]).no_proxy();
-    let client = client.timeout(Duration::from_secs(30)).build().unwrap();
+    let client = client.timeout(TIMEOUT).build().unwrap();
     let status = |method: Method, path: &str| {
         let request = client.request(method, format!("{url}{path}"));
         runtime.block_on(async { request.send().await }).unwrap().status().as_u16()

@@ -4,7 +4,7 @@ use std::{fs, net::TcpStream, path::Path, process::Command};
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, SERVICE, Service, attestry, program, text},
 };
@@ -100,10 +100,10 @@ fn a_refused_start_leaves_nothing_that_masks_a_restored_ledger() {
     assert_eq!(Service::start_with(&data, &["--origin", "log.test/one"]).stop().0, DONE);
     let (ledger, copy) = (data.join("ledger.db"), directory.path().join("copy.db"));
     fs::rename(&ledger, &copy).unwrap();
-    let before = crate::support::names(&data);
+    let before = crate::cli::support::names(&data);
     let serve = ["serve", "--data", text(&data), "--listen", "127.0.0.1:0"];
     attestry(&serve).exits(SERVICE).says("rollback");
-    assert_eq!(crate::support::names(&data), before);
+    assert_eq!(crate::cli::support::names(&data), before);
 
     // A start that is refused after the ledger was opened closes it.
     fs::copy(&copy, &ledger).unwrap();

@@ -12,7 +12,7 @@ use attestry_proof::cose::{SignedStatement, TransparentStatement};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{
+use crate::cli::{
     browser::Browser,
     export::{export, exported, files, pack},
     support::DONE,
@@ -313,7 +313,7 @@ fn a_file_is_held_against_its_opening() {
 
 #[test]
 fn what_people_write_stays_text() {
-    let scene = crate::review::reviewed_program();
+    let scene = crate::cli::review::reviewed_program();
     scene.join("pilot", "legal", "lena");
     let file = "\"><img src=x onerror=\"document.title='owned'\">.txt";
     fs::write(scene.path("request").join(file), "Harmless.").unwrap();

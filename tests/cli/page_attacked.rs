@@ -26,7 +26,7 @@ use uuid::Uuid;
 use walkdir::WalkDir;
 use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
 
-use crate::{
+use crate::cli::{
     export::{exported, files},
     page::{Files, Page},
     scene::Scene,

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     proxy::{Answer, Proxy},
     scene::Scene,
     support::{DONE, REFUSED, SERVICE, USAGE, attestry, names},

@@ -4,7 +4,7 @@ use std::{fs, path::Path};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     folder::Folder,
     scene::Scene,
     support::{DONE, REFUSED, SERVICE, USAGE, attestry, text},

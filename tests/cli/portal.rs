@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     review::reviewed_program,
     scene::Scene,
     support::{DONE, REFUSED, Run, attestry},

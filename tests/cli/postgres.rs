@@ -1,13 +1,14 @@
 //! The service on PostgreSQL as an operator runs it: over TLS, with a password, as a user without special rights.
 
-use std::{fs, net::TcpListener, time::Duration};
+use std::{fs, net::TcpListener};
 
-use crate::{
+use crate::cli::{
     cluster::Cluster,
     scene::Scene,
     support::{DONE, SERVICE, Service, USAGE, attestry, finish, names, program, text},
     takedown::until,
 };
+use crate::support::TIMEOUT;
 
 const PASSWORD: &str = "p@ss word/#1";
 
@@ -93,9 +94,7 @@ fn an_outage_is_answered_with_503_and_needs_no_restart() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let get = |path: &str| {
         let request = reqwest::Client::new().get(format!("{}{path}", scene.url()));
-        let answer = runtime
-            .block_on(async { request.timeout(Duration::from_secs(60)).send().await })
-            .unwrap();
+        let answer = runtime.block_on(async { request.timeout(TIMEOUT).send().await }).unwrap();
         (answer.status().as_u16(), answer.headers().contains_key("retry-after"))
     };
     let tile = "/tile/0/000.p/1";

@@ -4,7 +4,7 @@
 
 use std::sync::OnceLock;
 
-use crate::{kept::Kept, scene::Scene};
+use crate::cli::{kept::Kept, scene::Scene};
 
 /// A scene that is made when it is first asked for, with what is known about it.
 pub struct Prepared<T>(OnceLock<Left<T>>);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     review::{accept, handed_in},
     scene::Scene,
     support::{DONE, REFUSED, USAGE},
@@ -67,9 +67,9 @@ fn members_are_invited_by_name_and_shown_to_officers_alone() {
     // One address is one person, and one person has one key in a program.
     let link = scene.invite_person("main", "reviewer", "rosa");
     let second = scene.key("second");
-    crate::support::attestry(&["key", "new", "--out", &second]).exits(DONE);
+    crate::cli::support::attestry(&["key", "new", "--out", &second]).exits(DONE);
     let refused = ["--json", "enroll", &link, "--key", &second];
-    let refused = crate::support::attestry(&refused).exits(REFUSED).json();
+    let refused = crate::cli::support::attestry(&refused).exits(REFUSED).json();
     assert!(error(&refused).contains("active key in the program"), "{refused}");
 }
 

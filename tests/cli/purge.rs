@@ -11,20 +11,18 @@ use std::{
 use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     prepared::Prepared,
     releases::{Released, codes, copied},
     scene::Scene,
     support::{DONE, REFUSED, Run, Service, USAGE, attestry, finish, names, program},
     takedown::{reaches, step, until},
 };
+use crate::support::TIMEOUT;
 
 /// What somebody says who has nothing left.
 pub const ALL_GONE: [&str; 7] =
     ["--copies", "gone", "--backups", "none", "--derived", "none", "--yes"];
-
-/// Longest wait for the service to publish a word.
-const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A release in `release`, of which one member was withdrawn since.
 struct Taken {
@@ -51,7 +49,7 @@ impl Taken {
 
     /// What cases ask the lab to remove, once one does.
     fn removals(&self) -> Value {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         loop {
             let listed = self.released.scene.run("lab", &["removals", "list"]).exits(DONE).json();
             if listed["removals"] != json!([]) {
@@ -83,7 +81,7 @@ impl Taken {
 
 /// Waits until the log says of so many submissions that they may not be used.
 pub fn published(scene: &Scene, not_usable: u32) {
-    let (state, end) = (scene.at("log.state"), Instant::now() + PATIENCE);
+    let (state, end) = (scene.at("log.state"), Instant::now() + TIMEOUT);
     while Instant::now() < end {
         let sync = ["sync", "--state", &state, "--purpose", "evaluation"];
         let synced = scene.run("lab", &sync).exits(DONE).json();
@@ -196,7 +194,7 @@ fn clear_with_another_request(scene: &Scene, id: &str) {
     let amends = |member: &&str| scene.amend(member, id, &format!("{member}-again")).code == DONE;
     assert!(["cara", "carl"].iter().any(amends));
     published(scene, 1);
-    crate::review::accept(scene, "rosa", id);
+    crate::cli::review::accept(scene, "rosa", id);
     published(scene, 0);
 }
 
@@ -334,7 +332,7 @@ fn what_cannot_be_moved_out_of_a_mount_point_is_removed_too() {
 #[test]
 fn litter_never_blocks_it_and_copies_out_of_its_reach_are_named() {
     let taken = Taken::new();
-    crate::handling::litter(&taken.directory, &taken.released.ids);
+    crate::cli::handling::litter(&taken.directory, &taken.released.ids);
     fs::create_dir(taken.staging()).unwrap();
     fs::write(taken.staging().join(".DS_Store"), "litter").unwrap();
     fs::create_dir(taken.directory.join(".git")).unwrap();
@@ -382,7 +380,7 @@ fn killed_anywhere_it_goes_on() {
     for (attempt, wait_ms) in [0, 1, 2, 5, 20, 100].into_iter().enumerate() {
         let mut child =
             program(&["purge", directory, "--server", &url, "--key", &key]).spawn().unwrap();
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         while !taken.staging().exists() && child.try_wait().unwrap().is_none() {
             assert!(Instant::now() < end, "it neither begins nor ends");
             std::thread::yield_now();
@@ -512,7 +510,7 @@ fn what_no_case_asks_about_is_signed_afterwards_and_once() {
 
 /// Follows the log up to its last entry; answers with where that is kept, and the size.
 fn followed(scene: &Scene) -> (String, u64) {
-    let (state, entries, end) = (scene.at("log.state"), scene.entries(), Instant::now() + PATIENCE);
+    let (state, entries, end) = (scene.at("log.state"), scene.entries(), Instant::now() + TIMEOUT);
     loop {
         let synced = scene.run("lab", &["sync", "--state", &state]).exits(DONE).json();
         let size = synced["size"].as_u64().unwrap();
@@ -556,7 +554,7 @@ fn a_log_with_another_past_decides_about_nothing() {
     assert!(refused["error"].as_str().unwrap().contains("is inconsistent with"), "{refused}");
     assert_eq!(names(&released.scene.path("release")), before);
     // Longer than what is known, it is found out by its entries.
-    let (longer, end) = (released.scene.at("fork.state"), Instant::now() + PATIENCE);
+    let (longer, end) = (released.scene.at("fork.state"), Instant::now() + TIMEOUT);
     while run("lab", &["sync", "--state", &longer]).exits(DONE).json()["size"].as_u64()
         <= Some(size)
     {

@@ -2,7 +2,7 @@
 
 use std::{path::Path, process::Stdio};
 
-use crate::support::{DONE, Service, finish, text};
+use crate::cli::support::{DONE, Service, finish, text};
 
 const WALKTHROUGH: &str = include_str!("../../docs/WALKTHROUGH.md");
 const ADDRESS: &str = "http://127.0.0.1:8080";
@@ -53,7 +53,7 @@ fn every_line_of_the_walkthrough_works_in_order() {
         command.current_dir(folder.path()).env("PATH", &path).env("NO_COLOR", "1");
         command.env("XDG_STATE_HOME", folder.path().join("state"));
         command.env_remove("ATTESTRY_SERVER").env_remove("ATTESTRY_KEY");
-        command.env("ATTESTRY_MODEL_DIR", crate::support::NO_MODEL);
+        command.env("ATTESTRY_MODEL_DIR", crate::cli::support::NO_MODEL);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let run = finish(command);
         assert_eq!(run.code, DONE, "{line}: {run:?}");

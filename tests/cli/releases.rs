@@ -10,7 +10,7 @@ use std::{
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     prepared::Prepared,
     review::{accept, reviewed_program},
     scene::Scene,

@@ -7,13 +7,13 @@ use std::{
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     folder::Folder,
     scene::Scene,
     support::{DONE, REFUSED, Run, attestry},
 };
+use crate::support::TIMEOUT;
 
-const PATIENCE: Duration = Duration::from_secs(60);
 const STEP: Duration = Duration::from_millis(20);
 
 const STRICT: &str = r#"
@@ -25,7 +25,7 @@ forbid (principal, action == Attestry::Action::"invite", resource);
 /// Waits until something holds.
 #[track_caller]
 fn wait(scene: &Scene, what: &str, holds: impl Fn() -> bool) {
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIMEOUT;
     while !holds() {
         assert!(Instant::now() < end, "{what} in vain:\n{}", scene.service.operators_log());
         thread::sleep(STEP);

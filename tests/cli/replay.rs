@@ -8,12 +8,13 @@ use std::{
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     folder::Folder,
     review::{accept, handed_in},
     scene::Scene,
     support::{DONE, REFUSED, Run, SERVICE, USAGE, attestry},
 };
+use crate::support::TIMEOUT;
 
 fn replay(scene: &Scene, by: &str, submission: &str) -> Run {
     scene.run(by, &["policy", "replay", submission])
@@ -41,7 +42,7 @@ fn change(database: &Path, statement: &str) {
 }
 
 fn wait_until_nothing_is_cleared(scene: &Scene, submission: &str) {
-    let end = Instant::now() + Duration::from_secs(60);
+    let end = Instant::now() + TIMEOUT;
     loop {
         let custody = scene.run("cara", &["custody", submission]).exits(DONE).json();
         if custody["submission"]["cleared_for"] == serde_json::json!([]) {

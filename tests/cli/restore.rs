@@ -9,7 +9,7 @@ use std::{
 use attestry_proof::{hash::Hash, log::note::VerifierKey, size::TreeSize};
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     cluster::Schema,
     export::{export, files},
     prepared::Prepared,
@@ -262,7 +262,7 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
         export(&scene, &kept, "kept.zip", &["--natives"]),
         export(&scene, &erased, "erased.zip", &[]),
     ];
-    let mut page = crate::page::Page::open();
+    let mut page = crate::cli::page::Page::open();
     for trust in [old_trust, scene.trust()] {
         for name in ["kept.zip", "erased.zip", "second-release"] {
             assert_eq!(verify(&scene, name, &trust)["successions"].as_array().unwrap().len(), 2);
@@ -585,7 +585,7 @@ fn postgresql_is_backed_up_restored_and_continued_after_a_recovery_to_an_earlier
 #[test]
 #[ignore = "needs MinIO and Vault"]
 fn buckets_and_a_transit_key_are_backed_up_to_buckets_and_restored() {
-    let (s3, transit) = (crate::s3::S3::start(), crate::transit::Transit::start());
+    let (s3, transit) = (crate::cli::s3::S3::start(), crate::cli::transit::Transit::start());
     for bucket in ["live", "backups", "secrets"] {
         s3.create_bucket(bucket);
     }

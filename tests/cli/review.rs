@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     prepared::Prepared,
     scene::Scene,
     support::{DONE, REFUSED, USAGE, names},
@@ -86,7 +86,7 @@ fn an_accepted_review_clears_what_was_consented_to_and_is_kept_with_its_proof() 
     }
     let trust = scene.trust();
     let verify = ["verify", &out, "--trust", &trust];
-    crate::support::attestry(&verify).exits(DONE);
+    crate::cli::support::attestry(&verify).exits(DONE);
 
     let cleared = seen(&scene, &id);
     assert_eq!(cleared["state"], "cleared");

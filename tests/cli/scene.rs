@@ -81,7 +81,7 @@ impl Scene {
         let data = directory.path().join("log");
         let mut arguments =
             vec!["--json", "serve", "--data", text(&data), "--listen", "127.0.0.1:0"];
-        arguments.extend(["--job-interval", crate::support::JOB_INTERVAL_MS]);
+        arguments.extend(["--job-interval", crate::cli::support::JOB_INTERVAL_MS]);
         arguments.extend(settings.iter().map(String::as_str));
         let service = Service::run(command(directory.path(), &arguments), &data);
         Self { directory, service, settings }

@@ -4,7 +4,7 @@ use std::{fs, process::Command, thread, time::Duration};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, names, text},
 };

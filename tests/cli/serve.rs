@@ -5,7 +5,7 @@ use std::{
     io::{BufRead as _, BufReader},
 };
 
-use crate::support::{DONE, SERVICE, Service, USAGE, attestry, program, text};
+use crate::cli::support::{DONE, SERVICE, Service, USAGE, attestry, program, text};
 
 #[test]
 fn a_new_log_is_announced_once_and_keeps_its_name() {

@@ -10,7 +10,7 @@ use std::{
 use attestry_proof::hash::Hash;
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, USAGE, attestry, names, text},
 };
@@ -63,7 +63,7 @@ fn texts_are_shown_whether_or_not_somebody_is_asked() {
 #[test]
 fn notices_that_the_statements_claim_are_shown() {
     let scene = Scene::new();
-    let shown = crate::scene::answers()
+    let shown = crate::cli::scene::answers()
         .replace("\nesign = \"not-applicable\"", "\nesign = \"shown\"")
         .replace("\ndtsa_notice = \"not-applicable\"", "\ndtsa_notice = \"shown\"");
     fs::write(scene.path("answers.toml"), shown).unwrap();

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     scene::{MEMO, Scene, answers},
     support::{DONE, REFUSED, USAGE, attestry, names},
     sync::{moved_clock, with_clock},
@@ -304,7 +304,7 @@ fn a_wrong_clock_is_made_up_for_or_named_before_signing() {
 
 #[test]
 fn an_officer_is_asked_for_the_option_that_states_a_purpose() {
-    let (scene, id) = crate::review::handed_in();
+    let (scene, id) = crate::cli::review::handed_in();
     let asked = scene.run("rosa", &["custody", &id]).exits(REFUSED).json();
     let asked = asked["error"].as_str().unwrap();
     assert!(asked.contains("--purpose review") && !asked.contains("?purpose"), "{asked}");

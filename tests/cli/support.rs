@@ -12,8 +12,8 @@ use std::{
 use attestry_proof::hash::Hash;
 use serde_json::Value;
 
-/// Longest run of any command here.
-const PATIENCE: Duration = Duration::from_secs(180);
+use crate::support::TIMEOUT;
+
 const STEP: Duration = Duration::from_millis(2);
 
 /// A folder without a model, so that tests do not use the one installed on the machine.
@@ -99,7 +99,7 @@ fn drain(mut pipe: impl Read + Send + 'static) -> JoinHandle<String> {
 }
 
 fn wait(child: &mut Child) -> Option<i32> {
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIMEOUT;
     while Instant::now() < end {
         if let Some(status) = child.try_wait().unwrap() {
             return Some(status.code().unwrap_or(-1));

@@ -3,7 +3,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use crate::{
+use crate::cli::{
     releases::{Released, copied},
     review::{accept, handed_in, reviewed_program_with},
     scene::Scene,

@@ -1,18 +1,15 @@
 //! `attestry notice`, `case` and `hold`: from an objection to the end of it.
 
-use std::time::{Duration, Instant};
-
 use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     prepared::Prepared,
     review::{accept, reviewed_program},
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry},
 };
-
-const DONE_WITHIN: Duration = Duration::from_secs(30);
+pub use crate::support::wait::until;
 
 /// A reviewed program with two legal officers.
 pub fn office() -> Scene {
@@ -34,17 +31,6 @@ pub fn office_with_work() -> (Scene, String) {
         let id = scene.submission_of("cara");
         (scene, id)
     })
-}
-
-pub fn until<T>(what: &str, mut found: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + DONE_WITHIN;
-    loop {
-        if let Some(found) = found() {
-            return found;
-        }
-        assert!(Instant::now() < deadline, "not in time: {what}");
-        std::thread::sleep(Duration::from_millis(100));
-    }
 }
 
 fn shown(scene: &Scene, case: &str) -> Value {
@@ -126,7 +112,7 @@ fn what_was_withdrawn_is_destroyed_by_two_officers_and_stays_so_after_kill_9() {
     verifies();
     scene.run("lena", &["export", &id, "--natives", "--out", &packs[1]]).exits(DONE);
     // In a browser as well.
-    let said = crate::page::judged(&packs[1], &trust);
+    let said = crate::cli::page::judged(&packs[1], &trust);
     said.shows("erased: no longer readable");
     said.shows("it was withheld from this reader or erased");
     let packs = packs.map(|pack| {
@@ -178,12 +164,12 @@ fn the_file_goes_and_packs_of_the_rest_say_so(scene: &Scene, (case, id): (&str, 
     scene.run("lena", &["export", id, "--natives", "--out", &pack]).exits(DONE);
     let found = attestry(&["--json", "verify", &pack, "--trust", &trust]).exits(DONE).json();
     assert_eq!(found["verdict"], "verified", "{found}");
-    let inside = crate::export::files(&pack);
+    let inside = crate::cli::export::files(&pack);
     let index: Value = serde_json::from_slice(&inside["pack.json"]).unwrap();
     assert_eq!(index["erased_files"], json!([file.to_hex()]), "{index}");
     assert!(inside.contains_key("files/request/request/mail.txt"), "{index}");
     assert!(!inside.values().any(|bytes| Hash::of(bytes) == file), "{index}");
-    crate::page::judged(&pack, &trust).shows("1 file was erased. All others are in the pack");
+    crate::cli::page::judged(&pack, &trust).shows("1 file was erased. All others are in the pack");
     let report = scene.at("report.pdf");
     std::fs::write(&report, &inside["report.pdf"]).unwrap();
     let text = std::process::Command::new("pdftotext").args([&report, "-"]).output().unwrap();
@@ -290,7 +276,7 @@ fn whoever_submitted_sees_the_case_and_objects_in_a_statement() {
     let trust = scene.trust();
     let found = attestry(&["--json", "verify", &pack, "--trust", &trust]).exits(DONE).json();
     assert_eq!(found["verdict"], "verified", "{found}");
-    crate::page::judged(&pack, &trust).shows("counter-notice");
+    crate::cli::page::judged(&pack, &trust).shows("counter-notice");
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     prepared::Prepared,
     scene::Scene,
     support::{DONE, REFUSED, Run, USAGE, attestry},

@@ -5,13 +5,10 @@ use std::{
     net::{SocketAddr, TcpListener, TcpStream},
     sync::{Arc, Mutex},
     thread::{self, JoinHandle},
-    time::Duration,
 };
 
-use crate::authority::Workshop;
-
-/// Longest wait for a request that was begun.
-const PATIENCE: Duration = Duration::from_secs(10);
+use crate::cli::authority::Workshop;
+use crate::support::TIMEOUT;
 
 /// How it answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,7 +81,7 @@ impl Drop for TimeServer {
 }
 
 fn answer(mut stream: TcpStream, manner: Manner, workshop: &Workshop) -> std::io::Result<()> {
-    stream.set_read_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(TIMEOUT))?;
     let mut query = request(&mut stream)?;
     let body = match manner {
         Manner::By(signer) => workshop.reply(signer, &query, &[]),

@@ -12,7 +12,7 @@ use attestry_proof::hash::Hash;
 use attestry_timestamp::{Fault, Refusal, Response, request};
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     authority::{STAMPS, Wanted, Workshop},
     export::{export, files, pack, relisted, resigned},
     page,
@@ -21,9 +21,7 @@ use crate::{
     support::{DONE, REFUSED, USAGE, attestry},
     time_server::{Manner, TimeServer},
 };
-
-/// Longest wait for a token.
-const PATIENCE: Duration = Duration::from_secs(60);
+use crate::support::TIMEOUT;
 
 type Files = BTreeMap<String, Vec<u8>>;
 
@@ -36,7 +34,7 @@ fn stamped_program(server: &TimeServer) -> Scene {
 
 /// Waits until there is an answer.
 fn wait_for<T>(scene: &Scene, what: &str, find: impl Fn() -> Option<T>) -> T {
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIMEOUT;
     while Instant::now() < end {
         if let Some(found) = find() {
             return found;

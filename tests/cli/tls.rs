@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use crate::support::{DONE, SERVICE, Service, USAGE, attestry, finish, program, text};
+use crate::cli::support::{DONE, SERVICE, Service, USAGE, attestry, finish, program, text};
 
 /// Makes a self-signed certificate for loopback with the Python packages that the tests have anyway.
 const MAKE_CERTIFICATE: &str = r#"

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, SERVICE, USAGE, attestry},
 };

@@ -4,7 +4,7 @@ use std::{fs, path::Path, process::Command};
 
 use serde_json::Value;
 
-use crate::{
+use crate::cli::{
     export::{cleared, export, files},
     scene::Scene,
     support::DONE,

@@ -5,7 +5,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::cli::{
     releases::{Released, codes},
     support::{DONE, REFUSED, Run, USAGE},
 };

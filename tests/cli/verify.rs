@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path};
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, names, text},
 };

@@ -6,7 +6,7 @@ use std::{fs, thread, time::Duration};
 use attestry_proof::log::note::VerifierKey;
 use serde_json::json;
 
-use crate::{
+use crate::cli::{
     export::export,
     page,
     purge::{ALL_GONE, published},

@@ -3,7 +3,7 @@
 use attestry_proof::{hash::Hash, key::Thumbprint};
 use uuid::Uuid;
 
-use crate::{
+use crate::faults::{
     fixture::Fixture,
     support::{Numbers, deep},
 };

@@ -11,12 +11,12 @@ use sqlx::{
     ConnectOptions as _, Connection as _, Row as _, SqliteConnection, sqlite::SqliteConnectOptions,
 };
 
-use crate::{
+use crate::faults::{
     damage::{
         Damage, derived, entries, files, flipped, keyring, payloads, people, small_tables, tree,
     },
     fixture::Fixture,
-    support::{Numbers, Workshop, deep},
+    support::{Numbers, Sample, Workshop, deep},
 };
 
 /// Copies that are checked at the same time.
@@ -85,9 +85,23 @@ async fn require_all(fixture: &Fixture, file: &str, damages: Vec<Damage>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_sample_of_each_kind_of_damage_to_rows_is_found_and_named() {
+    damage_rows(&Fixture::make().await, Sample::one_in(16)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "takes over a minute"]
 async fn every_kind_of_damage_is_found_and_named() {
     let fixture = Fixture::make().await;
+    damage_rows(&fixture, Sample::all()).await;
+    objects(&fixture).await;
+    beside_the_database(&fixture).await;
+    whole_files(&fixture).await;
+    // Nothing above touched the original.
+    fixture.workshop.require_clean().await;
+}
+
+async fn damage_rows(fixture: &Fixture, mut sample: Sample) {
     let report = fixture.workshop.require_clean().await;
     assert_eq!(
         (report.size, report.checked.entries, report.checked.signatures),
@@ -98,20 +112,21 @@ async fn every_kind_of_damage_is_found_and_named() {
     assert_eq!((report.checked.files, report.checked.files_opened), (5, 5));
     assert_eq!(report.findings.notes(), []);
 
-    every_table_is_covered(&fixture).await;
-    require_all(&fixture, "ledger.db", entries(fixture.size)).await;
-    require_all(&fixture, "ledger.db", payloads(fixture.size)).await;
-    require_all(&fixture, "ledger.db", tree(fixture.size)).await;
-    require_all(&fixture, "ledger.db", derived(&fixture)).await;
-    require_all(&fixture, "ledger.db", small_tables()).await;
-    require_all(&fixture, "ledger.db", people(&fixture)).await;
-    require_all(&fixture, "ledger.db", files(&fixture)).await;
-    require_all(&fixture, "keyring.db", keyring(&fixture)).await;
-    objects(&fixture).await;
-    beside_the_database(&fixture).await;
-    whole_files(&fixture).await;
-    // Nothing above touched the original.
-    fixture.workshop.require_clean().await;
+    every_table_is_covered(fixture).await;
+    let size = fixture.size;
+    let in_ledger = [
+        entries(size),
+        payloads(size),
+        tree(size),
+        derived(fixture),
+        small_tables(),
+        people(fixture),
+        files(fixture),
+    ];
+    for damages in in_ledger {
+        require_all(fixture, "ledger.db", sample.of(damages)).await;
+    }
+    require_all(fixture, "keyring.db", sample.of(keyring(fixture))).await;
 }
 
 /// Sign-in methods and recovery requests, pending conversions, claims to addresses and to reviews, flagged files, finished migration steps,
@@ -360,9 +375,9 @@ fn remember(copy: &Workshop, size: u64) {
         log::guard::{FileGuard, Guard as _},
         store::ledger::Head,
     };
-    let guard = FileGuard::open(&copy.storage().guard, crate::support::ORIGIN).unwrap();
+    let guard = FileGuard::open(&copy.storage().guard, crate::faults::support::ORIGIN).unwrap();
     let head = Head { size: attestry_proof::size::TreeSize(size), root: Hash([9; 32]) };
-    guard.record(head).unwrap();
+    assert!(guard.replace(guard.read().unwrap(), head).unwrap());
 }
 
 /// Database files that are no longer databases.

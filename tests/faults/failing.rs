@@ -3,7 +3,6 @@
 use std::{
     collections::HashMap,
     sync::{Arc, LazyLock},
-    time::Duration,
 };
 
 use attestry::{
@@ -23,10 +22,11 @@ use attestry_proof::{
     size::{LeafIndex, TreeSize},
 };
 
-use crate::{
+use crate::faults::{
     stores::{FaultyGuard, FaultyLedger, FaultySigner, GuardFault, LedgerFault},
     support::{Author, ORIGIN, Statement, Workshop, directory::enrol, verify_receipt},
 };
+use crate::support::TIMEOUT;
 
 /// Statements sent at once while something fails.
 const AT_ONCE: usize = 8;
@@ -316,8 +316,7 @@ async fn a_note_signer_that_fails_delays_checkpoints_only() {
     let reasons: Vec<String> = refused.iter().map(|(_, error)| format!("{error:?}")).collect();
     assert_eq!(reasons, [""; 0]);
     let size = log.head().size;
-    let waited =
-        tokio::time::timeout(Duration::from_secs(20), log.checkpoint_beyond(TreeSize(size.0 - 1)));
+    let waited = tokio::time::timeout(TIMEOUT, log.checkpoint_beyond(TreeSize(size.0 - 1)));
     assert_eq!(waited.await.unwrap().head, log.head());
     bench.close().await;
     workshop.require_clean().await;

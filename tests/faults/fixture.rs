@@ -20,7 +20,7 @@ use bytes::Bytes;
 use futures_util::stream;
 use uuid::Uuid;
 
-use crate::{
+use crate::faults::{
     detection::count,
     support::{Author, Workshop, deep, directory::enrol, identity},
 };

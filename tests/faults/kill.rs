@@ -18,7 +18,7 @@ use attestry_proof::{
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 
-use crate::support::{
+use crate::faults::support::{
     Author, Numbers, ServiceProcess, Statement, Workshop, process, verify_receipt,
 };
 

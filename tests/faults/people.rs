@@ -30,7 +30,7 @@ use attestry_proof::{
 use chrono::Utc;
 use uuid::Uuid;
 
-use crate::support::{Author, Workshop, directory::enrol};
+use crate::faults::support::{Author, Workshop, directory::enrol};
 
 /// What the holder of an office says, after reading the clauses for it.
 fn official<B: OfficialBody>(capacity: Role, body: B) -> Payload
@@ -210,8 +210,8 @@ async fn what_people_did_is_checked_and_what_it_came_to_is_named_when_changed() 
     let mut missed = Vec::new();
     for (sql, kind, row) in damages {
         let copy = scene.workshop.copy();
-        crate::detection::execute(&copy.storage().ledger(), &sql).await;
-        missed.extend(crate::detection::unnamed(&copy, kind, &row, &sql, false).await);
+        crate::faults::detection::execute(&copy.storage().ledger(), &sql).await;
+        missed.extend(crate::faults::detection::unnamed(&copy, kind, &row, &sql, false).await);
     }
     assert!(missed.is_empty(), "{}", missed.join("\n"));
     scene.workshop.require_clean().await;

@@ -9,7 +9,7 @@ use attestry::{
 };
 use attestry_proof::size::TreeSize;
 
-use crate::support::{
+use crate::faults::support::{
     Author, ServiceProcess, Workshop,
     directory::{copy_tree, enrol},
     identity, process,

@@ -11,7 +11,7 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use crate::{
+use crate::store::{
     candidates::{AT_MS, append, append_one, candidate, enrol_as, fresh, place, thumbprint, with},
     engine::Engine,
 };
@@ -133,7 +133,7 @@ pub async fn nothing_new_makes_no_batch(engine: &impl Engine) {
 pub async fn a_batch_that_fails_leaves_nothing(engine: &impl Engine) {
     use attestry::store::ledger::{AppendError, Roles};
     let ledger = engine.open().await;
-    place(&*ledger, crate::candidates::enrolment(1)).await;
+    place(&*ledger, crate::store::candidates::enrolment(1)).await;
     let head = ledger.head().await.unwrap();
     let twice = enrol_as(1, Roles::default());
     let other = fresh();

@@ -3,7 +3,7 @@
 use attestry::store::cosignatures::{ConflictRecord, CosignatureRecord};
 use attestry_proof::size::TreeSize;
 
-use crate::engine::Engine;
+use crate::store::engine::Engine;
 
 fn cosigned(size: u64, witness: &str) -> CosignatureRecord {
     CosignatureRecord {

@@ -10,7 +10,7 @@ use attestry::store::{
 };
 use tempfile::TempDir;
 
-use crate::cluster::Schema;
+use crate::store::cluster::Schema;
 
 /// A database of its own for one test.
 pub trait Engine: Sized + Send + Sync {

@@ -16,7 +16,7 @@ use attestry_proof::{
     size::TreeSize,
 };
 
-use crate::{
+use crate::store::{
     candidates::{append, candidate},
     engine::Engine,
 };

@@ -12,7 +12,7 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use crate::{
+use crate::store::{
     candidates::{append, append_one, is_appended, place, said_by, thumbprint, with},
     engine::Engine,
 };

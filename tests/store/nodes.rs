@@ -10,7 +10,7 @@ use attestry_proof::hash::Hash;
 use tempfile::TempDir;
 use uuid::Uuid;
 
-use crate::{
+use crate::store::{
     candidates::{AT_MS, enrolment, fresh, place, thumbprint, with},
     cluster::Schema,
 };

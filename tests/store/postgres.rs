@@ -10,7 +10,7 @@ use attestry::store::{
 use sqlx::{Connection as _, PgConnection, SqliteConnection};
 use uuid::Uuid;
 
-use crate::{
+use crate::store::{
     cluster::Schema,
     engine::{Engine as _, Postgres},
 };
@@ -97,7 +97,7 @@ async fn a_name_with_a_nul_is_not_found() {
 /// Appends entries, each about a submission of its own.
 async fn grow(directory: &std::path::Path, entries: std::ops::Range<u64>) {
     let ledger = SqliteLedger::open(&directory.join("ledger.db")).await.unwrap();
-    let candidates: Vec<_> = entries.map(crate::candidates::candidate).collect();
+    let candidates: Vec<_> = entries.map(crate::store::candidates::candidate).collect();
     ledger.append_batch(Uuid::new_v4(), 1, &candidates).await.unwrap();
     ledger.close().await;
 }

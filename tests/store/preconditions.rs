@@ -4,7 +4,7 @@ use attestry::store::ledger::{Effect, Outcome, Precondition, Role, Roles};
 use attestry_proof::{hash::Hash, size::LeafIndex};
 use uuid::Uuid;
 
-use crate::{
+use crate::store::{
     candidates::{
         append, append_one, enrol_as, enrolment, fresh, invitation, is_appended, place, said_by,
         thumbprint, with,

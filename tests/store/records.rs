@@ -6,7 +6,7 @@ use attestry::store::ledger::{
 use attestry_proof::{hash::Hash, manifest::Role as ManifestRole, size::LeafIndex};
 use uuid::Uuid;
 
-use crate::{
+use crate::store::{
     candidates::{append, enrolment, fresh, invitation, key, place, said_by, thumbprint, with},
     engine::Engine,
 };

@@ -8,7 +8,7 @@ use attestry::store::{
 use attestry_proof::hash::Hash;
 use uuid::Uuid;
 
-use crate::{
+use crate::store::{
     candidates::{append, enrol_as, enrolment, invitation, place, thumbprint, with},
     engine::Engine,
 };

@@ -3,7 +3,7 @@
 use attestry::store::timestamps::TimestampRecord;
 use attestry_proof::size::{LeafIndex, TreeSize};
 
-use crate::{
+use crate::store::{
     candidates::{append, fresh, place},
     engine::Engine,
 };

@@ -1,11 +1,7 @@
 //! A throwaway server on loopback that keeps its port and its data across restarts.
 
-// Each test crate uses a part of it.
-#![allow(dead_code)]
-
 use std::{
     fs,
-    io::{BufRead as _, BufReader},
     net::TcpListener,
     path::PathBuf,
     process::{Child, Command, Stdio},
@@ -15,15 +11,16 @@ use std::{
 
 use tempfile::TempDir;
 
-/// Prints the server's process ID, and kills it at the end of input, which includes the death of the test.
-const SUPERVISOR: &str = r#""$@" >>log 2>&1 </dev/null & echo $!; read -r _; kill -KILL $!; wait"#;
-const READY_WITHIN: Duration = Duration::from_secs(90);
+use super::TIMEOUT;
+
+/// Kills the server at the end of input, which includes the death of the test.
+const SUPERVISOR: &str = r#""$@" >>log 2>&1 </dev/null & read -r _; kill -KILL $!; wait"#;
 
 pub struct Daemon {
     pub port: u16,
     home: TempDir,
-    /// The supervisor, and the server's process ID.
-    running: Mutex<Option<(Child, String)>>,
+    /// The supervisor.
+    running: Mutex<Option<Child>>,
 }
 
 impl Daemon {
@@ -50,14 +47,12 @@ impl Daemon {
             .current_dir(self.home.path());
         supervisor.env_clear().env("PATH", path).env("HOME", self.home.path());
         supervisor.envs(variables.iter().copied());
-        supervisor.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
-        let mut running = self.running.lock().unwrap();
-        let (child, server) = running.insert((supervisor.spawn().unwrap(), String::new()));
-        BufReader::new(child.stdout.take().unwrap()).read_line(server).unwrap();
+        supervisor.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
+        *self.running.lock().unwrap() = Some(supervisor.spawn().unwrap());
     }
 
     pub fn wait_until(&self, is_ready: impl Fn() -> bool) {
-        let deadline = Instant::now() + READY_WITHIN;
+        let deadline = Instant::now() + TIMEOUT;
         while !is_ready() {
             let log = || fs::read_to_string(self.path("log")).unwrap_or_default();
             assert!(Instant::now() < deadline, "the server is not ready:\n{}", log());
@@ -65,17 +60,9 @@ impl Daemon {
         }
     }
 
-    /// Sends the server a signal, such as `STOP`.
-    pub fn signal(&self, name: &str) {
-        let server = self.running.lock().unwrap().as_ref().unwrap().1.trim().to_owned();
-        assert!(
-            Command::new("kill").args([format!("-{name}"), server]).status().unwrap().success()
-        );
-    }
-
     /// `kill -9`, if it runs.
     pub fn stop(&self) {
-        if let Some((mut supervisor, _)) = self.running.lock().ok().and_then(|mut it| it.take()) {
+        if let Some(mut supervisor) = self.running.lock().ok().and_then(|mut it| it.take()) {
             // Waiting closes its input first.
             let _ended = supervisor.wait();
         }

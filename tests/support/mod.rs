@@ -1,16 +1,23 @@
-//! What several integration tests need: statements as contractors sign them, a service in this process, and one in a
-//! process of its own.
+//! What several suites need: statements as contractors sign them, services, the servers behind them, and waiting.
 
-// Each test crate uses a part of it.
-#![allow(dead_code, unused_imports)]
-
+pub mod daemon;
 pub mod directory;
+pub mod fake_s3;
+pub mod fake_transit;
+pub mod kept;
+pub mod postgres;
+pub mod postgres_proxy;
 pub mod process;
+pub mod s3;
 pub mod statements;
+pub mod transit;
+pub mod wait;
+pub mod witness;
 
 pub use directory::{ORIGIN, Workshop, identity};
-pub use process::{Refused, ServiceProcess};
+pub use process::ServiceProcess;
 pub use statements::{Author, Statement};
+pub use wait::TIMEOUT;
 
 use attestry_proof::{
     cose::Receipt,
@@ -39,6 +46,45 @@ impl Numbers {
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         (mixed ^ (mixed >> 31)) % limit
     }
+}
+
+/// Picks the cases of a sweep that run: all of them, or a seeded sample.
+pub struct Sample {
+    numbers: Numbers,
+    one_in: u64,
+}
+
+impl Sample {
+    pub const fn all() -> Self {
+        Self::one_in(1)
+    }
+
+    pub const fn one_in(one_in: u64) -> Self {
+        Self { numbers: Numbers(15), one_in }
+    }
+
+    /// Whether the next case runs.
+    pub fn takes_next(&mut self) -> bool {
+        self.numbers.below(self.one_in) == 0
+    }
+
+    /// The sample of these cases; never none of them.
+    pub fn of<T>(&mut self, cases: impl IntoIterator<Item = T>) -> Vec<T> {
+        let cases = Vec::from_iter(cases);
+        let first = self.numbers.below(self.one_in.min(cases.len() as u64));
+        cases.into_iter().skip(first as usize).step_by(self.one_in as usize).collect()
+    }
+}
+
+/// Serves on a free port of loopback, from a thread of its own, until the returned sender is dropped.
+pub fn serve_in_background(router: axum::Router) -> (String, tokio::sync::oneshot::Sender<()>) {
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    listener.set_nonblocking(true).unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let stop = wait::in_background(async move {
+        axum::serve(tokio::net::TcpListener::from_std(listener).unwrap(), router).await.unwrap();
+    });
+    (url, stop)
 }
 
 /// Whether the slow, exhaustive variants were asked for: `ATTESTRY_DEEP=1`.

@@ -1,8 +1,5 @@
 //! Throwaway PostgreSQL servers, run by `postgres.sh`.
 
-// Each test crate uses a part of it.
-#![allow(dead_code)]
-
 use std::{
     io::{BufRead as _, BufReader, Write as _},
     process::{Child, ChildStdout, Command, Stdio},

@@ -3,8 +3,9 @@
 #
 # Prints the directory of its Unix socket. With PORT it also listens on 127.0.0.1, for TLS only, with the certificate
 # server.crt in that directory. It then reads a command or SQL from standard input, a line each, and answers `done`.
-# `stop` is a crash, and `start` follows it. `standby` adds a synchronous standby. `promote` crashes the server, deletes
-# its data and puts the standby at its address.
+# `stop` is a crash, and `start` follows it. `standby` adds a synchronous standby on the socket of port 1, and `replica` an
+# asynchronous one. `detach` ends its replication. `promote` crashes the server, deletes its data and puts the standby at
+# its address.
 # At the end of input, which includes the death of its parent, it stops the server and deletes everything.
 set -euo pipefail
 
@@ -25,6 +26,10 @@ port=${1:-5432}
 server() { "${owner[@]}" "$bin/pg_ctl" -l log -w -t 120 -D "$@" >/dev/null </dev/null; }
 control() { server data "$@"; }
 sql() { "$bin/psql" -Xq -v ON_ERROR_STOP=1 -h "$home" -p "$port" -U postgres -c "$1" >/dev/null </dev/null; }
+replica() {
+    "${owner[@]}" "$bin/pg_basebackup" -h "$home" -p "$port" -U postgres -D standby -R -c fast --no-sync </dev/null
+    server standby start -o "-p 1 -c listen_addresses=''"
+}
 trap 'for name in data standby; do server "$name" stop -m immediate 2>/dev/null || true; done; rm -rf "$home"' EXIT
 trap 'exit 1' INT TERM PIPE
 
@@ -44,9 +49,10 @@ while read -r line; do
     case "$line" in
         stop) control stop -m immediate ;;
         start) control start ;;
+        replica) replica ;;
+        detach) server standby restart -m fast -o "-p 1 -c listen_addresses='' -c primary_conninfo=''" ;;
         standby)
-            "${owner[@]}" "$bin/pg_basebackup" -h "$home" -p "$port" -U postgres -D standby -R -c fast --no-sync </dev/null
-            server standby start -o "-p 1 -c listen_addresses=''"
+            replica
             sql "ALTER SYSTEM SET synchronous_standby_names = '*'"
             control stop -m fast && control start
             ;;

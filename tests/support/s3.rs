@@ -1,9 +1,6 @@
 //! A throwaway MinIO server on loopback.
 
-// Each test crate uses a part of it.
-#![allow(dead_code)]
-
-use crate::daemon::{Daemon, curl};
+use super::daemon::{Daemon, curl};
 
 pub const ACCESS_KEY: &str = "attestry";
 pub const SECRET_KEY: &str = "secret/for+tests";
@@ -33,11 +30,6 @@ impl S3 {
         ];
         self.0.run(&["minio", "server", "--quiet", "--address", &address, "data"], &variables);
         self.0.wait_until(|| self.request("GET", "/", &[]).0 == 200);
-    }
-
-    /// Sends it a signal, such as `STOP`.
-    pub fn signal(&self, name: &str) {
-        self.0.signal(name);
     }
 
     /// What the program needs to reach it.

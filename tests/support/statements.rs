@@ -9,7 +9,7 @@ use attestry::{
 };
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
-    cose::{Attachments, Header, SignedStatement, UnsignedStatement, statement::Algorithm},
+    cose::{Attachments, Header, UnsignedStatement, statement::Algorithm},
     hash::Hash,
     key::Thumbprint,
     manifest::{Manifest, Role},
@@ -38,8 +38,6 @@ pub struct Statement {
     pub submission: Uuid,
     /// The payload.
     pub payload: Vec<u8>,
-    /// Without attachments.
-    pub signed: SignedStatement,
 }
 
 /// Somebody who signs.
@@ -173,7 +171,6 @@ impl Author {
             leaf: signed.leaf_hash(),
             submission,
             payload: bytes,
-            signed,
         }
     }
 }

@@ -1,14 +1,11 @@
 //! A throwaway Vault server on loopback, with TLS under a private certificate, one Transit key, and a token that has only
 //! the policy that the manual gives.
 
-// Each test crate uses a part of it.
-#![allow(dead_code)]
-
 use std::{fs, path::PathBuf, process::Command};
 
 use serde_json::{Value, json};
 
-use crate::daemon::{Daemon, curl};
+use super::daemon::{Daemon, curl};
 
 const MANUAL: &str = include_str!("../../docs/TRANSIT.md");
 const KEY: &str = "transit/keys/attestry";
@@ -61,11 +58,6 @@ impl Transit {
     pub fn restart(&self) {
         self.run();
         self.unseal();
-    }
-
-    /// Sends it a signal, such as `STOP`.
-    pub fn signal(&self, name: &str) {
-        self.daemon.signal(name);
     }
 
     /// What the program needs to use the key.

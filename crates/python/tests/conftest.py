@@ -1,4 +1,4 @@
-"""What a consumer holds, as `cargo test -p attestry --test cli releases::` leaves it: all of it is real."""
+"""What a consumer holds, as `cargo test -p attestry --test suite cli::releases::` leaves it: all of it is real."""
 
 import os
 import shutil
@@ -16,7 +16,7 @@ def held(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
     `log.state` is what `attestry sync` kept after one of the two members was withdrawn.
     """
-    assert HELD.is_dir(), f"{HELD} is not there: run `cargo test -p attestry --test cli releases::` first"
+    assert HELD.is_dir(), f"{HELD} is not there: run `cargo test -p attestry --test suite cli::releases::` first"
     shutil.copytree(HELD, tmp_path, dirs_exist_ok=True)
     monkeypatch.chdir(tmp_path)
     return tmp_path

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{batch, next_mail, page, rows, submit, with_mail};
-use crate::{
+use crate::api::{
     clock,
     sessions::sign_in,
     support::{Answer, Member, Server, Work, fsck, review},

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{next_mail, with_mail};
-use crate::{
+use crate::api::{
     clock,
     support::{MailServer, Server, Work, hold, hold_on, hold_release, review},
     takedown::{Scene, matter_id},

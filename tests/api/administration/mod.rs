@@ -9,7 +9,7 @@ use std::sync::Arc;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::{
+use crate::api::{
     sessions::Browser,
     support::{Answer, MailServer, Member, Server, courier},
 };

@@ -3,7 +3,7 @@
 use uuid::Uuid;
 
 use super::{page, submit};
-use crate::{
+use crate::api::{
     clock,
     sessions::{Browser, sign_in},
     support::{Server, Work},

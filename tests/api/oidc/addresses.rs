@@ -9,7 +9,7 @@ use super::{
     issuer::{CLIENT, Issuer, RsaKey},
     settings,
 };
-use crate::{
+use crate::api::{
     reports::{report, says},
     support::{Answer, Member, Refusal, Server, Work, fsck, review},
 };

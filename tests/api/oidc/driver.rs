@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use reqwest::{Url, header};
 
-use crate::support::Answer;
+use crate::api::support::Answer;
 
 const REDIRECTS_MAX: usize = 12;
 

@@ -7,7 +7,7 @@ use super::{
     issuer::{CLIENT, Issuer, RsaKey},
     settings,
 };
-use crate::support::{Refusal, Server};
+use crate::api::support::{Refusal, Server};
 
 const NOTHING: Refusal = (403, "nothing-granted", "No role granted");
 

@@ -12,7 +12,7 @@ use super::{
     issuer::{CLIENT, Issuer, RsaKey, by_hand, public_forms},
     settings,
 };
-use crate::support::{Answer, Server};
+use crate::api::support::{Answer, Server};
 
 const SECRET: &str = "a secret of client and provider";
 

@@ -22,7 +22,7 @@ use chrono::Utc;
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use serde_json::{Value, json};
 
-use crate::support::new_id;
+use crate::api::support::new_id;
 
 pub const CLIENT: &str = "attestry";
 

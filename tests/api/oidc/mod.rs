@@ -6,7 +6,7 @@ mod groups;
 mod hostile;
 mod issuer;
 mod outcomes;
-mod provider;
+pub mod provider;
 mod real;
 mod refusals;
 
@@ -14,7 +14,7 @@ use std::path::Path;
 
 use attestry::http::oidc::settings::OidcSettings;
 
-use crate::support::Refusal;
+use crate::api::support::Refusal;
 
 const REFUSED: Refusal = (403, "sign-in-refused", "Sign-in rejected");
 const UNAVAILABLE: Refusal = (503, "provider-unavailable", "Identity provider unavailable");

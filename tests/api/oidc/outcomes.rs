@@ -4,7 +4,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::{driver::Driver, provider::RealProvider, settings};
-use crate::{
+use crate::api::{
     sessions::{self, Browser},
     support::{Answer, Call, Member, Refusal, Server, Work, fsck},
 };
@@ -107,7 +107,7 @@ async fn first_an_invitation_for_the_roles_given_then_a_session_for_the_key() {
     assert_eq!(browser.session["thumbprint"], member.thumbprint().to_string());
     browser.get(server, "/api/v1/submissions").send().await.status(200);
     // It reads; what is done takes the key.
-    let path = format!("/api/v1/submissions/{}/files/missing", crate::support::new_id());
+    let path = format!("/api/v1/submissions/{}/files/missing", crate::api::support::new_id());
     let question = json!({ "sha256": [] });
     let call = browser.call(server, Method::POST, path).json(&question);
     call.send().await.refused(KEY_NEEDED);

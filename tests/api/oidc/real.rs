@@ -9,7 +9,7 @@ use super::{
     provider::RealProvider,
     settings,
 };
-use crate::support::{Refusal, Server};
+use crate::api::support::{Refusal, Server};
 
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 
@@ -173,7 +173,7 @@ async fn without_the_provider_nobody_signs_in_through_it() {
     assert_eq!(driver.cookie(&server.url, "__Host-attestry"), None);
     answer.refused(UNAVAILABLE);
     let member = server.contractor().await;
-    crate::sessions::sign_in(&server, &member).await;
+    crate::api::sessions::sign_in(&server, &member).await;
 }
 
 #[tokio::test]

@@ -14,7 +14,7 @@ use super::{
     issuer::{CLIENT, Issuer, RsaKey},
     settings,
 };
-use crate::support::Server;
+use crate::api::support::Server;
 
 #[tokio::test]
 async fn the_providers_error_is_shown_and_its_description_logged() {

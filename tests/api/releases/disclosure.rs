@@ -17,7 +17,7 @@ use base64::{
 use serde_json::{Value, json};
 
 use super::Scene;
-use crate::{
+use crate::api::{
     sessions::sign_in,
     support::{Draft, MailServer, Member, Server, Work, courier, fsck, random, review, withdrawal},
 };

@@ -11,7 +11,7 @@ use attestry_proof::payload::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{
+use crate::api::{
     recipients::Taken,
     sessions::sign_in,
     support::{

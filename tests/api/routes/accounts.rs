@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::world::{Caller, World, send};
-use crate::{
+use crate::api::{
     sessions::sign_in,
     support::{Answer, Call, Member},
 };

@@ -4,7 +4,7 @@ use attestry_proof::{hash::Hash, payload::key_event::MemberRole};
 use uuid::Uuid;
 
 use super::world::{Caller, Matter, World, send};
-use crate::{
+use crate::api::{
     support::{
         Answer, Draft, Member, Server, Step, acknowledges, case_approval, case_extension,
         case_step, hold, hold_on, hold_release, hold_telling,

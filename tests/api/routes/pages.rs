@@ -13,7 +13,7 @@ use super::{
     office, programs,
     world::{Caller, World},
 };
-use crate::{
+use crate::api::{
     sessions::sign_in,
     support::{Answer, Call, Server, new_id, random},
     takedown::notice,

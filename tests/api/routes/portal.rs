@@ -4,7 +4,7 @@ use attestry_proof::hash::Hash;
 use serde_json::json;
 
 use super::world::{Caller, World, send};
-use crate::{
+use crate::api::{
     portal::{Portal, content},
     sessions::sign_in,
     support::{Answer, Call, new_id},

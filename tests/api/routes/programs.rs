@@ -4,7 +4,7 @@ use attestry_proof::hash::Hash;
 use serde_json::json;
 
 use super::world::{AGREEMENT, Caller, World};
-use crate::{sessions::Browser, support::Member};
+use crate::api::{sessions::Browser, support::Member};
 
 /// First words of the paths of these pages.
 const ROOMS: [&str; 7] =

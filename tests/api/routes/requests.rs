@@ -11,7 +11,7 @@ use super::{
     statements::{STATEMENTS, statement},
     world::{AGREEMENT, Caller, World, key_path, send},
 };
-use crate::{
+use crate::api::{
     sessions::{answer_challenge, sign_in},
     support::{Answer, Call, Member, ORIGIN, Server, approval, effort, new_id},
 };
@@ -608,10 +608,10 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
             .header("upload-complete", "?1")
             .body(content),
         "POST /api/v1/submissions/{id}/files" | "POST /api/v1/submissions/{id}/findings" => {
-            let item = |bytes: &[u8]| crate::support::cbor(&bytes.to_vec().into());
+            let item = |bytes: &[u8]| crate::api::support::cbor(&bytes.to_vec().into());
             let (rest, first) = match route.ends_with("files") {
                 true => ("/files", item(Hash::of(&content).as_bytes())),
-                false => ("/findings", crate::support::cbor(&"a.txt".into())),
+                false => ("/findings", crate::api::support::cbor(&"a.txt".into())),
             };
             server
                 .post(path(rest.into()))

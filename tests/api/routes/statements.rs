@@ -7,7 +7,7 @@ use super::{
     matters,
     world::{Caller, World},
 };
-use crate::support::{
+use crate::api::support::{
     Answer, Draft, Member, Server, accepts, approval, counter_notice, new_id, review, used,
     withdrawal,
 };

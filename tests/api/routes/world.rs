@@ -5,7 +5,7 @@ use attestry_proof::{key::Thumbprint, payload::withdrawal::Scope, size::TreeSize
 use serde_json::json;
 use uuid::Uuid;
 
-use crate::support::{Answer, Call, Draft, Member, Server, Work, accepts, review, withdrawal};
+use crate::api::support::{Answer, Call, Draft, Member, Server, Work, accepts, review, withdrawal};
 
 /// Roles of callers, who all belong to the program "pilot".
 const ROLES: [&str; 6] = ["contractor", "reviewer", "legal", "consumer", "admin", "auditor"];
@@ -152,7 +152,7 @@ impl World {
             "own" => (caller.program, caller.roles.clone()),
             _ => (Self::program(target), vec!["contractor"]),
         };
-        let email = format!("{}@fresh.example.org", crate::support::new_id());
+        let email = format!("{}@fresh.example.org", crate::api::support::new_id());
         Some(server.person_in(program, &roles, &email).await)
     }
 

@@ -59,6 +59,11 @@ impl<'a> Call<'a> {
     }
 
     pub async fn send(self) -> Answer {
+        self.try_send().await.unwrap()
+    }
+
+    /// The error is a connection that failed or broke off.
+    pub async fn try_send(self) -> Result<Answer, reqwest::Error> {
         let url = format!("{}{}", self.server.url, self.path);
         let token = self.token.or_else(|| {
             let member = self.signer.as_ref()?;
@@ -72,9 +77,9 @@ impl<'a> Call<'a> {
         if let Some(token) = token {
             request = request.bearer_auth(token);
         }
-        let response = request.body(self.body).send().await.unwrap();
+        let response = request.body(self.body).send().await?;
         let (status, headers) = (response.status(), response.headers().clone());
-        Answer { url, status, headers, body: response.bytes().await.unwrap().to_vec() }
+        Ok(Answer { url, status, headers, body: response.bytes().await?.to_vec() })
     }
 }
 

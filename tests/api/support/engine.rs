@@ -9,7 +9,7 @@ use attestry::{
     store::postgres::Database,
 };
 
-use crate::postgres::Schema;
+use crate::api::postgres::Schema;
 
 /// Beside the data directory of a service on PostgreSQL: the name of its schema.
 const SCHEMA_FILE: &str = "schema";

@@ -1,6 +1,6 @@
 //! A mail server in a process of its own, and what it was sent.
 
-use std::{path::Path, process::Stdio, time::Duration};
+use std::{path::Path, process::Stdio};
 
 use attestry::mail::{Courier, settings::MailSettings};
 use serde_json::Value;
@@ -9,8 +9,7 @@ use tokio::{
     process::{Child, ChildStdin, ChildStdout, Command},
 };
 
-/// Longest wait for something that the server is sent.
-const PATIENCE: Duration = Duration::from_secs(30);
+use crate::support::TIMEOUT;
 
 /// Ends when dropped.
 pub struct MailServer {
@@ -49,7 +48,7 @@ impl MailServer {
 
     /// The next thing that it was sent: a recipient, or a message.
     pub async fn next(&mut self) -> Value {
-        let line = tokio::time::timeout(PATIENCE, self.lines.next_line()).await;
+        let line = tokio::time::timeout(TIMEOUT, self.lines.next_line()).await;
         let line = line.expect("something comes in time").unwrap().expect("the server is there");
         serde_json::from_str(&line).unwrap()
     }

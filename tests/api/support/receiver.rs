@@ -3,7 +3,6 @@
 use std::{
     collections::VecDeque,
     sync::{Arc, Mutex},
-    time::Duration,
 };
 
 use axum::{
@@ -21,8 +20,7 @@ use tokio::{
     task::JoinHandle,
 };
 
-/// Longest wait for a call.
-const PATIENCE: Duration = Duration::from_secs(30);
+use crate::support::TIMEOUT;
 
 /// Ends when dropped.
 pub struct Receiver {
@@ -62,7 +60,7 @@ impl Receiver {
     }
 
     pub async fn next(&mut self) -> Called {
-        let called = tokio::time::timeout(PATIENCE, self.calls.recv()).await;
+        let called = tokio::time::timeout(TIMEOUT, self.calls.recv()).await;
         called.expect("a call comes in time").unwrap()
     }
 

@@ -22,13 +22,11 @@ use tokio::sync::{OnceCell, oneshot};
 use uuid::Uuid;
 
 use super::{Call, Draft, Member, effort, engine, new_id};
-use crate::kept::Kept;
+use crate::api::kept::Kept;
+use crate::support::TIMEOUT;
 
 /// The log's name in every test.
 pub const ORIGIN: &str = "log.test/attestry";
-
-/// Longest wait for any answer.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 pub struct Server {
     pub url: String,
@@ -118,7 +116,7 @@ impl Server {
         stop: oneshot::Sender<()>,
     ) -> Self {
         let http = reqwest::Client::builder()
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .build()
             .unwrap();
@@ -304,7 +302,7 @@ pub async fn stopped(server: Server) -> tempfile::TempDir {
     let Server { directory, service, _stop: stop, .. } = server;
     drop((service, stop));
     let storage = Storage::new(directory.path().join("data"), None);
-    let deadline = std::time::Instant::now() + PATIENCE;
+    let deadline = std::time::Instant::now() + TIMEOUT;
     // It may still be finishing what it had begun; the guard is the last that it lets go.
     for held in [&storage.data, &storage.guard] {
         while let Err(error) = DirectoryLock::acquire(held) {

@@ -4,7 +4,7 @@ use attestry::service::cases::ANSWERS_MAX;
 use serde_json::{Value, json};
 
 use super::mail::Desk;
-use crate::support::{Answer, Refusal, Step};
+use crate::api::support::{Answer, Refusal, Step};
 
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
@@ -150,7 +150,7 @@ async fn an_officer_does_not_overtake_an_answer() {
     let seen = desk.server.case(&desk.officer, case).await;
     say(&desk, &link, &json!({ "says": "answer", "text": PLANTED })).await.status(201);
     let late = Step::new("rejected", "no-answer").because("You did not answer.");
-    let draft = crate::support::case_step(&desk.server, &desk.officer, &seen, &late);
+    let draft = crate::api::support::case_step(&desk.server, &desk.officer, &seen, &late);
     let moved_on = (409, "case-moved-on", "Case has changed");
     desk.server.send(&draft, &desk.officer).await.refused(moved_on);
 }

@@ -5,7 +5,7 @@ use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
 use super::mail::Desk;
-use crate::support::{Answer, Refusal, Step};
+use crate::api::support::{Answer, Refusal, Step};
 
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");

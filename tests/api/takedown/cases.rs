@@ -12,7 +12,7 @@ use serde_json::json;
 use uuid::Uuid;
 
 use super::{REASONS, Scene};
-use crate::{
+use crate::api::{
     rotation::rotate,
     support::{Member, Refusal, Server, Step, Work, case_approval, case_step, new_id, review},
 };
@@ -63,12 +63,12 @@ async fn a_withdrawal_opens_a_case_and_two_officers_destroy_what_it_concerns() {
         "closed",
     ];
     assert_eq!(states, way);
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 #[tokio::test]
 async fn what_is_due_first_comes_first_and_what_is_closed_is_not_there() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let work = Work::attested(server, &scene.owner).await;
@@ -300,7 +300,7 @@ async fn content_is_locked_as_soon_as_it_is_known_where_the_ground_says_so() {
     let path = format!("/api/v1/submissions/{}/files/{}", work.id, work.file());
     server.get(path).by(&scene.owner).send().await.status(403);
     assert_eq!(server.shown(first, work.id).await["state"], "quarantined");
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 /// Kinds of the events whose lines somebody is shown.
@@ -363,5 +363,5 @@ async fn rejected_content_is_returned_and_a_case_can_be_opened_again() {
     server.step(first, case, &Step::new("closed", "parties-told")).await;
     server.step(first, case, &Step::new("reopened", "new-evidence")).await;
     assert_eq!(scene.state(case).await, "reopened");
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }

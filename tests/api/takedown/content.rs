@@ -7,7 +7,7 @@ use sqlx::{Connection as _, SqliteConnection};
 use uuid::Uuid;
 
 use super::Scene;
-use crate::support::{Member, Server, Work, stopped};
+use crate::api::support::{Member, Server, Work, stopped};
 
 const SHEET: &[u8] = include_bytes!("../../../crates/scrub/tests/files/cases/hidden-rates.xlsx");
 const MEMO: &[u8] = include_bytes!(
@@ -76,7 +76,7 @@ async fn words_in_files_are_found_with_a_snippet_and_what_is_unreadable_is_named
     let answer =
         search(&scene, &elsewhere, json!({ "search": { "words": "kai@example.org" } })).await;
     assert!(ids(&answer).is_empty());
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 async fn like(scene: &Scene, name: &str, file: &[u8]) -> Vec<Uuid> {

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{mail::Desk, notices::require_counts};
-use crate::{
+use crate::api::{
     clock::{DAY, wait},
     support::{
         Draft, MailServer, Member, Refusal, Server, Step, Work, counter_notice, courier, review,
@@ -311,7 +311,7 @@ async fn whoever_submitted_is_written_to_at_every_turn() {
     server.step(officer, case, &Step::new("upheld", "erasure-due").because(REASONS)).await;
     letters(&desk, &mut post, 2).await;
     let shown = server.case(second, case).await;
-    let approval = crate::support::case_approval(server, second, &shown);
+    let approval = crate::api::support::case_approval(server, second, &shown);
     server.send(&approval, second).await.status(201);
     server.step(officer, case, &Step::new("remediating", "erasure-approved")).await;
     desk.catches_up().await;

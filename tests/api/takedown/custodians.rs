@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{damage::execute, holds::matter_id};
-use crate::{
+use crate::api::{
     clock::{self, DAY, wait},
     support::{
         MailServer, Member, Refusal, Server, Work, acknowledges, courier, fsck, hold, hold_on,
@@ -211,7 +211,7 @@ async fn a_new_key_answers_for_the_one_that_was_named() {
     let office = Office::new().await;
     let editor = office.server.person(&["reviewer"], "editor@example.org").await;
     let id = office.holds(HoldScope::Program, &[&editor]).await;
-    let now = crate::rotation::rotate(&office.server, &editor).await;
+    let now = crate::api::rotation::rotate(&office.server, &editor).await;
     office.acknowledged(id, &now, MemberRole::Reviewer).await;
     assert_eq!(office.state(id, &now).await, "acknowledged");
     // The old one means the same holder, once.
@@ -261,7 +261,7 @@ async fn letters_that_nobody_takes_tell_nobody() {
 
 #[tokio::test]
 async fn a_hold_of_which_nobody_was_told_is_told_after_all() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let mut office = Office::new().await;
     let editor = office.server.person(&["reviewer"], "editor@example.org").await;
     let id = office.holds(HoldScope::Program, &[&editor]).await;

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{Scene, matter_id};
-use crate::support::{Member, Refusal, Work, hold_on, hold_release, hold_telling};
+use crate::api::support::{Member, Refusal, Work, hold_on, hold_release, hold_telling};
 
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 

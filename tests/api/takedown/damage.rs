@@ -6,7 +6,7 @@ use sqlx::{ConnectOptions as _, Connection as _, sqlite::SqliteConnectOptions};
 use uuid::Uuid;
 
 use super::{Scene, matter_id, notice};
-use crate::support::{
+use crate::api::support::{
     Step, Work, case_extension, counter_notice, findings, hold, hold_acknowledged, hold_on, stopped,
 };
 
@@ -130,7 +130,7 @@ async fn heard(scene: &Scene, other: Uuid) {
 
 #[tokio::test]
 async fn every_change_to_cases_and_holds_is_named() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let gone = Work::attested(server, &scene.owner).await;
@@ -175,7 +175,7 @@ async fn every_change_to_cases_and_holds_is_named() {
 
 #[tokio::test]
 async fn cases_from_before_their_lists_were_dated_are_sound() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let work = Work::attested(&scene.server, &scene.owner).await;
     scene.objected(&work).await;

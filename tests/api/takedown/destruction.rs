@@ -5,7 +5,7 @@ use attestry_proof::hash::Hash;
 use uuid::Uuid;
 
 use super::{Scene, matter_id};
-use crate::{
+use crate::api::{
     clock::{self, DAY},
     support::{Work, fsck, hold, hold_on},
 };

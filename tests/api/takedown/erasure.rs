@@ -26,7 +26,7 @@ use uuid::Uuid;
 use walkdir::WalkDir;
 
 use super::Scene;
-use crate::support::{Refusal, Server, Step, Work};
+use crate::api::support::{Refusal, Server, Step, Work};
 
 const ONLY_A_RECORD: Refusal = (403, "forbidden", "Not allowed");
 const FILE_ERASED: Refusal = (409, "file-erased", "File was erased");
@@ -211,7 +211,7 @@ pub(super) fn require_all(storehouse: &Storehouse, needles: &Needles) {
 
 #[tokio::test]
 async fn nothing_of_what_was_erased_is_in_any_file() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let storehouse = Storehouse::of(&scene.server);
     let (work, needles) = planted(&scene).await;
@@ -238,11 +238,11 @@ async fn nothing_of_what_was_erased_is_in_any_file() {
     assert_eq!(problem["policy"]["rules"], json!(["erased-submission"]));
     let (statement, index) = receipt;
     let again = scene.server.post("/entries").cose(&statement).send().await.status(201);
-    let position = crate::receipts::verify(&scene.server, &again.body, &statement).await;
+    let position = crate::api::receipts::verify(&scene.server, &again.body, &statement).await;
     assert_eq!(position.index.0, index);
     let word = scene.server.shown(&scene.owner, work.id).await;
     assert_eq!(word["state"], "erased", "{word}");
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 /// A statement about the work, as it was sent, and its position.
@@ -268,25 +268,25 @@ async fn what_somebody_objected_to_is_refused_when_it_comes_back() {
     // Under another id, even by somebody else: the bytes are there before anything is said of them.
     let other = server.person(&["contractor"], "other@example.org").await;
     for by in [owner, &other] {
-        let id = crate::support::new_id();
+        let id = crate::api::support::new_id();
         let (_, recorded) = Work::offer(server, by, id, (Role::Deliverable, &content)).await;
         recorded.refused(FILE_ERASED);
     }
     let changed = [content, b"!".to_vec()].concat();
-    let id = crate::support::new_id();
+    let id = crate::api::support::new_id();
     let (_, recorded) = Work::offer(server, owner, id, (Role::Deliverable, &changed)).await;
     recorded.status(200);
 }
 
 #[tokio::test]
 async fn whoever_took_back_their_own_may_think_again() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, owner) = (&scene.server, &scene.owner);
     let (work, _) = planted(&scene).await;
     let content = downloaded(&scene, &work).await;
     scene.erased(scene.withdrawn(&work).await).await;
-    let id = crate::support::new_id();
+    let id = crate::api::support::new_id();
     let (_, recorded) = Work::offer(server, owner, id, (Role::Deliverable, &content)).await;
     recorded.status(200);
 }
@@ -298,7 +298,7 @@ async fn downloaded(scene: &Scene, work: &Work) -> Vec<u8> {
 
 #[tokio::test]
 async fn one_file_can_be_erased_and_the_rest_stays() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let (work, _) = planted(&scene).await;
@@ -343,7 +343,7 @@ async fn one_file_can_be_erased_and_the_rest_stays() {
     vault.complete_upload(work.id, file).await.unwrap();
     assert!(server.service.take_back_erased(work.id, &[file]).await.is_err());
     assert!(vault.stored(work.id, &[file]).await.unwrap().is_empty());
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 #[tokio::test]
@@ -373,12 +373,12 @@ async fn a_case_that_is_opened_again_destroys_what_it_names_then() {
     }
     let shown = server.shown(&scene.owner, work.id).await;
     assert_eq!(shown["state"], "erased");
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 #[tokio::test]
 async fn a_backup_does_not_bring_it_back() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (work, needles) = planted(&scene).await;
     let (kept, _) = planted(&scene).await;
@@ -388,7 +388,7 @@ async fn a_backup_does_not_bring_it_back() {
     copy_tree(&storehouse.data, backup.path());
     scene.erased(case).await;
     let Scene { server, owner, .. } = scene;
-    let directory = crate::support::stopped(server).await;
+    let directory = crate::api::support::stopped(server).await;
     let data = directory.path().join("data");
     let storage = Storage::new(data.clone(), None);
 
@@ -418,7 +418,7 @@ async fn a_backup_does_not_bring_it_back() {
 
 #[tokio::test]
 async fn a_backup_does_not_bring_back_a_single_file() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (work, _) = planted(&scene).await;
     let storehouse = Storehouse::of(&scene.server);
@@ -429,7 +429,7 @@ async fn a_backup_does_not_bring_back_a_single_file() {
     let case = scene.objected_to(&[format!("{} {}", work.id, work.file())]).await;
     scene.reaches(case, "closed").await;
     assert_eq!(storehouse.found(&needles), [""; 0]);
-    let directory = crate::support::stopped(scene.server).await;
+    let directory = crate::api::support::stopped(scene.server).await;
     let data = directory.path().join("data");
 
     // The ledger of today does not know the file any more, and the old key opens the old bytes.
@@ -451,7 +451,7 @@ async fn a_backup_does_not_bring_back_a_single_file() {
 
 #[tokio::test]
 async fn with_all_current_keys_no_earlier_copy_opens_what_was_erased() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     const EVERYTHING: [&str; 3] = ["payload", "file", "openings"];
     let scene = Scene::new().await;
     let (work, _) = planted(&scene).await;
@@ -463,7 +463,7 @@ async fn with_all_current_keys_no_earlier_copy_opens_what_was_erased() {
     scene.erased(case).await;
     let case = scene.objected_to(&[format!("{} {}", cut.id, cut.file())]).await;
     scene.reaches(case, "closed").await;
-    let directory = crate::support::stopped(scene.server).await;
+    let directory = crate::api::support::stopped(scene.server).await;
     let today = directory.path().join("data");
     for work in [&work, &cut] {
         assert_eq!(readable(&old, work).await, EVERYTHING, "with the keys of its time");
@@ -563,7 +563,7 @@ pub(super) async fn open(
     storage: &Storage,
 ) -> Result<attestry::app::Application, attestry::app::StartError> {
     let identity = attestry::config::Identity {
-        origin: Some(crate::support::ORIGIN.to_owned()),
+        origin: Some(crate::api::support::ORIGIN.to_owned()),
         entries: attestry::http::EntriesAccess::Members,
         policies: None,
         scan: false,

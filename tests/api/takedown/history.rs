@@ -22,7 +22,7 @@ use sqlx::{AssertSqlSafe, Connection as _, PgConnection};
 use uuid::Uuid;
 
 use super::{Scene, erasure::Storehouse};
-use crate::{
+use crate::api::{
     postgres::Cluster,
     support::{Server, Work, engine},
 };
@@ -298,7 +298,7 @@ async fn all_history_and_todays_keys_reveal_nothing_erased() {
     let profile = opened.keys.iter().find_map(|key| decrypt(key, &bound, sealed)).unwrap();
     assert!(contains(&profile, ADDRESS.as_bytes()));
 
-    let step = crate::support::Step::new("remediating", "erasure-approved");
+    let step = crate::api::support::Step::new("remediating", "erasure-approved");
     server.step(&scene.first, objection, &step).await;
     scene.reaches(objection, "closed").await;
     let opened = history.rows().await.search(&history.storage).await;

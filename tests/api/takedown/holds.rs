@@ -6,7 +6,7 @@ use serde_json::json;
 use uuid::Uuid;
 
 use super::{Scene, routing::page};
-use crate::{
+use crate::api::{
     replacement::replace,
     support::{Member, Refusal, Step, Work, approval, hold, hold_on, hold_release, new_id, random},
 };
@@ -119,7 +119,7 @@ async fn two_holds_end_with_the_second() {
     // A hold that comes too late says so, and does not seem to keep anything.
     let late = hold(server, first, matter_id(), hold_on(&[work.id]));
     server.send(&late, first).await.refused(ERASED);
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 #[tokio::test]
@@ -154,7 +154,7 @@ async fn a_hold_on_a_key_that_was_rotated_is_on_the_one_that_took_over() {
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let work = Work::attested(server, &scene.owner).await;
-    let now = crate::rotation::rotate(server, &scene.owner).await;
+    let now = crate::api::rotation::rotate(server, &scene.owner).await;
     let id = matter_id();
     let on = HoldScope::Contractor(KeyId(scene.owner.thumbprint()));
     server.send(&hold(server, first, id, on), first).await.status(201);
@@ -168,7 +168,7 @@ async fn a_hold_on_a_key_that_was_rotated_is_on_the_one_that_took_over() {
     scene.server.send(&release, &scene.first).await.status(201);
     scene.server.step(&scene.first, case, &destroy).await;
     scene.reaches(case, "closed").await;
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 #[tokio::test]
@@ -202,5 +202,5 @@ async fn a_hold_stays_on_whoever_lost_their_key() {
         let record = server.service.ledger().submission(works[0].id).await.unwrap().unwrap();
         assert!(!record.held);
     }
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }

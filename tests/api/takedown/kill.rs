@@ -13,10 +13,11 @@ use tokio::process::{Child, Command};
 use uuid::Uuid;
 
 use super::{
-    DONE_WITHIN, Scene,
+    Scene,
     erasure::{Needles, Storehouse, copy_tree, open, planted, require_all},
 };
-use crate::support::{ORIGIN, Step, findings, stopped};
+use crate::api::support::{ORIGIN, Step, findings, stopped};
+use crate::support::{Sample, TIMEOUT};
 
 /// What is on disk once a step is done, in the order of the steps.
 const STEPS: [&str; 9] = [
@@ -128,22 +129,31 @@ fn serve(data: &Path) -> Child {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_erasure_that_is_killed_at_sampled_steps_comes_to_its_end() {
+    kill_at(Sample::one_in(3).of(STEPS)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "exhaustive: tests/run --deep"]
 async fn an_erasure_that_is_killed_at_any_step_comes_to_its_end() {
-    crate::support::stay_on_sqlite();
+    kill_at(STEPS.into()).await;
+}
+
+async fn kill_at(steps: Vec<&str>) {
+    crate::api::support::stay_on_sqlite();
     let decided = loop {
         if let Some(decided) = Decided::make().await {
             break decided;
         }
     };
-    for step in STEPS {
+    for step in steps {
         let copy = tempfile::tempdir().unwrap();
         copy_tree(decided.directory.path(), copy.path());
         let data = copy.path().join("data");
         let storehouse = Storehouse { data: data.clone() };
         require_all(&storehouse, &decided.needles);
         let mut service = serve(&data);
-        let deadline = Instant::now() + DONE_WITHIN;
+        let deadline = Instant::now() + TIMEOUT;
         while !decided.reached(&data, step).await {
             assert!(Instant::now() < deadline, "not in time: {step}");
             assert!(service.try_wait().unwrap().is_none(), "the service ended by itself: {step}");
@@ -154,7 +164,7 @@ async fn an_erasure_that_is_killed_at_any_step_comes_to_its_end() {
         let storage = Storage::new(data.clone(), None);
         let application = open(&storage).await.unwrap();
         let service = application.service();
-        let deadline = Instant::now() + DONE_WITHIN;
+        let deadline = Instant::now() + TIMEOUT;
         while !service.ledger().submission(decided.work).await.unwrap().unwrap().erased {
             assert!(Instant::now() < deadline, "never erased after a kill when {step}");
             tokio::time::sleep(Duration::from_millis(50)).await;

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::mail::Desk;
-use crate::{
+use crate::api::{
     clock::{DAY, wait},
     support::{MailServer, Refusal, case_extension, courier},
 };

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{erasure::copy_tree, notices::notice};
-use crate::{
+use crate::api::{
     clock::{self, wait},
     support::{MailServer, Member, Server, Step, Work, case_approval, courier, courier_with},
 };
@@ -62,7 +62,7 @@ impl Desk {
     pub async fn fsck(&self) {
         let copy = tempfile::tempdir().unwrap();
         copy_tree(self.server.directory.path(), copy.path());
-        crate::support::fsck_of_a_copy(copy.path()).await;
+        crate::api::support::fsck_of_a_copy(copy.path()).await;
     }
 
     /// Whether anything under the data directory has these bytes.
@@ -124,7 +124,7 @@ async fn whoever_sent_a_notice_is_told_what_becomes_of_it() {
     let page = server.get(certificate.replace("/erasure.pdf", "")).send().await.status(200);
     assert!(String::from_utf8(page.body).unwrap().contains(&certificate));
     let pdf = server.get(&certificate).send().await.status(200).body;
-    let text = crate::certificates::verified_text(server, &pdf).await;
+    let text = crate::api::certificates::verified_text(server, &pdf).await;
     assert!(text.contains("No recipient had downloaded") && !text.contains("Zephyrine"), "{text}");
     let body = written("closed").await;
     assert!(body.contains(&link), "{body}");

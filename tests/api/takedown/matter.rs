@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{Scene, mail::Desk, matter_id, routing::page};
-use crate::{
+use crate::api::{
     clock::{DAY, wait},
     recipients::Taken,
     sessions::sign_in,

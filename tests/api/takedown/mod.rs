@@ -27,19 +27,18 @@ mod search;
 mod sides;
 mod unstated;
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use serde_json::Value;
 use uuid::Uuid;
 
-use crate::support::{Member, Server, Step, Work, case_approval, withdrawal};
+use crate::api::support::{Member, Server, Step, Work, case_approval, withdrawal};
 use attestry_proof::payload::withdrawal::Scope;
+
+use crate::support::TIMEOUT;
 
 pub use holds::matter_id;
 pub use notices::notice;
-
-/// Longest wait for something that the service does by itself.
-const DONE_WITHIN: Duration = Duration::from_secs(30);
 
 const REASONS: &str = "You may ask for it at any time, and you did.";
 
@@ -70,7 +69,8 @@ impl Scene {
     pub async fn withdraw_for(&self, submission: Uuid, scope: Scope) {
         let policies = self.server.service.policies();
         let payload = withdrawal(policies.clauses(), submission, scope).to_bytes();
-        let draft = crate::support::Draft::new(&self.owner, submission, payload, self.server.now());
+        let draft =
+            crate::api::support::Draft::new(&self.owner, submission, payload, self.server.now());
         self.server.send(&draft, &self.owner).await.status(201);
     }
 
@@ -102,7 +102,7 @@ impl Scene {
 
     /// Waits for what the service does by itself.
     pub async fn until<T>(&self, what: &str, mut found: impl AsyncFnMut() -> Option<T>) -> T {
-        let deadline = Instant::now() + DONE_WITHIN;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             if let Some(found) = found().await {
                 return found;

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::Scene;
-use crate::support::{Member, Refusal, Server, Step, Work, new_id};
+use crate::api::support::{Member, Refusal, Server, Step, Work, new_id};
 
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const TOO_LARGE: Refusal = (413, "too-large", "Too large");
@@ -98,7 +98,7 @@ async fn a_notice_needs_no_account_and_its_link_follows_the_case_to_the_end() {
     let upheld = Step::new("upheld", "erasure-due").because("It is about you.");
     server.step(&first, case, &upheld).await;
     let shown = server.case(&second, case).await;
-    let approval = crate::support::case_approval(server, &second, &shown);
+    let approval = crate::api::support::case_approval(server, &second, &shown);
     server.send(&approval, &second).await.status(201);
     server.step(&second, case, &Step::new("remediating", "erasure-approved")).await;
     let public = scene
@@ -118,7 +118,7 @@ async fn a_notice_needs_no_account_and_its_link_follows_the_case_to_the_end() {
         assert!(!text.contains(&work.id.to_string()), "nobody is told which: {text}");
     }
     require_counts(server, [1, 1, 0, 0, 0, 0, 1]).await;
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 #[tokio::test]
@@ -262,7 +262,7 @@ async fn an_officer_enters_what_somebody_said_and_alone_has_the_link() {
     expected.sort_unstable();
     cases.sort_unstable();
     assert_eq!(cases, expected);
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 #[tokio::test]

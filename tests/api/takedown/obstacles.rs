@@ -16,7 +16,7 @@ use super::{
     Scene,
     erasure::{Needles, Storehouse, copy_tree, open, planted, put_back, require_all},
 };
-use crate::support::{Refusal, Step, Work, stopped};
+use crate::api::support::{Refusal, Step, Work, stopped};
 
 const FILE_ERASED: Refusal = (409, "file-erased", "File was erased");
 
@@ -39,7 +39,7 @@ async fn stuck(scene: &Scene) -> (Work, Needles, PathBuf) {
 
 #[tokio::test]
 async fn one_object_that_cannot_be_deleted_keeps_no_other_order_waiting() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let (work, needles_of_stuck, obstacle) = stuck(&scene).await;
@@ -94,7 +94,7 @@ async fn a_copy_from_within_an_erasure_is_erased(
 
 #[tokio::test]
 async fn a_restored_copy_is_erased_to_the_end_also_after_a_crash_within_it() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (work, needles) = planted(&scene).await;
     let (kept, _) = planted(&scene).await;
@@ -129,7 +129,7 @@ async fn a_restored_copy_is_erased_to_the_end_also_after_a_crash_within_it() {
 /// The same scan as after an erasure, where everything was done for one but the erasing.
 #[tokio::test]
 async fn an_order_that_the_journal_does_not_take_destroys_nothing() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let (server, first) = (&scene.server, &scene.first);
     let (work, needles) = planted(&scene).await;

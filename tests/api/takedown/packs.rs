@@ -6,7 +6,7 @@ use attestry_verify::Arguments;
 use serde_json::json;
 
 use super::{Scene, matter_id};
-use crate::support::{Work, hold, hold_on};
+use crate::api::support::{Work, hold, hold_on};
 
 #[tokio::test]
 async fn a_combined_pack_verifies_and_a_request_without_a_valid_scope_is_refused() {

@@ -15,7 +15,7 @@ use super::{
     matter_id,
     notices::notice,
 };
-use crate::{
+use crate::api::{
     clock,
     support::{Member, Step, Work, approval, findings, fsck, hold, hold_release, stopped},
 };
@@ -83,7 +83,7 @@ async fn a_contractors_own_notice_erases_who_they_are() {
     assert!(unsent.iter().all(|it| ["closed", "notice-to-handle"].contains(it)), "{unsent:?}");
     let copy = tempfile::tempdir().unwrap();
     copy_tree(server.directory.path(), copy.path());
-    crate::support::fsck_of_a_copy(copy.path()).await;
+    crate::api::support::fsck_of_a_copy(copy.path()).await;
 }
 
 #[tokio::test]
@@ -150,7 +150,7 @@ async fn a_legal_hold_keeps_the_name_and_the_case_open() {
 
 #[tokio::test]
 async fn a_restored_keyring_does_not_bring_a_person_back() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let scene = Scene::new().await;
     let Scene { server, first, owner, .. } = &scene;
     let noted = approval(server, (first, MemberRole::Legal), owner, &Member::new());
@@ -211,7 +211,7 @@ async fn a_person_of_an_earlier_release_is_still_found_by_address_once_converted
     use attestry_proof::hash::Hash;
     use sqlx::Connection as _;
 
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let server = clock::start().await;
     let (vault, people) = (server.service.vault(), server.service.ledger().people());
     let id = own_id([7; 16]);

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{Scene, holds::matter_id};
-use crate::{
+use crate::api::{
     clock::{self, DAY, wait},
     support::{Refusal, Server, Step, Work, fsck, hold, hold_on, hold_release},
 };

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{Scene, matter_id, notices::notice};
-use crate::{
+use crate::api::{
     sessions::sign_in,
     support::{
         MailServer, Member, Server, Step, Work, case_approval, courier, fsck, hold_in, hold_on,
@@ -182,7 +182,7 @@ async fn administrators_are_warned_until_an_officer_of_operations_can_act_in_eve
 
 #[tokio::test]
 async fn a_case_is_acknowledged_once_opened_and_names_contractors_without_an_address() {
-    let scene = Scene::on(crate::clock::start().await).await;
+    let scene = Scene::on(crate::api::clock::start().await).await;
     let Scene { server, first, .. } = &scene;
     let known = Work::attested(server, &scene.owner).await;
     let unknown = Work::attested(server, &server.contractor().await).await;

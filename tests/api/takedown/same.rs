@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::{mail::Desk, notices::notice};
-use crate::support::{Refusal, Step, Work};
+use crate::api::support::{Refusal, Step, Work};
 
 const CASE_STEP: Refusal = (409, "case-step", "Step not possible");
 const REPEATED: Refusal = (409, "notice-repeated", "Duplicate notice");
@@ -92,7 +92,7 @@ async fn nobody_is_flooded_with_letters_by_way_of_notices() {
 }
 
 /// An audit pack as of a size of the log.
-async fn pack(desk: &Desk, by: &crate::support::Member, work: &Work, size: u64) -> Vec<u8> {
+async fn pack(desk: &Desk, by: &crate::api::support::Member, work: &Work, size: u64) -> Vec<u8> {
     let path = format!("/api/v1/submissions/{}/pack?purpose=legal&at={size}", work.id);
     desk.server.get(path).by(by).send().await.status(200).body
 }

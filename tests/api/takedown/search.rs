@@ -1,7 +1,5 @@
 //! Officers find what an objection is about by words, files and excerpts, and leave a record of it.
 
-use std::time::Duration;
-
 use attestry::service::{access::Stated, search::LookedFor};
 use attestry_proof::{
     hash::Hash,
@@ -17,7 +15,8 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use super::Scene;
-use crate::support::{Member, Refusal, Work};
+use crate::api::support::{Member, Refusal, Work};
+use crate::support::{TIMEOUT, wait::eventually};
 
 const MALFORMED: Refusal = (400, "malformed-request", "Malformed request");
 const PURPOSE: Refusal = (400, "purpose-missing", "Purpose required");
@@ -122,7 +121,7 @@ async fn what_an_objection_is_about_is_found_and_the_search_is_on_record() {
     let (first, last) = (format!("{from}T00:00:00Z"), format!("{until}T23:59:59Z"));
     assert_eq!((&third["begun_from"], &third["begun_until"]), (&json!(first), &json!(last)));
     nothing_is_found_where_or_when_it_is_not(&scene).await;
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 async fn nothing_is_found_where_or_when_it_is_not(scene: &Scene) {
@@ -174,15 +173,18 @@ async fn what_is_erased_is_not_found_and_what_is_lost_is_made_again() {
     follow(&scene).await;
     assert_eq!(ids(&search(&scene, &scene.first, words).await), [kept.id]);
     nobody_waits_for_a_long_page(&scene, kept.id).await;
-    crate::support::fsck(scene.server).await;
+    crate::api::support::fsck(scene.server).await;
 }
 
 async fn nobody_waits_for_a_long_page(scene: &Scene, known: Uuid) {
     // Somebody began to read a page of the log, and does not come to its end.
-    let mut reading = Box::pin(scene.server.service.follow_log());
-    assert!(reading.as_mut().now_or_never().is_none());
+    let _reading = eventually("a read that has to wait for the database", async || {
+        let mut reading = Box::pin(scene.server.service.follow_log());
+        reading.as_mut().now_or_never().is_none().then_some(reading)
+    })
+    .await;
     let found = search(scene, &scene.first, json!({ "words": "contractor" }));
-    let found = tokio::time::timeout(Duration::from_secs(60), found).await;
+    let found = tokio::time::timeout(TIMEOUT, found).await;
     assert_eq!(ids(&found.expect("the search waits for the whole page")), [known]);
 }
 

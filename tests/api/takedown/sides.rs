@@ -5,7 +5,7 @@ use attestry_proof::payload::StatementKind;
 use serde_json::json;
 
 use super::{counter::objects, mail::Desk, same::alike};
-use crate::{
+use crate::api::{
     clock::{DAY, wait},
     support::{Member, Refusal, Server, Step, Work},
 };
@@ -76,7 +76,7 @@ async fn nothing_is_destroyed_unseen_for_an_objection_that_was_taken_back() {
     server.step(officer, case, &Step::new("reviewing", "review-begun")).await;
     server.step(officer, case, &Step::new("upheld", "erasure-due").because("It is.")).await;
     let shown = server.case(second, case).await;
-    let approval = crate::support::case_approval(server, second, &shown);
+    let approval = crate::api::support::case_approval(server, second, &shown);
     server.send(&approval, second).await.status(201);
     says(server, &link, json!({ "says": "objection-withdrawn", "text": "We settled." })).await;
     let destroy = Step::new("remediating", "erasure-approved");

@@ -5,7 +5,7 @@ use attestry_proof::hash::Hash;
 use uuid::Uuid;
 
 use super::{damage::execute, erasure::open, notice};
-use crate::support::{Refusal, Server, findings, stopped};
+use crate::api::support::{Refusal, Server, findings, stopped};
 
 const UNAVAILABLE: Refusal = (503, "unavailable", "Service cannot write");
 
@@ -21,7 +21,7 @@ const NO_CASE: &str = "DROP TRIGGER no_answer;
 
 #[tokio::test]
 async fn files_that_no_statement_names_are_destroyed_at_the_next_start() {
-    crate::support::stay_on_sqlite();
+    crate::api::support::stay_on_sqlite();
     let server = Server::start().await;
     let storage = Storage::new(server.directory.path().join("data"), None);
     let sent = server.post("/api/v1/notices").json(&notice(&server, "dsa-notice")).send().await;

@@ -5,8 +5,8 @@ use std::path::Path;
 use serde_json::{Value, json};
 use sqlx::Connection as _;
 
-use super::{NODES, Nodes, Processes, data_of, within};
-use crate::{
+use super::{NODES, Nodes, Processes, data_of, until};
+use crate::cli::{
     folder::Folder,
     review::accept,
     scene::Scene,
@@ -37,7 +37,7 @@ fn revocations_and_policies_take_effect_on_every_node() {
     folder.append("access.cedar", closed);
     processes.get(1).signal("HUP");
     let version = || scene.get_json("/api/v1/policies")[0]["version"].clone();
-    within("the new policies", || (version() == 2).then_some(()));
+    until("the new policies", || (version() == 2).then_some(()));
     let invite = ["invite", "--role", "contractor"];
     on_every_node("admin", &invite, REFUSED);
 
@@ -78,16 +78,16 @@ fn work_is_scanned_once_held_everywhere_and_erased_once_from_every_node() {
         scene.join("pilot", role, name);
     }
     let id = scene.submission_of("cara");
-    within("a scan", || (kinds(scene, &id, "scan") > 0).then_some(()));
+    until("a scan", || (kinds(scene, &id, "scan") > 0).then_some(()));
     accept(scene, "rosa", &id);
     for node in 0..NODES {
-        within("the search index", || (indexed_terms(&data_of(scene, node)) > 0).then_some(()));
+        until("the search index", || (indexed_terms(&data_of(scene, node)) > 0).then_some(()));
     }
 
     assert_eq!(kinds(scene, &id, "scan"), 1);
 
     scene.run("cara", &["withdraw", &id, "--erase", "--yes"]).exits(DONE);
-    let case: Value = within("a case", || {
+    let case: Value = until("a case", || {
         let listed = scene.run("lena", &["case", "list"]).exits(DONE).json();
         Some(listed["cases"][0].clone()).filter(|case| case["state"] == "acknowledged")
     });

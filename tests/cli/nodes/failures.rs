@@ -1,8 +1,6 @@
 //! Nodes and the services under them fail while clients keep working.
 
-use std::{thread::sleep, time::Duration};
-
-use super::{NODES, Nodes, Processes, load::Load, within};
+use super::{NODES, Nodes, Processes, load::Load, until};
 
 #[test]
 #[ignore = "needs nginx, MinIO and Vault"]
@@ -29,13 +27,14 @@ fn there_is_one_history_after_every_kind_of_failure() {
     let (scene, mut processes) = Processes::of(&mut nodes);
     let site = processes.site;
     site.postgres.run("standby");
-    within("the standby", || (processes.ask(0, "/checkpoint").0 == 200).then_some(()));
-    sleep(Duration::from_secs(2));
+    for node in 0..NODES {
+        until("the standby", || (processes.ask(node, "/health").0 == 200).then_some(()));
+    }
     let told = Load::during(scene, |load| {
         load.goes_on("the start");
         processes.restart(1, "KILL");
         load.goes_on("a killed node");
-        within("its eviction", || {
+        until("its eviction", || {
             processes.ask(2, "/metrics").1.contains("attestry_nodes 3").then_some(())
         });
 
@@ -49,11 +48,11 @@ fn there_is_one_history_after_every_kind_of_failure() {
         };
         let before = evictions(&processes);
         processes.get(0).signal("STOP");
-        within("an eviction", || {
+        until("an eviction", || {
             processes.ask(2, "/metrics").1.contains("attestry_nodes 2").then_some(())
         });
         processes.get(0).signal("CONT");
-        within("the paused node joins again", || (evictions(&processes) != before).then_some(()));
+        until("the paused node joins again", || (evictions(&processes) != before).then_some(()));
         load.goes_on("a paused node");
 
         site.postgres.run("stop");
@@ -67,12 +66,14 @@ fn there_is_one_history_after_every_kind_of_failure() {
         let failures = || load.told.lock().unwrap().failures.len();
         let before = failures();
         site.s3.stop();
-        within("S3 is missed", || (failures() > before + 4).then_some(()));
+        until("S3 is missed", || (failures() > before + 4).then_some(()));
         site.s3.restart();
         load.goes_on("an outage of S3");
 
         site.transit.stop();
-        sleep(Duration::from_secs(3));
+        until("the key service is missed", || {
+            processes.ask(0, "/health").1.contains("key service").then_some(())
+        });
         site.transit.restart();
         processes.restart(2, "KILL");
         load.goes_on("an outage of the key service");

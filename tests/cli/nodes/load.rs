@@ -19,9 +19,9 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use super::{
     ORIGIN,
     statements::{Author, Statement},
-    within,
+    until,
 };
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, attestry},
 };
@@ -121,7 +121,7 @@ impl Load {
             (told.receipts.len(), told.submissions.len())
         };
         let before = done();
-        within(after, || Some(done()).filter(|now| now.0 > before.0 + 20 && now.1 > before.1));
+        until(after, || Some(done()).filter(|now| now.0 > before.0 + 20 && now.1 > before.1));
     }
 }
 

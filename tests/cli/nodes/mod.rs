@@ -3,20 +3,16 @@
 mod changes;
 mod failures;
 mod load;
-#[allow(dead_code)]
-#[path = "../../support/statements.rs"]
-mod statements;
 
 use std::{
     net::TcpListener,
     path::{Path, PathBuf},
     process::Command,
-    time::Duration,
 };
 
 use tempfile::TempDir;
 
-use crate::{
+use crate::cli::{
     cluster::Cluster,
     nginx::Nginx,
     s3::S3,
@@ -25,8 +21,9 @@ use crate::{
     tls::certificate,
     transit::Transit,
 };
+use crate::support::TIMEOUT;
+use crate::support::{ORIGIN, statements, wait::until};
 
-const ORIGIN: &str = "log.test/nodes";
 const NODES: usize = 3;
 
 /// What the nodes share.
@@ -155,7 +152,7 @@ impl<'a> Processes<'a> {
     fn end(&self, node: usize, signal: &str) {
         self.get(node).signal(signal);
         let lock = std::fs::File::open(data_of(self.scene, node).join("lock")).unwrap();
-        within(&format!("node {node} ends"), || lock.try_lock().ok());
+        until(&format!("node {node} ends"), || lock.try_lock().ok());
     }
 
     fn restart(&mut self, node: usize, signal: &str) {
@@ -169,21 +166,8 @@ impl<'a> Processes<'a> {
         runtime.block_on(async {
             let request =
                 reqwest::Client::new().get(format!("http://{}{path}", self.site.addresses[node]));
-            let answer = request.timeout(Duration::from_secs(60)).send().await.unwrap();
+            let answer = request.timeout(TIMEOUT).send().await.unwrap();
             (answer.status().as_u16(), answer.text().await.unwrap())
         })
-    }
-}
-
-/// Waits for longer than an eviction and a slow machine need.
-#[track_caller]
-fn within<T>(what: &str, mut found: impl FnMut() -> Option<T>) -> T {
-    let deadline = std::time::Instant::now() + Duration::from_secs(120);
-    loop {
-        if let Some(found) = found() {
-            return found;
-        }
-        assert!(std::time::Instant::now() < deadline, "not in time: {what}");
-        std::thread::sleep(Duration::from_millis(100));
     }
 }

@@ -5,7 +5,7 @@ use std::{fs, process::Command};
 use serde_json::json;
 
 use super::{Released, codes, copied};
-use crate::{
+use crate::cli::{
     page::Page,
     review::reviewed_program,
     support::{DONE, REFUSED, attestry, finish, names, program},

@@ -9,7 +9,7 @@ use chrono::TimeDelta;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use object_store::{MultipartUpload, ObjectStore, ObjectStoreExt as _, path::Path};
 
-use crate::s3::S3;
+use crate::cli::s3::S3;
 
 const MIB: usize = 1 << 20;
 

@@ -7,7 +7,7 @@ use attestry_platform::keys::file;
 use attestry_proof::hash::Hash;
 
 use super::{Variables, run};
-use crate::{
+use crate::cli::{
     cluster::Schema,
     s3::{S3, SECRET_KEY},
     scene::Scene,
@@ -102,7 +102,7 @@ fn an_installation_moves_to_s3_and_transit_and_outlasts_their_outages() {
     fs::write(scene.path("work/large.bin"), &large).unwrap();
     fs::write(scene.path("work/src/main.rs"), "fn main() { println!(); }\n").unwrap();
     fs::write(scene.path("request/mail.txt"), "Please write another memo.\n").unwrap();
-    fs::write(scene.path("said.toml"), crate::scene::MEMO).unwrap();
+    fs::write(scene.path("said.toml"), crate::cli::scene::MEMO).unwrap();
     fs::remove_dir_all(scene.path("cara")).unwrap();
     let submission = scene.submission_of("cara");
     let data = scene.at("log");

@@ -11,7 +11,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
 use zeroize::Zeroizing;
 
-use crate::transit;
+use crate::cli::transit;
 
 const SECRET: [u8; 32] = [7; 32];
 

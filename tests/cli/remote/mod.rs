@@ -12,7 +12,7 @@ use attestry_service::ServiceError;
 use attestry_vault::{KekError, UploadError, VaultError};
 use axum::response::IntoResponse as _;
 
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, Run, SERVICE, USAGE, finish, names, program, text},
 };
@@ -35,13 +35,13 @@ fn an_unreachable_store_is_503_and_a_failing_disk_is_not() {
     let journal = JournalError::Io { path: "guard".into(), source: down.into() };
     let listing =
         VaultError::Listing(attestry_remote::RemoteError::Unreachable(String::new()).into());
-    for problem in [
-        Problem::from(kek(down)),
-        Problem::from(listing),
-        Problem::from(UploadError::Vault(kek(down))),
-        Problem::from(ServiceError::from(journal)),
+    for (problem, names) in [
+        (Problem::from(kek(down)), "key service"),
+        (Problem::from(listing), "object store"),
+        (Problem::from(UploadError::Vault(kek(down))), "key service"),
+        (Problem::from(ServiceError::from(journal)), "guard"),
     ] {
-        assert!(problem.detail().contains("cannot reach its object store or key service"));
+        assert!(problem.detail().contains(&format!("cannot reach its {names}")), "{problem:?}");
         let response = problem.into_response();
         assert_eq!(
             (response.status().as_u16(), response.headers().contains_key("retry-after")),

@@ -5,7 +5,7 @@ use std::{fs, path::Path};
 use serde_json::{Value, json};
 
 use super::{ENTER, Site};
-use crate::{
+use crate::cli::{
     folder::Folder,
     releases::Released,
     reload::reload,

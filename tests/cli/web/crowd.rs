@@ -7,7 +7,7 @@ use super::{
     office::{change_to, sign},
     submit::says,
 };
-use crate::takedown::office;
+use crate::cli::takedown::office;
 
 /// One more than a page has.
 const PEOPLE: usize = 101;

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::{ENTER, Site, members::KEYS_KEPT, submit::says};
-use crate::{
+use crate::cli::{
     support::DONE,
     takedown::{office_with_work, until},
 };

@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::{Site, office::sign};
-use crate::{
+use crate::cli::{
     page::judged,
     scene::{Scene, answers},
     support::DONE,

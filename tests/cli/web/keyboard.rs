@@ -5,7 +5,7 @@ use std::iter;
 use serde_json::json;
 
 use super::Site;
-use crate::browser::Browser;
+use crate::cli::browser::Browser;
 
 /// Goes to what comes next.
 const TAB: &str = "\u{e004}";

@@ -8,7 +8,7 @@ use super::{
     Site,
     office::{change_to, sign},
 };
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, attestry},
     takedown::{office, reaches, until},
@@ -179,7 +179,7 @@ fn a_notice_leads_to_a_verified_certificate_in_three_confirmations() {
     let certificate = scene.at("certificate.pdf");
     fs::write(&certificate, serde_json::from_value::<Vec<u8>>(saved).unwrap()).unwrap();
     attestry(&["verify", &certificate, "--trust", &scene.trust(), "--all"]).exits(DONE);
-    let said = crate::page::judged(&certificate, &scene.trust());
+    let said = crate::cli::page::judged(&certificate, &scene.trust());
     said.shows("The whole submission");
     assert!(said.words.contains("not the pages"), "{said:?}");
 }

@@ -7,7 +7,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::json;
 
 use super::{Site, office::sign, passkeys::PASSPHRASE};
-use crate::{
+use crate::cli::{
     review::{accept, reviewed_program},
     scene::Scene,
     support::{DONE, USAGE, attestry},
@@ -53,7 +53,6 @@ fn is_read_by_others(scene: &Scene, backup: &str) {
 }
 
 #[test]
-#[ignore = "takes over a minute"]
 fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     let scene = reviewed_program();
     let site = Site::with_passkeys(&scene);
@@ -317,7 +316,7 @@ fn a_lost_key_is_replaced(scene: &Scene, site: &Site) {
     let approve = ["key", "approve", &lost, "--with", &number, "--identity", "in-person", "--yes"];
     scene.run("lena", &approve).exits(DONE);
     let revoked = || scene.get_json(&format!("/api/v1/keys/{lost}"))["revoked_index"].as_u64();
-    crate::takedown::until("the lost key is revoked", revoked);
+    crate::cli::takedown::until("the lost key is revoked", revoked);
     site.on_another_device();
     browser.choose("#key-file", &backup);
     site.enter_passphrase(PASSPHRASE);

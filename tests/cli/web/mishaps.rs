@@ -12,12 +12,12 @@ use attestry_proof::hash::Hash;
 use serde_json::json;
 
 use super::{
-    ENTER, PATIENCE, START, Site,
+    ENTER, START, Site,
     office::change_to,
     proofs::judged,
     submit::{HOSTILE, NEW, SECRET, begins, is_anonymized, is_drafted, is_loaded, says},
 };
-use crate::{
+use crate::cli::{
     folder::Folder,
     reload::reload,
     review::{accept, is_stated_anew, reviewed_program, reviewed_program_with},
@@ -25,6 +25,7 @@ use crate::{
     support::{DONE, attestry},
     takedown::until,
 };
+use crate::support::TIMEOUT;
 
 /// Answers after the first step that raise no flag.
 const ANSWERS: &str = "country=DE|occupation=Lawyers|seniority=senior|report-errors=agreed|\
@@ -272,7 +273,7 @@ fn sign_on_a_bad_line(site: &Site) {
     let is_cut = |complaint: &String| complaint.contains("ERR_INTERNET_DISCONNECTED");
     line(true, 0, -1);
     site.keys("#sign", ENTER);
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIMEOUT;
     while !site.complaints().iter().any(is_cut) {
         assert!(Instant::now() < end, "nothing was sent");
         thread::sleep(Duration::from_millis(40));

@@ -34,8 +34,10 @@ use attestry_policy::{access::Action, takedown};
 use attestry_proof::payload::{StatementKind, flags::Flag};
 use serde_json::json;
 
-use crate::{browser::Browser, scene::Scene};
+use crate::cli::{browser::Browser, scene::Scene};
 use keyboard::ENTER;
+
+use crate::support::TIMEOUT;
 
 /// Finds what keeps people out; installed by tests/run.
 const AXE: &str =
@@ -65,8 +67,6 @@ const PROSE: &str = "
         if (!isQuoted && parent.checkVisibility()) texts.push(data);
     }
     return texts.join(' ')";
-/// Longest time until the browser complains.
-const PATIENCE: Duration = Duration::from_secs(20);
 
 /// Title of the first page.
 const START: &str = "Verifiable provenance for AI work samples";
@@ -172,7 +172,7 @@ impl Site {
                 complaint.strip_prefix(&self.url).and_then(|it| it.split([' ', '#']).next());
             place == Some(path) && complaint.contains(&told)
         };
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         loop {
             let mut complaints = self.complaints();
             if let Some(at) = complaints.iter().position(is_it) {

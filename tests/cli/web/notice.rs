@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::json;
 
 use super::Site;
-use crate::{review::reviewed_program, scene::Scene, support::DONE, takedown::until};
+use crate::cli::{review::reviewed_program, scene::Scene, support::DONE, takedown::until};
 
 const TAB: char = '\u{e004}';
 const ENTER: char = '\u{e007}';
@@ -94,7 +94,7 @@ fn whoever_objects_is_led_to_the_page_of_their_case() {
     site.is_sound("case");
     assert!(link.starts_with(&format!("{}/notices/", scene.url())), "{link}");
     let followed =
-        crate::support::attestry(&["--json", "notice", "follow", &link]).exits(DONE).json();
+        crate::cli::support::attestry(&["--json", "notice", "follow", &link]).exits(DONE).json();
     assert_eq!(followed["class"], "illegal-content", "{followed}");
     assert_ne!(browser.text("return document.title"), "owned");
 

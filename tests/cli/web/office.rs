@@ -7,7 +7,7 @@ use attestry_proof::hash::Hash;
 use serde_json::json;
 
 use super::{ENTER, START, Site};
-use crate::{
+use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED},
     takedown::{office, office_with_work, until},

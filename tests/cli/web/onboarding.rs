@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::json;
 
 use super::{ENTER, Site};
-use crate::{
+use crate::cli::{
     invite::write_workbook,
     scene::Scene,
     support::{DONE, attestry},
@@ -61,7 +61,7 @@ fn a_spreadsheet_is_previewed_invited_and_searched() {
 
 #[test]
 fn accept_and_next_takes_one_confirmation_for_each_submission() {
-    let scene = crate::review::reviewed_program();
+    let scene = crate::cli::review::reviewed_program();
     let first = scene.submission_of("cara");
     fs::remove_dir_all(scene.path("cara")).unwrap();
     let second = scene.submission_of("cara");

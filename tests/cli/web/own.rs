@@ -5,7 +5,7 @@ use std::{fs, process::Command};
 use serde_json::json;
 
 use super::Site;
-use crate::{
+use crate::cli::{
     interview::titled,
     scene::Scene,
     support::{DONE, attestry},

@@ -6,7 +6,7 @@ use std::{fs, os::unix::fs::PermissionsExt as _, path::Path, thread, time::Durat
 use serde_json::{Value, json};
 
 use super::{ENTER, START, Site, office::sign, proofs::judged};
-use crate::{
+use crate::cli::{
     mail::MailServer,
     review::{accept, reviewed_program_with},
     scene::Scene,

@@ -5,7 +5,7 @@ use std::{cmp::Reverse, collections::HashMap, env, fs, path::Path};
 
 use image::DynamicImage;
 
-use crate::browser::Browser;
+use crate::cli::browser::Browser;
 
 const GUIDES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/people");
 const RENEW: &str = "ATTESTRY_RENEW";
@@ -55,7 +55,7 @@ pub fn compare(browser: &Browser, name: &str) {
         fs::write(&now, taken).unwrap();
         panic!(
             "{name} looks different: {change}.\nIts picture: {}\nThe page now: {}\n\
-             If the page is right, take new pictures: {RENEW}=yes cargo test --test cli -- web",
+             If the page is right, take new pictures: {RENEW}=yes cargo test --test suite -- cli::web",
             kept.display(),
             now.display()
         );

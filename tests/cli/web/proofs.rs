@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use super::Site;
-use crate::{
+use crate::cli::{
     export::{cleared, export},
     scene::Scene,
     support::names,

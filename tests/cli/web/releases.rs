@@ -10,11 +10,11 @@ use std::{
 use serde_json::json;
 
 use super::{ENTER, Site, office::change_to};
-use crate::{releases::Released, support::DONE};
+use crate::cli::{releases::Released, support::DONE};
+use crate::support::TIMEOUT;
 
 /// What would run if anything typed became markup.
 const HOSTILE: &str = "<img src=x onerror=\"document.title='owned'\">\"'&{{7*7}}";
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Signs what the page shows with the key that the browser keeps, and goes on to the next page, by the keyboard
 /// alone.
@@ -35,7 +35,7 @@ fn sign(site: &Site, name: &str, title: &str) {
 
 /// Opens a page again until it has these words.
 fn until(site: &Site, path: &str, words: &str) {
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIMEOUT;
     loop {
         site.go(path);
         if site.words().contains(words) {
@@ -127,7 +127,7 @@ fn take_along(site: &Site, folder: &Path) -> std::path::PathBuf {
     let saved = json!({ "behavior": "allow", "downloadPath": folder });
     browser.devtools("Browser.setDownloadBehavior", saved);
     browser.click("#content");
-    let (archive, end) = (folder.join("pilot-1.0.tar"), Instant::now() + PATIENCE);
+    let (archive, end) = (folder.join("pilot-1.0.tar"), Instant::now() + TIMEOUT);
     while !archive.exists() {
         assert!(Instant::now() < end, "nothing was downloaded");
         std::thread::sleep(Duration::from_millis(50));

@@ -6,7 +6,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 
 use super::{ENTER, Site, office::sign};
-use crate::{scene::Scene, support::DONE};
+use crate::cli::{scene::Scene, support::DONE};
 
 /// What would run if a file or its name became markup.
 const HOSTILE: &str = "<img src=x onerror=\"document.title='owned'\">'&";
@@ -106,7 +106,7 @@ fn a_reviewer_reads_both_sides_sends_back_and_then_accepts() {
 
 #[test]
 fn a_review_is_of_what_was_read_and_by_somebody_else() {
-    let (scene, id) = crate::review::handed_in();
+    let (scene, id) = crate::cli::review::handed_in();
     let site = Site::of(&scene);
     let browser = &site.browser;
     site.sign_in(&format!("/review/{id}"), &scene.key("rosa"));
@@ -226,7 +226,7 @@ fn asked(site: &Site, picture: &str) -> Value {
 
 /// A program with samples to hand in, whose service can show pages of documents.
 fn with_samples() -> Scene {
-    let (directory, mut settings) = crate::review::reviewed_program().killed();
+    let (directory, mut settings) = crate::cli::review::reviewed_program().killed();
     settings.extend(["--office-program", "/usr/bin/soffice"].map(str::to_owned));
     let scene = Scene::resumed(directory, settings);
     for (name, sample) in SAMPLES {

@@ -1,16 +1,14 @@
 //! Staff who sign in through an identity provider read at once, and set up a key when they first sign.
 
-#[allow(dead_code)]
-#[path = "../../api/oidc/provider.rs"]
-mod provider;
-
 use std::fs;
+
+use crate::api::oidc::provider;
 
 use serde_json::json;
 
 use self::provider::RealProvider;
 use super::{Site, passkeys::PASSPHRASE};
-use crate::{
+use crate::cli::{
     review::reviewed_program_with,
     support::{DONE, text},
 };

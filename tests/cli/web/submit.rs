@@ -11,7 +11,7 @@ use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
 use super::{ENTER, START, Site};
-use crate::{
+use crate::cli::{
     browser::Browser,
     review::{accept, reviewed_program},
     scene::Scene,
@@ -243,7 +243,7 @@ fn prepared_submission(site: &Site, scene: &Scene) {
         "External ID,Email,Title,Request,Deliverable,Return URL\n\
          7,cara@example.org,Lease memo,request.txt,Zentrava memo.docx;budget.xlsx,{portal}\n"
     );
-    let imported = crate::portal::import(scene, &list).exits(DONE).json();
+    let imported = crate::cli::portal::import(scene, &list).exits(DONE).json();
     site.go("/submissions");
     says(site, "Waiting for your signature");
     site.is_sound("submissions-prepared");
@@ -261,7 +261,7 @@ fn prepared_submission(site: &Site, scene: &Scene) {
     consent(site);
     site.keys("#sign", ENTER);
     site.browser.wait(&format!("return location.href === {}", json!(portal)));
-    assert_eq!(crate::portal::import(scene, &list).json()["rows"][0]["status"], "submitted");
+    assert_eq!(crate::cli::portal::import(scene, &list).json()["rows"][0]["status"], "submitted");
 }
 
 /// The name and content of a file, and of everything in it if it is a ZIP archive, in lower case.

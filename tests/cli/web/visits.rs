@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::Site;
-use crate::scene::Scene;
+use crate::cli::scene::Scene;
 
 #[test]
 fn every_public_page_is_open_to_all() {

@@ -1,17 +1,7 @@
 //! The HTTP API as callers see it: what is answered, with which status and problem type, and that
 //! nothing is half-written when it is refused.
 
-#![forbid(unsafe_code)]
-// What a test prints is shown when it fails, and says which case it was.
-#![allow(clippy::unwrap_used, clippy::print_stdout)]
-
-#[path = "../support/kept.rs"]
-mod kept;
-#[path = "../support/postgres.rs"]
-mod postgres;
-mod support;
-#[path = "../support/witness.rs"]
-mod witness;
+pub mod support;
 
 mod access;
 mod accounts;
@@ -37,7 +27,7 @@ mod load;
 mod manifests;
 mod members;
 mod model;
-mod oidc;
+pub mod oidc;
 mod policies;
 mod portal;
 mod programs;
@@ -46,7 +36,7 @@ mod receipts;
 mod recipients;
 mod registration;
 mod release_damage;
-mod releases;
+pub mod releases;
 mod replacement;
 mod reports;
 mod reviews;
@@ -58,7 +48,7 @@ mod shutdown;
 mod slow_scan;
 mod statements;
 mod submissions;
-mod takedown;
+pub mod takedown;
 mod tiles;
 mod tokens;
 mod uploads;
@@ -66,3 +56,5 @@ mod uses;
 mod webhooks;
 mod withdrawals;
 mod witnesses;
+
+use crate::support::{kept, postgres, witness};

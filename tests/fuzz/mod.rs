@@ -1,8 +1,6 @@
 //! Replays the corpus of every parser, then mutates it with a seeded generator for a bounded number
 //! of rounds. `ATTESTRY_FUZZ_ITERATIONS` sets the rounds per parser.
 
-#![forbid(unsafe_code)]
-
 mod corpus;
 mod mutate;
 mod targets;

@@ -1,17 +1,19 @@
 //! What happens when something breaks: stores, guard, signers and processes that fail, and bytes that change on disk.
 
-#![forbid(unsafe_code)]
-// Everything here is a test.
-#![allow(clippy::unwrap_used)]
-
-#[path = "../support/mod.rs"]
-mod support;
-
 mod damage;
 mod detection;
 mod failing;
+mod failover;
 mod fixture;
+mod guards;
 mod kill;
+mod observer;
+mod outages;
 mod people;
 mod refusals;
+mod restore;
+mod schedules;
+mod site;
 mod stores;
+
+use crate::support;

@@ -1,34 +1,17 @@
 //! The program as people run it: what it prints, how it exits, and what it leaves on disk.
 
-#![forbid(unsafe_code)]
-#![allow(clippy::unwrap_used)]
-
 // The same authorities as in the tests of tokens; here fewer kinds of them are made.
 #[allow(dead_code)]
 #[path = "../../crates/timestamp/tests/tokens/authority.rs"]
 mod authority;
 mod browser;
-#[path = "../support/postgres.rs"]
-mod cluster;
-#[path = "../support/daemon.rs"]
-mod daemon;
 mod folder;
-#[path = "../support/kept.rs"]
-mod kept;
 mod prepared;
 mod proxy;
-#[path = "../support/s3.rs"]
-mod s3;
 mod scene;
 mod scrub;
-mod support;
+pub mod support;
 mod time_server;
-#[path = "../support/transit.rs"]
-mod transit;
-// The same witness as in the tests of the API; here it fails in fewer ways.
-#[allow(dead_code)]
-#[path = "../support/witness.rs"]
-mod witness;
 
 mod agreements;
 mod anonymize;
@@ -87,3 +70,5 @@ mod uses;
 mod verify;
 mod web;
 mod witnesses;
+
+use crate::support::{kept, postgres as cluster, s3, transit, witness};

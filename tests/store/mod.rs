@@ -1,13 +1,7 @@
 //! One suite for every ledger: what the port promises, whichever engine keeps it.
 
-#![forbid(unsafe_code)]
-// Everything here is a test.
-#![allow(clippy::unwrap_used)]
-
 mod append;
 mod candidates;
-#[path = "../support/postgres.rs"]
-mod cluster;
 mod cosignatures;
 mod engine;
 mod growth;
@@ -21,6 +15,7 @@ mod sessions;
 mod standings;
 mod timestamps;
 
+use crate::support::postgres as cluster;
 use engine::{Engine, Postgres, Sqlite};
 
 /// Makes a test of each function for each engine.

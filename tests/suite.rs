@@ -1,0 +1,19 @@
+//! Every integration test of the program, in one binary: it is compiled and linked once, and the suites share their
+//! servers and prepared logs.
+
+#![forbid(unsafe_code)]
+// What a test prints is shown when it fails, and says which case it was.
+#![allow(clippy::unwrap_used, clippy::print_stdout)]
+
+mod api;
+mod cli;
+#[macro_use]
+#[path = "compat/main.rs"]
+mod compat;
+#[path = "compat/second/mod.rs"]
+mod compat_second;
+mod faults;
+mod fuzz;
+mod processes;
+mod store;
+mod support;
