@@ -16,6 +16,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is not ready. GET /health/ready gives the reason."
 
+      - alert: AttestryLogStopped
+        expr: attestry_log_stopped == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The log has stopped on {{ $labels.instance }}. GET /health/live gives the reason."
+
+      - alert: AttestryDependencyDown
+        expr: attestry_dependency_up == 0 unless attestry_dependency_up{dependency="disk"}
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its {{ $labels.dependency }}. Its service log has the cause."
+
       - alert: AttestryDiskFull
         expr: attestry_disk_full == 1
         for: 1m
@@ -51,6 +64,35 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The witness {{ $labels.witness }} contradicts the log. See docs/WITNESSES.md."
+
+      # The value is 0 until the first backup.
+      - alert: AttestryBackupOverdue
+        expr: time() - max by (job) (attestry_backup_timestamp_seconds) > 26 * 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "No backup has succeeded for over a day, so no expired keys were deleted either. See docs/BACKUP.md."
+
+      - alert: AttestryErasuresStuck
+        expr: max by (job) (attestry_erasure_waiting_seconds) > 900
+        labels: { severity: critical }
+        annotations:
+          summary: "An erasure has waited for {{ $value | humanizeDuration }}. Check the key service, the vault and every node's service log."
+
+      # Some jobs run on one node at a time, so the newest success of any node counts. The slowest runs hourly.
+      - alert: AttestryJobStalled
+        expr: time() - max by (job, name) (attestry_job_last_success_timestamp_seconds) > 2 * 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.name }} job has not succeeded on any node. Read the service log."
+
+      - alert: AttestryJobFailing
+        expr: increase(attestry_job_runs_total{outcome="failed"}[15m]) > 0
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.name }} job keeps failing on {{ $labels.instance }}. Read its service log."
 
       - alert: AttestryCasesOverdue
         expr: max by (job) (attestry_cases_overdue) > 0
