@@ -102,9 +102,16 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             output.good(succession);
             show(applied, output);
             output.line(
-                "Register the new origin with your witnesses, update any --origin setting, and take a new backup.",
+                "Register the new origin with your witnesses, update any --origin setting, give out the log's new \
+                 fingerprint, and take a new backup.",
             );
         }
+    }
+    if restored.backup.is_some() || restored.succession.is_some() {
+        output.line(
+            "Sessions, open invitations and service accounts have ended: invite and create them again. \
+             Drafts that are newer than the data are lost.",
+        );
     }
     output.line("Start the service with the same storage options.");
     output.json(&restored);

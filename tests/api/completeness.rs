@@ -106,10 +106,10 @@ async fn an_omitted_hold_or_case_is_found_and_a_case_may_end_where_it_drops_the_
     let (work, other) = (Work::attested(server, owner).await, Work::attested(server, owner).await);
     let leaves = work.leaves(server, owner).await;
     server.send(&review(server, &reviewer, work.id, &leaves, true), &reviewer).await.status(201);
-    server.service.catch_up().await.unwrap();
+    server.settle().await;
     let held = matter_id();
     server.send(&hold(server, first, held, hold_on(&[work.id])), first).await.status(201);
-    server.service.catch_up().await.unwrap();
+    server.settle().await;
     server.send(&hold_release(server, first, held), first).await.status(201);
 
     let received = json!({ "ground": "gdpr-erasure", "received": "A letter." });
@@ -127,7 +127,7 @@ async fn an_omitted_hold_or_case_is_found_and_a_case_may_end_where_it_drops_the_
             step = step.concerns(server.case_list(first, case, &[work.id.to_string()]).await);
         }
         server.step(first, case, &step).await;
-        server.service.catch_up().await.unwrap();
+        server.settle().await;
     }
     let whole = pack_files(server, first, work.id, "legal").await;
     let redacted = pack_files(server, first, work.id, "contractor").await;

@@ -40,6 +40,7 @@ impl Rivals {
     async fn accepted(&self, by: &Member, file: (&str, &[u8])) -> Work {
         let work = self.offer(by, file).await.unwrap();
         self.office.accept(&work, by).await;
+        self.server().settle().await;
         work
     }
 
@@ -101,6 +102,7 @@ async fn common_files_and_ones_own_work_are_no_duplicates_and_a_correction_ends_
     let corrected = Work::under(mistaken.id, it.server(), ben, sides).await.unwrap();
     corrected.attest(it.server(), ben).await;
     office.accept(&corrected, ben).await;
+    it.server().settle().await;
     assert!(office.is_cleared(&first).await && office.is_cleared(&corrected).await);
 }
 

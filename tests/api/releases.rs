@@ -160,13 +160,13 @@ async fn members_of_a_release_are_held_together() {
         let record = server.service.ledger().submission(work.id).await.unwrap().unwrap();
         assert_eq!(record.held, is_held, "nobody destroys what is held");
     }
-    server.service.catch_up().await.unwrap();
+    server.settle().await;
     let (members, others) = (sorted(vec![first.id, second.id]), vec![later.id]);
     scene.create(&admin, "1.1", "evaluation").await.status(201);
     assert_eq!(scene.members("1.1").await, others, "what is held is not cleared");
 
     server.send(&hold_release(server, &legal, id), &legal).await.status(201);
-    server.service.catch_up().await.unwrap();
+    server.settle().await;
     scene.create(&admin, "1.2", "evaluation").await.status(201);
     assert_eq!(scene.members("1.2").await, sorted([members, others].concat()));
     fsck(scene.server).await;
@@ -196,7 +196,7 @@ async fn what_is_withdrawn_held_or_disputed_stays_out() {
 
     // Once nothing is in the way, it is decided again, and in the next one.
     server.send(&hold_release(server, &legal, id), &legal).await.status(201);
-    server.service.catch_up().await.unwrap();
+    server.settle().await;
     scene.create(&admin, "1.1", "evaluation").await.status(201);
     assert_eq!(scene.members("1.1").await, sorted(vec![kept.id, held.id]));
     let everything = hold(server, &legal, matter_id(), HoldScope::Program);
@@ -285,7 +285,7 @@ async fn a_member_with_an_erased_file_is_left_out_and_the_others_come() {
     officers.reaches(case, "closed").await;
     let takedown::Scene { server, owner, .. } = officers;
     let scene = Scene { server, owner, reviewer, consumer };
-    scene.server.service.catch_up().await.unwrap();
+    scene.server.settle().await;
 
     let content = scene.content("1.0", None).await;
     let has = |id: Uuid| content.keys().any(|name| name.contains(&id.to_string()));

@@ -6,12 +6,13 @@ use attestry::{
 };
 use attestry_proof::payload::withdrawal::{Purpose, Scope};
 use serde_json::{Value, json};
+use sqlx::{Connection as _, SqliteConnection};
 use uuid::Uuid;
 
 use crate::api::{
     clock,
     recipients::{Taken, told},
-    support::{Member, Receiver, Refusal, Server},
+    support::{MailServer, Member, Receiver, Refusal, Server, courier, stay_on_sqlite},
 };
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
@@ -76,6 +77,32 @@ async fn a_recipient_is_called_again_until_they_take_it() {
     clock::wait(server, 3_600);
     call(server, Reach::Loopback).await;
     receiver.is_left_alone();
+}
+
+#[tokio::test]
+async fn calls_and_mail_wait_while_their_keys_cannot_be_read() {
+    stay_on_sqlite();
+    let taken = Taken::on(clock::start().await).await;
+    let (server, mut post) = (taken.server(), MailServer::start().await);
+    let mut receiver = Receiver::start(&[]).await;
+    let (nameless, _, case) = asked(&taken, &receiver.url).await;
+    let url = format!("sqlite:{}", server.directory.path().join("data/keyring.db").display());
+    let mut keyring = SqliteConnection::connect(&url).await.unwrap();
+    let mut alter = async |statement| sqlx::query(statement).execute(&mut keyring).await.unwrap();
+
+    alter("ALTER TABLE submission_keys RENAME TO away").await;
+    server.service.vault().forget_keys();
+    call(server, Reach::Loopback).await;
+    server.service.send_due(Some(&mut courier(post.port))).await.unwrap_err();
+    receiver.is_left_alone();
+
+    alter("ALTER TABLE away RENAME TO submission_keys").await;
+    clock::wait(server, 61);
+    call(server, Reach::Loopback).await;
+    server.service.send_due(Some(&mut courier(post.port))).await.unwrap();
+    receiver.next().await;
+    while post.next().await["to"] != json!(["lab@example.org"]) {}
+    assert_eq!(taken.recipients(case).await, told(&[(&taken.lab, "sent"), (&nameless, "sent")]));
 }
 
 #[tokio::test]

@@ -7,6 +7,7 @@ use std::{
 };
 
 use attestry_proof::{hash::Hash, log::note::VerifierKey, size::TreeSize};
+use attestry_store::{ledger::Ledger as _, sqlite::ledger::SqliteLedger};
 use serde_json::{Value, json};
 
 use crate::cli::{
@@ -214,6 +215,10 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     assert_eq!((&restored["applied"], &restored["succession"]["size"]), (&applied, &size));
     on(home, "fsck", &["--files"]).exits(DONE);
     let (old_disk, guard) = (home.join("old-disk"), home.join("log.guard"));
+    let (to, keys_to) = (home.join("data"), home.join("keys"));
+    let back_up = ["--json", "backup", "--to", text(&to), "--keys-to", text(&keys_to)];
+    let stale = ["--data", text(&old_disk), "--guard", text(&guard)];
+    fails(attestry(&[&back_up[..], &stale].concat()), REFUSED, "lacks acknowledged entries");
     let serve =
         ["serve", "--listen", "127.0.0.1:0", "--data", text(&old_disk), "--guard", text(&guard)];
     attestry(&serve).exits(SERVICE).says("fork");
@@ -286,6 +291,53 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     );
     let (directory, _) = scene.killed();
     on(directory.path(), "fsck", &[]).exits(DONE);
+}
+
+#[test]
+fn a_restore_revives_no_access_and_no_answer_that_was_taken_back() {
+    let (scene, [amended, withdrawn]) = office();
+    let token = scene.at("acme.token");
+    let create =
+        ["service-account", "create", "acme", "--program", "pilot", "--token-file", &token];
+    scene.run("eve", &create).exits(DONE);
+    let import = |scene: &Scene| {
+        let list = "External ID,E-mail,Deliverable\n1,cara@example.org,said.toml\n";
+        fs::write(scene.path("drafts.csv"), list).unwrap();
+        let to = ["--token-file", &token, "--server", &scene.url()];
+        attestry(&[&["draft", "import", &scene.at("drafts.csv")], &to[..]].concat())
+    };
+    import(&scene).exits(DONE);
+    let link = scene.invite_person("pilot", "legal", "wrong");
+    let code = link.strip_prefix(&scene.url()).unwrap().to_owned();
+
+    let (directory, settings) = scene.killed();
+    on(directory.path(), "backup", &[]).exits(DONE);
+    fs::remove_dir_all(directory.path().join("log")).unwrap();
+    assert_eq!(on(directory.path(), "restore", &[]).exits(DONE).json()["succession"], Value::Null);
+    let scene = Scene::resumed(directory, settings);
+    import(&scene).exits(REFUSED).says("token");
+    let (link, key) = (format!("{}{code}", scene.url()), scene.key("wrong"));
+    attestry(&["key", "new", "--out", &key]).exits(DONE);
+    attestry(&["enroll", &link, "--key", &key]).exits(REFUSED).says("invitation");
+
+    scene.amend("cara", &amended, "amended").exits(DONE);
+    scene.run("carl", &["withdraw", &withdrawn, "--erase", "--yes"]).exits(DONE);
+    let (directory, _) = scene.killed();
+    let home = directory.path();
+    fs::remove_dir_all(home.join("log")).unwrap();
+    let applied = on(home, "restore", &SECOND).exits(DONE).json()["applied"].clone();
+    assert_eq!((&applied["suspended"], &applied["withdrawals"]), (&json!(1), &json!(1)));
+    on(home, "fsck", &[]).exits(DONE);
+    // Before any service has run.
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        let ledger = SqliteLedger::open(&home.join("log/ledger.db")).await.unwrap();
+        for id in [amended, withdrawn] {
+            assert!(
+                ledger.submission(id.parse().unwrap()).await.unwrap().unwrap().quarantined,
+                "{id}"
+            );
+        }
+    });
 }
 
 #[test]
@@ -586,9 +638,9 @@ fn postgresql_is_backed_up_restored_and_continued_after_a_recovery_to_an_earlier
 #[ignore = "needs MinIO and Vault"]
 fn buckets_and_a_transit_key_are_backed_up_to_buckets_and_restored() {
     let (s3, transit) = (crate::cli::s3::S3::start(), crate::cli::transit::Transit::start());
-    for bucket in ["live", "backups", "secrets"] {
-        s3.create_bucket(bucket);
-    }
+    s3.create_bucket("live");
+    s3.create_locked_bucket("backups");
+    s3.create_locked_bucket("secrets");
     let (variables, kek) = (s3.variables(), transit.flags());
     let mut stores = vec!["--vault", "s3://live/vault", "--guard", "s3://live/guard"];
     stores.extend(kek.iter().map(String::as_str));

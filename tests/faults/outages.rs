@@ -1,5 +1,7 @@
 //! An operator sees which dependency fails, and one broken node holds up nothing.
 
+use sqlx::{Connection as _, SqliteConnection};
+
 use super::{
     observer::Observer,
     site::{Engine, Site, Stores},
@@ -146,4 +148,32 @@ async fn a_node_without_its_token_gives_up_the_erasures_and_their_wait_shows() {
     };
     eventually("a waiting erasure", has_waited).await;
     assert_eq!(site.metric("attestry_erasures_pending").await, Some(1.0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_cannot_purge_its_index_holds_up_no_erasure_and_purges_later() {
+    const FAILED: &str = "attestry_job_runs_total{name=\"purge\",outcome=\"failed\"}";
+    const TERMS: &str = "SELECT count(*) FROM terms, submissions WHERE id = ?
+        AND hex(block) = printf('%016X', number / 64) AND members & (1 << number % 64)";
+    let mut site = Site::start(Engine::Postgres, Stores::Remote).await;
+    let url = format!("sqlite:{}", site.data(1).join("search.db").display());
+    let mut index = SqliteConnection::connect(&url).await.unwrap();
+    let (item, _) = site.cast.doomed[0];
+    let indexed = async |index: &mut SqliteConnection| -> i64 {
+        sqlx::query_scalar(TERMS)
+            .bind(item.id.as_bytes().as_slice())
+            .fetch_one(index)
+            .await
+            .unwrap()
+    };
+    eventually("the index", async || (indexed(&mut index).await > 0).then_some(())).await;
+
+    sqlx::query("ALTER TABLE terms RENAME TO away").execute(&mut index).await.unwrap();
+    site.erase(site.cast.doomed[0]).await;
+    site.ask(1);
+    assert!(site.metric(FAILED).await > Some(0.0));
+    assert!(site.is_erased(item).await);
+
+    sqlx::query("ALTER TABLE away RENAME TO terms").execute(&mut index).await.unwrap();
+    eventually("the purge", async || (indexed(&mut index).await == 0).then_some(())).await;
 }

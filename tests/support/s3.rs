@@ -65,6 +65,15 @@ impl S3 {
         self.require("PUT", &format!("/{name}?versioning="), &["--data", enabled]);
     }
 
+    /// Creates a bucket whose objects are under Object Lock for a day.
+    pub fn create_locked_bucket(&self, name: &str) {
+        let retention = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>\
+            <Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule>\
+            </ObjectLockConfiguration>";
+        self.require("PUT", &format!("/{name}"), &["-H", "x-amz-bucket-object-lock-enabled: true"]);
+        self.require("PUT", &format!("/{name}?object-lock="), &["--data", retention]);
+    }
+
     /// The key of each of the first 1,000 versions and delete markers in a bucket.
     pub fn versions(&self, bucket: &str) -> Vec<String> {
         keys(&self.require("GET", &format!("/{bucket}?versions="), &[]))

@@ -19,7 +19,10 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
-use attestry_store::{identity::sessions::SessionMethod, ledger::Candidate};
+use attestry_store::{
+    identity::sessions::SessionMethod,
+    ledger::{Candidate, Ledger},
+};
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
@@ -98,8 +101,7 @@ impl Service {
         let leaf: Hash = self.kernel.entry(LeafIndex(succession.size)).await?.leaf_hash;
         Box::pin(crate::upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
         self.use_restored_policies().await?;
-        self.end_sessions_and_invitations().await?;
-        self.portal.revoke_all().await?;
+        end_unlogged_access(&*self.kernel.ledger, self.kernel.now()).await?;
         self.legal.complete_erasure_journal().await?;
         let mut doubtful =
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };
@@ -109,6 +111,7 @@ impl Service {
         self.erase_due().await?;
         self.replay_journal().await?;
         self.legal.suspend((succession, leaf), &doubtful, &mut recovered).await?;
+        Box::pin(self.legal.open_withdrawal_cases()).await?;
 
         let (origin, head) = (self.kernel.log.origin().to_owned(), self.kernel.log.head());
         let done = Safeguard::Restored { origin, size: head.size.0, root: Digest(head.root) };
@@ -126,28 +129,34 @@ impl Service {
             None => self.register_policies().await,
         }
     }
+}
 
-    /// They may have been ended, canceled or used in the lost time, and that is not logged.
-    async fn end_sessions_and_invitations(&self) -> Result<(), ServiceError> {
-        let (ledger, mut from) = (&self.kernel.ledger, LeafIndex(0));
-        loop {
-            let keys = ledger.keys(from, PAGE).await?;
-            let Some(last) = keys.last() else { break };
-            from = LeafIndex(last.enrolled.0 + 1);
-            for key in &keys {
-                for method in [SessionMethod::Key, SessionMethod::Oidc] {
-                    ledger.sessions().end_sessions_of(key.key.thumbprint(), method).await?;
-                }
+/// Ends every session, open invitation and service account of a restored ledger. Their end is not logged, so even a
+/// backup that has every entry may be from before it.
+///
+/// # Errors
+/// A failing store. It can be repeated.
+#[doc(hidden)]
+pub async fn end_unlogged_access(ledger: &dyn Ledger, now: i64) -> Result<(), ServiceError> {
+    crate::portal::revoke_all_accounts(ledger).await?;
+    let mut from = LeafIndex(0);
+    loop {
+        let keys = ledger.keys(from, PAGE).await?;
+        let Some(last) = keys.last() else { break };
+        from = LeafIndex(last.enrolled.0 + 1);
+        for key in &keys {
+            for method in [SessionMethod::Key, SessionMethod::Oidc] {
+                ledger.sessions().end_sessions_of(key.key.thumbprint(), method).await?;
             }
         }
-        let mut after = None;
-        loop {
-            let open = ledger.open_invitations(self.kernel.now(), after, PAGE).await?;
-            let Some(last) = open.last() else { return Ok(()) };
-            after = Some(last.code_digest);
-            for invitation in &open {
-                ledger.cancel_invitation(invitation.code_digest).await?;
-            }
+    }
+    let mut after = None;
+    loop {
+        let open = ledger.open_invitations(now, after, PAGE).await?;
+        let Some(last) = open.last() else { return Ok(()) };
+        after = Some(last.code_digest);
+        for invitation in &open {
+            ledger.cancel_invitation(invitation.code_digest).await?;
         }
     }
 }

@@ -29,6 +29,7 @@ use attestry_platform::{
 use attestry_proof::{
     hash::Hash,
     payload::fields::{Digest, Timestamp},
+    size::LeafIndex,
 };
 use attestry_service::legal::erase::KEY_BACKUPS_KEPT_DAYS;
 use attestry_store::{
@@ -301,6 +302,11 @@ async fn attempt(
     copy: &Storage,
 ) -> Result<Result<Checked, String>, Failure> {
     empty(&copy.data)?;
+    // Before the copy, which must then contain this head.
+    let acknowledged = source.backends.remembered(source.storage, None).unwrap_or_else(|error| {
+        tracing::warn!(%error, "the backup cannot be compared with the guard");
+        None
+    });
     let (ledger, keyring) = (copy.ledger(), copy.keyring());
     match source.address {
         Some(address) => address.snapshot(&ledger, &keyring).await.map_err(Failure::service)?,
@@ -334,6 +340,11 @@ async fn attempt(
         let head = ledger.head().await.map_err(Failure::service)?;
         let head = head.ok_or_else(|| Failure::usage("the log has no entries; check --data"))?;
         let first = origin(&ledger, None).await.map_err(Failure::service)?;
+        // A directory at the default path may be another log's guard.
+        let is_own = source.backends.remembered(source.storage, Some(&first)).is_ok();
+        if let Some(acknowledged) = acknowledged.filter(|_| is_own) {
+            require_current(&ledger, head, acknowledged).await?;
+        }
         let lineage = lineage::read(&ledger).await.map_err(Failure::service)?;
         let origin = lineage.current(&first).to_owned();
         Ok::<_, Failure>((first, origin, head, objects))
@@ -347,6 +358,25 @@ async fn attempt(
         Some(problem) if copy::lacks_root_key(&findings) => Err(problem),
         damage => Ok(Checked { origin, head, objects, damage, kek }),
     })
+}
+
+/// Refuses data that lacks acknowledged entries: `restore` would take it, as the newest backup, instead of a better one.
+async fn require_current(
+    copy: &SqliteLedger,
+    head: Head,
+    acknowledged: Head,
+) -> Result<(), Failure> {
+    let last = LeafIndex(acknowledged.size.0.saturating_sub(1));
+    let batch = copy.batch_of(last).await.map_err(Failure::service)?;
+    if batch.is_some_and(|batch| (batch.size, batch.root) == (acknowledged.size, acknowledged.root))
+    {
+        return Ok(());
+    }
+    Err(Failure::refused(format!(
+        "no backup was written, because the data lacks acknowledged entries (a rollback or fork): it has {} \
+         entries, and not the guard's head of {}. Check --data, --database and --guard, or run: attestry restore",
+        head.size, acknowledged.size
+    )))
 }
 
 async fn write_keys(

@@ -16,7 +16,7 @@ use attestry_platform::{
 };
 use attestry_service::{
     Service,
-    recovery::{Recovered, succession_entry},
+    recovery::{Recovered, end_unlogged_access, succession_entry},
 };
 use attestry_store::ledger::{Head, Ledger};
 
@@ -94,6 +94,10 @@ pub(super) async fn run(
         let Some(succession) =
             plan(request, (&*ledger, &first), guard.as_deref(), &signers).await?
         else {
+            if backup.is_some() {
+                let now = SystemClock.now().timestamp();
+                end_unlogged_access(&*ledger, now).await.map_err(unfinished)?;
+            }
             let (origin, entries) = (current.to_owned(), head(&*ledger).await?.size.0);
             return Ok(Restored {
                 backup,

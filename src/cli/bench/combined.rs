@@ -34,6 +34,7 @@ use crate::cli::{
 
 /// Submissions under way at once. Each waits for a checkpoint, and a key may have 64 drafts.
 const CONCURRENCY: usize = 48;
+const POLL: Duration = Duration::from_millis(200);
 /// Longest wait for the next submission to be cleared.
 const CLEARED_WITHIN: Duration = Duration::from_secs(120);
 
@@ -90,11 +91,7 @@ async fn measure(
     for size in sizes {
         submit_cleared(submitted..size, (&contractor, &reviewer), directory).await?;
         submitted = size;
-        let (version, purpose) = (size.to_string(), "evaluation".to_owned());
-        let of = PackSubject::Release(version.clone());
-        let release =
-            ReleaseRequest { version, purpose, name: None, select: None, submissions: None };
-        keeper.create_release("main", &release).await?;
+        let of = PackSubject::Release(release_all(&keeper, size).await?);
         let request = CombinedPackRequest { of, reader: "legal".into(), natives: false, at: None };
         let file = fs::File::create(&pack).map_err(Failure::service)?;
         let started = Instant::now();
@@ -144,10 +141,30 @@ async fn submit_cleared(
             if started.elapsed() > CLEARED_WITHIN {
                 return Err(Failure::service(format!("submission {id} was not cleared")));
             }
-            tokio::time::sleep(Duration::from_millis(200)).await;
+            tokio::time::sleep(POLL).await;
         }
     }
     Ok(())
+}
+
+/// Releases `size` submissions and returns the version. A submission shows as cleared after its first purpose, but stays
+/// out of releases until all of its purposes are decided.
+async fn release_all(keeper: &Client, size: u32) -> Result<String, Failure> {
+    let (started, mut version, mut attempt) = (Instant::now(), size.to_string(), 0);
+    loop {
+        let purpose = "evaluation".to_owned();
+        let request =
+            ReleaseRequest { version, purpose, name: None, select: None, submissions: None };
+        let created = keeper.create_release("main", &request).await;
+        if created.as_ref().is_ok_and(|it| it.count == u64::from(size))
+            || started.elapsed() > CLEARED_WITHIN
+        {
+            return Ok(created?.version);
+        }
+        attempt += 1;
+        version = format!("{size}.{attempt}");
+        tokio::time::sleep(POLL).await;
+    }
 }
 
 fn show(measured: &Measured, output: &Output) {

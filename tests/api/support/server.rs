@@ -23,7 +23,7 @@ use uuid::Uuid;
 
 use super::{Call, Draft, Member, effort, engine, new_id};
 use crate::api::kept::Kept;
-use crate::support::TIMEOUT;
+use crate::support::{TIMEOUT, wait::eventually};
 
 /// The log's name in every test.
 pub const ORIGIN: &str = "log.test/attestry";
@@ -131,6 +131,16 @@ impl Server {
             tick: Tick::default(),
             _stop: stop,
         }
+    }
+
+    /// Catches up until no decision is due. One round leaves a decision due if it is overtaken or the machine is slow.
+    pub async fn settle(&self) {
+        let is_settled = async || {
+            self.service.catch_up().await.unwrap();
+            let undecided = self.service.ledger().people().submissions_undecided(1).await.unwrap();
+            undecided.is_empty().then_some(())
+        };
+        eventually("the decisions that are due", is_settled).await;
     }
 
     /// Starts a run of every background job, and gives it a moment. For loops that wait for what a job does.

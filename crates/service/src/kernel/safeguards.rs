@@ -1,4 +1,4 @@
-//! Journals what a restore must not undo: withdrawals, legal holds, key changes and quarantines.
+//! Journals what a restore must not undo: withdrawals, legal holds, key changes, quarantines and amendments.
 //!
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
@@ -32,7 +32,8 @@ pub(crate) enum Safeguard {
     Started { first: Digest, size: u64, root: Digest },
     /// An entry and its payload, in base64. The payload is encrypted under the key of `under`, or is public.
     Statement { leaf: Digest, entry: String, payload: String, under: Option<SubmissionId> },
-    /// Submissions that a case quarantines from this entry on; none if the entry ends the quarantine.
+    /// Submissions that a case quarantines from this entry on; none if the entry ends the quarantine. An entry
+    /// that amends a submission or reverses its acceptance has that submission as its case: losing it suspends the work too.
     Quarantine { leaf: Digest, issued_at: i64, case: MatterId, submissions: Vec<SubmissionId> },
     /// The entry of an earlier record was not logged.
     Refused { leaf: Digest },
@@ -45,6 +46,15 @@ impl Safeguard {
         // Serializing fails only for maps with keys that are not strings.
         let encode = |record: &Self| serde_json::to_vec(record).unwrap_or_default();
         journal.append_safeguards(&records.iter().map(encode).collect::<Vec<_>>())
+    }
+
+    fn quarantine(candidate: &Candidate, case: Uuid, submissions: &[Uuid]) -> Self {
+        Self::Quarantine {
+            leaf: Digest(candidate.leaf_hash),
+            issued_at: candidate.issued_at,
+            case: SubmissionId(case),
+            submissions: submissions.iter().copied().map(SubmissionId).collect(),
+        }
     }
 
     /// The leaf hash of the entry that it protects.
@@ -64,6 +74,7 @@ const fn is_safeguarded(effect: &Effect) -> bool {
             Effect::OpenCase { lock: true, .. }
                 | Effect::MoveCase { lock: Some(_), .. }
                 | Effect::MoveCase { concerned: Some(_), .. }
+                | Effect::Reviewed { accepted: false, .. }
         )
 }
 
@@ -82,11 +93,20 @@ const fn is_restated(effect: &Effect) -> bool {
 impl Kernel {
     /// Appends to the log, after journaling the entry if a restore must not undo it.
     pub(crate) async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
-        if !candidate.effects.iter().any(is_safeguarded) {
+        self.append_amending(candidate, None).await
+    }
+
+    /// As [`Self::append`], for a statement that may supersede an earlier one about the `amended` submission.
+    pub(crate) async fn append_amending(
+        &self,
+        candidate: Candidate,
+        amended: Option<Uuid>,
+    ) -> Result<Logged, LogError> {
+        if amended.is_none() && !candidate.effects.iter().any(is_safeguarded) {
             return self.log.append(candidate).await;
         }
         // Boxed, so that the many other statements have a small future.
-        let journaled = Box::pin(self.journal(&candidate)).await.map_err(|error| {
+        let journaled = Box::pin(self.journal(&candidate, amended)).await.map_err(|error| {
             tracing::error!(%error, "a statement was refused because it could not be journaled");
             LogError::NotCommitted(error.to_string())
         })?;
@@ -102,20 +122,43 @@ impl Kernel {
     }
 
     /// Returns whether anything was written.
-    async fn journal(&self, candidate: &Candidate) -> Result<bool, ServiceError> {
+    async fn journal(
+        &self,
+        candidate: &Candidate,
+        amended: Option<Uuid>,
+    ) -> Result<bool, ServiceError> {
         // Anyone who has a logged statement can send it again.
         if self.ledger.find_statement(candidate.issued_at, candidate.leaf_hash).await?.is_some() {
             return Ok(false);
         }
-        let records = match candidate.effects.iter().any(is_restated) {
-            true => vec![self.statement_record(candidate).await?],
-            false => self.quarantine_records(candidate).await?,
+        let records = if candidate.effects.iter().any(is_restated) {
+            vec![self.statement_record(candidate).await?]
+        } else if let Some(submission) = amended.or(self.no_longer_accepted(candidate).await?) {
+            vec![Safeguard::quarantine(candidate, submission, &[submission])]
+        } else {
+            self.quarantine_records(candidate).await?
         };
         if records.is_empty() {
             return Ok(false);
         }
         Safeguard::append_to(self.log.journal(), &records)?;
         Ok(true)
+    }
+
+    /// The accepted submission that this review sends back, if it does.
+    async fn no_longer_accepted(
+        &self,
+        candidate: &Candidate,
+    ) -> Result<Option<Uuid>, ServiceError> {
+        for effect in &candidate.effects {
+            if let Effect::Reviewed { submission, accepted: false, .. } = *effect
+                && let Some(record) = self.ledger.submission(submission).await?
+                && record.current_review().is_some_and(|review| review.accepted)
+            {
+                return Ok(Some(submission));
+            }
+        }
+        Ok(None)
     }
 
     async fn statement_record(&self, candidate: &Candidate) -> Result<Safeguard, ServiceError> {
@@ -156,12 +199,7 @@ impl Kernel {
             _ => None,
         });
         let Some((case, new_list, lock)) = change else { return Ok(Vec::new()) };
-        let record = |submissions: &[Uuid]| Safeguard::Quarantine {
-            leaf: Digest(candidate.leaf_hash),
-            issued_at: candidate.issued_at,
-            case: SubmissionId(case),
-            submissions: submissions.iter().copied().map(SubmissionId).collect(),
-        };
+        let record = |submissions: &[Uuid]| Safeguard::quarantine(candidate, case, submissions);
         let is_locked = match lock {
             Some(false) => return Ok(vec![record(&[])]),
             Some(true) => true,

@@ -2,7 +2,10 @@
 
 use attestry_connectors::webhook::Reach;
 use attestry_proof::{hash::Hash, key::Thumbprint};
-use attestry_store::{ledger::KeyRecord, portal::AccountRecord};
+use attestry_store::{
+    ledger::{KeyRecord, Ledger},
+    portal::AccountRecord,
+};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use uuid::Uuid;
 
@@ -58,6 +61,18 @@ fn token_digest(token: &str) -> Hash {
 /// What an account's webhook is stored under, in place of a key.
 pub(super) fn recipient(account: Uuid) -> Thumbprint {
     Thumbprint(Hash::of_parts(&[b"attestry/service-account/v1", account.as_bytes()]))
+}
+
+/// Revokes every account and removes its webhook.
+pub(crate) async fn revoke_all_accounts(ledger: &dyn Ledger) -> Result<(), ServiceError> {
+    let Some(store) = ledger.portal() else { return Ok(()) };
+    store.revoke_accounts(None).await?;
+    for program in ledger.people().programs("", u32::MAX).await? {
+        for account in store.accounts_in(&program.name).await? {
+            ledger.webhooks().drop_webhook(recipient(account.id)).await?;
+        }
+    }
+    Ok(())
 }
 
 fn check_name(name: &str) -> Result<(), ServiceError> {
@@ -144,18 +159,6 @@ impl PortalService {
         self.store()?.revoke_accounts(Some(account.id)).await?;
         self.kernel.ledger.webhooks().drop_webhook(recipient(account.id)).await?;
         tracing::info!(program, name, by = %admin.key.thumbprint(), "service account revoked");
-        Ok(())
-    }
-
-    /// Revokes every account and removes its webhook. A revocation is not logged, so a restore can lose it.
-    pub(crate) async fn revoke_all(&self) -> Result<(), ServiceError> {
-        let (ledger, Ok(store)) = (&self.kernel.ledger, self.store()) else { return Ok(()) };
-        store.revoke_accounts(None).await?;
-        for program in ledger.people().programs("", u32::MAX).await? {
-            for account in store.accounts_in(&program.name).await? {
-                ledger.webhooks().drop_webhook(recipient(account.id)).await?;
-            }
-        }
         Ok(())
     }
 

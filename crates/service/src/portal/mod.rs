@@ -17,6 +17,7 @@ use attestry_store::{
     portal::{AccountRecord, Portal},
 };
 
+pub(crate) use self::accounts::revoke_all_accounts;
 pub use self::{
     accounts::{Credentials, Scope, TOKEN_PREFIX},
     content::{Content, DRAFT_BYTES_MAX, DRAFT_FILES_MAX, DraftFile, Part},

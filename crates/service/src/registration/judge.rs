@@ -35,11 +35,12 @@ use crate::{
 };
 
 impl RegistrationService {
+    /// Returns the entry to append, and the submission that it amends, if any.
     pub(super) async fn judge(
         &self,
         statement: &SignedStatement,
         payload: Option<Vec<u8>>,
-    ) -> Result<Candidate, ServiceError> {
+    ) -> Result<(Candidate, Option<Uuid>), ServiceError> {
         let header = statement.header();
         if header.audience != self.kernel.log.origin() {
             let (found, required) = (header.audience.clone(), self.kernel.log.origin().to_owned());
@@ -73,7 +74,14 @@ impl RegistrationService {
         let under = sealing_id(header.subject, &payload);
         let seal_key = self.kernel.vault.submission_key(under).await?;
         let body = self.kernel.vault.seal_payload(&seal_key, under, &digest, &bytes)?;
-        Ok(Candidate {
+        let supersedes = payload.envelope().is_some_and(|envelope| envelope.supersedes.is_some());
+        let amended = match (payload.kind().speaker(), header.subject) {
+            (Speaker::Contractor, Subject::Submission(submission)) if supersedes => {
+                Some(submission)
+            }
+            _ => None,
+        };
+        let candidate = Candidate {
             entry: statement.entry_bytes(),
             leaf_hash: statement.leaf_hash(),
             issued_at: header.issued_at,
@@ -84,7 +92,8 @@ impl RegistrationService {
             payload: StoredPayload::Sealed { under: Some(under), body },
             preconditions,
             effects,
-        })
+        };
+        Ok((candidate, amended))
     }
 
     /// Whether what somebody is about to sign would be taken if it came now, so that a page can say so

@@ -59,7 +59,7 @@ impl RegistrationService {
         statement: &SignedStatement,
         (payload, facts): Attached<'_>,
     ) -> Result<Logged, ServiceError> {
-        let candidate = self.judge(statement, payload.clone()).await?;
+        let (candidate, amended) = self.judge(statement, payload.clone()).await?;
         let is_waiver = |fact: &Precondition| match fact {
             // Only a waiver rests on what was said last and changes nothing itself.
             Precondition::LastSaid { submission, .. } => Some(FollowUp::Waived(*submission)),
@@ -67,7 +67,7 @@ impl RegistrationService {
         };
         let follows = candidate.effects.iter().find_map(needs_follow_up);
         let follows = follows.or_else(|| candidate.preconditions.iter().find_map(is_waiver));
-        let logged = self.append_judged(candidate, statement, (payload, facts)).await?;
+        let logged = self.append_judged((candidate, amended), statement, (payload, facts)).await?;
         // A statement that was logged before had its consequences; whoever has its bytes may send it.
         if let Some(follow_up) = follows.filter(|_| logged.appended) {
             Box::pin(self.follow_up(follow_up)).await;
@@ -77,11 +77,12 @@ impl RegistrationService {
 
     async fn append_judged(
         &self,
-        candidate: Candidate,
+        (candidate, amended): (Candidate, Option<Uuid>),
         statement: &SignedStatement,
         (payload, facts): Attached<'_>,
     ) -> Result<Logged, ServiceError> {
-        match self.kernel.append(self.releases.keep_signed_facts(candidate, facts).await?).await {
+        let candidate = self.releases.keep_signed_facts(candidate, facts).await?;
+        match self.kernel.append_amending(candidate, amended).await {
             Err(LogError::Stale(changed)) => {
                 Box::pin(self.judge_again(changed, statement, (payload, facts))).await
             }
@@ -103,8 +104,9 @@ impl RegistrationService {
         }
         self.kernel.refresh().await?;
         tracing::debug!(?precondition, "a precondition changed; evaluating again");
-        let candidate = self.judge(statement, payload).await?;
-        match self.kernel.append(self.releases.keep_signed_facts(candidate, facts).await?).await {
+        let (candidate, amended) = self.judge(statement, payload).await?;
+        let candidate = self.releases.keep_signed_facts(candidate, facts).await?;
+        match self.kernel.append_amending(candidate, amended).await {
             Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),
             result => Ok(result?),
         }

@@ -168,6 +168,24 @@ impl LegalService {
         Ok(self.kernel.ledger.recipients().escalate_rest(record.id, now.timestamp(), LATE).await?)
     }
 
+    /// Opens the case of every withdrawal that has none, which is what quarantines the work.
+    pub(crate) async fn open_withdrawal_cases(&self) -> Result<(), ServiceError> {
+        let mut previous = Vec::new();
+        loop {
+            let due = self.kernel.ledger.legal().withdrawn_without_case(PAGE).await?;
+            if due == previous {
+                return Ok(());
+            }
+            for &submission in &due {
+                match self.open_withdrawal_case(submission).await {
+                    Err(error) if error.is_transient() => return Err(error),
+                    opened => noted(submission, opened),
+                }
+            }
+            previous = due;
+        }
+    }
+
     async fn open_withdrawal_case(&self, submission: Uuid) -> Result<(), ServiceError> {
         let Some(record) = self.kernel.ledger.submission(submission).await? else { return Ok(()) };
         let new = NewCase {
