@@ -401,9 +401,9 @@ async fn open_vault(
     Ok(Vault::open(parts).await?)
 }
 
-/// The bundle in this program, read and checked when it is first asked for.
+/// The bundle in this program, read when it is first asked for.
 static BUILT_IN: LazyLock<Result<Arc<Policies>, String>> = LazyLock::new(|| {
-    Policies::load(assets::policies()).map(Arc::new).map_err(|error| error.to_string())
+    Policies::load_trusted(assets::policies()).map(Arc::new).map_err(|error| error.to_string())
 });
 
 fn load_policies(identity: &Identity) -> Result<Arc<Policies>, StartError> {

@@ -38,6 +38,18 @@ fn files<E: RustEmbed>() -> Vec<NamedFile> {
 
 #[cfg(test)]
 mod tests {
+    use attestry_policy::engine::PolicyEngine;
+
+    /// The service relies on this, and skips the checks when it starts.
+    #[test]
+    fn the_built_in_rules_pass_every_check_and_know_flags() {
+        let files = super::policies();
+        let named: Vec<_> = files.iter().map(|(path, bytes)| (&**path, &**bytes)).collect();
+        let checked = PolicyEngine::load(&named).unwrap();
+        assert!(checked.knows_flags());
+        assert!(checked.rules().eq(PolicyEngine::load_trusted(&named).unwrap().rules()));
+    }
+
     #[test]
     fn every_file_of_a_sample_is_embedded_and_the_generator_is_not() {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/samples");

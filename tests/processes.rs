@@ -148,11 +148,9 @@ fn made(office: &OfficeProgram, wish: &str) -> Result<String, DrawError> {
     assert!(!started.trim().is_empty(), "{wish}: nothing was started");
     // What has ended can still be listed, without its command.
     let command = format!("/proc/{}/cmdline", started.trim());
-    let is_over = (0..250).any(|_| {
-        thread::sleep(Duration::from_millis(20));
-        fs::read(&command).unwrap_or_default().is_empty()
+    crate::support::wait::until(&format!("{wish}: the end of {started}"), || {
+        fs::read(&command).unwrap_or_default().is_empty().then_some(())
     });
-    assert!(is_over, "{wish}: {started} goes on");
     made.map(|pdf| String::from_utf8(pdf).expect("text"))
 }
 

@@ -17,3 +17,6 @@ mod fuzz;
 mod processes;
 mod store;
 mod support;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

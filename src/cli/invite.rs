@@ -153,7 +153,7 @@ fn read(path: &Path, sheet: Option<&str>) -> Result<Vec<Row>, Failure> {
     File::open(path)
         .and_then(|file| file.take(ROSTER_BYTES_MAX as u64 + 1).read_to_end(&mut bytes))
         .map_err(|error| unusable(error.to_string()))?;
-    let policies = Policies::load(crate::assets::policies()).map_err(Failure::usage)?;
+    let policies = Policies::load_trusted(crate::assets::policies()).map_err(Failure::usage)?;
     match roster::read(policies.reading_rules().map_err(Failure::usage)?, &bytes, sheet) {
         Ok(roster) => Ok(roster.rows),
         Err(error @ RosterError::ChooseSheet(_)) => {

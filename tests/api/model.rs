@@ -131,7 +131,7 @@ impl Rounds {
     fn start(server: &Server) -> Self {
         let (service, (stop, mut stopped)) = (Arc::clone(&server.service), oneshot::channel());
         let task = tokio::spawn(async move {
-            while tokio::time::timeout(Duration::from_millis(25), &mut stopped).await.is_err() {
+            while tokio::time::timeout(Duration::from_millis(150), &mut stopped).await.is_err() {
                 let _tried_again = service.catch_up().await;
             }
         });

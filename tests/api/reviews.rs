@@ -72,11 +72,8 @@ impl Scene {
     /// Waits until this is the public word: the service says it within moments.
     async fn published(&self, (status, purposes): (&str, &[&str])) {
         let word = Some((status.to_owned(), purposes.iter().map(|it| (*it).to_owned()).collect()));
-        let deadline = Instant::now() + TIMEOUT;
-        while self.word().await != word {
-            assert!(Instant::now() < deadline, "{word:?} was not published");
-            self.server.run_jobs().await;
-        }
+        let is_published = async || (self.word().await == word).then_some(());
+        self.server.until(&format!("the status {word:?}"), is_published).await;
     }
 
     async fn withdraw(&self, scope: Scope) {
@@ -387,11 +384,9 @@ async fn one_that_cannot_be_decided_keeps_no_other_from_it() {
     // Without its key nothing that was said about the first can be read.
     server.service.vault().erase_submission(scene.id()).await.unwrap();
     scene.ask_for_scans().await;
-    let deadline = Instant::now() + TIMEOUT;
-    while server.shown(owner, other.id).await["state"] != "reviewed" {
-        assert!(Instant::now() < deadline, "the second was not decided again");
-        server.run_jobs().await;
-    }
+    let is_decided =
+        async || (server.shown(owner, other.id).await["state"] == "reviewed").then_some(());
+    server.until("a new decision about the second", is_decided).await;
 }
 
 impl Scene {

@@ -221,18 +221,12 @@ async fn what_came_before_the_connection_broke_is_kept() {
 /// The offset once the service has noticed that nobody sends any more.
 async fn settled(scene: &Scene, name: Hash) -> u64 {
     let mut last = 0;
-    for _ in 0..100 {
-        tokio::time::sleep(Duration::from_millis(100)).await;
+    let is_still = async || {
         let answer = scene.state(name).await;
-        if answer.status == 204 {
-            let offset: u64 = answer.header("upload-offset").parse().unwrap();
-            if offset > 0 && offset == last {
-                return offset;
-            }
-            last = offset;
-        }
-    }
-    last
+        let offset: u64 = (answer.status == 204).then(|| answer.header("upload-offset").parse().unwrap())?;
+        (std::mem::replace(&mut last, offset) == offset && offset > 0).then_some(offset)
+    };
+    crate::support::wait::eventually("the end of the upload", is_still).await
 }
 
 fn sequence(files: &[(Hash, Vec<u8>)]) -> Vec<u8> {

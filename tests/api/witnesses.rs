@@ -31,16 +31,12 @@ fn demands(server: &Server, witnesses: &[&Witness], least: usize) -> TrustPolicy
 
 /// Waits until the newest checkpoint has everything, and a policy trusts it.
 async fn trusted(server: &Server, policy: &TrustPolicy) -> (Vec<u8>, TrustedCheckpoint) {
-    let mut problem = String::new();
-    for _ in 0..600 {
+    let newest = async || {
         let note = server.get("/checkpoint").send().await.status(200).body;
-        match policy.evaluate(&note) {
-            Ok(trusted) if trusted.checkpoint().size() == server.size() => return (note, trusted),
-            judged => problem = format!("{judged:?}"),
-        }
-        server.run_jobs().await;
-    }
-    panic!("the newest checkpoint is not trusted: {problem}");
+        let trusted = policy.evaluate(&note).ok()?;
+        (trusted.checkpoint().size() == server.size()).then_some((note, trusted))
+    };
+    server.until("trust in the newest checkpoint", newest).await
 }
 
 /// Another entry.
@@ -246,15 +242,12 @@ async fn witnesses_that_fail_harm_nobody_and_nothing_false_is_kept() {
 
 /// Waits until the metrics have a line with all these words.
 async fn measured(server: &Server, words: &[&str]) {
-    for _ in 0..600 {
+    let is_there = async || {
         let metrics = server.get("/metrics").send().await.status(200).body;
         let metrics = String::from_utf8(metrics).unwrap();
-        if metrics.lines().any(|line| words.iter().all(|word| line.contains(word))) {
-            return;
-        }
-        server.run_jobs().await;
-    }
-    panic!("no such metric: {words:?}");
+        metrics.lines().any(|line| words.iter().all(|word| line.contains(word))).then_some(())
+    };
+    server.until(&format!("the metric {words:?}"), is_there).await;
 }
 
 /// A cosignature that says something else than was signed.

@@ -15,6 +15,7 @@ use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, names, text},
 };
+use crate::support::wait;
 
 const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/crates/scrub/tests/files");
 
@@ -268,8 +269,7 @@ fn more_than_a_hundred_findings_can_be_accepted() {
     let listed = redaction_check(&submitted)["accepted_findings"].take();
     let group = json!({ "finding": "all:personal.email", "category": "contact", "reason": "A public directory." });
     assert!(listed.as_array().unwrap().contains(&group), "{listed}");
-    let scan = (0..600).find_map(|_| {
-        thread::sleep(Duration::from_millis(100));
+    let scan = wait::attempts("the scan").find_map(|()| {
         let custody = scene.custody(submitted["submission"].as_str().unwrap());
         custody["events"].as_array().unwrap().iter().find(|event| event["kind"] == "scan").cloned()
     });

@@ -19,6 +19,7 @@ use crate::cli::{
     takedown::{reaches, step, until},
 };
 use crate::support::TIMEOUT;
+use crate::support::wait;
 
 /// What somebody says who has nothing left.
 pub const ALL_GONE: [&str; 7] =
@@ -49,15 +50,10 @@ impl Taken {
 
     /// What cases ask the lab to remove, once one does.
     fn removals(&self) -> Value {
-        let end = Instant::now() + TIMEOUT;
-        loop {
+        wait::until("a request to remove", || {
             let listed = self.released.scene.run("lab", &["removals", "list"]).exits(DONE).json();
-            if listed["removals"] != json!([]) {
-                return listed["removals"].clone();
-            }
-            assert!(Instant::now() < end, "nobody asked");
-            std::thread::sleep(Duration::from_millis(100));
-        }
+            (listed["removals"] != json!([])).then(|| listed["removals"].clone())
+        })
     }
 
     fn staging(&self) -> PathBuf {
@@ -81,16 +77,10 @@ impl Taken {
 
 /// Waits until the log says of so many submissions that they may not be used.
 pub fn published(scene: &Scene, not_usable: u32) {
-    let (state, end) = (scene.at("log.state"), Instant::now() + TIMEOUT);
-    while Instant::now() < end {
-        let sync = ["sync", "--state", &state, "--purpose", "evaluation"];
-        let synced = scene.run("lab", &sync).exits(DONE).json();
-        if synced["not_usable"] == not_usable {
-            return;
-        }
-        std::thread::sleep(Duration::from_millis(100));
-    }
-    panic!("nobody published it");
+    let sync = ["sync", "--state", &scene.at("log.state"), "--purpose", "evaluation"];
+    wait::until("the statuses", || {
+        (scene.run("lab", &sync).exits(DONE).json()["not_usable"] == not_usable).then_some(())
+    });
 }
 
 /// Places a hold that names the lab; answers with its id.
@@ -510,16 +500,12 @@ fn what_no_case_asks_about_is_signed_afterwards_and_once() {
 
 /// Follows the log up to its last entry; answers with where that is kept, and the size.
 fn followed(scene: &Scene) -> (String, u64) {
-    let (state, entries, end) = (scene.at("log.state"), scene.entries(), Instant::now() + TIMEOUT);
-    loop {
+    let (state, entries) = (scene.at("log.state"), scene.entries());
+    let size = wait::until("a checkpoint of every entry", || {
         let synced = scene.run("lab", &["sync", "--state", &state]).exits(DONE).json();
-        let size = synced["size"].as_u64().unwrap();
-        if size >= entries {
-            return (state, size);
-        }
-        assert!(Instant::now() < end, "no checkpoint has it all");
-        std::thread::sleep(Duration::from_millis(100));
-    }
+        synced["size"].as_u64().filter(|size| *size >= entries)
+    });
+    (state, size)
 }
 
 /// A copy of the log went on by itself: what it says of withdrawals is not what the other one says.
@@ -554,13 +540,11 @@ fn a_log_with_another_past_decides_about_nothing() {
     assert!(refused["error"].as_str().unwrap().contains("is inconsistent with"), "{refused}");
     assert_eq!(names(&released.scene.path("release")), before);
     // Longer than what is known, it is found out by its entries.
-    let (longer, end) = (released.scene.at("fork.state"), Instant::now() + TIMEOUT);
-    while run("lab", &["sync", "--state", &longer]).exits(DONE).json()["size"].as_u64()
-        <= Some(size)
-    {
-        assert!(Instant::now() < end, "it does not grow");
-        std::thread::sleep(Duration::from_millis(100));
-    }
+    let longer = released.scene.at("fork.state");
+    wait::until("the copy to grow", || {
+        let synced = run("lab", &["sync", "--state", &longer]).exits(DONE).json();
+        (synced["size"].as_u64() > Some(size)).then_some(())
+    });
     let known = fs::read(&state).unwrap();
     let refused = run("lab", &["sync", "--state", &state]).exits(REFUSED).json();
     assert!(refused["error"].as_str().unwrap().contains("two histories"), "{refused}");

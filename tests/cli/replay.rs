@@ -15,6 +15,7 @@ use crate::cli::{
     support::{DONE, REFUSED, Run, SERVICE, USAGE, attestry},
 };
 use crate::support::TIMEOUT;
+use crate::support::wait;
 
 fn replay(scene: &Scene, by: &str, submission: &str) -> Run {
     scene.run(by, &["policy", "replay", submission])
@@ -42,15 +43,10 @@ fn change(database: &Path, statement: &str) {
 }
 
 fn wait_until_nothing_is_cleared(scene: &Scene, submission: &str) {
-    let end = Instant::now() + TIMEOUT;
-    loop {
+    wait::until("the clearance to end", || {
         let custody = scene.run("cara", &["custody", submission]).exits(DONE).json();
-        if custody["submission"]["cleared_for"] == serde_json::json!([]) {
-            return;
-        }
-        assert!(Instant::now() < end, "{custody}");
-        thread::sleep(Duration::from_millis(50));
-    }
+        (custody["submission"]["cleared_for"] == serde_json::json!([])).then_some(())
+    });
 }
 
 /// Position of the first decision about a submission.

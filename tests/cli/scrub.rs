@@ -8,6 +8,7 @@ use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, names, text},
 };
+use crate::support::wait;
 
 /// A key of the right form, which opens nothing.
 const KEY: &str = "AWS_ACCESS_KEY_ID=AKIAQ3EGRLMZ7TPDW2XN\n";
@@ -159,8 +160,7 @@ fn the_service_searches_the_same_and_says_so() {
     let scene = Scene::scanning(&[]);
     let submitted = scene.submitted("out");
     let id = submitted["submission"].as_str().unwrap();
-    let scan = (0..600).find_map(|_| {
-        thread::sleep(Duration::from_millis(100));
+    let scan = wait::attempts("the scan").find_map(|()| {
         let custody = scene.custody(id);
         let mut events = custody["events"].as_array().unwrap().iter();
         events.find(|event| event["kind"] == "scan").cloned()

@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use crate::support::TIMEOUT;
 
-const STEP: Duration = Duration::from_millis(2);
+const STEP: Duration = Duration::from_millis(5);
 
 /// A folder without a model, so that tests do not use the one installed on the machine.
 pub const NO_MODEL: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/no-model");
@@ -73,8 +73,13 @@ pub fn program(arguments: &[&str]) -> Command {
         }
     }
     command.env("ATTESTRY_MODEL_DIR", NO_MODEL);
+    // No test needs the system's certificate authorities, and reading them is a large part of a short command.
+    command.env("SSL_CERT_FILE", NO_REAL_AUTHORITY).env_remove("SSL_CERT_DIR");
     command
 }
+
+const NO_REAL_AUTHORITY: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fuzz/corpus/timestamp/pins/roots.pem");
 
 /// Runs the program to its end.
 pub fn attestry(arguments: &[&str]) -> Run {
@@ -110,8 +115,8 @@ fn wait(child: &mut Child) -> Option<i32> {
     None
 }
 
-/// Short, so that tests do not wait whole seconds for background jobs.
-pub const JOB_INTERVAL_MS: &str = "200";
+/// Shorter than the default, so that tests wait less for background jobs; at 200 ms, idle jobs cost a tenth of a core.
+pub const JOB_INTERVAL_MS: &str = "500";
 
 /// A service in a process of its own; killed when dropped.
 pub struct Service {

@@ -9,6 +9,7 @@ use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, Run, Service, USAGE, attestry, finish, names, program},
 };
+use crate::support::wait;
 
 const DAY_S: i64 = 24 * 60 * 60;
 
@@ -28,15 +29,11 @@ pub fn moved_clock(scene: &Scene) -> String {
 
 /// Follows the log until it has published such a word; answers with what was new then.
 pub fn published(scene: &Scene, state: &str, wanted: &str) -> serde_json::Value {
-    for _ in 0..100 {
+    wait::until(wanted, || {
         let synced = sync(scene, "cara", state).exits(DONE).json();
         let changed = synced["changed"].as_object().unwrap();
-        if changed.values().any(|word| word["status"] == wanted) {
-            return synced;
-        }
-        std::thread::sleep(std::time::Duration::from_millis(100));
-    }
-    panic!("nobody published {wanted}");
+        changed.values().any(|word| word["status"] == wanted).then_some(synced)
+    })
 }
 
 #[test]
@@ -93,10 +90,10 @@ fn a_log_that_was_cut_short_is_refused() {
         scene.enroll(member, &scene.invite(&["contractor"]));
     }
     let (state, entries) = (scene.at("log.state"), scene.entries());
-    // The next checkpoint comes within a second.
-    while sync(&scene, "me", &state).exits(DONE).json()["size"].as_u64().unwrap() < entries {
-        std::thread::sleep(std::time::Duration::from_millis(100));
-    }
+    wait::until("the next checkpoint", || {
+        let size = sync(&scene, "me", &state).exits(DONE).json()["size"].as_u64().unwrap();
+        (size >= entries).then_some(())
+    });
     let known = fs::read(&state).unwrap();
     let old = Service::start_with(&kept.join("log"), &["--no-scan"]);
     let key = scene.key("me");
@@ -115,13 +112,10 @@ fn a_release_is_judged_by_what_was_followed_since() {
     let (scene, state) = (&released.scene, released.scene.at("log.state"));
     let directory = scene.path("release");
     // The next checkpoint comes within a second.
-    let size = loop {
+    let size = wait::until("a checkpoint with the release", || {
         let size = sync(scene, "lab", &state).exits(DONE).json()["size"].as_u64().unwrap();
-        if size > made["index"].as_u64().unwrap() {
-            break size;
-        }
-        std::thread::sleep(std::time::Duration::from_millis(100));
-    };
+        (size > made["index"].as_u64().unwrap()).then_some(size)
+    });
     let as_of = size.to_string();
     let (code, report) = released.verify(&directory, &["--as-of", &as_of]);
     assert_eq!((code, &report["releases"][0]["verdict"]), (REFUSED, &"not-proven".into()));
@@ -189,14 +183,10 @@ fn an_officer_finds_work_by_its_files() {
     let (scene, id) = handed_in();
     scene.join("pilot", "legal", "lena");
     let found = |more: &[&str]| {
-        for _ in 0..100 {
+        wait::until(&format!("a match for {more:?}"), || {
             let found = scene.run("lena", &[&["search"], more].concat()).exits(DONE).json();
-            if found["found"].as_array().is_some_and(|it| !it.is_empty()) {
-                return found["found"][0]["submission"].clone();
-            }
-            std::thread::sleep(std::time::Duration::from_millis(100));
-        }
-        panic!("{more:?} is not found");
+            found["found"].get(0).map(|first| first["submission"].clone())
+        })
     };
     let copy = scene.at("work/src/main.rs");
     assert_eq!(found(&["--file", &copy]), id.as_str());

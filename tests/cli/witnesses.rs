@@ -17,17 +17,14 @@ use crate::cli::{
     takedown::until,
     witness::{Manner, Witness, quorum},
 };
+use crate::support::wait;
 
 /// Waits until a witness signed a checkpoint of so many entries; answers with its size.
 fn cosigned(scene: &Scene, entries: u64) -> u64 {
-    for _ in 0..600 {
+    wait::until("a cosignature", || {
         let newest = scene.get_json("/api/v1/cosignatures")[0]["size"].as_u64();
-        if let Some(size) = newest.filter(|size| *size >= entries) {
-            return size;
-        }
-        thread::sleep(Duration::from_millis(50));
-    }
-    panic!("nobody cosigns: {}", scene.service.operators_log());
+        newest.filter(|size| *size >= entries)
+    })
 }
 
 /// Makes a release.

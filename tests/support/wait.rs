@@ -9,23 +9,23 @@ pub const TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Pauses that start short and grow, so that a quick condition costs no time and a slow one little CPU.
 fn pauses(what: &str) -> impl FnMut() -> Duration {
-    let (started, mut pause) = (Instant::now(), Duration::from_millis(5));
+    let (started, mut pause) = (Instant::now(), Duration::from_millis(10));
     move || {
         assert!(started.elapsed() < TIMEOUT, "timed out waiting for: {what}");
-        pause = (pause * 2).min(Duration::from_millis(200));
+        pause = (pause * 2).min(Duration::from_millis(400));
         pause
     }
 }
 
+/// One item per attempt, with a pause between two. It never ends: after [`TIMEOUT`], it fails the test.
+pub fn attempts(what: &str) -> impl Iterator<Item = ()> {
+    let mut pause = pauses(what);
+    std::iter::once(()).chain(std::iter::repeat_with(move || std::thread::sleep(pause())))
+}
+
 /// Asks until `found` has a result.
 pub fn until<T>(what: &str, mut found: impl FnMut() -> Option<T>) -> T {
-    let mut pause = pauses(what);
-    loop {
-        if let Some(found) = found() {
-            return found;
-        }
-        std::thread::sleep(pause());
-    }
+    attempts(what).find_map(|()| found()).unwrap()
 }
 
 /// As [`until`], in an asynchronous test.

@@ -90,8 +90,11 @@ pub(crate) struct LoadedRule {
 /// Stack for the deepest rule that `bounds` lets through, with room to spare.
 const VALIDATOR_STACK_BYTES: usize = 32 << 20;
 
-/// Reads and checks every `*.cedar` file and the schema.
-pub(crate) fn load(files: &[(&str, &[u8])]) -> Result<(Schema, Vec<LoadedRule>), LoadError> {
+/// Reads every `*.cedar` file and the schema, and validates the rules unless the bundle is trusted.
+pub(crate) fn load(
+    files: &[(&str, &[u8])],
+    is_trusted: bool,
+) -> Result<(Schema, Vec<LoadedRule>), LoadError> {
     let schema_file = files.iter().find(|(path, _)| *path == SCHEMA_PATH);
     let schema = text_of(schema_file.ok_or(LoadError::SchemaMissing)?, Kind::Schema)?;
     let schema = parse_schema(schema)?;
@@ -106,7 +109,7 @@ pub(crate) fn load(files: &[(&str, &[u8])]) -> Result<(Schema, Vec<LoadedRule>),
             let (place, message) = locate(file.0, text, &errors, 0);
             LoadError::Syntax { place, message }
         })?;
-        rules.extend(rules_of(file.0, text, &schema, &set)?);
+        rules.extend(rules_of(file.0, text, &schema, &set, is_trusted)?);
     }
     if rules.is_empty() {
         return Err(LoadError::NoRules);
@@ -219,24 +222,28 @@ fn rules_of(
     text: &str,
     schema: &Schema,
     set: &PolicySet,
+    is_trusted: bool,
 ) -> Result<Vec<LoadedRule>, LoadError> {
     let begins = beginnings(text, set);
     let begins = |id: &CedarId| begins.get(id).copied().unwrap_or(0);
     if let Some(template) = set.templates().map(Template::id).min_by_key(|id| begins(id)) {
         return Err(LoadError::Template { place: Place::of(file, text, begins(template)) });
     }
-    let validator = Validator::new(schema.clone());
-    // What it does not check for want of stack, it does not report.
-    let checked =
-        stacker::grow(VALIDATOR_STACK_BYTES, || validator.validate(set, ValidationMode::Strict));
-    let errors = checked.validation_errors().map(|e| (e.policy_id(), e as &dyn Diagnostic));
-    let warnings = checked.validation_warnings().map(|w| (w.policy_id(), w as &dyn Diagnostic));
-    let faults = errors.chain(warnings).map(|(id, fault)| {
-        let from = begins(id);
-        (start_of(fault).unwrap_or(from), locate(file, text, fault, from))
-    });
-    if let Some((_, (place, message))) = faults.min_by_key(|(byte, _)| *byte) {
-        return Err(LoadError::Invalid { place, message });
+    if !is_trusted {
+        let validator = Validator::new(schema.clone());
+        // What it does not check for want of stack, it does not report.
+        let checked = stacker::grow(VALIDATOR_STACK_BYTES, || {
+            validator.validate(set, ValidationMode::Strict)
+        });
+        let errors = checked.validation_errors().map(|e| (e.policy_id(), e as &dyn Diagnostic));
+        let warnings = checked.validation_warnings().map(|w| (w.policy_id(), w as &dyn Diagnostic));
+        let faults = errors.chain(warnings).map(|(id, fault)| {
+            let from = begins(id);
+            (start_of(fault).unwrap_or(from), locate(file, text, fault, from))
+        });
+        if let Some((_, (place, message))) = faults.min_by_key(|(byte, _)| *byte) {
+            return Err(LoadError::Invalid { place, message });
+        }
     }
     let clearance = Scope::of_clearance(schema);
     let mut rules = Vec::new();

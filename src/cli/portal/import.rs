@@ -114,7 +114,7 @@ fn token(path: &Path) -> Result<String, Failure> {
 /// The rows of a list.
 pub fn read(path: &Path, sheet: Option<&str>) -> Result<Vec<Row>, Failure> {
     let bytes = at_most(path, ROSTER_BYTES_MAX as u64 + 1)?;
-    let policies = Policies::load(crate::assets::policies()).map_err(Failure::usage)?;
+    let policies = Policies::load_trusted(crate::assets::policies()).map_err(Failure::usage)?;
     let rules = policies.reading_rules().map_err(Failure::usage)?;
     list::read(rules, &bytes, sheet).map_err(|cause| unusable(path, cause))
 }

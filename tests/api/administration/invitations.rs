@@ -116,15 +116,11 @@ async fn invitations_are_emailed_and_a_refused_address_is_shown() {
         );
     }
     let browser = sign_in(&server, &eve).await;
-    let mut undelivered = Vec::new();
-    for _ in 0..600 {
-        undelivered =
-            rows(&page(&server, &browser, "/program/people?show=undelivered").await, "people");
-        if !undelivered.is_empty() {
-            break;
-        }
-        server.run_jobs().await;
-    }
+    let listed = async || {
+        let shown = page(&server, &browser, "/program/people?show=undelivered").await;
+        Some(rows(&shown, "people")).filter(|rows| !rows.is_empty())
+    };
+    let undelivered = server.until("an undelivered invitation", listed).await;
     assert_eq!(undelivered.len(), 1);
     assert!(undelivered[0].starts_with("Person 0000 never@example.org W-0"), "{undelivered:?}");
 }

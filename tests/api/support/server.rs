@@ -143,10 +143,16 @@ impl Server {
         eventually("the decisions that are due", is_settled).await;
     }
 
-    /// Starts a run of every background job, and gives it a moment. For loops that wait for what a job does.
-    pub async fn run_jobs(&self) {
-        self.tick.fire();
-        tokio::time::sleep(Duration::from_millis(50)).await;
+    /// Runs the background jobs until `found` has a result.
+    pub async fn until<T>(&self, what: &str, mut found: impl AsyncFnMut() -> Option<T>) -> T {
+        let attempt = async || {
+            let found = found().await;
+            if found.is_none() {
+                self.tick.fire();
+            }
+            found
+        };
+        eventually(what, attempt).await
     }
 
     /// The service's time, Unix seconds.

@@ -101,15 +101,8 @@ impl Scene {
     }
 
     /// Waits for what the service does by itself.
-    pub async fn until<T>(&self, what: &str, mut found: impl AsyncFnMut() -> Option<T>) -> T {
-        let deadline = Instant::now() + TIMEOUT;
-        loop {
-            if let Some(found) = found().await {
-                return found;
-            }
-            assert!(Instant::now() < deadline, "not in time: {what}");
-            self.server.run_jobs().await;
-        }
+    pub async fn until<T>(&self, what: &str, found: impl AsyncFnMut() -> Option<T>) -> T {
+        self.server.until(what, found).await
     }
 
     pub async fn state(&self, case: Uuid) -> String {

@@ -12,6 +12,7 @@ use serde_json::json;
 use super::{ENTER, Site, office::change_to};
 use crate::cli::{releases::Released, support::DONE};
 use crate::support::TIMEOUT;
+use crate::support::wait;
 
 /// What would run if anything typed became markup.
 const HOSTILE: &str = "<img src=x onerror=\"document.title='owned'\">\"'&{{7*7}}";
@@ -35,15 +36,10 @@ fn sign(site: &Site, name: &str, title: &str) {
 
 /// Opens a page again until it has these words.
 fn until(site: &Site, path: &str, words: &str) {
-    let end = Instant::now() + TIMEOUT;
-    loop {
+    wait::until(words, || {
         site.go(path);
-        if site.words().contains(words) {
-            return;
-        }
-        assert!(Instant::now() < end, "{words}: {}", site.words());
-        std::thread::sleep(Duration::from_millis(200));
-    }
+        site.words().contains(words).then_some(())
+    });
 }
 
 /// A program with two released submissions, and an agreement that nobody accepted yet.

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::{ENTER, Site, office::sign};
 use crate::cli::{scene::Scene, support::DONE};
+use crate::support::wait;
 
 /// What would run if a file or its name became markup.
 const HOSTILE: &str = "<img src=x onerror=\"document.title='owned'\">'&";
@@ -33,8 +34,7 @@ fn searched() -> (Scene, String) {
     .unwrap();
     fs::write(scene.path("request/dot.png"), STANDARD.decode(PICTURE).unwrap()).unwrap();
     let id = scene.submission_of("cara");
-    let found = (0..600).any(|_| {
-        thread::sleep(Duration::from_millis(100));
+    let found = wait::attempts("the service").any(|()| {
         let custody = scene.run("cara", &["custody", &id]).exits(DONE).json();
         custody["events"].as_array().unwrap().iter().any(|event| event["kind"] == "scan")
     });
@@ -312,10 +312,7 @@ fn whoever_looks_is_logged_with_the_purpose_of_their_office() {
     other.shows("My submissions");
     is_refused(&other, 404, &picture);
     scene.run("cara", &["withdraw", &id, "--yes"]).exits(DONE);
-    let is_locked = (0..600).any(|_| {
-        thread::sleep(Duration::from_millis(100));
-        state(&scene, &id) == "quarantined"
-    });
+    let is_locked = wait::attempts("the service").any(|()| state(&scene, &id) == "quarantined");
     assert!(is_locked, "{}", state(&scene, &id));
     is_refused(&site, 403, &picture);
 }

@@ -60,8 +60,21 @@ impl PolicyEngine {
     /// # Errors
     /// See [`LoadError`]; the first fault in the order of files and lines.
     pub fn load(files: &[(&str, &[u8])]) -> Result<Self, LoadError> {
+        Self::read(files, false)
+    }
+
+    /// Loads a bundle that is known to pass [`Self::load`] and to know flags, without validating it again.
+    ///
+    /// # Errors
+    /// [`LoadError`] for a file that cannot be parsed.
+    #[doc(hidden)]
+    pub fn load_trusted(files: &[(&str, &[u8])]) -> Result<Self, LoadError> {
+        Self::read(files, true)
+    }
+
+    fn read(files: &[(&str, &[u8])], is_trusted: bool) -> Result<Self, LoadError> {
         let digest = bundle_digest(files)?;
-        let (schema, rules) = rules::load(files)?;
+        let (schema, rules) = rules::load(files, is_trusted)?;
         let words = Vocabulary::new();
         let slice = |scope| Slice::new(&schema, &rules, scope);
         let access = Action::ALL.iter().map(|action| slice(Scope::of(&schema, *action))).collect();
@@ -80,7 +93,7 @@ impl PolicyEngine {
             clearances,
             knows_flags,
         };
-        let knows_flags = probe::probe(&engine, &schema)?;
+        let knows_flags = is_trusted || probe::probe(&engine, &schema)?;
         Ok(Self { knows_flags, ..engine })
     }
 

@@ -81,9 +81,26 @@ impl Policies {
     /// # Errors
     /// [`PoliciesError`], with the place of the first fault.
     pub fn load(files: Vec<PolicyFileBytes>) -> Result<Self, PoliciesError> {
+        Self::read(files, false)
+    }
+
+    /// Reads the built-in bundle, whose rules the tests have validated.
+    ///
+    /// # Errors
+    /// [`PoliciesError`] for a file that cannot be parsed.
+    #[doc(hidden)]
+    pub fn load_trusted(files: Vec<PolicyFileBytes>) -> Result<Self, PoliciesError> {
+        Self::read(files, true)
+    }
+
+    fn read(files: Vec<PolicyFileBytes>, is_trusted: bool) -> Result<Self, PoliciesError> {
         let named: Vec<(&str, &[u8])> =
             files.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
-        let engine = PolicyEngine::load(&named)?;
+        let engine = if is_trusted {
+            PolicyEngine::load_trusted(&named)?
+        } else {
+            PolicyEngine::load(&named)?
+        };
         let clauses = ClauseCatalogue::parse(&named)?;
         let questions = Questions::load(&named)?;
         let rules = files.iter().find(|(path, _)| path == takedown::RULES_PATH);
