@@ -1,6 +1,6 @@
 //! What the service does in processes of their own: reading text in pictures, drawing pages, making PDF files.
 
-use std::{fs, path::Path, thread, time::Duration};
+use std::{fs, path::Path, time::Duration};
 
 use attestry::{
     ocr::Tesseract,

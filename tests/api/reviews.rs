@@ -1,7 +1,5 @@
 //! Reviews, and what follows from them: cleared, sent back, and un-cleared by whatever comes after.
 
-use std::time::Instant;
-
 use attestry::service::policies::Policies;
 use attestry_proof::{
     hash::Hash,
@@ -14,7 +12,6 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use crate::api::support::{Draft, Member, Refusal, Server, Work, new_id, review, withdrawal};
-use crate::support::TIMEOUT;
 
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 const SUPERSEDES_NOTHING: Refusal = (422, "supersedes-nothing", "Invalid superseded statement");

@@ -1,7 +1,5 @@
 //! Files on their way in: whole, in parts, broken off, resumed, many at once.
 
-use std::time::Duration;
-
 use attestry_proof::hash::Hash;
 use coset::cbor::Value;
 use reqwest::Method;
@@ -223,7 +221,8 @@ async fn settled(scene: &Scene, name: Hash) -> u64 {
     let mut last = 0;
     let is_still = async || {
         let answer = scene.state(name).await;
-        let offset: u64 = (answer.status == 204).then(|| answer.header("upload-offset").parse().unwrap())?;
+        let offset: u64 =
+            (answer.status == 204).then(|| answer.header("upload-offset").parse().unwrap())?;
         (std::mem::replace(&mut last, offset) == offset && offset > 0).then_some(offset)
     };
     crate::support::wait::eventually("the end of the upload", is_still).await

@@ -1,10 +1,6 @@
 //! `attestry policy replay`: what was decided is decided again, by whoever asks.
 
-use std::{
-    path::Path,
-    thread,
-    time::{Duration, Instant},
-};
+use std::path::Path;
 
 use serde_json::Value;
 
@@ -14,7 +10,6 @@ use crate::cli::{
     scene::Scene,
     support::{DONE, REFUSED, Run, SERVICE, USAGE, attestry},
 };
-use crate::support::TIMEOUT;
 use crate::support::wait;
 
 fn replay(scene: &Scene, by: &str, submission: &str) -> Run {

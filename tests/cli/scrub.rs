@@ -1,6 +1,6 @@
 //! `attestry scrub`, and the search that comes before every signature.
 
-use std::{fs, process::Command, thread, time::Duration};
+use std::{fs, process::Command};
 
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Policies that demand witnesses, and what they signed: in packs, in the page that checks them, and for commands
 //! that come between two cosignatures.
 
-use std::{fs, thread, time::Duration};
+use std::fs;
 
 use attestry_proof::log::note::VerifierKey;
 use serde_json::json;

@@ -27,15 +27,11 @@ mod search;
 mod sides;
 mod unstated;
 
-use std::time::Instant;
-
 use serde_json::Value;
 use uuid::Uuid;
 
 use crate::api::support::{Member, Server, Step, Work, case_approval, withdrawal};
 use attestry_proof::payload::withdrawal::Scope;
-
-use crate::support::TIMEOUT;
 
 pub use holds::matter_id;
 pub use notices::notice;

@@ -1,6 +1,6 @@
 //! Reviewers: from the list to a submission, its files, and the signed word about it.
 
-use std::{fs, thread, time::Duration};
+use std::fs;
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
