@@ -20,6 +20,15 @@ permit (
 )
 when { resource.clearancePolicy == "reviewed" };
 
+@id("clearance-commissioned")
+@says("under the clearance policy \"commissioned\", a submission is cleared on the standard terms, even if it was not done on the job")
+permit (
+    principal is Attestry::Service,
+    action == Attestry::Action::"grantClearance",
+    resource is Attestry::Dossier
+)
+when { resource.clearancePolicy == "commissioned" };
+
 // ---- statements by the contractor ----------------------------------------------------------
 
 @id("needs-request-manifest")

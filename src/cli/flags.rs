@@ -96,9 +96,14 @@ fn waived(text: &str) -> Result<ReviewedFinding, Failure> {
 }
 
 /// Warns a contractor of answers that will block clearance.
-pub(super) fn warn_of<'a>(payloads: impl Iterator<Item = &'a Payload>, output: &Output) {
+pub(super) fn warn_of<'a>(
+    payloads: impl Iterator<Item = &'a Payload>,
+    clearance_policy: &str,
+    output: &Output,
+) {
     let flags: BTreeSet<Flag> = payloads.flat_map(Payload::flags).collect();
-    let blocking = flags.into_iter().filter(|flag| flag.blocks());
+    let blocking =
+        flags.into_iter().filter(|flag| flag.blocks() && flag.applies_under(clearance_policy));
     let lines: Vec<String> =
         blocking.map(|flag| format!("  - {} ({flag})", flag.meaning())).collect();
     if !lines.is_empty() {

@@ -164,6 +164,12 @@ fn revoke(
     let registered =
         block_on(async { caller.connect().await?.revoke(thumbprint, reason, effective_at).await })?;
     output.good(format_args!("revoked {thumbprint} as of entry {}", registered.index));
+    if reason == "misuse" {
+        output.line(
+            "  their submissions, if any, are suspended until a legal officer decides the case",
+        );
+    }
+    output.line("  if this was a reviewer's key, the work it accepted is listed under Review, Second review");
     output.json(&registered);
     Ok(ExitCode::SUCCESS)
 }

@@ -37,8 +37,8 @@ pub enum Command {
 pub struct OpenArguments {
     /// Program name. It appears in the log, so choose one that reveals nothing confidential.
     name: String,
-    /// Clearance policy: standard, or reviewed if reviewers read every file and no scan is
-    /// required.
+    /// Clearance policy: standard; reviewed if reviewers read every file and no scan is
+    /// required; or commissioned if work that was not done on the job is accepted too.
     #[arg(long, default_value = "standard")]
     clearance: String,
     /// Maximum residual risk: none-known, low, medium or high.
@@ -232,7 +232,10 @@ fn work(arguments: &WorkArguments, output: &Output) -> Result<ExitCode, Failure>
         arguments.caller.connect().await?.work_list(&arguments.name, &arguments.show).await
     })?;
     if work.is_empty() {
-        output.line("no submissions");
+        output.line(match arguments.show.as_str() {
+            "all" => "no submissions".to_owned(),
+            shown => format!("no submissions are {shown}; --show all lists every one"),
+        });
     }
     for submission in &work {
         output.line(format_args!(

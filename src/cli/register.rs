@@ -49,7 +49,8 @@ pub async fn say(
         .map_err(|error| Failure::usage(format!("cannot create a temporary directory: {error}")))?;
     let kept = out.unwrap_or(passing.path());
     client.require_clock()?;
-    let reading = Reading::new(std::slice::from_ref(payload), catalogue)?;
+    let reading =
+        Reading::new(std::slice::from_ref(payload), catalogue)?.in_program_of(client).await;
     reading.show(yes && out.is_some(), output);
     submit::confirm(yes)?;
     reading.keep_texts(kept)?;

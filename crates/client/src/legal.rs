@@ -3,7 +3,7 @@
 use attestry_api::{
     legal::{
         cases::{CaseDetails, CaseInfo, CaseOpenedInfo, CaseShown, ListInfo, OpenCaseRequest},
-        holds::HoldInfo,
+        holds::{HoldInfo, InventoryInfo},
         notices::{NoticeAnswer, NoticeRequest},
         parties::{AnswerRequest, FollowedCaseInfo, OwnCaseInfo},
         recipients::{EscalateRequest, RecipientInfo, RemovalInfo},
@@ -110,6 +110,20 @@ impl Client {
     /// A [`Failure`] unless the caller is an officer of its program, or named by it.
     pub async fn hold(&self, id: Uuid) -> Result<HoldInfo, Failure> {
         self.get_signed(&format!("/api/v1/holds/{id}")).await
+    }
+
+    /// What a program contains, or one person's work in it under all of their keys.
+    ///
+    /// # Errors
+    /// A [`Failure`] unless the caller is a legal officer of the program.
+    #[doc(hidden)]
+    pub async fn inventory(
+        &self,
+        program: &str,
+        part: Option<(&str, &str)>,
+    ) -> Result<InventoryInfo, Failure> {
+        let query = part.map(|(name, value)| format!("?{name}={value}")).unwrap_or_default();
+        self.get_signed(&format!("/api/v1/programs/{program}/inventory{query}")).await
     }
 
     /// Sends a notice.

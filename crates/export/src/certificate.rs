@@ -172,11 +172,12 @@ fn record(document: &mut Document, dossier: &Dossier) {
         row("Last entry logged", Cell::text(format!("{}, service's clock", utc(dossier.as_of)))),
         row("Statements", Cell::text(format!("{} (Schedule A)", dossier.statements.len()))),
     ];
-    for (manifest, _) in &dossier.openings {
+    for version in dossier.versions() {
+        let manifest = version.manifest;
         let (files, size) = (manifest.count(), bytes(manifest.total_size()));
         let cell = Cell::text(format!("{files} files, {size} (Schedule B)"));
         let cell = cell.and_digest("commitment", manifest.commitment().to_string());
-        rows.push(row(&format!("Files, {}", manifest.role().as_str()), cell));
+        rows.push(row(&format!("Files, {}", version.folder()), cell));
     }
     rows.push(row("Exported for", Cell::text(index.reader.as_str())));
     let columns = [column("", 24.0), column("", 76.0)];
@@ -310,9 +311,8 @@ fn schedule_of_statements(document: &mut Document, dossier: &Dossier) {
 fn schedule_of_files(document: &mut Document, dossier: &Dossier) {
     document.section("Schedule B: files");
     let files = || {
-        let sides = dossier.openings.iter().map(|(manifest, _)| manifest);
-        sides.flat_map(|manifest| {
-            manifest.files().iter().map(|file| (manifest.role().as_str(), file))
+        dossier.versions().flat_map(|version| {
+            version.manifest.files().iter().map(move |file| (version.folder(), file))
         })
     };
     let count = files().count();

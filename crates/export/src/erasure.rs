@@ -34,6 +34,8 @@ pub struct Certificate {
     pub erasures: Vec<Erasure>,
     /// Submissions in the case that it has not erased.
     pub not_erased: usize,
+    /// Unsigned drafts with a copy that is still to be erased.
+    pub drafts_not_erased: usize,
     /// Whether the case has erasures or recipients that are not listed.
     pub is_shortened: bool,
     /// The decisions and approvals that the erasures rest on.
@@ -53,6 +55,8 @@ pub struct Erasure {
     pub erased: Erased,
     /// The entry that records it.
     pub index: u64,
+    /// Whether it is of copies in a portal draft.
+    pub is_draft: bool,
 }
 
 /// A legal officer's decision, or a second officer's approval of it.
@@ -138,18 +142,22 @@ impl Certificate {
     fn summary(&self, document: &mut Document) {
         let erased = || self.erasures.iter().map(|erasure| &erasure.erased);
         let latest = |time: Option<Timestamp>| time.map(utc).unwrap_or_default();
-        let (mut submissions, mut files) = (0, 0);
+        let (mut submissions, mut files, mut copies) = (0, 0, 0);
         for erasure in &self.erasures {
             match &erasure.scope {
                 ErasureScope::Everything => submissions += 1,
+                ErasureScope::Files(named) if erasure.is_draft => copies += named.len(),
                 ErasureScope::Files(named) => files += named.len(),
             }
         }
-        let what = match (submissions, files) {
+        let mut what = match (submissions, files) {
             (_, 0) => counted(submissions, "submission"),
             (0, _) => counted(files, "file"),
             _ => format!("{} and {}", counted(submissions, "submission"), counted(files, "file")),
         };
+        if copies > 0 {
+            what = format!("{what}; {} in portal drafts", counted(copies, "further file"));
+        }
         let confirmed = self.recipients.iter().filter(|it| it.answer == Answer::Confirmed).count();
         let recipients = match self.recipients.len() {
             0 => "No one had downloaded the content".to_owned(),
@@ -179,13 +187,14 @@ impl Certificate {
         document.paragraph(
             "The service destroyed the encryption keys of this content and deleted the stored data.",
         );
-        let rows = self.erasures.iter().map(|Erasure { scope, erased, index }| {
+        let rows = self.erasures.iter().map(|Erasure { scope, erased, index, is_draft }| {
             let what = match scope {
                 ErasureScope::Everything => {
-                    Cell::text("The whole submission: its files, file names and answers")
+                    Cell::text("The whole submission: every version of its files, their names, its answers and any portal originals")
                 }
                 ErasureScope::Files(files) => {
-                    let cell = Cell::text(counted(files.len(), "file"));
+                    let place = if *is_draft { " in a portal draft" } else { "" };
+ let cell = Cell::text(counted(files.len(), "file") + place);
                     files
                         .iter()
                         .fold(cell, |cell, file| cell.and_digest("SHA-256", file.to_string()))
@@ -265,6 +274,14 @@ impl Certificate {
         );
         if self.not_erased > 0 {
             items.push(&others);
+        }
+        let drafts = format!(
+            "*{}* still had a copy when this was issued. Its erasure is ordered, and only legal \
+             officers can read it until then.",
+            counted(self.drafts_not_erased, "portal draft")
+        );
+        if self.drafts_not_erased > 0 {
+            items.push(&drafts);
         }
         document.steps(&items);
     }

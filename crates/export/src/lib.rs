@@ -65,7 +65,7 @@ pub struct Dossier {
     pub statements: BTreeMap<u64, Vec<u8>>,
     /// Payloads by position, exactly as they were signed.
     pub payloads: BTreeMap<u64, Vec<u8>>,
-    /// File lists, exactly as they were committed to.
+    /// File lists, exactly as they were committed to: the current ones, then any earlier versions.
     pub openings: Vec<(Manifest, Vec<u8>)>,
     /// Policy files by path under the bundle's digest.
     pub policies: BTreeMap<String, Vec<u8>>,
@@ -111,6 +111,12 @@ pub struct Native {
 }
 
 impl Dossier {
+    /// Its manifests, each with its place in the history of its side.
+    pub(crate) fn versions(&self) -> impl Iterator<Item = pack::Version<'_>> {
+        let subject = self.index.subject;
+        self.openings.iter().map(move |(manifest, _)| self.evidence.version_of(subject, manifest))
+    }
+
     /// The files of the submission, in the order of their paths; none unless the pack has them.
     #[must_use]
     pub fn natives(&self) -> Vec<Native> {
@@ -118,12 +124,12 @@ impl Dossier {
             return Vec::new();
         }
         let mut natives: Vec<Native> = Vec::new();
-        for (manifest, _) in &self.openings {
-            let side = manifest.role().as_str();
+        for version in self.versions() {
+            let (manifest, folder) = (version.manifest, version.folder());
             let kept = |sha256| self.index.erased_files.binary_search(&Digest(sha256)).is_err();
             let files = manifest.files().iter().filter(|file| kept(file.sha256));
             natives.extend(files.map(|file| Native {
-                path: pack::native_path(side, &file.path),
+                path: pack::native_path(&folder, &file.path),
                 size: file.size,
                 sha256: file.sha256,
             }));
@@ -189,8 +195,8 @@ impl Dossier {
             add(format!("{}{}.json", pack::PAYLOADS, Hash::of(payload)), payload.clone());
         }
         for (manifest, openings) in &self.openings {
-            let side = manifest.role().as_str();
-            add(format!("{}{side}.json", pack::OPENINGS), openings.clone());
+            let name = self.evidence.version_of(self.index.subject, manifest).folder();
+            add(format!("{}{name}.json", pack::OPENINGS), openings.clone());
         }
         files
     }

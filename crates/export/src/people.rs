@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use attestry_proof::{
     cose::Subject,
     custody::CustodyEvent,
+    hash::Hash,
     pack::KeyChange,
     payload::{Payload, StatementKind, fields::Timestamp},
 };
@@ -73,6 +74,8 @@ pub struct Released {
     pub version: String,
     /// Its purpose.
     pub purpose: String,
+    /// The commitments to the task request and the deliverable that it delivered.
+    pub delivered: Option<[Hash; 2]>,
     /// Each key that downloaded it, with the time of its first download.
     pub downloads: Vec<(String, Timestamp)>,
 }

@@ -13,6 +13,10 @@ pub(super) fn readme(dossier: &Dossier) -> String {
     let (withheld, erased) = (count(PayloadState::Withheld), count(PayloadState::Erased));
     let left_out = left_out(index.reader, withheld);
     let natives = match !dossier.natives().is_empty() {
+        true if index.reader.is_shown_all() => {
+            "files/        the native files of the submission; earlier versions are in SIDE-vN/\n\
+             text/         their extracted text, by SHA-256 hash\n"
+        }
         true => "files/        the native files of the submission\n",
         false => "",
     };

@@ -189,7 +189,8 @@ fn every_rule_about_clearance_decides_in_some_case() {
     let engine = engine();
     let mut decided = BTreeSet::new();
     let refused = refusals().into_iter().map(|(facts, ..)| facts);
-    for facts in refused.chain([clear_facts(), reviewed_facts()]) {
+    let commissioned = with(|facts| facts.clearance_policy = "commissioned".into());
+    for facts in refused.chain([clear_facts(), reviewed_facts(), commissioned]) {
         decided.extend(engine.clear(&facts).deciding.iter().map(PolicyId::to_string));
     }
     let mut flags = Flags::default();

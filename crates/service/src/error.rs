@@ -46,7 +46,9 @@ pub enum ServiceError {
         thumbprint: Thumbprint,
     },
     /// The key was revoked.
-    #[error("the key {thumbprint} was revoked in entry {at}; sign with the key that replaced it")]
+    #[error(
+        "the key {thumbprint} was revoked in entry {at}; sign with the key that replaced it, or ask an administrator to recover your access"
+    )]
     RevokedKey {
         /// Which key.
         thumbprint: Thumbprint,
@@ -247,10 +249,10 @@ pub enum ServiceError {
         /// Which submission.
         submission: Uuid,
     },
-    /// A hold keeps the name of somebody.
+    /// A legal hold or an open case needs to know who someone is.
     #[error(
-        "this person's work is on legal hold, so their identity cannot be erased; a legal \
-         officer must release the hold first"
+        "this person or their work is part of a legal hold or an open case, so their identity \
+         cannot be erased; a legal officer must release the hold or close the case first"
     )]
     OwnerOnHold,
     /// A step of a case is not possible.
@@ -440,7 +442,7 @@ pub enum ServiceError {
     /// The person has a key in this program.
     #[error(
         "this person already has an active key in the program {program:?}; rotate that key \
-         instead of sending another invitation"
+         instead of sending another invitation, or revoke it before a lost key is replaced"
     )]
     HasKey {
         /// Which program.

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{BufReader, Read as _};
+use std::io::{BufRead as _, BufReader, Read as _};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use attestry_proof::hash::Hash;
 use attestry_proof::pack::combined::{self, CombinedIndex, Scope, natives_of};
 use attestry_proof::pack::{
-    CHECKPOINT, FILES, IndexError, LOAD_FILE, POLICIES, PackFault, PackFile, Reader,
+    CHECKPOINT, FILES, IndexError, LOAD_FILE, POLICIES, PackFault, PackFile, Reader, production,
 };
 use attestry_proof::payload::fields::{Digest, SubmissionId};
 use serde::Serialize;
@@ -235,8 +235,7 @@ impl GivenCombined {
             let reason = format!("{FILES} has files that belong to no submission in the pack");
             return Err(Problem(Verdict::Failed, "pack-contents", reason));
         }
-        let required = Digest(load_file.finish());
-        if !index.files.iter().any(|file| file.path == LOAD_FILE && file.sha256 == required) {
+        if proven_load_file(&mut archive, index)? != Some(load_file.finish()) {
             return Err(contents(PackFault::Derived { path: LOAD_FILE }));
         }
         // `None` is the least.
@@ -298,6 +297,36 @@ impl GivenCombined {
             Some((PackFile { path, ..file.clone() }, *self.md5.get(&file.sha256.0)?))
         });
         pack.complete_with(policies.into_iter(), natives);
+    }
+}
+
+/// The hash of the part of the load file that the manifests prove; `None` unless it is the one in the index.
+fn proven_load_file(
+    archive: &mut ZipArchive<BufReader<File>>,
+    index: &CombinedIndex,
+) -> Result<Option<Hash>, Problem> {
+    /// Longer than any line: it has a path three times.
+    const LINE_BYTES_MAX: u64 = 1 << 20;
+    let Some(listed) = index.files.iter().find(|file| file.path == LOAD_FILE) else {
+        return Ok(None);
+    };
+    let entry = archive.by_name(LOAD_FILE).map_err(|error| unreadable(LOAD_FILE, &error))?;
+    let mut reader = BufReader::new(entry.take(listed.size + 1));
+    let (mut whole, mut proven) = (ContentHasher::default(), ContentHasher::default());
+    let (mut line, mut is_production) = (Vec::new(), None);
+    loop {
+        line.clear();
+        let read = (&mut reader).take(LINE_BYTES_MAX).read_until(b'\n', &mut line);
+        if read.map_err(|error| unreadable(LOAD_FILE, &error))? == 0 {
+            return Ok((whole.finish() == listed.sha256.0).then(|| proven.finish()));
+        }
+        whole.update(&line);
+        match *is_production.get_or_insert_with(|| line == production::header().as_bytes()) {
+            true => {
+                proven.update(production::proven_line(&String::from_utf8_lossy(&line)).as_bytes())
+            }
+            false => proven.update(&line),
+        }
     }
 }
 

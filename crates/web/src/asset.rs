@@ -195,7 +195,7 @@ impl Asset {
     }
 }
 
-/// A script or style sheet without what only its readers need: comments on lines of their own, and what stands before lines.
+/// A script or style sheet without what only its readers need: comments on lines of their own, indentation and most line breaks.
 /// No text in a script goes over several lines, which a test looks after.
 fn for_browsers(script: &str) -> String {
     let lines = script.lines().map(str::trim_start);
@@ -206,7 +206,8 @@ fn for_browsers(script: &str) -> String {
         let is_comment = line.starts_with("//") || is_in_block || is_block && line.ends_with("*/");
         !line.is_empty() && !is_comment
     });
-    lines.flat_map(|line| [line, "\n"]).collect()
+    let continues = |line: &str| line.ends_with(['{', ';', ',']) && !line.contains("//");
+    lines.flat_map(|line| [line, if continues(line) { "" } else { "\n" }]).collect()
 }
 
 /// Where browsers find an asset; nowhere for a name that is none, which a test rules out.
@@ -261,7 +262,7 @@ mod tests {
     #[test]
     fn scripts_keep_every_line_that_does_something() {
         let script = "// Why.\n/**\n * What.\n */\nif (a) {\n  /** @type {T} */\n  // How.\n  b(`//`); // Here.\n}\n\n";
-        assert_eq!(for_browsers(script), "if (a) {\nb(`//`); // Here.\n}\n");
+        assert_eq!(for_browsers(script), "if (a) {b(`//`); // Here.\n}\n");
         for asset in ASSETS.iter().filter(|asset| asset.name.ends_with(".js")) {
             let text = std::str::from_utf8(&asset.plain).unwrap();
             let is_open = |line: &&str| line.matches('`').count() % 2 == 1;

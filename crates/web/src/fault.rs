@@ -64,13 +64,12 @@ pub(super) const FOR_SCRIPTS: [&str; 7] = [
 /// Types whose detail says more than their message can, so that it is shown too.
 const SPECIFIC: [&str; 3] = ["malformed-request", "case-step", "concerned-list"];
 /// Causes that share a problem type, by a phrase of their detail.
-const CAUSES: [(&str, &str); 12] = [
+const CAUSES: [(&str, &str); 11] = [
     (causes::EXCERPT_SHORT, "mend-excerpt"),
     (causes::SEARCH_EMPTY, "mend-search-empty"),
     (causes::SEARCH_OPERATOR, "mend-search-operator"),
     (causes::SEARCH_DATES, "mend-search-dates"),
     (causes::SEARCH_PROGRAM, "mend-search-program"),
-    (causes::HOLD_EMPTY, "mend-hold-empty"),
     (causes::HOLD_LIMIT, "mend-hold-many"),
     (causes::RECEIVED_IN_FUTURE, "mend-received"),
     (causes::RECEIVED_LONG_AGO, "mend-received"),

@@ -45,7 +45,7 @@ const NAMED_VALUES: [(&str, &str); 9] = [
     ("Fact, maximum residual risk", "risk"),
 ];
 /// The grounds of the default takedown policy, each with a message `ground-ID`.
-const GROUNDS: [&str; 8] = [
+const GROUNDS: [&str; 9] = [
     "dmca-notice",
     "dsa-notice",
     "gdpr-erasure",
@@ -54,6 +54,7 @@ const GROUNDS: [&str; 8] = [
     "withdrawal",
     "court-order",
     "retention",
+    "misuse",
 ];
 
 /// A language that pages speak.
@@ -412,7 +413,7 @@ mod tests {
         add("reached", reached.split(' ').collect());
         add("came", Means::ALL.iter().map(|it| it.as_str()).collect());
         add("copy", RecipientState::ALL.iter().map(|it| it.as_str()).collect());
-        add("review-show", vec!["waiting", "sent-back", "cleared", "all"]);
+        add("review-show", vec!["waiting", "sent-back", "cleared", "second-review", "all"]);
         add("severity", vec!["critical", "high", "medium", "low", "not-read"]);
         add("topic", ReviewTopic::ALL.iter().map(|it| it.as_str()).collect());
         add("send-back", SendBackCode::ALL.iter().map(|it| it.as_str()).collect());
@@ -429,7 +430,7 @@ mod tests {
         add("identity", IdentityMethod::ALL.iter().map(|it| it.as_str()).collect());
         add("risk", words::ResidualRisk::ALL.iter().map(|it| it.as_str()).collect());
         add("file-kind", KINDS.iter().map(|(word, _)| *word).collect());
-        add("clearance", vec!["standard", "reviewed"]);
+        add("clearance", vec!["standard", "reviewed", "commissioned"]);
         add("explain-outcome", vec!["applies", "does-not-apply", "failed", "not-asked"]);
         add("explain-effect", vec!["permit", "forbid"]);
         add("action", Action::ALL.iter().map(|it| it.as_str()).collect());

@@ -13,6 +13,15 @@ use attestry_api::{
     releases::ReleaseRequest,
 };
 use attestry_client::Client;
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes},
+    keys::Signer as _,
+};
+use attestry_proof::payload::{
+    fields::{KeyId, SubmissionId},
+    hold::{Hold, HoldRelease, HoldScope},
+};
+use attestry_service::kernel::own_ids::own_id;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
 use uuid::Uuid;
@@ -22,13 +31,14 @@ use super::{
     machine::Machine,
     members::{Join, state},
     pack::submit_all,
+    statements::value,
 };
 use crate::cli::{
     block_on,
     office::Signing,
     output::{Failure, Output},
     review::{Verdict, draft},
-    submit,
+    submit, takedown,
     verify::judge,
 };
 
@@ -56,6 +66,7 @@ struct Measured {
     pack_bytes: u64,
     export_seconds: f64,
     verify_and_replay_seconds: f64,
+    hold_seconds: f64,
     service_memory_peak_bytes: Option<u64>,
     client_memory_peak_bytes: Option<u64>,
 }
@@ -108,6 +119,7 @@ async fn measure(
             pack_bytes,
             export_seconds,
             verify_and_replay_seconds: started.elapsed().as_secs_f64() - export_seconds,
+            hold_seconds: hold_and_release(&officer, &contractor, directory).await?,
             service_memory_peak_bytes: service.memory_peak_bytes(),
             client_memory_peak_bytes: peak_of(&own),
         };
@@ -115,6 +127,33 @@ async fn measure(
         packs.push(measured);
     }
     Ok(packs)
+}
+
+/// The seconds that it takes to place a legal hold on the contractor, with the preview of its scope.
+async fn hold_and_release(
+    officer: &Client,
+    contractor: &Client,
+    directory: &Path,
+) -> Result<f64, Failure> {
+    let (catalogue, signing) =
+        (submit::catalogue(officer).await?, Signing::unasked(directory.into()));
+    let hold = SubmissionId(own_id(random_bytes(&OsEntropy)));
+    let key = KeyId(contractor.signer()?.public_key().thumbprint());
+    let body = Hold {
+        hold,
+        program: value("main")?,
+        scope: HoldScope::Contractor(key),
+        matter: value("A v. B")?,
+        authority: value("A letter.")?,
+        custodians: Vec::new(),
+    };
+    let started = Instant::now();
+    officer.inventory("main", Some(("person", &key.to_string()))).await?;
+    state(officer, hold.0, &takedown::draft(&catalogue, body, &signing)?).await?;
+    let seconds = started.elapsed().as_secs_f64();
+    let body = HoldRelease { hold, reason: value("Settled.")? };
+    state(officer, hold.0, &takedown::draft(&catalogue, body, &signing)?).await?;
+    Ok(seconds)
 }
 
 /// Submits and accepts work of one small file, and waits until each is scanned and cleared.
@@ -173,6 +212,7 @@ fn show(measured: &Measured, output: &Output) {
     output.line(format_args!("  {}; memory peaks include the submitting", Machine::this()));
     output.row("export, s", measured.export_seconds, 1);
     output.row("verify and replay, s", measured.verify_and_replay_seconds, 1);
+    output.row("legal hold on the contractor, s", measured.hold_seconds, 2);
     output.row("pack, MiB", mebibytes(Some(measured.pack_bytes)), 0);
     output.row("service memory, MiB", mebibytes(measured.service_memory_peak_bytes), 0);
     output.row("client memory, MiB", mebibytes(measured.client_memory_peak_bytes), 0);

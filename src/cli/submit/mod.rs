@@ -296,7 +296,7 @@ async fn prepare_selected(
         })?
     };
     drafted.refuse_banned(client).await?;
-    let reading = Reading::new(&drafted.payloads, &catalogue)?;
+    let reading = Reading::new(&drafted.payloads, &catalogue)?.in_program_of(client).await;
     match asking {
         Some(asking) => asking.confirm(&reading, &found, (submission.yes, output))?,
         None => confirm(&reading)?,

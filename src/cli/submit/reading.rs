@@ -11,7 +11,9 @@ use attestry_client::{Client, write};
 use attestry_policy::clauses::{ClauseCatalogue, ClauseText};
 use attestry_proof::{
     hash::Hash,
-    payload::{Payload, envelope::ClauseReference, fields::Digest, text::is_shown_as_written},
+    payload::{
+        Payload, envelope::ClauseReference, fields::Digest, flags::Flag, text::is_shown_as_written,
+    },
 };
 use attestry_service::registration::envelopes::texts_named;
 use serde::Serialize;
@@ -21,6 +23,8 @@ use crate::cli::output::{Failure, Output};
 /// Statements that are about to be signed, with the texts they name.
 pub struct Reading<'a> {
     parts: Vec<Part<'a>>,
+    /// Of the signer's program; empty unless it changes a warning.
+    clearance_policy: String,
 }
 
 enum Part<'a> {
@@ -64,7 +68,24 @@ impl<'a> Reading<'a> {
             }
             parts.push(Part::Payload(payload));
         }
-        Ok(Self { parts })
+        Ok(Self { parts, clearance_policy: String::new() })
+    }
+
+    /// Asks for the program's clearance policy if that may allow an answer. Without a reply, the warning stays.
+    pub async fn in_program_of(mut self, client: &Client) -> Self {
+        if self.payloads().any(|payload| payload.flags().contains(&Flag::NotOnTheJob))
+            && let Ok([program]) = client.programs().await.as_deref()
+        {
+            self.clearance_policy.clone_from(&program.clearance_policy);
+        }
+        self
+    }
+
+    fn payloads(&self) -> impl Iterator<Item = &'a Payload> {
+        self.parts.iter().filter_map(|part| match part {
+            Part::Payload(payload) => Some(*payload),
+            Part::Text(_) => None,
+        })
     }
 
     fn render(&self, heading: impl Fn(&str) -> String) -> String {
@@ -94,11 +115,7 @@ impl<'a> Reading<'a> {
                 }
             }
         }
-        let payloads = self.parts.iter().filter_map(|part| match part {
-            Part::Payload(payload) => Some(*payload),
-            Part::Text(_) => None,
-        });
-        page + &crate::cli::facts::section(payloads, heading)
+        page + &crate::cli::facts::section(self.payloads(), heading)
     }
 
     /// Prints all of it. In JSON mode it goes to standard error, apart from the object, unless it is
@@ -114,11 +131,7 @@ impl<'a> Reading<'a> {
 
     /// Warns of answers that block clearance.
     pub(super) fn warn(&self, output: &Output) {
-        let payloads = self.parts.iter().filter_map(|part| match part {
-            Part::Payload(payload) => Some(*payload),
-            Part::Text(_) => None,
-        });
-        crate::cli::flags::warn_of(payloads, output);
+        crate::cli::flags::warn_of(self.payloads(), &self.clearance_policy, output);
     }
 
     /// Writes the texts below `out`, as they were shown.

@@ -1,15 +1,15 @@
 //! `attestry case`: what legal officers see of takedown cases, and what they decide. What is for those who
 //! submitted the content is in [`own`].
 
-use std::{fmt::Write as _, path::PathBuf, process::ExitCode};
+use std::{collections::BTreeSet, fmt::Write as _, path::PathBuf, process::ExitCode};
 
-use attestry_api::legal::cases::{CaseDetails, CaseInfo, ListInfo, OpenCaseRequest};
+use attestry_api::legal::cases::{CaseDetails, CaseInfo, CaseShown, ListInfo, OpenCaseRequest};
 use attestry_client::Client;
 use attestry_proof::{
     hash::Hash,
     payload::{
         case::{CaseApproval, CaseState, CaseStep, Concerned},
-        fields::{Date, Digest, SubmissionId},
+        fields::{Date, Digest, KeyId, SubmissionId},
         text::{Name, Passage},
     },
 };
@@ -99,6 +99,10 @@ pub struct StepArguments {
     /// repeated. Default: unchanged.
     #[arg(long = "concerns", value_name = "WHAT")]
     concerns: Vec<String>,
+    /// Add every submission of this key's holder, under any of their keys, to the affected content;
+    /// may be repeated.
+    #[arg(long = "person", value_name = "THUMBPRINT", allow_hyphen_values = true)]
+    people: Vec<String>,
     /// SHA-256 hash of evidence that is stored elsewhere; may be repeated.
     #[arg(long = "evidence", value_name = "SHA256")]
     evidence: Vec<String>,
@@ -163,24 +167,7 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
         block_on(async { arguments.caller.connect().await?.case_shown(arguments.case).await })?;
     output.heading(format_args!("case {}", case.details.case.id));
     output.line(told(&case.details));
-    for contractor in &case.contractors {
-        let fate = match contractor.identity.as_str() {
-            "erased-with-case" => {
-                "this is their own request, so the erasure includes their name and e-mail \
-                 address (if it is not, uphold it with --reason third-party-request)"
-            }
-            "still-needed" => {
-                "this is their own request, but they have other work or another program, so \
-                 their name is kept and the case does not close automatically (run attestry \
-                 program forget, or close it with --reason contractor-kept)"
-            }
-            _ => {
-                "their name and e-mail address are kept (if this is their own request, uphold it \
-                 with --reason contractor-request, or run attestry program forget)"
-            }
-        };
-        output.line(format_args!("  contractor {}: {fate}", contractor.key));
-    }
+    tell_contractors(&case, output);
     for submission in &case.without_address {
         output.line(format_args!(
             "  no e-mail address is known for the contractor of {submission}: notify them by \
@@ -190,6 +177,28 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
     crate::cli::flags::tell_duplicates(&case.duplicate_submissions, output);
     output.json(&case);
     Ok(ExitCode::SUCCESS)
+}
+
+/// What the case does to each contractor's name and address.
+fn tell_contractors(case: &CaseShown, output: &Output) {
+    for contractor in &case.contractors {
+        let fate = match contractor.identity.as_str() {
+            "erased-with-case" => {
+                "the case was upheld as their own request, so the erasure includes their name and \
+                 e-mail address"
+            }
+            "still-needed" => {
+                "this is their own request, but they have other work, another open case or another \
+                 program, so their name is kept and the case does not close automatically (run \
+                 attestry program forget later, and close it with --reason contractor-kept)"
+            }
+            _ => {
+                "their name and e-mail address are kept (if this is their own request, uphold it \
+                 with --reason contractor-request)"
+            }
+        };
+        output.line(format_args!("  contractor {}: {fate}", contractor.key));
+    }
 }
 
 /// A case, in lines.
@@ -339,13 +348,19 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
     }
     let because = arguments.because.as_deref();
     let statement = because.map(|text| read::<Passage>("--because", text)).transpose()?;
-    let reason = read("--reason", &arguments.reason)?;
+    let reason: Name = read("--reason", &arguments.reason)?;
     let evidence: Vec<Digest> =
         arguments.evidence.iter().map(|hex| read("--evidence", hex)).collect::<Result<_, _>>()?;
     let lines = arguments.concerns.iter().map(|what| line_of(what)).collect::<Result<_, _>>()?;
+    let people = arguments.people.iter().map(|key| read::<KeyId>("--person", key));
+    let people: Vec<KeyId> = people.collect::<Result<_, _>>()?;
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
         let ground = arguments.ground.as_deref();
+        let lines = with_work_of(&client, arguments.case, (lines, &people), output).await?;
+        if reason.as_str() == "contractor-request" {
+            output.caution("this reason also erases the contractor's name and e-mail address");
+        }
         let next = Next { to, reason, statement, lines, evidence, ground };
         let body = next_step(&client, arguments.case, next).await?;
         let (catalogue, signing) = (submit::catalogue(&client).await?, &arguments.signing);
@@ -360,6 +375,34 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)
+}
+
+/// These lines, or else the case's list, with all the work of these people.
+async fn with_work_of(
+    client: &Client,
+    case: Uuid,
+    (mut lines, people): (Vec<String>, &[KeyId]),
+    output: &Output,
+) -> Result<Vec<String>, Failure> {
+    if people.is_empty() {
+        return Ok(lines);
+    }
+    let shown = client.case(case).await?;
+    if lines.is_empty() {
+        lines = shown.concerned.into_iter().filter(|line| !line.ends_with(')')).collect();
+    }
+    for key in people {
+        let work =
+            client.inventory(&shown.case.program, Some(("person", &key.to_string()))).await?;
+        if work.count == 0 {
+            return Err(Failure::refused(format!("the holder of {key} has no submissions here")));
+        }
+        output.line(format_args!("  the holder of {key} has {} submissions", work.count));
+        let ids: BTreeSet<String> = work.submissions.iter().map(Uuid::to_string).collect();
+        lines.retain(|line| !line.split(' ').next().is_some_and(|id| ids.contains(id)));
+        lines.extend(ids);
+    }
+    Ok(lines)
 }
 
 /// What an officer decides, besides what follows from where the case is.
@@ -474,10 +517,11 @@ fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode, Fa
     let note = note.map(|text| read::<Passage>("--note", text)).transpose()?;
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
-        let shown = client.case(arguments.case).await?;
-        let body = agreement(&shown, note)?;
+        let shown = client.case_shown(arguments.case).await?;
+        let body = agreement(&shown.details, note)?;
         // What is agreed to is shown before it is signed.
-        output.line(told(&shown));
+        output.line(told(&shown.details));
+        tell_contractors(&shown, output);
         state(&client, (arguments.case, body), &arguments.signing, output).await
     })?;
     output.json(&object);

@@ -6,7 +6,7 @@ use attestry_api::{
     identity::keys::KeyInfo,
     legal::{
         holds::{CustodianInfo, HoldInfo},
-        searches::SearchRequest,
+        searches::{ContentSearchRequest, SearchRequest},
     },
 };
 use attestry_client::Client;
@@ -15,11 +15,13 @@ use attestry_platform::{
     keys::Signer as _,
 };
 use attestry_proof::payload::{
+    OfficialBody as _,
     fields::{KeyId, SubmissionId},
+    flags::PRESERVATION_CLAUSES,
     hold::{HeldByQuery, Hold, HoldAcknowledged, HoldRelease, HoldScope, MAX_HELD},
     key_event::MemberRole,
 };
-use attestry_service::legal::holds::what_somebody_has;
+use attestry_service::legal::holds::{programs_of, what_somebody_has};
 use uuid::Uuid;
 
 use super::{
@@ -28,8 +30,9 @@ use super::{
         office::Signing,
         output::{Failure, Output},
         pin::Caller,
+        submit,
     },
-    read, state, state_as,
+    draft_under, read, register, state, state_as,
 };
 
 /// What to do with holds.
@@ -73,7 +76,8 @@ pub struct PlaceArguments {
     /// Cover this submission; may be repeated.
     #[arg(long = "submission", value_name = "ID", conflicts_with_all = ["contractor", "everything", "release"])]
     submissions: Vec<Uuid>,
-    /// Cover all current and future submissions of this key.
+    /// Cover all current and future submissions and drafts of this key's holder, under any of their
+    /// keys.
     #[arg(
         long,
         value_name = "THUMBPRINT",
@@ -81,22 +85,22 @@ pub struct PlaceArguments {
         conflicts_with = "everything"
     )]
     contractor: Option<String>,
-    /// Cover all current and future submissions in the program.
+    /// Cover all current and future submissions and drafts in the program.
     #[arg(long, conflicts_with = "release")]
     everything: bool,
     /// Cover all submissions in the release with this name.
     #[arg(long, value_name = "NAME", conflicts_with = "contractor")]
     release: Option<String>,
-    /// Cover all current and future submissions that match these keywords. Files that cannot be
-    /// read are not searched; hold their submissions with --submission.
+    /// Cover all current and future submissions and drafts that match these keywords; OR separates
+    /// alternatives. Files that cannot be read are not searched; hold them with --submission.
     #[arg(
         long,
         value_name = "WORDS",
         conflicts_with_all = ["submissions", "contractor", "everything", "release"]
     )]
     found_by: Option<String>,
-    /// Cover everything this key has submitted or downloaded in a release so far. Later content is
-    /// not covered. Also pass the key to --custodian to notify its holder.
+    /// Cover the holder's submissions, drafts and downloaded releases so far. Later content is not
+    /// covered. Also pass the key to --custodian to notify its holder.
     #[arg(
         long,
         value_name = "THUMBPRINT",
@@ -104,7 +108,10 @@ pub struct PlaceArguments {
         conflicts_with_all = ["submissions", "contractor", "everything", "release", "found_by"]
     )]
     kept_by: Option<String>,
-    /// The program whose content the hold covers.
+    /// Only prevent erasure. The work can still be read, cleared and released.
+    #[arg(long)]
+    preserve_only: bool,
+    /// The program whose content the hold covers; operations stands for all programs.
     #[arg(long)]
     program: String,
     /// The legal matter, such as a dispute or request.
@@ -244,7 +251,7 @@ fn named(arguments: &PlaceArguments) -> Result<HoldScope, Failure> {
 
 /// What is looked for: in words, and as the service is asked.
 fn sought(arguments: &PlaceArguments) -> Result<(String, SearchRequest), Failure> {
-    let program = Some(arguments.program.clone());
+    let program = programs_of(&arguments.program).map(str::to_owned);
     let request = SearchRequest { program, ..SearchRequest::default() };
     if let Some(key) = &arguments.kept_by {
         let holder = read::<KeyId>("--kept-by", key)?;
@@ -263,7 +270,8 @@ async fn found(
 ) -> Result<HoldScope, Failure> {
     let (words, request) = sought(arguments)?;
     let query = read("--found-by", &words)?;
-    let (found, unsearched) = super::search::find(client, request, output).await?;
+    let all = super::search::all_pages(client, ContentSearchRequest::new(request, None)).await?;
+    let (found, unsearched) = (all.search.found, all.search.unsearched);
     if unsearched > 0 {
         return Err(Failure::refused(format!(
             "{unsearched} recent entries are not indexed yet, so the legal hold could miss a \
@@ -271,8 +279,18 @@ async fn found(
         )));
     }
     let found: BTreeSet<Uuid> = found.iter().map(|it| it.submission).collect();
+    let drafts = all.other.found.iter().filter(|it| it.kind == "draft").count() as u64;
+    let unlisted = all.other.total.saturating_sub(all.other.found.len() as u64);
+    tell_coverage((found.len() as u64, drafts + unlisted), arguments.kept_by.is_none(), output);
+    let unread = all.search.unread + all.other.unread;
+    if unread > 0 {
+        output.caution(format_args!(
+            "{unread} submissions or drafts have files that could not be read in full, so this \
+             legal hold misses any match in those files; attestry search lists them"
+        ));
+    }
     match found.len() {
-        0 => Err(Failure::refused(format!(
+        0 if arguments.kept_by.is_some() && drafts == 0 => Err(Failure::refused(format!(
             "no submissions match {words:?}, so no legal hold was placed"
         ))),
         count if count > MAX_HELD => Err(Failure::refused(format!(
@@ -283,6 +301,31 @@ async fn found(
             let submissions = found.into_iter().map(SubmissionId).collect();
             Ok(HoldScope::Query(HeldByQuery { query, submissions }))
         }
+    }
+}
+
+/// Says what a scope covers now, before the officer signs.
+fn tell_coverage((submissions, drafts): (u64, u64), covers_later: bool, output: &Output) {
+    let later = if covers_later { "; it will cover what matches later" } else { "" };
+    match submissions + drafts {
+        0 => output.caution(format_args!("nothing is in the scope of this legal hold now{later}")),
+        _ => {
+            output.line(format_args!("  in scope now: {submissions} submissions, {drafts} drafts"))
+        }
+    }
+}
+
+/// The same for a scope that the options name.
+async fn preview(client: &Client, (program, scope): (&str, &HoldScope), output: &Output) {
+    let part = match scope {
+        HoldScope::Program => None,
+        HoldScope::Contractor(key) => Some(("person", key.to_string())),
+        HoldScope::Submissions(_) | HoldScope::Query(_) | HoldScope::Release(_) => return,
+    };
+    let part = part.as_ref().map(|(name, value)| (*name, value.as_str()));
+    // An older service has no inventory, and a refusal comes again with the statement.
+    if let Ok(listed) = client.inventory(program, part).await {
+        tell_coverage((listed.count, listed.drafts), true, output);
     }
 }
 
@@ -302,9 +345,13 @@ fn place(arguments: &PlaceArguments, output: &Output) -> Result<ExitCode, Failur
             Some(scope) => scope,
             None => found(&client, arguments, output).await?,
         };
-        let hold = SubmissionId(id);
+        preview(&client, (&arguments.program, &scope), output).await;
+        let (hold, signing) = (SubmissionId(id), &arguments.signing);
         let body = Hold { hold, program, scope, matter, authority, custodians };
-        state(&client, (id, body), &arguments.signing, output).await
+        let set = if arguments.preserve_only { PRESERVATION_CLAUSES } else { Hold::KIND.as_str() };
+        let catalogue = submit::catalogue(&client).await?;
+        let payload = draft_under((&catalogue, set), body, (MemberRole::Legal, signing))?;
+        register(&client, (id, &payload), (&catalogue, signing), output).await
     })?;
     output.line(format_args!("  legal hold ID: {id}"));
     object["hold"] = serde_json::json!(id);

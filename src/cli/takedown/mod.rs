@@ -125,7 +125,19 @@ fn draft_as<B: OfficialBody>(
 where
     Payload: From<Official<B>>,
 {
-    let envelope = signing.envelope(catalogue, B::KIND.as_str(), capacity)?;
+    draft_under((catalogue, B::KIND.as_str()), body, (capacity, signing))
+}
+
+/// The same under another clause set than that of its kind.
+fn draft_under<B: OfficialBody>(
+    (catalogue, set): (&ClauseCatalogue, &str),
+    body: B,
+    (capacity, signing): (MemberRole, &Signing),
+) -> Result<Payload, Failure>
+where
+    Payload: From<Official<B>>,
+{
+    let envelope = signing.envelope(catalogue, set, capacity)?;
     let salt = Salt(random_bytes(&OsEntropy));
     Ok(Official::new(salt, envelope, body).map_err(Failure::usage)?.into())
 }

@@ -6,7 +6,7 @@ use std::{
 };
 
 use attestry_api::legal::searches::{
-    ContentSearchAnswer, ContentSearchRequest, FoundInfo, SearchRequest,
+    ContentSearchAnswer, ContentSearchRequest, FoundInfo, FoundItemInfo, SearchRequest,
 };
 use attestry_client::Client;
 use attestry_proof::hash::Hash;
@@ -29,7 +29,7 @@ use super::{
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Keywords that must all appear in attestation answers, file names or file contents; or a
-    /// contractor's name.
+    /// contractor's name. OR separates alternatives.
     words: Vec<String>,
     /// Find copies of this file, even if they were anonymized, edited or converted. Only its hash
     /// and a sketch of its text are sent.
@@ -98,6 +98,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         all_pages(&client, request).await
     })?;
     show(&all, output);
+    if !arguments.words.is_empty() {
+        output.line(
+            "note: anonymized work no longer contains the client's name in its files. These keywords \
+             were also looked for in the contractors' answers about their employer and client. To \
+             find copies of a document, use --like FILE.",
+        );
+    }
     if is_exact_only {
         output
             .line("the example has too little readable text; only exact copies were searched for");
@@ -105,6 +112,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.json(&serde_json::json!({
         "found": all.search.found,
         "snippets": all.snippets,
+        "other": all.other,
         "unread": all.unread,
         "unread_total": all.search.unread,
         "unsearched": all.search.unsearched,
@@ -121,7 +129,7 @@ fn sketch_of(file: &Path) -> Result<Vec<u64>, Failure> {
 }
 
 /// Every page of a search, as one.
-async fn all_pages(
+pub(super) async fn all_pages(
     client: &Client,
     mut request: ContentSearchRequest,
 ) -> Result<ContentSearchAnswer, Failure> {
@@ -141,7 +149,7 @@ async fn all_pages(
 }
 
 fn show(all: &ContentSearchAnswer, output: &Output) {
-    if all.search.found.is_empty() {
+    if all.search.found.is_empty() && all.other.total == 0 {
         output.line("nothing was found");
     }
     for FoundInfo { submission, program, state, .. } in &all.search.found {
@@ -150,6 +158,19 @@ fn show(all: &ContentSearchAnswer, output: &Output) {
             let (path, text) = (printable(&snippet.path), printable(&snippet.text));
             output.line(format_args!("  {path}: {text}"));
         }
+    }
+    for FoundItemInfo { kind, id, program, title, files, .. } in &all.other.found {
+        let title = title.as_deref().map(|title| format!("  {}", printable(title)));
+        output.line(format_args!("{id}  {kind:<11}  in {program}{}", title.unwrap_or_default()));
+        files.iter().for_each(|path| output.line(format_args!("  {}", printable(path))));
+    }
+    let more = all.other.total.saturating_sub(all.other.found.len() as u64);
+    if more > 0 {
+        output.line(format_args!("further drafts and attachments that match: {more}"));
+    }
+    if all.other.unread > 0 {
+        let count = all.other.unread;
+        output.line(format_args!("drafts and attachments that could not be read in full: {count}"));
     }
     if all.search.unread > 0 {
         let count = all.search.unread;
@@ -161,36 +182,5 @@ fn show(all: &ContentSearchAnswer, output: &Output) {
     if all.search.unsearched > 0 {
         let count = all.search.unsearched;
         output.line(format_args!("entries that are not indexed yet: {count}"));
-    }
-}
-
-/// Everything that a search finds, page after page, and how many entries are not searched yet.
-///
-/// # Errors
-/// A [`Failure`] unless the caller is a legal officer.
-pub(super) async fn find(
-    client: &Client,
-    mut request: SearchRequest,
-    output: &Output,
-) -> Result<(Vec<FoundInfo>, u64), Failure> {
-    let (mut all, mut unsearched) = (Vec::new(), 0);
-    loop {
-        let answer = client.search(&request).await?;
-        all.extend(answer.found);
-        unsearched = answer.unsearched.max(unsearched);
-        if answer.unread > 0 {
-            output.line(format_args!(
-                "  the files of {} submissions could not be read",
-                answer.unread
-            ));
-        }
-        if unsearched > 0 && answer.next.is_none() {
-            output.line(format_args!("  {unsearched} recent entries are not indexed yet"));
-        }
-        // A service that does not go on is not asked for ever.
-        if answer.next.is_none() || answer.next == request.after {
-            return Ok((all, unsearched));
-        }
-        request.after = answer.next;
     }
 }

@@ -12,8 +12,8 @@ use super::keys::KeyInfo;
 pub struct OpenRequest {
     /// Its name. It appears in the log, so choose one that reveals nothing confidential.
     pub name: String,
-    /// The clearance policy: `standard`, or `reviewed` if reviewers read every file and no scan is
-    /// required.
+    /// The clearance policy: `standard`; `reviewed` if reviewers read every file and no scan is
+    /// required; or `commissioned` if work that was not done on the job is accepted too.
     #[serde(default = "standard")]
     pub clearance_policy: String,
     /// Maximum residual risk: `none-known`, `low`, `medium`, `high`.

@@ -17,14 +17,26 @@ pub struct HoldInfo {
     pub placed_leaf: String,
     /// Position of the statement that released it.
     pub released_index: Option<u64>,
-    /// A description of its scope.
+    /// A description of its scope, which says if the hold only preserves.
     pub scope: Option<String>,
-    /// The submissions it lists, then those that matched its keywords later.
+    /// The submissions it lists, then the submissions and drafts that matched later.
     pub submissions: Vec<Uuid>,
     /// The legal matter.
     pub matter: Option<String>,
     /// Its custodians. A custodian sees only their own entry.
     pub custodians: Vec<CustodianInfo>,
+}
+
+/// What a scope contains now.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct InventoryInfo {
+    /// How many submissions.
+    pub count: u64,
+    /// Their IDs, for a person or a release: at most 100,000.
+    pub submissions: Vec<Uuid>,
+    /// How many portal drafts still have their original files.
+    pub drafts: u64,
 }
 
 /// A custodian of a legal hold, and their notification status.

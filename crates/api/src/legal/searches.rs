@@ -15,7 +15,7 @@ pub struct SearchRequest {
     /// The program.
     pub program: Option<String>,
     /// Keywords that must all appear in attestation answers, file names or file contents, or that
-    /// name the contractor.
+    /// name the contractor. `OR` separates alternatives.
     pub words: Option<String>,
     /// SHA-256 hash of one of its files, in hex.
     pub file: Option<String>,
@@ -106,6 +106,34 @@ pub struct UnreadInfo {
     pub files: u32,
 }
 
+/// A portal draft, or the attachments of a case, that a search found.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct FoundItemInfo {
+    /// `draft` or `attachment`.
+    pub kind: String,
+    /// The ID of the draft or the case.
+    pub id: Uuid,
+    /// Its program.
+    pub program: String,
+    /// The title of a draft.
+    pub title: Option<String>,
+    /// The paths of its files.
+    pub files: Vec<String>,
+}
+
+/// What a search found besides submissions.
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct FoundItemsInfo {
+    /// The newest 100 matches.
+    pub found: Vec<FoundItemInfo>,
+    /// How many there are in all.
+    pub total: u64,
+    /// How many could not be read in full, or not yet, and so may also match.
+    pub unread: u64,
+}
+
 /// One page of search results, with snippets.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[non_exhaustive]
@@ -116,4 +144,7 @@ pub struct ContentSearchAnswer {
     pub snippets: Vec<SnippetInfo>,
     /// On the last page: the newest 50 of the submissions that `search.unread` counts.
     pub unread: Vec<UnreadInfo>,
+    /// On the first page: the portal drafts and notice attachments that match.
+    #[serde(default)]
+    pub other: FoundItemsInfo,
 }

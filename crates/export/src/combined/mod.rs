@@ -1,5 +1,6 @@
 //! The documents of a combined pack: one report, one table of submissions and the README.
 
+mod other;
 mod person;
 
 use std::collections::BTreeMap;
@@ -10,7 +11,10 @@ use attestry_proof::{
     payload::fields::Timestamp,
 };
 
-pub use self::person::{Key, Person, Program};
+pub use self::{
+    other::{OTHER_TABLE, Other, other_csv},
+    person::{Key, Person, Program},
+};
 use crate::{
     Dossier, TypesetError,
     pdf::{Cell, Color, Column, Document, Imprint, Table},
@@ -23,7 +27,7 @@ use crate::{
 pub const DETAILED_MAX: usize = 25;
 /// Most rows of a table in the report.
 const ROWS_MAX: usize = 1_000;
-const COLUMNS: [&str; 8] = [
+const COLUMNS: [&str; 9] = [
     "number",
     "submission",
     "title",
@@ -32,6 +36,7 @@ const COLUMNS: [&str; 8] = [
     "review",
     "received_by",
     "status",
+    "versions_delivered",
 ];
 
 /// What a combined pack is about, as far as its reader may know.
@@ -45,6 +50,8 @@ pub struct About {
     pub history: Vec<(CustodyEvent, Option<String>)>,
     /// The person whose data it is.
     pub person: Option<Person>,
+    /// The files of the drafts and notice attachments in its scope.
+    pub other: Vec<Other>,
 }
 
 /// A row for each submission, collected while the members are written.
@@ -76,9 +83,10 @@ impl Summary {
     pub fn add(&mut self, dossier: &Dossier, people: &People) -> std::io::Result<()> {
         self.count += 1;
         let (id, row) = (dossier.index.subject.to_string(), report::row(dossier, people));
-        let Row { title, attested_by, attested_at, review, received_by, status } = &row;
+        let Row { title, attested_by, attested_at, review, received_by, status, delivered } = &row;
         let number = self.count.to_string();
-        let cells = [&number, &id, title, attested_by, attested_at, review, received_by, status];
+        let cells =
+            [&number, &id, title, attested_by, attested_at, review, received_by, status, delivered];
         self.table.write_record(cells.map(|cell| harmless(cell)))?;
         *self.statuses.entry(status.clone()).or_default() += 1;
         if self.rows.len() < ROWS_MAX {
@@ -128,6 +136,9 @@ impl Report {
         document.title("AUDIT PACK", name, &about.title);
         let mut facts = about.facts.clone();
         facts.push(("Submissions", summary.count.to_string()));
+        if !about.other.is_empty() {
+            facts.push(("Other files", format!("{} in drafts and attachments", about.other.len())));
+        }
         let statuses = summary.statuses.iter().map(|(status, count)| format!("{status} ({count})"));
         facts.push(("Their status", statuses.take(12).collect::<Vec<_>>().join("\n")));
         facts.push(("Files", if index.natives { "included" } else { "not included" }.to_owned()));
@@ -145,6 +156,7 @@ impl Report {
             person.describe(&mut document);
         }
         submissions(&mut document, summary);
+        other::describe(&mut document, &about.other, index.natives);
         history(&mut document, &about.history);
         Ok(Self { document, detailed: 0 })
     }
@@ -206,7 +218,7 @@ fn submissions(document: &mut Document, summary: &Summary) {
             Cell::strong(title).and_digest("ID", id),
             Cell::text(&row.attested_by).and_faint(&row.attested_at),
             Cell::text(&row.review),
-            Cell::text(&row.received_by),
+            Cell::text(&row.received_by).and_faint(&row.delivered),
             Cell::strong(&row.status),
         ]
     });
@@ -261,7 +273,18 @@ pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> Strin
         about.person.is_some(),
         "person.json      what the service stores about the person\n",
     );
-    let natives = optional(index.natives, "files/           the files of each submission\n");
+    let natives = optional(
+        index.natives,
+        "files/           the files of each submission; earlier versions are in SIDE-vN/\n",
+    );
+    let text = optional(
+        index.natives && index.reader.is_shown_all(),
+        "text/            the extracted text of each file, by SHA-256 hash\n",
+    );
+    let other = optional(
+        !about.other.is_empty(),
+        "other-content.csv  portal drafts and notice attachments; any files are in drafts/ and attachments/\n",
+    );
     format!(
         "AUDIT PACK\n\
          \n\
@@ -292,6 +315,8 @@ pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> Strin
          {person}\
          loadfile.dat     load file for review platforms (Concordance, UTF-8)\n\
          {natives}\
+         {text}\
+         {other}\
          submissions/     the signed statements, answers and chain of custody of each submission\n\
          statements/      other statements that apply to the whole pack; payloads/ has their contents\n\
          policies/        the policies and clause texts in force\n\

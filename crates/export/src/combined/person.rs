@@ -150,8 +150,8 @@ impl Person {
         };
         vec![
             ("Purposes", format!("To collect work samples, to record who attested to them, and to release them for the purposes that each submission consents to.\n{programs}")),
-            ("Categories", "Name, e-mail address and signing keys; submitted files; answers about the work, such as employer, client, occupation and effort; scans, reviews and decisions about it; records of who accessed it.".to_owned()),
-            ("Source", "The name and address come from an administrator's invitation or from single sign-on. Files and answers come from the person.".to_owned()),
+            ("Categories", "Name, e-mail address and signing keys; submitted files and portal drafts; answers about the work, such as employer, client, occupation and effort; scans, reviews and decisions about it; records of who accessed it.".to_owned()),
+            ("Source", "The name and address come from an administrator's invitation or from single sign-on. Files and answers come from the person, and drafts from the program's portal.".to_owned()),
             ("Recipients", format!("Reviewers, legal officers and auditors of the program. A release has the files, consent, occupation and effort, but not the name or address.{downloads}")),
             ("Retention", format!("{retention}\nA legal obligation can extend it. The log keeps IDs, hashes, signatures and times permanently, but no name or content.")),
             ("Automated decisions", "Fixed rules decide whether a submission is cleared for release, from its attestations, a scan and a person's review. They are in policies/.".to_owned()),

@@ -14,7 +14,7 @@ use super::{
 use crate::{
     Dossier,
     pdf::{Cell, Column, Document, Table},
-    people::{People, attestations, readable, signature},
+    people::{People, Released, attestations, readable, signature},
     timeline::event_note,
 };
 
@@ -32,6 +32,8 @@ pub(crate) struct Row {
     pub review: String,
     pub received_by: String,
     pub status: String,
+    /// Which versions each release delivered; empty unless its files were amended.
+    pub delivered: String,
 }
 
 /// The first page in one row.
@@ -48,6 +50,9 @@ pub(crate) fn row(dossier: &Dossier, people: &People) -> Row {
         Some(_) if keys.is_empty() => "No one".to_owned(),
         Some(_) => keys.iter().map(|key| who(people, key)).collect::<Vec<_>>().join("; "),
     };
+    let releases = people.releases.iter().flatten();
+    let delivered =
+        releases.filter_map(|it| Some(format!("{}: {}", it.version, delivered(dossier, it)?)));
     Row {
         title: title(dossier).unwrap_or_default().to_owned(),
         attested_by: signature.map(|it| who(people, &it.signed_by.key)).unwrap_or_default(),
@@ -55,6 +60,7 @@ pub(crate) fn row(dossier: &Dossier, people: &People) -> Row {
         review: reviews(dossier, people).swap_remove(0),
         received_by,
         status: status(dossier).0,
+        delivered: delivered.collect::<Vec<_>>().join("; "),
     }
 }
 
@@ -78,8 +84,9 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
     }
     let payloads = || attested.iter().map(|(_, payload)| *payload);
     for (label, role) in [("Task request", Role::Request), ("Deliverable", Role::Deliverable)] {
-        let sides = dossier.openings.iter().filter(|(side, _)| side.role() == role);
-        let files = sides.flat_map(|(side, _)| side.files());
+        let current = dossier.versions().filter(|it| it.superseded.is_none());
+        let files =
+            current.filter(|it| it.manifest.role() == role).flat_map(|it| it.manifest.files());
         let mut paths: Vec<String> = files.map(|file| file.path.clone()).collect();
         paths.sort_by_key(|path| path.split('/').any(|name| name.starts_with('.')));
         rows.push((label, paths));
@@ -101,7 +108,7 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
         ("Withdrawal", vec![line])
     }));
     rows.push(("Review", reviews(dossier, people)));
-    rows.push(("Received by", recipients(people)));
+    rows.push(("Received by", recipients(dossier, people)));
     let rows = rows.into_iter().map(|(label, items)| (label, cell(&items, absent)));
     pairs(document, "Who attested, reviewed and received the submission", rows);
 }
@@ -200,14 +207,29 @@ fn consent(payload: &Payload) -> Option<String> {
     })
 }
 
-fn recipients(people: &People) -> Vec<String> {
+/// The versions that a release delivered, if the submission has more than one of a side.
+fn delivered(dossier: &Dossier, release: &Released) -> Option<String> {
+    dossier.versions().find(|it| it.superseded.is_some())?;
+    let name = |commitment| {
+        let version = dossier.versions().find(|it| it.manifest.commitment() == commitment)?;
+        let side =
+            if version.manifest.role() == Role::Request { "task request" } else { "deliverable" };
+        Some(format!("{side} version {}", version.number))
+    };
+    let [request, deliverable] = release.delivered?.map(name);
+    Some(format!("{} and {}", request?, deliverable?))
+}
+
+fn recipients(dossier: &Dossier, people: &People) -> Vec<String> {
     let Some(releases) = &people.releases else { return vec![WITHHELD.to_owned()] };
     if releases.is_empty() {
         return vec!["No one: it is in no release".to_owned()];
     }
     let mut lines = Vec::new();
     for release in releases {
-        let name = format!("release {} for {}, which lists it", release.version, release.purpose);
+        let what = delivered(dossier, release).unwrap_or_else(|| "it".to_owned());
+        let name =
+            format!("release {} for {}, which lists {what}", release.version, release.purpose);
         if release.downloads.is_empty() {
             lines.push(format!("No one has downloaded {name}"));
         }

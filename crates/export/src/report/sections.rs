@@ -94,11 +94,17 @@ pub fn files(document: &mut Document, dossier: &Dossier) {
              withheld from this reader. Any manifest statements still commit to the files.",
         );
     }
-    let rows = dossier.openings.iter().map(|(manifest, _)| {
+    let rows = dossier.versions().map(|version| {
+        let manifest = version.manifest;
         let files = Cell::text(manifest.count().to_string());
         let side = if manifest.role() == Role::Request { "Task request" } else { "Deliverable" };
+        let which = match (version.number, version.superseded) {
+            (1, None) => String::new(),
+            (number, None) => format!("version {number}, current"),
+            (number, Some(at)) => format!("version {number}, replaced at entry {at}"),
+        };
         [
-            Cell::strong(side),
+            Cell::strong(side).and_faint(which),
             files.and_faint(bytes(manifest.total_size())),
             Cell::digest(manifest.commitment().to_string()),
         ]

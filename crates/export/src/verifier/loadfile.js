@@ -9,6 +9,12 @@ const LOAD_COLUMNS = [
   "SHA256HASH", "MD5HASH", "NATIVELINK",
 ];
 
+// A production has these columns too, and rows for drafts and attachments. They are the service's word.
+const PRODUCTION_COLUMNS = [
+  "CUSTODIANNAME", "DATESUBMITTED", "DATESUPERSEDED", "FAMILYID", "BEGATTACH", "ENDATTACH", "VERSION", "ISCURRENT", "RELEASES",
+  "TEXTLINK",
+];
+
 function loadCell(text) {
   const plain = text.replaceAll("\n", LINE_BREAK).replace(/[\r\u0014]/g, "").replaceAll(QUOTE, QUOTE + QUOTE);
   return QUOTE + plain + QUOTE;
@@ -16,6 +22,20 @@ function loadCell(text) {
 
 function loadLine(cells) {
   return `${cells.map(loadCell).join(SEPARATOR)}\r\n`;
+}
+
+/**
+ * The part of a load file that the manifests prove.
+ * @param {string} text
+ * @returns {string}
+ */
+function provenPart(text) {
+  const columns = [...LOAD_COLUMNS, ...PRODUCTION_COLUMNS];
+  if (!text.startsWith(`\ufeff${loadLine(columns)}`) || !text.endsWith("\r\n")) return text;
+  const rows = text.slice(0, -2).split("\r\n").map((line) => line.split(SEPARATOR));
+  require(rows.every((cells) => cells.length === columns.length), "loadfile.dat does not match the manifests");
+  const own = rows.filter((cells) => !["draft", "attachment"].map(loadCell).includes(cells[5]));
+  return own.map((cells) => `${cells.slice(0, LOAD_COLUMNS.length).join(SEPARATOR)}\r\n`).join("");
 }
 
 /**
@@ -42,13 +62,13 @@ function loadLines({ index, lists, custody, loadFile, isVerbatim }, natives) {
   const named = (name) => (isVerbatim ? name : name.replaceAll(LINE_BREAK, "(R)"));
   let text = "";
   let number = 0;
-  for (const { role, files } of lists) {
+  for (const { role, folder, files } of lists) {
     for (const { path, size, media_type: mediaType, sha256: digest } of files) {
       number += 1;
       const id = `${index.subject}-${String(number).padStart(6, "0")}`;
       const [, md5] = /^\u00fe([0-9a-f]{32})\u00fe$/.exec(found[number]?.split(SEPARATOR)[11] ?? "") ?? [];
       const isHere = index.natives && !index.erased_files.includes(digest);
-      const link = isHere ? (natives + nativePath(role, path, isVerbatim)).replaceAll("/", "\\") : "";
+      const link = isHere ? (natives + nativePath(folder, path, isVerbatim)).replaceAll("/", "\\") : "";
       text += loadLine([
         id, id, id, own?.signed_by.key ?? "", index.subject, role, named(path), named(path.split("/").at(-1)), String(size),
         named(mediaType), digest, isHere ? (md5 ?? "none") : "", link,
@@ -63,5 +83,5 @@ function loadLines({ index, lists, custody, loadFile, isVerbatim }, natives) {
  * @param {string} lines what must follow its header
  */
 function checkLoadFile(found, lines) {
-  require(found === `\ufeff${loadLine(LOAD_COLUMNS)}${lines}`, "loadfile.dat does not match the manifests");
+  require(provenPart(found) === `\ufeff${loadLine(LOAD_COLUMNS)}${lines}`, "loadfile.dat does not match the manifests");
 }

@@ -42,15 +42,36 @@ function isCommittedTo(list, statements) {
   return ofRole.some(({ commitment, count }) => commitment === list.commitment && count === list.count);
 }
 
+/**
+ * Gives each manifest its version and folder, and sorts them as the load file does: the current ones come first.
+ * @param {any[]} lists
+ * @param {any[]} statements
+ * @param {string} subject
+ */
+function placeVersions(lists, statements, subject) {
+  const own = statements.filter((it) => it.payload?.kind === "manifest" && it.subject === `urn:uuid:${subject}`);
+  for (const list of lists) {
+    const stated = own.map(({ payload }) => payload.body).filter(({ role }) => role === list.role).map((it) => it.commitment);
+    list.version = [...new Set(stated)].indexOf(list.commitment) + 1;
+    list.isEarlier = list.version > 0 && stated.at(-1) !== list.commitment;
+    list.folder = list.isEarlier ? `${list.role}-v${list.version}` : list.role;
+  }
+  for (const { role, path, folder } of lists) {
+    const isPlaced = path === `openings/${folder}.json` && lists.some((other) => other.folder === role);
+    require(isPlaced, `${path} is not the manifest that the statements commit to`);
+  }
+  lists.sort((a, b) => a.isEarlier - b.isEarlier || compareText(a.role, b.role) || a.version - b.version);
+}
+
 // Files of the submission in the pack are those of the lists, all of them.
 function checkNatives({ index, lists, isVerbatim }) {
   const natives = new Map(index.files.filter(({ path }) => path.startsWith("files/")).map((file) => [file.path, file]));
   require(index.natives || natives.size === 0, "the pack contains native files, but its index lists none");
   if (!index.natives) return;
-  for (const { role, files } of lists) {
+  for (const { folder, files } of lists) {
     for (const { path, size, sha256: digest } of files) {
       if (index.erased_files.includes(digest)) continue;
-      const place = `files/${nativePath(role, path, isVerbatim)}`;
+      const place = `files/${nativePath(folder, path, isVerbatim)}`;
       const found = natives.get(place);
       require(found !== undefined, `${place} is in the manifest but not in the pack`);
       require(found.size === size && found.sha256 === digest, `${place} does not match the manifest`);

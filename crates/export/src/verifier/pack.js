@@ -96,7 +96,7 @@ class Examination {
       const bytes = await readEntry(this.file, entry);
       const isSame = bytes.length === size && hex(await sha256(bytes)) === digest;
       require(isSame, `${path} does not match the index`);
-      if (!/^(files|submissions)\//.test(path)) {
+      if (!/^(files|submissions|text|drafts|attachments)\//.test(path)) {
         kept += bytes.length;
         require(kept <= TOTAL_MAX, "the archive exceeds the size limit for a pack when extracted");
         this.bytes.set(path, bytes);
@@ -273,7 +273,8 @@ class Examination {
       require(list.isCommitted !== false, `${path} is not the manifest that the statements commit to`);
       this.lists.push(list);
     }
-    this.loadFile = textOf(this.fileAt("loadfile.dat"), "loadfile.dat");
+    placeVersions(this.lists, statements, index.subject);
+    this.loadFile = provenPart(textOf(this.fileAt("loadfile.dat"), "loadfile.dat"));
     this.isVerbatim = this.loadFile.includes(LINE_BREAK);
     checkNatives(this);
     if (this.lists.some((list) => list.isCommitted)) {

@@ -145,7 +145,8 @@ function fileRows(list, index) {
   const words = [filesThere(list, index), proof];
   if (left > 0) words.push(say("more-files", { count: left, path: list.path }));
   const count = html("span", { class: "meta" }, say("files", { count: list.count }));
-  const summary = html("summary", {}, html("span", { class: "kind" }, valueName("side", list.role)), count);
+  const side = valueName("side", list.role);
+  const summary = html("summary", {}, html("span", { class: "kind" }, list.isEarlier ? say("earlier-version", { side, version: list.version }) : side), count);
   const table = html("table", {}, html("thead", {}, head), html("tbody", {}, ...rows));
   return html("details", {}, summary, html("p", {}, words.join(" ")), table);
 }
@@ -163,7 +164,7 @@ function compareSection(lists) {
       return;
     }
     const digest = hex(await sha256(new Uint8Array(bytes)));
-    const named = ({ role, files }) => files.filter((it) => it.sha256 === digest).map(({ path }) => `${role}/${path}`);
+    const named = ({ folder, files }) => files.filter((it) => it.sha256 === digest).map(({ path }) => `${folder}/${path}`);
     const places = lists.flatMap(named);
     said.textContent = places.length > 0
       ? say("compare-same", { name: file.name, places: inWords(places) })

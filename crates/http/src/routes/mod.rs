@@ -37,6 +37,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(legal::cases::routes())
         .merge(legal::attached::routes())
         .merge(legal::holds::routes())
+        .merge(legal::inventory::routes())
         .merge(legal::retention::routes())
         .merge(notifications::messages::routes())
         .merge(legal::notices::routes())

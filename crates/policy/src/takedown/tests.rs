@@ -65,7 +65,8 @@ fn the_shipped_file_has_the_grounds_and_forms_that_are_promised() {
             "trade-secret",
             "withdrawal",
             "court-order",
-            "retention"
+            "retention",
+            "misuse"
         ]
     );
     let counter = rules.counter_form(rules.ground("dmca-notice").unwrap()).unwrap();

@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     CUSTODY_CSV, CUSTODY_JSON, FILES, KEYS, KeyHistory, LOAD_FILE, LoadFile, PackFile, PackIndex,
+    Version,
     combined::natives_of,
     erasures,
     loadfile::{self, Names},
+    production,
 };
 use crate::{
     cose::{SignedStatement, Subject},
@@ -91,7 +93,7 @@ pub enum PackFault {
     /// The first checkpoint does not cover the first statement, or the pack has none.
     #[error("first.checkpoint does not cover the first statement about the submission")]
     First,
-    /// A list of files is not the newest that a statement commits to.
+    /// No statement commits to a manifest, or the newest one of its side is missing.
     #[error("openings/{side}.json does not match the latest manifest statement")]
     Openings {
         /// Which side.
@@ -196,17 +198,14 @@ impl Evidence {
         let record = self.check_custody(index)?;
         self.check_openings(index)?;
         self.check_natives(index)?;
+        let load_file = production::proven(&self.load_file);
         let derived = [
-            (CUSTODY_CSV, to_csv(&record), &self.custody_csv),
-            (KEYS, self.key_history().to_json(), &self.keys_json),
-            (
-                LOAD_FILE,
-                self.load_file_by(Names::of(&self.load_file), index, &record),
-                &self.load_file,
-            ),
+            (CUSTODY_CSV, to_csv(&record), &self.custody_csv[..]),
+            (KEYS, self.key_history().to_json(), &self.keys_json[..]),
+            (LOAD_FILE, self.load_file_by(Names::of(&load_file), index, &record), &load_file[..]),
         ];
         for (path, required, found) in derived {
-            if required != *found {
+            if required != found {
                 return Err(PackFault::Derived { path });
             }
         }
@@ -232,22 +231,34 @@ impl Evidence {
     #[doc(hidden)]
     #[must_use]
     pub fn combined_load_lines(&self, index: &PackIndex, record: &CustodyRecord) -> String {
-        self.listed(index, record).rows(&natives_of(index.subject), Names::Escaped)
+        loadfile::lines(&self.load_rows(
+            index,
+            record,
+            (&natives_of(index.subject), Names::Escaped),
+        ))
     }
 
     fn load_file_by(&self, names: Names, index: &PackIndex, record: &CustodyRecord) -> Vec<u8> {
-        (loadfile::header() + &self.listed(index, record).rows(FILES, names)).into_bytes()
+        let rows = self.load_rows(index, record, (FILES, names));
+        (loadfile::header() + &loadfile::lines(&rows)).into_bytes()
     }
 
-    fn listed<'a>(&'a self, index: &PackIndex, record: &'a CustodyRecord) -> LoadFile<'a> {
+    pub(super) fn load_rows(
+        &self,
+        index: &PackIndex,
+        record: &CustodyRecord,
+        place: (&str, Names),
+    ) -> Vec<[String; 13]> {
         let own = Subject::Submission(index.subject.0).uri();
         let first = record.events.iter().find(|event| event.subject == own);
-        LoadFile {
+        let versions = self.versions(index.subject);
+        let file = LoadFile {
             subject: index.subject,
             custodian: first.map_or("", |event| &event.signed_by.key),
-            manifests: self.manifests.iter().collect(),
+            manifests: versions.iter().map(|version| version.manifest).collect(),
             md5: index.natives.then_some(&self.md5),
-        }
+        };
+        file.cells(versions.iter().map(Version::folder), place)
     }
 
     fn check_custody(&self, index: &PackIndex) -> Result<CustodyRecord, PackFault> {
@@ -301,20 +312,14 @@ impl Evidence {
         }
     }
 
-    /// Each list of files is the newest one that a statement in the pack commits to.
+    /// A statement in the pack commits to each manifest, each is there once, and so is the newest of its side.
     fn check_openings(&self, index: &PackIndex) -> Result<(), PackFault> {
-        let own = Subject::Submission(index.subject.0);
-        for manifest in &self.manifests {
-            let side = manifest.role().as_str();
-            let newest = self.payloads.iter().rev().find_map(|(at, payload)| match payload {
-                Payload::Manifest(said) if said.body().role == manifest.role() => {
-                    let statement = self.statements.get(at)?;
-                    (statement.header().subject == own).then_some(said.body().commitment.0)
-                }
-                _ => None,
-            });
-            let same_side = self.manifests.iter().filter(|it| it.role() == manifest.role());
-            if newest != Some(manifest.commitment()) || same_side.count() != 1 {
+        let versions = self.versions(index.subject);
+        let folders: BTreeSet<String> = versions.iter().map(Version::folder).collect();
+        for version in &versions {
+            let side = version.manifest.role().as_str();
+            if version.stated.is_none() || folders.len() < versions.len() || !folders.contains(side)
+            {
                 return Err(PackFault::Openings { side });
             }
         }
@@ -325,11 +330,11 @@ impl Evidence {
     /// asked for.
     fn check_natives(&self, index: &PackIndex) -> Result<(), PackFault> {
         let (mut required, names) = (BTreeMap::new(), Names::of(&self.load_file));
-        for manifest in self.manifests.iter().filter(|_| index.natives) {
-            for file in manifest.files() {
+        for version in self.versions(index.subject).iter().filter(|_| index.natives) {
+            let folder = version.folder();
+            for file in version.manifest.files() {
                 if index.erased_files.binary_search(&Digest(file.sha256)).is_err() {
-                    let path =
-                        FILES.to_owned() + &names.native(manifest.role().as_str(), &file.path);
+                    let path = FILES.to_owned() + &names.native(&folder, &file.path);
                     required.insert(path, (file.size, file.sha256));
                 }
             }

@@ -12,8 +12,8 @@ use crate::{
     payload::fields::SubmissionId,
 };
 
-const SEPARATOR: char = '\u{14}';
-const QUOTE: char = '\u{fe}';
+pub(super) const SEPARATOR: char = '\u{14}';
+pub(super) const QUOTE: char = '\u{fe}';
 const LINE_BREAK: char = '\u{ae}';
 
 /// Names of the columns, in order.
@@ -64,7 +64,7 @@ impl Names {
         }
     }
 
-    fn text(self, name: &str) -> String {
+    pub(super) fn text(self, name: &str) -> String {
         match self {
             Self::Escaped => name.replace(LINE_BREAK, "(R)"),
             Self::Verbatim => name.to_owned(),
@@ -74,12 +74,19 @@ impl Names {
     /// Where a file is, below the directory of natives. Escaped paths have a directory of their own, so none collides.
     pub(super) fn native(self, side: &str, path: &str) -> String {
         match self == Self::Escaped && path.contains(LINE_BREAK) {
-            true => {
-                format!("{side}-escaped/{}", path.replace('%', "%25").replace(LINE_BREAK, "%C2%AE"))
-            }
+            true => format!("{side}-escaped/{}", escaped(path)),
             false => format!("{side}/{path}"),
         }
     }
+}
+
+/// A path without a `®`.
+pub(super) fn escaped(path: &str) -> String {
+    path.replace('%', "%25").replace(LINE_BREAK, "%C2%AE")
+}
+
+pub(super) fn hex(md5: [u8; 16]) -> String {
+    md5.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 impl LoadFile<'_> {
@@ -91,27 +98,37 @@ impl LoadFile<'_> {
 
     /// A line for each file, with links into the directory `natives`.
     pub(super) fn rows(&self, natives: &str, names: Names) -> String {
-        let (mut out, mut number) = (String::new(), 0);
-        for manifest in &self.manifests {
+        let sides = self.manifests.iter().map(|manifest| manifest.role().as_str().to_owned());
+        lines(&self.cells(sides, (natives, names)))
+    }
+
+    /// The cells of each file's line. The files of each manifest are in one of `folders`.
+    pub(super) fn cells(
+        &self,
+        folders: impl Iterator<Item = String>,
+        place: (&str, Names),
+    ) -> Vec<[String; 13]> {
+        let mut rows = Vec::new();
+        for (manifest, folder) in self.manifests.iter().zip(folders) {
             for file in manifest.files() {
-                number += 1;
-                line(&mut out, &self.row(number, manifest.role().as_str(), file, (natives, names)));
+                let side = (manifest.role().as_str(), folder.as_str());
+                rows.push(self.row(rows.len() + 1, side, file, place));
             }
         }
-        out
+        rows
     }
 
     fn row(
         &self,
-        number: u64,
-        side: &str,
+        number: usize,
+        (side, folder): (&str, &str),
         file: &FileRecord,
         (natives, names): (&str, Names),
     ) -> [String; 13] {
         let id = format!("{}-{number:06}", self.subject);
         let name = file.path.rsplit('/').next().unwrap_or(&file.path);
         let md5 = self.md5.and_then(|known| known.get(&file.sha256));
-        let link = md5.map(|_| natives.to_owned() + &names.native(side, &file.path));
+        let link = md5.map(|_| natives.to_owned() + &names.native(folder, &file.path));
         let link = link.map(|path| path.replace('/', "\\"));
         [
             id.clone(),
@@ -125,8 +142,7 @@ impl LoadFile<'_> {
             file.size.to_string(),
             names.text(&file.media_type),
             file.sha256.to_hex(),
-            md5.map(|md5| md5.iter().map(|byte| format!("{byte:02x}")).collect())
-                .unwrap_or_default(),
+            md5.copied().map(hex).unwrap_or_default(),
             link.unwrap_or_default(),
         ]
     }
@@ -145,7 +161,13 @@ pub(super) fn header() -> String {
     out
 }
 
-fn line(out: &mut String, cells: &[String]) {
+pub(super) fn lines(rows: &[[String; 13]]) -> String {
+    let mut out = String::new();
+    rows.iter().for_each(|row| line(&mut out, row));
+    out
+}
+
+pub(super) fn line(out: &mut String, cells: &[String]) {
     for (place, cell) in cells.iter().enumerate() {
         if place > 0 {
             out.push(SEPARATOR);

@@ -14,6 +14,9 @@ mod erasures;
 mod index;
 mod keys;
 mod loadfile;
+#[doc(hidden)]
+pub mod production;
+mod versions;
 
 pub use contents::{Evidence, PackFault, check_files};
 pub use index::{
@@ -21,6 +24,8 @@ pub use index::{
 };
 pub use keys::{KeyChange, KeyHistory};
 pub use loadfile::{LOAD_FILE_COLUMNS, LoadFile, native_path};
+#[doc(hidden)]
+pub use versions::Version;
 
 /// The index.
 pub const INDEX: &str = "pack.json";

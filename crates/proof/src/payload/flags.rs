@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     DECLARATION_CLAUSES, Payload,
+    effort::OnTheJob,
     envelope::{Answer, DutyToUpdate, Envelope},
     error::{FieldProblem, PayloadError},
     fields::{count, distinct},
@@ -30,6 +31,12 @@ use super::{
 
 /// The clause set that a waiver is signed under.
 pub const WAIVER_CLAUSES: &str = "waiver";
+
+/// The clause set of a legal hold that preserves content without suspending its use.
+pub const PRESERVATION_CLAUSES: &str = "preservation";
+
+/// The clearance policy of programs that also collect work made for them.
+pub const COMMISSIONED_POLICY: &str = "commissioned";
 
 /// Clauses to which an exception describes the work and puts no right in doubt. An exception to any other clause,
 /// one that a program added included, is adverse.
@@ -99,6 +106,8 @@ words! {
         PersonalData = "personal-data",
         /// There is an exception to a descriptive clause.
         DescriptiveException = "descriptive-exception",
+        /// The work was made for this submission, and not on the job.
+        NotOnTheJob = "not-on-the-job",
     }
 }
 
@@ -114,6 +123,12 @@ impl Flag {
     #[must_use]
     pub const fn blocks(self) -> bool {
         self.needs_waiver() || matches!(self, Self::ClauseRefused)
+    }
+
+    /// Whether it is raised in a program with this clearance policy.
+    #[must_use]
+    pub fn applies_under(self, clearance_policy: &str) -> bool {
+        self != Self::NotOnTheJob || clearance_policy != COMMISSIONED_POLICY
     }
 
     /// Whether it is about the files, and not about an answer.
@@ -146,6 +161,7 @@ impl Flag {
             Self::Duplicate => "another contractor submitted the same deliverable",
             Self::PersonalData => "the task request contains personal data",
             Self::DescriptiveException => "a clause that describes the work has an exception",
+            Self::NotOnTheJob => "the work was not done on the job",
         }
     }
 }
@@ -215,6 +231,9 @@ impl Payload {
             Self::OwnWork(said) => raised.by_own_work(said.body()),
             Self::RedactionCheck(said) => raised.by_redaction_check(said.body()),
             Self::TaskAuthority(said) => raised.by_task_authority(said.body()),
+            Self::Effort(said) if said.body().on_the_job == OnTheJob::No => {
+                raised.add(Flag::NotOnTheJob, "done on the job: no");
+            }
             Self::Manifest(_) | Self::Effort(_) => {}
             _ => return raised,
         }
@@ -235,12 +254,19 @@ impl Payload {
         }
     }
 
+    /// Whether this is a legal hold that only preserves. The officer says so by the clause text that they sign.
+    #[must_use]
+    pub fn preserves_only(&self) -> bool {
+        matches!(self, Self::Hold(said) if said.envelope().clauses.set.as_str() == PRESERVATION_CLAUSES)
+    }
+
     /// The clause set that it has to be signed under.
     #[must_use]
     pub fn clause_set(&self) -> &'static str {
         let may_declare = self.omitted().is_some() && self.kind() != StatementKind::Withdrawal;
         match self.clauses() {
             _ if self.waiver().is_some() => WAIVER_CLAUSES,
+            _ if self.preserves_only() => PRESERVATION_CLAUSES,
             Some((named, _)) if may_declare && named.set.as_str() == DECLARATION_CLAUSES => {
                 DECLARATION_CLAUSES
             }

@@ -46,9 +46,9 @@ pub struct Hold {
 pub enum HoldScope {
     /// These submissions, each once, at least one.
     Submissions(Vec<SubmissionId>),
-    /// Whatever the key owns, now and later.
+    /// Whatever the holder of the key owns under any of their keys, now and later.
     Contractor(KeyId),
-    /// Whatever is in the program, now and later.
+    /// Whatever is in the program, now and later; for `operations`, in every program.
     Program,
     /// Whatever is in the release of this name, wherever it was delivered.
     Release(Name),
@@ -63,7 +63,7 @@ pub enum HoldScope {
 pub struct HeldByQuery {
     /// What was looked for.
     pub query: Passage,
-    /// What was found, each once, at least one.
+    /// What was found, each once; possibly nothing yet.
     pub submissions: Vec<SubmissionId>,
 }
 
@@ -114,7 +114,9 @@ impl OfficialBody for Hold {
         if let HoldScope::Submissions(named)
         | HoldScope::Query(HeldByQuery { submissions: named, .. }) = &self.scope
         {
-            count("body.scope.submissions", named.len(), 1, MAX_HELD)?;
+            // A search also covers drafts and later matches, so it may have found no submission yet.
+            let fewest = usize::from(matches!(self.scope, HoldScope::Submissions(_)));
+            count("body.scope.submissions", named.len(), fewest, MAX_HELD)?;
             distinct("body.scope.submissions", named.iter().map(|id| id.0))?;
         }
         count("body.custodians", self.custodians.len(), 0, MAX_CUSTODIANS)?;

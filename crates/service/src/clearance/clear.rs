@@ -160,12 +160,13 @@ impl ClearanceService {
     async fn matter(&self, submission: Uuid) -> Result<Matter, ServiceError> {
         // Before the facts, so that what they rest on is never newer than they are.
         let policy_version = self.kernel.policy_version();
+        // Before the record, so that a hold which the record misses makes the decision stale.
+        let matters = self.kernel.ledger.legal().matters_on(submission).await?;
         let record = self.kernel.ledger.submission(submission).await?;
         let record = record.ok_or_else(|| no_submission(submission))?;
-        let matters = self.kernel.ledger.legal().matters_on(submission).await?;
         let about = self.kernel.statements_about(submission).await?;
         let compared = self.compare_with_others(&record, &about).await?;
-        let flags = flags::facts(&flags::raised(&about, &compared));
+        let flags = flags::facts(&self.raised(&record, &about, &compared).await?);
         let (affected, is_partial) = (compared.affected, compared.is_partial);
         Ok(Matter { policy_version, record, matters, about, flags, affected, is_partial })
     }

@@ -59,7 +59,9 @@ impl ClearanceService {
             };
             let fact = AttestationFact {
                 position: told.index.0,
-                current: about_current_files(about, told) && text_stands(policies, told, &used),
+                current: about_current_files(about, told)
+                    && text_stands(policies, told, &used)
+                    && !self.lists_erased_file(record, about, told).await?,
                 withdrawn: record.withdrawn,
                 key_valid: self.key_was_valid(told.issuer, told.index).await?,
                 purposes,
@@ -80,9 +82,27 @@ impl ClearanceService {
             withdrawn: record.withdrawn,
             scan: about.scan_fact(),
             review,
-            holds: Some(matters.holds),
+            // Holds that only preserve do not count.
+            holds: Some(if record.held { matters.holds.max(1) } else { 0 }),
             open_cases: Some(matters.open_cases),
         })
+    }
+
+    /// Whether this is a manifest that lists an erased file. The contractor has to amend the submission then.
+    async fn lists_erased_file(
+        &self,
+        record: &SubmissionRecord,
+        about: &StatementsAbout,
+        told: &Told,
+    ) -> Result<bool, ServiceError> {
+        let (Payload::Manifest(said), false) = (&told.payload, about.erased_files.is_empty())
+        else {
+            return Ok(false);
+        };
+        let stored = self.kernel.ledger.manifest(record.id, said.body().commitment.0).await?;
+        let Some(stored) = stored else { return Ok(false) };
+        let list = self.intake.manifest_in_turn(record.id, stored.openings).await?;
+        Ok(list.files().iter().any(|file| about.erased_files.contains(&file.sha256)))
     }
 
     async fn review_fact(
@@ -102,7 +122,8 @@ impl ClearanceService {
         let reviewer = self.kernel.key(told.issuer).await?;
         let other_person = match (reviewer.person, owner.person) {
             (Some(reviewer), Some(owner)) => reviewer != owner,
-            _ => false,
+            // A name was erased since. The decision that followed the review recorded their independence.
+            _ => about.independent_review == Some(told.index.0),
         };
         Ok(ReviewFact {
             position: told.index.0,

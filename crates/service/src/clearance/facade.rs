@@ -21,6 +21,15 @@ use crate::{Service, ServiceError, intake::names::Names, kernel::access::Stated}
 delegate! {
     to clearance;
 
+    #[doc(hidden)]
+    async fn due_second_review(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+        before: attestry_proof::size::LeafIndex,
+        limit: u32,
+    ) -> Result<Vec<attestry_store::ledger::SubmissionRecord>, ServiceError>;
+
     async fn clear(
         &'a self,
         caller: &'a KeyRecord,

@@ -72,7 +72,7 @@ impl Obstacles {
 }
 
 /// The flags that the newest attestations and the files raise, the gravest first.
-pub(crate) fn raised(about: &StatementsAbout, compared: &Compared) -> Vec<Raised> {
+fn raised(about: &StatementsAbout, compared: &Compared) -> Vec<Raised> {
     let mut all: BTreeMap<Flag, Raised> = BTreeMap::new();
     let mut raise = |flag, since: LeafIndex, file: Option<(&String, Option<Uuid>)>| {
         let (answers, paths, others) = Default::default();
@@ -122,6 +122,21 @@ pub(crate) fn facts(raised: &[Raised]) -> FlagFacts {
 }
 
 impl ClearanceService {
+    /// The flags on a submission that its program's clearance policy does not allow.
+    pub(super) async fn raised(
+        &self,
+        record: &SubmissionRecord,
+        about: &StatementsAbout,
+        compared: &Compared,
+    ) -> Result<Vec<Raised>, ServiceError> {
+        let (mut all, program) = (raised(about, compared), self.identity.program(&record.program));
+        if !all.is_empty() {
+            let policy = program.await?.clearance_policy;
+            all.retain(|it| it.flag.applies_under(&policy));
+        }
+        Ok(all)
+    }
+
     /// What blocks a submission, for a caller whose access to its content is logged or needs no logging.
     pub(super) async fn obstacles(
         &self,
@@ -131,7 +146,8 @@ impl ClearanceService {
         let (record, _) =
             self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
         let about = self.kernel.statements_about(submission).await?;
-        let mut raised = raised(&about, &self.compare_with_others(&record, &about).await?);
+        let compared = self.compare_with_others(&record, &about).await?;
+        let mut raised = self.raised(&record, &about, &compared).await?;
         for raised in &mut raised {
             // Other contractors' submissions are named only to those who may read them.
             for other in raised.others.clone() {
@@ -141,7 +157,8 @@ impl ClearanceService {
                 }
             }
         }
-        let is_past = |flag: &Flag| flag.blocks() && raised.iter().all(|it| it.flag != *flag);
+        let is_stated = |flag| about.newest().iter().any(|(.., it)| it.flags().contains(&flag));
+        let is_past = |flag: &Flag| flag.blocks() && !is_stated(*flag);
         let corrected = about.ever_flagged().filter(is_past).collect();
         let policies = self.kernel.policies();
         let says = |id: &str| {
@@ -204,7 +221,8 @@ impl ClearanceService {
         let record = self.waivable(key, submission).await?;
         let about = self.kernel.statements_about(submission).await?;
         require_read(submission, &about, said)?;
-        let raised = raised(&about, &self.compare_with_others(&record, &about).await?);
+        let compared = self.compare_with_others(&record, &about).await?;
+        let raised = self.raised(&record, &about, &compared).await?;
         let waivable = raised.iter().filter(|it| it.flag.needs_waiver());
         let waivable: Vec<&str> = waivable.map(|it| it.flag.as_str()).collect();
         let mut named = said.accepted_findings.iter().map(|it| it.finding.as_str());

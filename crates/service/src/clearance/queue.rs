@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use attestry_proof::size::LeafIndex;
 use attestry_store::{
     clearance::claims::ReviewClaim,
-    ledger::{KeyRecord, Role},
+    ledger::{KeyRecord, Role, SubmissionRecord},
 };
 use uuid::Uuid;
 
@@ -23,6 +23,27 @@ const CLAIM_SECONDS: i64 = 30 * 60;
 const PAGE: u32 = 50;
 
 impl ClearanceService {
+    /// The submissions of a program that were accepted with a key that is now revoked, newest first. Each
+    /// leaves this list when it is reviewed again.
+    ///
+    /// # Errors
+    /// [`ServiceError::Forbidden`] or a failing store.
+    pub(super) async fn due_second_review(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        before: LeafIndex,
+        limit: u32,
+    ) -> Result<Vec<SubmissionRecord>, ServiceError> {
+        self.kernel.authorize(Some(caller), Action::ListSubmissions, Thing::Program(program))?;
+        let Some(store) = self.kernel.ledger.legal().persons() else { return Ok(Vec::new()) };
+        let mut records = Vec::new();
+        for page in store.accepted_by_revoked(program, before, limit).await?.chunks(PAGE as usize) {
+            records.extend(self.kernel.ledger.people().submissions_among(page).await?);
+        }
+        Ok(records)
+    }
+
     /// Claims a submission that awaits the caller's review, or renews the claim. If another reviewer has it, and the
     /// caller does not take it over, returns when that claim expires.
     ///

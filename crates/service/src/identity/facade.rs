@@ -9,7 +9,7 @@ use attestry_log::Logged;
 use attestry_proof::{
     hash::Hash,
     key::{PublicKey, Thumbprint},
-    payload::key_event::{RevocationReason, RotationReason},
+    payload::key_event::RotationReason,
     size::LeafIndex,
 };
 use attestry_store::{
@@ -139,13 +139,6 @@ delegate! {
         program: &'a str,
         days: Option<u32>,
     ) -> Result<ProgramRecord, ServiceError>;
-    async fn revoke(
-        &'a self,
-        caller: &'a KeyRecord,
-        thumbprint: Thumbprint,
-        reason: RevocationReason,
-        effective_at: Option<DateTime<Utc>>,
-    ) -> Result<Logged, ServiceError>;
     async fn rotate(
         &'a self,
         caller: &'a KeyRecord,

@@ -30,7 +30,7 @@ impl IdentityService {
     /// # Errors
     /// [`ServiceError::UnknownKey`], [`ServiceError::RevokedKey`], [`ServiceError::Forbidden`],
     /// [`ServiceError::LastAdmin`] or a failing log.
-    pub(super) async fn revoke(
+    pub(crate) async fn revoke(
         &self,
         caller: &KeyRecord,
         thumbprint: Thumbprint,

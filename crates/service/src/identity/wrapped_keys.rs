@@ -12,6 +12,7 @@ use attestry_store::{
     identity::accounts::{Accounts, WrappedKeyRecord},
     ledger::KeyRecord,
 };
+use attestry_vault::{KeysError, VaultError};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use uuid::Uuid;
 
@@ -210,6 +211,31 @@ impl IdentityService {
 
     pub(crate) async fn has_passphrase(&self, key: Thumbprint) -> Result<bool, ServiceError> {
         Ok(self.accounts()?.wrapped_key(passphrase_id(key)).await?.is_some())
+    }
+
+    /// Keeps the passkeys of a key usable after its holder's name is erased. They contain no personal data.
+    pub(crate) async fn detach_passkeys(&self, key: Thumbprint) -> Result<(), ServiceError> {
+        let Some(store) = self.kernel.ledger.accounts() else { return Ok(()) };
+        for record in store.wrapped_keys_of(key).await? {
+            if !record.is_passkey || record.person.is_none() {
+                continue;
+            }
+            let wrapped = match self.open_wrapped(&record).await {
+                Err(ServiceError::Vault(VaultError::Keys(KeysError::Destroyed { .. }))) => continue,
+                wrapped => wrapped?,
+            };
+            let sealed = self.seal_profile(ADDRESS_BOOK, &wrapped.ciphertext).await?;
+            let detached = WrappedKeyRecord { person: None, sealed, ..record };
+            store.put_wrapped_key(&detached, WRAPPED_KEYS_MAX).await?;
+        }
+        Ok(())
+    }
+
+    /// Whether a key is stored here under a passphrase and no passkey. Unlocking it takes an e-mail address.
+    pub(crate) async fn needs_address(&self, key: Thumbprint) -> Result<bool, ServiceError> {
+        let Some(store) = self.kernel.ledger.accounts() else { return Ok(false) };
+        let copies = store.wrapped_keys_of(key).await?;
+        Ok(!copies.is_empty() && copies.iter().all(|copy| !copy.is_passkey))
     }
 
     async fn open_wrapped(&self, record: &WrappedKeyRecord) -> Result<WrappedKey, ServiceError> {

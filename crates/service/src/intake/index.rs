@@ -35,7 +35,7 @@ const BYTES_AT_ONCE: usize = 512 << 10;
 /// Lines of a summary that are random numbers: their parts are no words, and each would be a row of its own.
 const RANDOM: [&str; 2] = ["Submission", "Salt"];
 /// Whose key the terms are made with: that of an id nobody has.
-pub(super) const TERMS: Uuid = own_id(*b"attestry-termsv1");
+pub(crate) const TERMS: Uuid = own_id(*b"attestry-termsv1");
 
 /// The state of the index in this process.
 #[derive(Default)]
@@ -329,7 +329,7 @@ fn file_term(key: &SubmissionKey, file: &Hash) -> Term {
 }
 
 /// Half of a fingerprint is more than enough to tell terms apart, and halves the table.
-pub(super) fn short(fingerprint: Hash) -> Term {
+pub(crate) fn short(fingerprint: Hash) -> Term {
     let mut term = Term::default();
     term.copy_from_slice(&fingerprint.0[..16]);
     term

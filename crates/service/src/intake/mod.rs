@@ -6,12 +6,13 @@ pub(crate) mod banned;
 pub mod beforehand;
 pub mod common;
 mod copies;
+pub(crate) mod draft_content;
 pub mod drafts;
 #[doc(hidden)]
 pub mod example;
 mod facade;
 mod grouped;
-mod index;
+pub(crate) mod index;
 pub mod manifests;
 pub mod names;
 mod reads;

@@ -24,7 +24,7 @@ use crate::ServiceError;
 /// A larger file is not read.
 pub(crate) const FILE_BYTES_MAX: u64 = 64 << 20;
 /// Text of one file that is read.
-pub(super) const TEXT_BYTES_MAX: usize = 16 << 20;
+pub(crate) const TEXT_BYTES_MAX: usize = 16 << 20;
 /// Distinct words of one submission.
 pub(super) const WORDS_MAX: usize = 500_000;
 
@@ -36,14 +36,14 @@ pub(crate) struct ListedFile {
 }
 
 /// What was read in one file.
-struct FileText {
-    words: HashSet<String>,
-    sketch: Sketch,
-    is_partial: bool,
+pub(crate) struct FileText {
+    pub words: HashSet<String>,
+    pub sketch: Sketch,
+    pub is_partial: bool,
 }
 
 impl FileText {
-    fn of(transcript: Transcript) -> Self {
+    pub(crate) fn of(transcript: Transcript) -> Self {
         let (mut words, mut is_partial) = (HashSet::new(), transcript.is_partial);
         for text in [&transcript.body, &transcript.rest] {
             each_word(text, |word| {
@@ -196,7 +196,7 @@ impl IntakeService {
 }
 
 /// `None` for what will never be readable, so that nothing waits behind it. An outage stays an error.
-fn unless_damaged<T>(
+pub(crate) fn unless_damaged<T>(
     submission: Uuid,
     read: Result<T, ServiceError>,
 ) -> Result<Option<T>, ServiceError> {

@@ -26,6 +26,9 @@ const MAIL_RETRY: Duration = Duration::from_secs(10);
 /// Time from one check of the open cases to the next. Events in between share an e-mail.
 const REMIND_EVERY_S: i64 = 60;
 
+/// Drafts change without a log entry, so the index looks for changes this often, and before each search.
+const INDEX_ITEMS_EVERY: Duration = Duration::from_secs(15);
+
 /// Time from the start to the first sweep.
 const SWEEP_FIRST: Duration = Duration::from_secs(60);
 /// Time from one sweep to the next.
@@ -62,6 +65,9 @@ impl Service {
         Box::pin(async {
             if let Err(error) = Box::pin(self.legal.hold_later_matches()).await {
                 setback::note("new matches could not be put under their legal holds", &error);
+            }
+            if let Err(error) = Box::pin(self.legal.follow_revocations()).await {
+                setback::note("work could not be suspended after a revocation", &error);
             }
             let is_behind = self.clearance.publish_due().await?;
             // Only once all of a large change is published, so that few notices cover it.
@@ -120,6 +126,8 @@ impl Task<Service> for CleanUp {
 #[derive(Default)]
 pub(super) struct Index {
     size: Option<TreeSize>,
+    /// When drafts and attachments were last compared with the index.
+    items_at: Option<Instant>,
 }
 
 impl Task<Service> for Index {
@@ -138,7 +146,12 @@ impl Task<Service> for Index {
             if service.follow_log().await? {
                 return Ok(Next::After(Duration::ZERO));
             }
-            let more = service.read_texts().await?;
+            let mut more = service.read_texts().await?;
+            if self.items_at.is_none_or(|at| at.elapsed() >= INDEX_ITEMS_EVERY) {
+                let is_behind = service.legal.follow_items().await?;
+                self.items_at = (!is_behind).then(Instant::now);
+                more |= is_behind;
+            }
             Ok(if more && is_idle { Next::After(started.elapsed()) } else { Next::Tick })
         })
     }

@@ -21,8 +21,20 @@ impl Kernel {
         self.authorize(Some(key), Action::HandleCases, Thing::Program(program)).is_ok()
     }
 
+    /// Whether this is a legal officer of `operations`, whose searches and holds span all programs.
+    pub(crate) fn handles_all_programs(&self, key: &KeyRecord) -> bool {
+        key.program == OPERATIONS && self.handles_cases_of(key, OPERATIONS)
+    }
+
+    /// Whether an active hold of `operations` covers a submission.
+    async fn is_held_by_operations(&self, submission: Uuid) -> Result<bool, ServiceError> {
+        let Some(store) = self.ledger.legal().coverage() else { return Ok(false) };
+        Ok(store.is_held_by(OPERATIONS, submission).await?)
+    }
+
     /// A key as the rules see it for one submission. A legal officer of `operations` counts as a legal officer of
-    /// the submission's program if a case of `operations` has concerned it, or an open one names it or found it.
+    /// the submission's program if a case of `operations` has concerned it, an open one names it or found it, or an
+    /// active hold of `operations` covers it.
     pub(crate) async fn as_case_officer<'a>(
         &self,
         key: &'a KeyRecord,
@@ -32,7 +44,8 @@ impl Kernel {
         if !is_visiting
             || !key.roles.contains(Role::Legal)
             || !self.handles_cases_of(key, OPERATIONS)
-            || !self.is_in_case_of_operations(submission.id).await?
+            || !(self.is_in_case_of_operations(submission.id).await?
+                || self.is_held_by_operations(submission.id).await?)
         {
             return Ok(Cow::Borrowed(key));
         }

@@ -8,7 +8,7 @@ use attestry_log::journal::JournalRecord;
 use attestry_proof::{cose::Subject, hash::Hash};
 use attestry_store::{
     ledger::Ledger,
-    legal::{ConcernedSubmission, ErasureRecord},
+    legal::{ConcernedSubmission, ErasureRecord, persons::Dispute},
     portal::{DraftStatus, Drafts, PortalDraft},
 };
 use attestry_vault::{Vault, VaultError};
@@ -158,7 +158,8 @@ impl Destroyer<'_> {
         Ok(drafts)
     }
 
-    /// Whether a legal hold covers a submission or a portal draft's files; for a person, them or any of their work.
+    /// Whether a legal hold covers a submission or a portal draft's files; for a person, whether one covers their
+    /// work, names them as a custodian or was placed by them.
     pub(crate) async fn is_held(self, id: Uuid) -> Result<bool, ServiceError> {
         let legal = self.ledger.legal();
         if !is_own_id(id) {
@@ -171,7 +172,13 @@ impl Destroyer<'_> {
             return Ok(true);
         }
         for key in self.ledger.people().keys_of(id).await? {
-            if legal.is_holder_held(key.key.thumbprint()).await? {
+            let key = key.key.thumbprint();
+            let disputes = match legal.persons() {
+                Some(store) => store.disputes_of(key).await?,
+                None => Vec::new(),
+            };
+            let is_named = disputes.iter().any(|it| matches!(it, Dispute::Hold(_)));
+            if is_named || legal.is_holder_held(key).await? {
                 return Ok(true);
             }
         }

@@ -15,7 +15,10 @@ use attestry_policy::{
 };
 use attestry_proof::{
     hash::Hash,
-    payload::{DECLARATION_CLAUSES, flags::WAIVER_CLAUSES},
+    payload::{
+        DECLARATION_CLAUSES,
+        flags::{PRESERVATION_CLAUSES, WAIVER_CLAUSES},
+    },
 };
 use attestry_scrub::{RuleError, RuleSet};
 use attestry_store::ledger::Precondition;
@@ -224,6 +227,10 @@ pub fn gaps(engine: &PolicyEngine, clauses: &ClauseCatalogue) -> Vec<String> {
         (!engine.knows_flags()).then_some(rules),
         (!has_text).then_some(text),
         clauses.current(DECLARATION_CLAUSES, "en").is_none().then_some(short),
+        clauses.current(PRESERVATION_CLAUSES, "en").is_none().then_some(
+            "the clause set \"preservation\" is missing, so every legal hold suspends the work's use; add \
+             clauses/en/preservation.md and its entry in clauses/catalogue.toml",
+        ),
     ];
     gaps.into_iter().flatten().map(|gap| format!("{gap} (docs/OPERATIONS.md, Upgrading)")).collect()
 }

@@ -56,7 +56,9 @@ impl Kernel {
         let caller = self.as_case_officer(caller, &record).await?;
         let caller = self.as_heir_of(&caller, record.owner).await?;
         let thing = Thing::Submission(&record, &owner);
-        self.authorize(Some(&caller), Action::ReadSubmission, thing).map_err(|_| not_found())?;
+        if self.authorize(Some(&caller), Action::ReadSubmission, thing).is_err() {
+            return Err(needs_recovery(&caller, &owner, submission).unwrap_or_else(not_found));
+        }
         if action != Action::ReadSubmission {
             self.authorize(Some(&caller), action, thing)?;
         }
@@ -184,6 +186,26 @@ impl Kernel {
             None => Err(ServiceError::NoSuchPosition { size }),
         }
     }
+}
+
+/// The way on for a contractor who was enrolled again, and asks about work under their revoked key.
+pub(crate) fn needs_recovery(
+    caller: &KeyRecord,
+    owner: &KeyRecord,
+    submission: Uuid,
+) -> Option<ServiceError> {
+    let is_theirs = caller.person.is_some() && caller.person == owner.person;
+    // A replacement key has what the officers granted it.
+    (is_theirs && caller.replaces.is_none() && owner.revoked.is_some()).then(|| {
+        let lost = owner.key.thumbprint();
+        let id = format!(
+            "{submission} under this key. You submitted it with your revoked key {lost}. To \
+             withdraw or amend it, ask an administrator to recover that key: they revoke your \
+             current key, and two officers approve a replacement for the lost one (attestry key \
+             approve, then attestry key replace). You can also send a notice to the legal officers"
+        );
+        ServiceError::NotFound { what: "submission", id }
+    })
 }
 
 pub(crate) fn no_submission(submission: Uuid) -> ServiceError {

@@ -15,15 +15,17 @@ use attestry_proof::{
     manifest::Role as ManifestRole,
     payload::{
         Payload, StatementKind,
+        clearance_facts::Recorded,
         effort::Effort,
         envelope::ManifestCommitment,
+        erasure::ErasureScope,
         fields::Date,
         flags::Flag,
         redaction_check::RedactionCheck,
         review::Review,
         scan::Scan,
         text::Line,
-        withdrawal::{Purpose, Scope},
+        withdrawal::{Erasure, Purpose, Scope},
     },
     size::LeafIndex,
 };
@@ -51,6 +53,12 @@ pub(crate) struct StatementsAbout {
     ever_flagged: BTreeSet<Flag>,
     /// The rules that refused the last decision, unless a review came after it.
     last_refusal: Option<Vec<Line>>,
+    /// The newest withdrawal that requests erasure.
+    pub(crate) erasure_requested: Option<LeafIndex>,
+    /// Files whose erasure was ordered while the rest stayed.
+    pub(crate) erased_files: BTreeSet<Hash>,
+    /// The newest review that a logged decision found to be by another person than the contractor.
+    pub(crate) independent_review: Option<u64>,
 }
 
 impl StatementsAbout {
@@ -206,8 +214,22 @@ impl StatementsAbout {
             self.newest.insert(kind, Told { index, leaf, issuer, payload });
             return;
         }
+        if let Payload::Clearance(said) = &payload
+            && let Recorded::Known(Some(review)) = &said.body().facts.review
+            && !review.same_person
+        {
+            self.independent_review = Some(review.position);
+        }
         match &payload {
+            Payload::ErasureOrdered(said) => {
+                if let ErasureScope::Files(files) = &said.body().scope {
+                    self.erased_files.extend(files.iter().map(|file| file.0));
+                }
+            }
             Payload::Withdrawal(said) => {
+                if said.body().erasure == Erasure::Requested {
+                    self.erasure_requested = Some(index);
+                }
                 if let Scope::Purposes(purposes) = &said.body().scope {
                     self.taken_back.push((index, purposes.iter().copied().collect()));
                 }
@@ -247,6 +269,9 @@ impl Kernel {
             waivers: HashMap::new(),
             ever_flagged: BTreeSet::new(),
             last_refusal: None,
+            erasure_requested: None,
+            erased_files: BTreeSet::new(),
+            independent_review: None,
         };
         let mut from = LeafIndex(0);
         loop {

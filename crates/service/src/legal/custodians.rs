@@ -150,7 +150,9 @@ impl LegalService {
                 }
                 Err(error) => return Err(error),
             };
-            if let Some(officer) = officer.filter(|_| record.program != OPERATIONS) {
+            if let Some(officer) = officer.filter(|_| record.program != OPERATIONS)
+                && said.program.as_str() != OPERATIONS
+            {
                 let program = Thing::Program(&record.program);
                 self.kernel.authorize(Some(officer), Action::PlaceHold, program)?;
             }
@@ -379,7 +381,10 @@ fn what_to_keep(said: &Hold) -> String {
             format!("Submissions matching{later}: {}\n{INDENT}Matches: {}", found.query, listed())
         }
         HoldScope::Contractor(key) => {
-            format!("All current and future submissions made with the key {key}")
+            format!("All current and future submissions and drafts of the holder of the key {key}")
+        }
+        HoldScope::Program if program.as_str() == OPERATIONS => {
+            "All current and future submissions in every program".to_owned()
         }
         HoldScope::Program => {
             format!("All current and future submissions in the program {program}")

@@ -5,7 +5,10 @@
 //! deleted and overwritten, every key that wrapped a destroyed one is replaced, and the older
 //! key-encryption keys are destroyed. Only then is it `erased`. Each step can be done again after a crash.
 
-use std::collections::{BTreeSet, HashSet};
+use std::{
+    collections::{BTreeSet, HashSet},
+    time::Duration,
+};
 
 use attestry_log::{
     LogError,
@@ -111,7 +114,11 @@ impl LegalService {
                     |it: &ErasureRecord| retries.get(&it.ordered).is_none_or(|at| *at <= now);
                 orders.into_iter().partition(is_due)
             };
-            let due = self.kernel.destroyer().not_held(due).await?;
+            let mut due = self.kernel.destroyer().not_held(due).await?;
+            if due.iter().any(|order| !order.journalled) {
+                self.hold_matching_drafts().await?;
+                due = self.kernel.destroyer().not_held(due).await?;
+            }
             tracing::debug!(due = due.len(), stuck = stuck.len(), "erasure orders");
             let erased = if due.is_empty() { 0 } else { self.erase(&due).await? };
             if erased < due.len() as u64 || !stuck.is_empty() {
@@ -125,6 +132,7 @@ impl LegalService {
         self.journal(orders).await?;
         let counts = self.count(orders).await?;
         self.keep_out(orders).await?;
+        Box::pin(self.order_copies_in_drafts(orders)).await?;
         let journal = self.kernel.log.journal().records()?;
         let targets: Vec<&ConcernedSubmission> = orders.iter().map(|order| &order.target).collect();
         let left = self.destroy(&journal, targets).await?;
@@ -257,8 +265,10 @@ impl LegalService {
         self.kernel.ledger.legal().refuse_files(&here).await?;
         let mut flagged = BTreeSet::new();
         for page in orders.chunks(STATEMENTS_AT_ONCE) {
+            // No one objected to the files of a draft or a person.
             let banned = page
                 .iter()
+                .filter(|it| !is_own_id(it.target.submission))
                 .map(|it| self.clearance.ban_and_flag(it, objections.contains(&it.case)));
             for copies in join_all(banned).await {
                 flagged.extend(copies?);
@@ -272,7 +282,7 @@ impl LegalService {
     ///
     /// # Errors
     /// As [`Self::refuse_erased`].
-    pub(super) async fn refuse_erased_here(
+    pub(crate) async fn refuse_erased_here(
         &self,
         submission: Uuid,
         files: &[Hash],
@@ -329,6 +339,7 @@ impl LegalService {
         let targets: Vec<&ConcernedSubmission> = targets.into_iter().chain(&about_keys).collect();
         for person in &persons {
             self.discard_mail_to(*person).await?;
+            self.keep_passkeys(*person).await?;
         }
         let left = self.kernel.destroyer().ordered(journal, &targets).await?;
         for person in persons {
@@ -345,6 +356,7 @@ impl LegalService {
         let partly = targets.iter().filter(|target| target.files.is_some());
         let partly: Vec<Uuid> = partly.map(|target| target.submission).collect();
         self.intake.forget_texts(&partly).await?;
+        Box::pin(self.index_items(Duration::ZERO)).await?;
         for some in whole.chunks(STATEMENTS_AT_ONCE) {
             self.kernel.ledger.legal().forget_content(some).await?;
         }

@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use attestry_export::erasure::Certificate;
+use attestry_log::Logged;
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
@@ -11,6 +12,7 @@ use attestry_proof::{
         case::{Concerned, Means},
         fields::Date,
         hold::HoldScope,
+        key_event::RevocationReason,
         text::Passage,
     },
     size::LeafIndex,
@@ -20,6 +22,8 @@ use attestry_store::{
     legal::{CaseRecord, ConcernedSubmission},
     notifications::outbox::MessageRecord,
 };
+use chrono::{DateTime, Utc};
+use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::{
@@ -29,12 +33,15 @@ use super::{
         YearOfCases, requester::Contractor,
     },
     holds::{HoldTold, Holds},
+    inventory::{Listing, Within},
     recipients::{RecipientTold, Removal, SeenTo},
     retention::RetentionTold,
     search::{ContentSearched, LookedFor, Searched},
 };
 use crate::{
-    Service, ServiceError, clearance::duplicates::CaseDuplicate, kernel::access::Stated,
+    Service, ServiceError,
+    clearance::duplicates::CaseDuplicate,
+    kernel::{access::Stated, setback},
     releases::uses::UseTold,
 };
 
@@ -221,6 +228,15 @@ delegate! {
         program: &'a str,
     ) -> Result<(u64, Vec<Uuid>), ServiceError>;
     #[doc(hidden)]
+    async fn list_inventory(
+        &'a self,
+        officer: &'a KeyRecord,
+        program: &'a str,
+        within: Within<'a>,
+    ) -> Result<Listing, ServiceError>;
+    #[doc(hidden)]
+    async fn preserves_only(&'a self, hold: &'a HoldTold) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
     async fn holds_in_case(
         &'a self,
         caller: &'a KeyRecord,
@@ -277,6 +293,30 @@ delegate! {
 }
 
 impl Service {
+    /// Revokes a key from the next entry on. What it signed stays valid, but misuse suspends its holder's work.
+    ///
+    /// # Errors
+    /// [`ServiceError::UnknownKey`], [`ServiceError::RevokedKey`], [`ServiceError::Forbidden`],
+    /// [`ServiceError::LastAdmin`] or a failing log.
+    pub fn revoke<'a>(
+        &'a self,
+        caller: &'a KeyRecord,
+        thumbprint: Thumbprint,
+        reason: RevocationReason,
+        effective_at: Option<DateTime<Utc>>,
+    ) -> BoxFuture<'a, Result<Logged, ServiceError>> {
+        Box::pin(async move {
+            let logged = self.identity.revoke(caller, thumbprint, reason, effective_at).await?;
+            // The key is revoked whatever happens here; a job finishes what fails.
+            if reason == RevocationReason::Misuse
+                && let Err(error) = Box::pin(self.legal.follow_revocations()).await
+            {
+                setback::note("work could not be suspended after a revocation", &error);
+            }
+            Ok(logged)
+        })
+    }
+
     /// Checks the day on which a counter-notice arrived, before an officer signs it.
     ///
     /// # Errors

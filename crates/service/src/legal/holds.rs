@@ -6,6 +6,7 @@ use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
     payload::{
+        Payload,
         fields::SubmissionId,
         hold::{HeldByQuery, Hold, HoldRelease, HoldScope, MAX_HELD},
         text::Passage,
@@ -23,7 +24,7 @@ use super::{
     cases::ids_in,
     causes,
     custodians::CustodianTold,
-    search::{Found, LookedFor},
+    search::{Found, LookedFor, alternatives, require_words},
 };
 use crate::{
     ServiceError,
@@ -74,6 +75,19 @@ pub fn keywords_of(scope: &HoldScope) -> Option<&str> {
     Some(found.query.as_str()).filter(|query| !query.starts_with(KEPT_BY))
 }
 
+/// The custodian whose content a hold covers, if it is of that kind.
+pub(super) fn keeper_of(scope: &HoldScope) -> Option<Thumbprint> {
+    let HoldScope::Query(found) = scope else { return None };
+    Thumbprint::from_base64url(found.query.as_str().strip_prefix(KEPT_BY)?.split(' ').next()?)
+}
+
+/// The one program that a hold of this program covers; `None` for `operations`, whose holds span all.
+#[doc(hidden)]
+#[must_use]
+pub fn programs_of(program: &str) -> Option<&str> {
+    (program != OPERATIONS).then_some(program)
+}
+
 /// Which holds are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Holds {
@@ -97,12 +111,7 @@ impl LegalService {
         let on = match &said.scope {
             HoldScope::Program => Held::Program,
             HoldScope::Contractor(owner) => {
-                let record = self.identity.latest_key(owner.0).await?;
-                self.kernel.authorize(
-                    Some(key),
-                    Action::PlaceHold,
-                    Thing::Program(&record.program),
-                )?;
+                let record = self.key_to_hold(key, program, owner.0).await?;
                 let thumbprint = record.key.thumbprint();
                 facts.push(Precondition::Key { thumbprint, version: record.version });
                 Held::Contractor(thumbprint)
@@ -113,18 +122,27 @@ impl LegalService {
                 Held::Release(release.ok_or_else(|| no_release(program, version))?.id)
             }
             HoldScope::Submissions(_) | HoldScope::Query(_) => {
+                if let Some(query) = keywords_of(&said.scope)
+                    && said.scope.submissions().is_empty()
+                {
+                    // Otherwise it could never match anything.
+                    require_words(&alternatives(query)?)?;
+                }
                 let mut named = Vec::new();
                 for id in said.scope.submissions() {
                     if self.is_waiting_draft(program, id.0).await? {
                         named.push(id.0);
                         continue;
                     }
-                    let (record, _) =
-                        self.kernel.submission_for(key, Action::ReadSubmission, id.0).await?;
-                    // Officers of `operations` read only what their cases are about.
-                    if record.program != program && program != OPERATIONS {
-                        return Err(no_submission(id.0));
-                    }
+                    let record = match programs_of(program) {
+                        None => self.kernel.ledger.submission(id.0).await?,
+                        Some(program) => {
+                            let read =
+                                self.kernel.submission_for(key, Action::ReadSubmission, id.0);
+                            Some(read.await?.0).filter(|record| record.program == program)
+                        }
+                    };
+                    let record = record.ok_or_else(|| no_submission(id.0))?;
                     if record.ordered {
                         return Err(ServiceError::Erased { submission: id.0 });
                     }
@@ -145,19 +163,63 @@ impl LegalService {
         Ok((facts, vec![Effect::PlaceHold { hold: said.hold.0, program, on }]))
     }
 
+    /// The newest key in the place of this one, if the officer's hold in `program` may be on its holder.
+    pub(super) async fn key_to_hold(
+        &self,
+        officer: &KeyRecord,
+        program: &str,
+        key: Thumbprint,
+    ) -> Result<KeyRecord, ServiceError> {
+        let record = self.identity.latest_key(key).await?;
+        if program != OPERATIONS {
+            self.kernel.authorize(
+                Some(officer),
+                Action::PlaceHold,
+                Thing::Program(&record.program),
+            )?;
+        }
+        Ok(KeyRecord::clone(&record))
+    }
+
+    /// Tells the ledger, before a hold is logged, if it only preserves.
+    pub(crate) async fn note_effect_of_hold(
+        &self,
+        payload: &Payload,
+        leaf: Hash,
+    ) -> Result<(), ServiceError> {
+        if !payload.preserves_only() {
+            return Ok(());
+        }
+        match self.kernel.ledger.legal().coverage() {
+            Some(store) if store.intend_preservation(leaf).await? => Ok(()),
+            _ => {
+                let reason = "this database cannot keep a hold that only preserves".into();
+                Err(ServiceError::Malformed { what: "hold", reason })
+            }
+        }
+    }
+
+    /// Whether a hold preserves content without suspending its use.
+    pub(super) async fn preserves_only(&self, hold: &HoldTold) -> Result<bool, ServiceError> {
+        let payload = self.kernel.payload_of(hold.record.id, hold.record.placed).await?;
+        let Some((bytes, sealed)) = payload else { return Ok(false) };
+        Ok(Payload::parse(&bytes, sealed)?.preserves_only())
+    }
+
     /// Whether this is a portal draft of the program that is not a submission yet.
     async fn is_waiting_draft(&self, program: &str, id: Uuid) -> Result<bool, ServiceError> {
         let draft = self.kernel.destroyer().portal_draft(id).await?;
+        let is_covered = |of: &str| programs_of(program).is_none_or(|program| program == of);
         Ok(draft
-            .is_some_and(|draft| draft.id == id && draft.program == program && !draft.is_erased)
+            .is_some_and(|draft| draft.id == id && is_covered(&draft.program) && !draft.is_erased)
             && self.kernel.ledger.submission(id).await?.is_none())
     }
 
     /// Everything that a search finds now, for a hold to name; `query` says in words what was looked for.
     ///
     /// # Errors
-    /// Those of [`crate::Service::search_sealed`]; [`ServiceError::Malformed`] if nothing was found, or more than
-    /// one hold can name.
+    /// Those of [`crate::Service::search_sealed`]; [`ServiceError::Malformed`] if more was found than one
+    /// hold can name.
     pub(super) async fn found_to_hold(
         &self,
         officer: &KeyRecord,
@@ -188,9 +250,6 @@ impl LegalService {
                 break;
             }
             looked_for.after = answer.next;
-        }
-        if found.is_empty() {
-            return Err(malformed(causes::HOLD_EMPTY.into()));
         }
         let submissions = found.into_iter().map(SubmissionId).collect();
         Ok(HoldScope::Query(HeldByQuery { query, submissions }))

@@ -1,6 +1,8 @@
-//! A hold by search also covers the submissions that match its keywords later.
+//! A hold by search also covers the submissions that match its keywords later, and the drafts that match at any time.
 //!
-//! The officer signed the keywords. The service logs each later match in its own name, as its access to the
+//! A hold of `operations` on a contractor likewise covers the work of whoever has their address in another program.
+//!
+//! The officer signed the keywords or the key. The service logs each later match in its own name, as its access to the
 //! submission, and then puts the submission under the hold.
 
 use std::{
@@ -15,6 +17,7 @@ use attestry_proof::{
         Payload, Record,
         access::{Access, AccessAct, AccessObject, AccessPurpose, SessionMethod},
         fields::{KeyId, Salt, SubmissionId},
+        hold::{HeldByQuery, HoldScope},
         text::Line,
     },
 };
@@ -27,7 +30,9 @@ use uuid::Uuid;
 
 use super::{
     LegalService,
-    holds::{HoldTold, keywords_of},
+    holds::{HoldTold, keeper_of, keywords_of, programs_of},
+    inventory::{ItemKind, ItemRecord},
+    search::alternatives,
 };
 use crate::{
     ServiceError,
@@ -45,12 +50,27 @@ const UNREADABLE_LISTED: u32 = 50;
 /// Searches that take longer than this are followed by a pause of [`PAUSE_FACTOR`] times their duration.
 const SLOW: Duration = Duration::from_millis(100);
 const PAUSE_FACTOR: u32 = 10;
+/// How often the job matches drafts, and how long it reads new ones each time.
+const DRAFTS_EVERY: Duration = Duration::from_secs(5);
+const DRAFTS_WITHIN: Duration = Duration::from_millis(500);
+
+/// Whether submissions can come under a hold with this scope after it was placed.
+fn matches_later((_, scope): &&(HoldRecord, HoldScope)) -> bool {
+    keywords_of(scope).is_some() || matches!(scope, HoldScope::Contractor(_))
+}
+
+/// The alternatives in keywords that an officer signed. An unsupported operator is taken as a word.
+fn signed(words: &str) -> Vec<String> {
+    alternatives(words).unwrap_or_else(|_| vec![words.to_owned()])
+}
 
 /// What this process remembers between rounds. Losing it costs one search for each hold.
 #[derive(Default)]
 pub(super) struct Watch {
-    /// The keywords of each active hold that lists submissions; `None` if it has none.
-    keywords: HashMap<Uuid, Option<String>>,
+    /// The scope of each active hold that lists submissions; `None` unless it is a search.
+    scopes: HashMap<Uuid, Option<HoldScope>>,
+    /// When drafts were last matched.
+    drafts_at: Option<Instant>,
     /// The next log entry and the number of unread submissions of the index that was last searched.
     searched: Option<(u64, u64)>,
     paused_until: Option<Instant>,
@@ -64,17 +84,21 @@ impl LegalService {
         if watch.paused_until.is_some_and(|until| Instant::now() < until) {
             return Ok(());
         }
-        let holds = self.holds_by_search(store, &mut watch).await?;
-        if holds.is_empty() {
+        let searches = self.searches(store, &mut watch).await?;
+        if searches.is_empty() {
             return Ok(());
+        }
+        if watch.drafts_at.is_none_or(|at| at.elapsed() >= DRAFTS_EVERY) {
+            Box::pin(self.hold_drafts(store, &searches, DRAFTS_WITHIN)).await?;
+            watch.drafts_at = Some(Instant::now());
         }
         let index = Some(self.index_state().await?);
         if index == watch.searched {
             return Ok(());
         }
         let (started, mut due) = (Instant::now(), Vec::new());
-        for (hold, words) in &holds {
-            let matches = self.new_matches(store, hold, words).await?;
+        for (hold, scope) in searches.iter().filter(matches_later) {
+            let matches = self.new_matches(store, hold, scope).await?;
             due.extend(matches.into_iter().map(|submission| (hold.id, submission)));
         }
         let took = started.elapsed();
@@ -83,7 +107,7 @@ impl LegalService {
         for page in due.chunks(PAGE) {
             let mut holding = Vec::new();
             for (hold, submission) in page {
-                holding.push(self.hold_match(store, *hold, *submission));
+                holding.push(self.hold_match(store, *hold, (*submission, *submission)));
             }
             for (held, (_, submission)) in join_all(holding).await.into_iter().zip(page) {
                 is_complete &= held.is_ok();
@@ -91,6 +115,61 @@ impl LegalService {
             }
         }
         watch.searched = index.filter(|_| is_complete);
+        Ok(())
+    }
+
+    /// Puts every draft that matches under its hold. Whatever destroys or replaces a draft's files calls this first.
+    pub(crate) async fn hold_matching_drafts(&self) -> Result<(), ServiceError> {
+        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(()) };
+        let searches = self.searches(store, &mut *self.hold_watch.lock().await).await?;
+        if searches.is_empty() {
+            return Ok(());
+        }
+        Box::pin(self.hold_drafts(store, &searches, Duration::MAX)).await
+    }
+
+    async fn hold_drafts(
+        &self,
+        store: &dyn Coverage,
+        searches: &[(HoldRecord, HoldScope)],
+        within: Duration,
+    ) -> Result<(), ServiceError> {
+        let Some(inventory) = self.kernel.ledger.legal().inventory() else { return Ok(()) };
+        let index = self.index_items(within).await?;
+        for (hold, scope) in searches {
+            let (placed, only) =
+                (self.kernel.entry(hold.placed).await?, programs_of(&hold.program));
+            let mut drafts = Vec::new();
+            if let Some(words) = keywords_of(scope) {
+                let officer = self.kernel.key(Thumbprint(placed.issuer)).await?;
+                drafts = self.items_matching(&index, (&officer, only), &signed(words)).await?;
+            } else if let HoldScope::Contractor(key) = scope {
+                for person in self.in_other_programs(key.0).await? {
+                    drafts.extend(index.drafts_of(person.id));
+                }
+            } else if let Some(key) = keeper_of(scope)
+                && let Some(person) = self.kernel.ledger.key(key).await?.and_then(|key| key.person)
+            {
+                // Such a hold covers what its custodian had when it was placed.
+                let at = self.kernel.ledger.committed_at(&[hold.placed]).await?.pop().flatten();
+                let had = |it: &&ItemRecord| at.is_none_or(|at| it.stored_at * 1000 <= at);
+                drafts.extend(index.drafts_of(person).filter(had));
+            }
+            drafts.retain(|it| {
+                it.kind == ItemKind::Draft && only.is_none_or(|only| only == it.program)
+            });
+            if drafts.is_empty() {
+                continue;
+            }
+            let held: HashSet<Uuid> = inventory.drafts_under(hold.id).await?.into_iter().collect();
+            for draft in drafts.into_iter().filter(|it| !held.contains(&it.id)) {
+                let stored = self.kernel.destroyer().portal_draft(draft.id).await?;
+                let is_gone = self.kernel.vault.not_destroyed(&[draft.vault_id]).await?.is_empty();
+                if stored.is_some() && !is_gone {
+                    self.hold_match(store, hold.id, (draft.id, draft.vault_id)).await?;
+                }
+            }
+        }
         Ok(())
     }
 
@@ -103,15 +182,15 @@ impl LegalService {
     ) -> Result<bool, ServiceError> {
         let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(false) };
         let mut watch = self.hold_watch.lock().await;
-        let holds = self.holds_by_search(store, &mut watch).await?;
+        let searches = self.searches(store, &mut watch).await?;
         drop(watch);
-        for (hold, words) in &holds {
-            if hold.program != program {
+        for (hold, scope) in searches.iter().filter(matches_later) {
+            if programs_of(&hold.program).is_some_and(|only| only != program) {
                 continue;
             }
             self.intake.follow_log_within(Duration::MAX).await?;
             self.intake.read_all_texts().await?;
-            if self.matches_of(hold, words).await?.iter().any(|id| submissions.contains(id)) {
+            if self.matches_of(hold, scope).await?.iter().any(|id| submissions.contains(id)) {
                 return Ok(true);
             }
         }
@@ -129,8 +208,8 @@ impl LegalService {
         }
     }
 
-    /// How many submissions of a program have files that a hold by search cannot read in full, and the newest of
-    /// them.
+    /// How many submissions and drafts of a program have files that a hold by search cannot read in full, and the
+    /// newest of the submissions.
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
@@ -141,29 +220,36 @@ impl LegalService {
     ) -> Result<(u64, Vec<Uuid>), ServiceError> {
         self.kernel.authorize(Some(officer), Action::PlaceHold, Thing::Program(program))?;
         let Some(texts) = self.intake.texts() else { return Ok((0, Vec::new())) };
-        let unread = texts.unread(Some(program), UNREADABLE_LISTED).await?;
-        Ok((unread.total, unread.newest.into_iter().map(|(id, _)| id).collect()))
+        let unread = texts.unread(programs_of(program), UNREADABLE_LISTED).await?;
+        let drafts = Box::pin(self.unreadable_drafts(programs_of(program))).await?;
+        Ok((unread.total + drafts, unread.newest.into_iter().map(|(id, _)| id).collect()))
     }
 
-    /// The active holds by search, with their keywords.
-    async fn holds_by_search(
+    /// The active holds by search, with their scopes.
+    async fn searches(
         &self,
         store: &dyn Coverage,
         watch: &mut Watch,
-    ) -> Result<Vec<(HoldRecord, String)>, ServiceError> {
+    ) -> Result<Vec<(HoldRecord, HoldScope)>, ServiceError> {
         let (mut known, mut found) = (HashMap::new(), Vec::new());
         for hold in store.listing_holds().await? {
-            let words = if let Some(words) = watch.keywords.get(&hold.id) {
-                words.clone()
+            let scope = if let Some(scope) = watch.scopes.get(&hold.id) {
+                scope.clone()
             } else {
-                watch.searched = None;
-                let said = self.said_of(&hold).await?;
-                said.and_then(|said| keywords_of(&said.scope).map(str::to_owned))
+                (watch.searched, watch.drafts_at) = (None, None);
+                match self.said_of(&hold).await?.map(|said| said.scope) {
+                    // What it lists is in the ledger.
+                    Some(HoldScope::Query(found)) => {
+                        Some(HoldScope::Query(HeldByQuery { submissions: Vec::new(), ..found }))
+                    }
+                    person @ Some(HoldScope::Contractor(_)) => person,
+                    _ => None,
+                }
             };
-            known.insert(hold.id, words.clone());
-            found.extend(words.map(|words| (hold, words)));
+            known.insert(hold.id, scope.clone());
+            found.extend(scope.map(|scope| (hold, scope)));
         }
-        watch.keywords = known;
+        watch.scopes = known;
         Ok(found)
     }
 
@@ -177,25 +263,35 @@ impl LegalService {
     }
 
     /// What the officer who placed a hold would find by its keywords now; some may be of other programs.
-    async fn matches_of(&self, hold: &HoldRecord, words: &str) -> Result<Vec<Uuid>, ServiceError> {
+    async fn matches_of(
+        &self,
+        hold: &HoldRecord,
+        scope: &HoldScope,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        if let HoldScope::Contractor(key) = scope {
+            return self.work_by(&self.in_other_programs(key.0).await?).await;
+        }
+        let Some(words) = keywords_of(scope) else { return Ok(Vec::new()) };
         let officer = Thumbprint(self.kernel.entry(hold.placed).await?.issuer);
         let officer = self.kernel.key(officer).await?;
-        self.all_matching(&officer, &hold.program, words).await
+        self.all_matching(&officer, programs_of(&hold.program), &signed(words), None).await
     }
 
     async fn new_matches(
         &self,
         store: &dyn Coverage,
         hold: &HoldRecord,
-        words: &str,
+        scope: &HoldScope,
     ) -> Result<BTreeSet<Uuid>, ServiceError> {
         let covered: HashSet<Uuid> = store.covered(hold.id, u32::MAX).await?.into_iter().collect();
-        let mut found = self.matches_of(hold, words).await?;
+        let mut found = self.matches_of(hold, scope).await?;
         found.retain(|id| !covered.contains(id));
         let mut matches = BTreeSet::new();
         for page in found.chunks(PAGE) {
             for record in self.kernel.ledger.people().submissions_among(page).await? {
-                if record.program == hold.program && !record.ordered {
+                if programs_of(&hold.program).is_none_or(|only| only == record.program)
+                    && !record.ordered
+                {
                     matches.insert(record.id);
                 }
             }
@@ -208,12 +304,12 @@ impl LegalService {
         &self,
         store: &dyn Coverage,
         hold: Uuid,
-        submission: Uuid,
+        (submission, stored_under): (Uuid, Uuid),
     ) -> Result<(), ServiceError> {
         let note = Line::new(&format!("Matches the keywords of legal hold {hold}"))
             .map_err(|error| ServiceError::Malformed { what: "hold", reason: error.to_string() })?;
         let body = Access {
-            subject: SubmissionId(submission),
+            subject: SubmissionId(stored_under),
             by: KeyId(self.kernel.log.signers().service.public_key().thumbprint()),
             act: AccessAct::View,
             object: AccessObject::Record,
@@ -225,7 +321,7 @@ impl LegalService {
         let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
         let facts =
             vec![Precondition::HoldInPlace { hold }, Precondition::NotOrdered { submission }];
-        let subject = Subject::Submission(submission);
+        let subject = Subject::Submission(stored_under);
         let logged = self.kernel.state_sealed(subject, &payload, (facts, Vec::new())).await?;
         Ok(store.add_match(hold, submission, logged.index).await?)
     }

@@ -8,6 +8,8 @@ mod drafts;
 pub mod erase;
 mod facade;
 pub mod holds;
+#[doc(hidden)]
+pub mod inventory;
 mod matches;
 pub(crate) mod persons;
 mod purge;
@@ -51,6 +53,10 @@ pub(crate) struct LegalService {
     excerpt_scans: Limiter,
     /// Held while later matches are put under their holds.
     hold_watch: tokio::sync::Mutex<matches::Watch>,
+    /// Held while the terms of drafts and attachments change.
+    indexing_items: tokio::sync::Mutex<()>,
+    /// Held while revocations are acted on.
+    following_revocations: tokio::sync::Mutex<()>,
 }
 
 impl LegalService {
@@ -76,6 +82,8 @@ impl LegalService {
             counted_cases: tokio::sync::Mutex::default(),
             excerpt_scans: Limiter::new(1),
             hold_watch: tokio::sync::Mutex::default(),
+            indexing_items: tokio::sync::Mutex::default(),
+            following_revocations: tokio::sync::Mutex::default(),
         })
     }
 }

@@ -3,13 +3,13 @@
 //! It is an erasure like that of a submission, with the person's ID as its subject: ordered in the log, written to the
 //! journal, carried out by [`super::erase`], and carried out again when a restored backup brings something back.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use attestry_log::journal::JournalRecord;
 use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint, size::LeafIndex};
 use attestry_store::{
-    ledger::KeyRecord,
-    legal::{ConcernedSubmission, ErasureRecord},
+    ledger::{KeyRecord, Role},
+    legal::{CaseRecord, ConcernedSubmission, ErasureRecord, OpenCase, persons::Dispute},
     notifications::outbox::Attempt,
 };
 use uuid::Uuid;
@@ -17,6 +17,7 @@ use uuid::Uuid;
 use super::{LegalService, erase::Decision};
 use crate::{
     ServiceError,
+    clearance::status::left_for_later,
     identity::fingerprint::ADDRESS_BOOK,
     kernel::{
         authorize::{Action, Thing},
@@ -27,14 +28,20 @@ use crate::{
 
 /// Pending orders in one question.
 const PAGE: u32 = 10_000;
+/// Most clearance decisions that are made before a person is erased.
+const DECIDED_FIRST: u32 = 100;
 
 impl LegalService {
     /// Erases a person at the request of an administrator or officer whom the rules allow to. There is no case:
     /// the order rests on the enrolment of the caller's key and on the policy in force.
     async fn erase_person(&self, caller: &KeyRecord, person: Uuid) -> Result<(), ServiceError> {
-        if self.kernel.destroyer().is_held(person).await? {
+        self.hold_matching_drafts().await?;
+        if self.kernel.destroyer().is_held(person).await?
+            || !self.cases_of(person).await?.is_empty()
+        {
             return Err(ServiceError::OwnerOnHold);
         }
+        self.require_way_to_withdraw(person).await?;
         let decision = self.decision_without_case(Some(caller)).await?;
         self.order_person_erasure(decision, person).await?;
         self.erase_due().await?;
@@ -43,6 +50,70 @@ impl LegalService {
             true => Err(ServiceError::OwnerOnHold),
             false => Ok(()),
         }
+    }
+
+    /// The open cases that concern a person's work, or in which they acted as a legal officer.
+    pub(super) async fn cases_of(&self, person: Uuid) -> Result<Vec<CaseRecord>, ServiceError> {
+        let (legal, mut ids) = (self.kernel.ledger.legal(), BTreeSet::new());
+        let keys = self.kernel.ledger.people().keys_of(person).await?;
+        let (Some(store), Some(first)) = (legal.persons(), keys.first()) else {
+            return Ok(Vec::new());
+        };
+        for dispute in store.disputes_of(first.key.thumbprint()).await? {
+            if let Dispute::Case(case) = dispute {
+                ids.insert(case);
+            }
+        }
+        // The service signs the opening of a case, and names the officer who entered it.
+        if keys.iter().any(|key| key.roles.contains(Role::Legal)) {
+            for OpenCase { record, .. } in legal.open_cases(None).await? {
+                let by =
+                    self.opening(&record).await?.and_then(|said| said.entered).map(|it| it.by.0);
+                ids.extend(
+                    keys.iter().any(|key| Some(key.key.thumbprint()) == by).then_some(record.id),
+                );
+            }
+        }
+        let mut cases = Vec::new();
+        for id in ids {
+            cases.push(self.kernel.case_record(id).await?);
+        }
+        Ok(cases)
+    }
+
+    /// A person's valid keys that own work which is not being erased.
+    async fn keys_with_work(&self, person: Uuid) -> Result<Vec<Thumbprint>, ServiceError> {
+        let mut found = Vec::new();
+        let Some(store) = self.kernel.ledger.legal().persons() else { return Ok(found) };
+        for key in self.kernel.ledger.people().keys_of(person).await? {
+            let id = key.key.thumbprint();
+            if key.revoked.is_none() && !store.work_of(id, Some(&key.program), 1).await?.is_empty()
+            {
+                found.push(id);
+            }
+        }
+        Ok(found)
+    }
+
+    async fn require_way_to_withdraw(&self, person: Uuid) -> Result<(), ServiceError> {
+        for key in self.keys_with_work(person).await? {
+            if self.identity.needs_address(key).await? {
+                let reason = "this contractor has submissions here and signs in by e-mail and \
+                    passphrase, so without their address they could no longer withdraw consent; ask \
+                    them to add a passkey first, or have their work erased"
+                    .to_owned();
+                return Err(ServiceError::Malformed { what: "the request", reason });
+            }
+        }
+        Ok(())
+    }
+
+    /// A contractor whose work stays must still be able to sign in and withdraw it.
+    pub(super) async fn keep_passkeys(&self, person: Uuid) -> Result<(), ServiceError> {
+        for key in self.keys_with_work(person).await? {
+            self.identity.detach_passkeys(key).await?;
+        }
+        Ok(())
     }
 
     /// What an order without a case rests on: the policy in force, and the enrollment of the caller's key. A service
@@ -68,6 +139,10 @@ impl LegalService {
         decision: Decision,
         person: Uuid,
     ) -> Result<(), ServiceError> {
+        // A decision records that reviewer and contractor are two people, which only their names can show.
+        for submission in self.kernel.ledger.people().submissions_undecided(DECIDED_FIRST).await? {
+            left_for_later(submission, Box::pin(self.clearance.decide_due(submission)).await);
+        }
         let _alone = self.erasing.lock().await;
         self.kernel.exclusive("erasure", self.order_unless_pending(decision, person)).await
     }
@@ -86,7 +161,7 @@ impl LegalService {
     }
 
     /// Whether such an order is not carried out yet.
-    pub(super) async fn is_pending(
+    pub(crate) async fn is_pending(
         &self,
         is_such: impl Fn(&ErasureRecord) -> bool,
     ) -> Result<bool, ServiceError> {
@@ -170,7 +245,7 @@ pub(crate) fn ordered_with(
 impl LegalService {
     /// Erases the name and address of whoever holds a key and what links keys to the person, in
     /// every program: the caller must be allowed to in each. The keys stay valid; nothing is allowed
-    /// any more that asks who holds them. Whose work is on hold stays known. The erasure is logged and journalled.
+    /// any more that asks who holds them. A party to a hold or an open case stays known. The erasure is logged and journalled.
     ///
     /// # Errors
     /// [`ServiceError::UnknownKey`], [`ServiceError::Forbidden`], [`ServiceError::NotFound`],

@@ -33,6 +33,7 @@ impl LegalService {
         let erased = if is_first { self.ever_erased()? } else { self.being_erased().await? };
         self.intake.forget_terms(&erased.whole).await?;
         self.intake.forget_texts(&erased.partly).await?;
+        Box::pin(self.index_items(std::time::Duration::ZERO)).await?;
         Ok(nodes.note_purged(due).await?)
     }
 

@@ -271,9 +271,11 @@ impl LegalService {
             let mut submissions =
                 self.kernel.ledger.recipients().concerned_in(case, release, NAMED_MAX).await?;
             // Nobody is asked to delete what is under a legal hold, until it is released.
-            let mut held = self.kernel.ledger.people().submissions_among(&submissions).await?;
-            held.retain(|it| it.held && record.confirmed.is_none());
-            submissions.retain(|id| held.iter().all(|it| it.id != *id));
+            let mut held = Vec::new();
+            for id in submissions.iter().filter(|_| record.confirmed.is_none()) {
+                held.extend(self.kernel.destroyer().is_held(*id).await?.then_some(*id));
+            }
+            submissions.retain(|id| !held.contains(id));
             if held.is_empty() || !submissions.is_empty() {
                 removals.push(Removal { record, submissions });
             }

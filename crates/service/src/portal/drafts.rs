@@ -9,12 +9,13 @@ use attestry_proof::{
 };
 use attestry_store::{
     ledger::KeyRecord,
+    legal::ConcernedSubmission,
     portal::{AccountRecord, DraftStatus, Drafts, PortalDraft},
 };
-use attestry_vault::{FileStream, KeysError};
+use attestry_vault::FileStream;
 use uuid::{Builder, Uuid};
 
-use super::{Actor, Content, PortalService, Scope, events::status_of};
+use super::{Actor, Content, DraftFile, PortalService, Scope, events::status_of};
 use crate::{
     ServiceError,
     intake::common::is_common,
@@ -83,10 +84,6 @@ fn no_draft(id: Uuid) -> ServiceError {
     ServiceError::NotFound { what: "draft", id: id.to_string() }
 }
 
-fn content_bound(draft: Uuid) -> Hash {
-    Hash::of_parts(&[b"attestry/draft-content/v1", draft.as_bytes()])
-}
-
 fn external_id_bound(draft: Uuid) -> Hash {
     Hash::of_parts(&[b"attestry/draft-external-id/v1", draft.as_bytes()])
 }
@@ -150,7 +147,7 @@ impl PortalService {
                     external_id: sealed_id,
                     person: Some(person),
                     vault_id,
-                    content: Some(seal.seal_beside(vault_id, &content_bound(id), &content).await?),
+                    content: Some(seal.seal_beside(vault_id, &Content::bound(id), &content).await?),
                     reported: DraftStatus::Waiting,
                     created_at: self.kernel.now(),
                     is_held: false,
@@ -179,11 +176,12 @@ impl PortalService {
         person: Uuid,
         content: &Content,
     ) -> Result<Put, ServiceError> {
-        let before = self.content_of(known).await?;
+        let before = Content::of(&self.kernel, known).await?;
         if known.person == Some(person) && before.as_ref() == Some(content) {
             return Ok(Put::Unchanged);
         }
-        let bound = content_bound(known.id);
+        self.legal.hold_matching_drafts().await?;
+        let bound = Content::bound(known.id);
         let sealed = self.notifications.seal_beside(known.vault_id, &bound, content).await?;
         if !self.store()?.change_draft(known.id, person, &sealed).await? {
             return Err(ServiceError::OnHold { submission: known.id });
@@ -208,17 +206,32 @@ impl PortalService {
         sha256: Hash,
     ) -> Result<(Uuid, u64), ServiceError> {
         let (draft, _) = self.draft_for(actor, id, Scope::Create).await?;
-        Ok((draft.vault_id, self.listed_size(&draft, sha256).await?))
+        let file = self.listed_file(&draft, sha256).await?;
+        self.legal.refuse_erased_here(draft.vault_id, &[sha256]).await?;
+        self.refuse_banned(&file).await?;
+        Ok((draft.vault_id, file.size))
     }
 
-    async fn listed_size(&self, draft: &PortalDraft, sha256: Hash) -> Result<u64, ServiceError> {
-        let files = self.content_of(draft).await?.map(|it| it.files).unwrap_or_default();
-        let file = files.iter().find(|file| file.sha256.0 == sha256);
+    /// A file may be banned after its draft was prepared.
+    async fn refuse_banned(&self, file: &DraftFile) -> Result<(), ServiceError> {
+        match self.intake.banned(&[(file.sha256.0, is_common(&file.path))]).await?.pop_first() {
+            Some(sha256) => Err(ServiceError::FileErased { sha256 }),
+            None => Ok(()),
+        }
+    }
+
+    async fn listed_file(
+        &self,
+        draft: &PortalDraft,
+        sha256: Hash,
+    ) -> Result<DraftFile, ServiceError> {
+        let files = Content::of(&self.kernel, draft).await?.map(|it| it.files).unwrap_or_default();
+        let file = files.into_iter().find(|file| file.sha256.0 == sha256);
         let unlisted = || ServiceError::NotFound {
             what: "file in this draft with SHA-256",
             id: sha256.to_hex(),
         };
-        file.map(|file| file.size).ok_or_else(unlisted)
+        file.ok_or_else(unlisted)
     }
 
     /// A draft with its content. A legal officer's access is logged first.
@@ -252,7 +265,17 @@ impl PortalService {
     ) -> Result<FileStream, ServiceError> {
         let draft = self.stored(id).await?;
         let reader = self.member_reading(key, &draft)?;
-        self.listed_size(&draft, sha256).await?;
+        let listed = self.listed_file(&draft, sha256).await?;
+        if reader != Reader::Officer {
+            // A hold may preserve a file that a case erased elsewhere.
+            self.refuse_banned(&listed).await?;
+            let is_erased = |it: &ConcernedSubmission| {
+                it.submission == draft.vault_id && it.files.iter().flatten().any(|it| *it == sha256)
+            };
+            if self.legal.is_pending(|order| is_erased(&order.target)).await? {
+                return Err(ServiceError::FileErased { sha256 });
+            }
+        }
         let file = self.kernel.vault.open_file(draft.vault_id, sha256, None).await?;
         if reader == Reader::Officer {
             let opened = (AccessAct::Download, AccessObject::File(Digest(sha256)));
@@ -337,7 +360,7 @@ impl PortalService {
             Actor::Member(key) => Some(&**key),
             Actor::Account(_) => None,
         };
-        self.legal.erase_draft(by, &draft).await
+        self.legal.erase_draft(by, draft.id).await
     }
 
     async fn stored(&self, id: Uuid) -> Result<PortalDraft, ServiceError> {
@@ -379,17 +402,6 @@ impl PortalService {
         Ok(status_of(draft, self.kernel.ledger.submission(draft.id).await?.as_ref()))
     }
 
-    async fn content_of(&self, draft: &PortalDraft) -> Result<Option<Content>, ServiceError> {
-        let Some(sealed) = &draft.content else { return Ok(None) };
-        match self.kernel.vault.existing_key(draft.vault_id).await {
-            Ok(key) => {
-                open_beside(&key, draft.vault_id, &content_bound(draft.id), sealed).map(Some)
-            }
-            Err(KeysError::Destroyed { .. }) => Ok(None),
-            Err(error) => Err(error.into()),
-        }
-    }
-
     pub(super) async fn external_id(
         &self,
         account: Uuid,
@@ -406,7 +418,7 @@ impl PortalService {
         reader: Reader,
         with_content: bool,
     ) -> Result<Draft, ServiceError> {
-        let content = if with_content { self.content_of(draft).await? } else { None };
+        let content = if with_content { Content::of(&self.kernel, draft).await? } else { None };
         let mut missing = content.as_ref().map(Content::digests).unwrap_or_default();
         if !missing.is_empty() {
             let stored = self.kernel.vault.stored(draft.vault_id, &missing).await?;

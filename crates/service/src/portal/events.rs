@@ -171,6 +171,10 @@ impl PortalService {
 
     /// A submission has only the anonymized copies, so the originals are not kept beside it.
     async fn destroy_originals(&self, store: &dyn Portal) -> Result<(), ServiceError> {
+        if store.drafts(Drafts::Finished, None, 1).await?.is_empty() {
+            return Ok(());
+        }
+        self.legal.hold_matching_drafts().await?;
         let (mut after, mut result) = (None, Ok(()));
         loop {
             let page = store.drafts(Drafts::Finished, after, PAGE).await?;

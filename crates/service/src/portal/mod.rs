@@ -3,7 +3,6 @@
 //! A service account has a token and no key in the log, so it can sign nothing.
 
 mod accounts;
-mod content;
 mod drafts;
 mod events;
 mod facade;
@@ -20,9 +19,11 @@ use attestry_store::{
 pub(crate) use self::accounts::revoke_all_accounts;
 pub use self::{
     accounts::{Credentials, Scope, TOKEN_PREFIX},
-    content::{Content, DRAFT_BYTES_MAX, DRAFT_FILES_MAX, DraftFile, Part},
     drafts::{Draft, NewDraft, Put},
     events::Event,
+};
+pub use crate::intake::draft_content::{
+    Content, DRAFT_BYTES_MAX, DRAFT_FILES_MAX, DraftFile, Part,
 };
 use crate::{
     ServiceError, identity::IdentityService, intake::IntakeService, kernel::Kernel,

@@ -25,7 +25,8 @@ use super::{Doubtful, Recovered};
 use crate::{
     Service, ServiceError,
     kernel::{
-        judgement::Judgement, own_ids::is_own_id, safeguards::Safeguard, sealing::sealing_id,
+        case_access::OPERATIONS, judgement::Judgement, own_ids::is_own_id, safeguards::Safeguard,
+        sealing::sealing_id,
     },
 };
 
@@ -141,6 +142,8 @@ impl Service {
                 let judged = self.hold_again(signer, said.body()).await?;
                 if judged.is_none() {
                     self.doubt_held(said.body(), doubtful).await?;
+                } else {
+                    self.legal.note_effect_of_hold(&payload, leaf_hash).await?;
                 }
                 (judged, &mut recovered.holds)
             }
@@ -283,6 +286,10 @@ impl Service {
 
     async fn doubt_held(&self, said: &Hold, doubtful: &mut Doubtful) -> Result<(), ServiceError> {
         match &said.scope {
+            HoldScope::Program if said.program.as_str() == OPERATIONS => {
+                let all = self.kernel.ledger.people().programs("", u32::MAX).await?;
+                doubtful.programs.extend(all.into_iter().map(|program| program.name));
+            }
             HoldScope::Submissions(_) | HoldScope::Query(_) => {
                 doubtful.submissions.extend(said.scope.submissions().iter().map(|id| id.0));
             }

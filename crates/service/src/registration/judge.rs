@@ -64,6 +64,7 @@ impl RegistrationService {
         self.kernel.check_clauses(&payload)?;
         if let Payload::Hold(said) = &payload {
             effects.extend(Box::pin(self.legal.name_custodians(&key, said.body())).await?);
+            Box::pin(self.legal.note_effect_of_hold(&payload, statement.leaf_hash())).await?;
         }
 
         let valid = Precondition::Key { thumbprint: header.issuer, version: key.version };

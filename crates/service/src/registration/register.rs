@@ -18,7 +18,11 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::RegistrationService;
-use crate::{ServiceError, clearance::status::left_for_later, kernel::authorize::Action};
+use crate::{
+    ServiceError,
+    clearance::status::left_for_later,
+    kernel::{authorize::Action, read::needs_recovery},
+};
 
 /// Oldest accepted claim of time: a contractor signs, then uploads large files.
 pub const ISSUED_AT_AGE_MAX_S: i64 = 24 * 3600;
@@ -191,7 +195,12 @@ impl RegistrationService {
                     Some(record) if record.owner == owner => {
                         ServiceError::Log(LogError::Stale(failed))
                     }
-                    Some(_) => ServiceError::NotYours { submission },
+                    Some(record) => {
+                        let (caller, owner) =
+                            (self.kernel.key(owner), self.kernel.key(record.owner));
+                        needs_recovery(&*caller.await?, &*owner.await?, submission)
+                            .unwrap_or(ServiceError::NotYours { submission })
+                    }
                     None => match self.kernel.ledger.draft(submission).await? {
                         Some(draft) if draft.owner == owner => {
                             ServiceError::Abandoned { submission }

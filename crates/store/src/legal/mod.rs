@@ -5,7 +5,11 @@
 
 pub mod coverage;
 pub mod custodians;
+#[doc(hidden)]
+pub mod inventory;
 pub mod parties;
+#[doc(hidden)]
+pub mod persons;
 pub mod recipients;
 pub mod retention;
 pub mod search;
@@ -28,7 +32,7 @@ use crate::clearance::duplicates::Duplicates;
 pub enum Held {
     /// These submissions.
     Submissions(Vec<Uuid>),
-    /// Whatever the key owns.
+    /// Whatever the holder of the key owns, under any of their keys.
     Contractor(Thumbprint),
     /// Whatever is in the program.
     Program,
@@ -190,6 +194,18 @@ pub trait Legal: Send + Sync {
         None
     }
 
+    /// Whole persons. With `None`, the default, misuse suspends no work and only holds on work protect an identity.
+    #[doc(hidden)]
+    fn persons(&self) -> Option<&dyn persons::Persons> {
+        None
+    }
+
+    /// Everything stored. With `None`, the default, search and packs cover submissions only.
+    #[doc(hidden)]
+    fn inventory(&self) -> Option<&dyn inventory::Inventory> {
+        None
+    }
+
     /// A hold by id.
     fn hold(&self, id: Uuid) -> BoxFuture<'_, Result<Option<HoldRecord>, StoreError>>;
 
@@ -267,7 +283,7 @@ pub trait Legal: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<ConcernedSubmission>, StoreError>>;
 
-    /// Withdrawn submissions for which no case was opened by withdrawal, at most `limit`.
+    /// Submissions with a withdrawal that may still need a case, at most `limit`.
     fn withdrawn_without_case(&self, limit: u32) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>>;
 
     /// Agreements in a case, in order.

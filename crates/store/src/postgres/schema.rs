@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 9] = [
+const STEPS: [(&str, &str); 10] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -21,6 +21,7 @@ const STEPS: [(&str, &str); 9] = [
     ("0007_hold_matches", include_str!("../../migrations/postgres/0007_hold_matches.sql")),
     ("0008_banned_texts", include_str!("../../migrations/postgres/0008_banned_texts.sql")),
     ("0009_portal", include_str!("../../migrations/postgres/0009_portal.sql")),
+    ("0010_persons", include_str!("../../migrations/postgres/0010_persons.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.
@@ -108,7 +109,7 @@ async fn holds(
     sqlx::query_scalar(condition).fetch_one(connection).await
 }
 
-/// The tables, views, indexes and triggers that the steps create but that are missing, invalid or disabled.
+/// The tables, views, indexes and triggers that the applied steps create but that are missing, invalid or disabled.
 pub(crate) async fn integrity(pool: &Pool) -> Result<Vec<String>, StoreError> {
     const WORKING: &str = "WITH own AS (SELECT oid, relname FROM pg_class
             WHERE relnamespace = quote_ident(current_schema())::regnamespace)
@@ -116,8 +117,11 @@ pub(crate) async fn integrity(pool: &Pool) -> Result<Vec<String>, StoreError> {
         UNION SELECT tgname::text FROM pg_trigger JOIN own ON own.oid = tgrelid WHERE tgenabled IN ('O', 'A')";
     let working: Vec<String> = db::query_scalar(WORKING).fetch_all(pool).await?;
     let working = BTreeSet::from_iter(working);
+    // A check does not upgrade the schema.
+    let applied: Vec<i64> =
+        db::query_scalar("SELECT version FROM attestry_migrations").fetch_all(pool).await?;
     let mut created: Vec<&str> = Vec::new();
-    for line in STEPS.iter().flat_map(|(_, sql)| sql.lines()) {
+    for line in STEPS.iter().take(applied.len()).flat_map(|(_, sql)| sql.lines()) {
         let kinds = ["TABLE ", "UNLOGGED TABLE ", "VIEW ", "INDEX ", "UNIQUE INDEX ", "TRIGGER "];
         let name_after = |verb: &str| {
             let definition = line.strip_prefix(verb)?;

@@ -259,7 +259,12 @@ fn key_change(index: LeafIndex, effect: &Effect) -> Option<Query> {
         .bind(number(index.0))
         .bind(person.as_ref().map(|id| id.as_bytes().as_slice()))
         .bind(replaces.as_ref().map(|lost| hash(&lost.0))),
-        Effect::RevokeKey(thumbprint) => end_key(index, thumbprint),
+        Effect::RevokeKey(thumbprint) => db::query(
+            "UPDATE signing_keys SET revoked_index = coalesce(revoked_index, ?), version = version + 1, revocation = 1
+             WHERE thumbprint = ?",
+        )
+        .bind(number(index.0))
+        .bind(hash(&thumbprint.0)),
         Effect::ApproveKey { lost, replacement, officer } => db::query(
             "INSERT INTO key_approvals (leaf_index, lost, replacement, officer) VALUES (?, ?, ?, ?)",
         )
@@ -350,13 +355,12 @@ fn submission_change(index: LeafIndex, effect: &Effect) -> Option<Query> {
                 .bind(submission.as_bytes().as_slice())
         }
         Effect::Withdraw { submission, purposes: None } => {
-            // A case is due by the first one.
-            db::query("UPDATE submissions SET case_due = iif(withdrawn = 0, 1, case_due), withdrawn = 1,
-                 cleared = 0, decision_due = 0 WHERE id = ?")
+            // Any withdrawal may request erasure; the service reads it and decides whether it needs a case.
+            db::query("UPDATE submissions SET case_due = 1, withdrawn = 1, cleared = 0, decision_due = 0 WHERE id = ?")
                 .bind(submission.as_bytes().as_slice())
         }
         Effect::Withdraw { submission, purposes: Some(purposes) } => {
-            db::query("UPDATE submissions SET cleared = cleared & ~? WHERE id = ?")
+            db::query("UPDATE submissions SET case_due = 1, cleared = cleared & ~? WHERE id = ?")
                 .bind(purposes.bits())
                 .bind(submission.as_bytes().as_slice())
         }

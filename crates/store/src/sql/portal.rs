@@ -18,13 +18,19 @@ use crate::{
     portal::{AccountRecord, DraftStatus, Drafts, EventRecord, NewEvent, Portal, PortalDraft},
 };
 
-/// Whether a hold on its program, on its contractor or on its ID covers the row of `portal_drafts`.
-const IS_HELD: &str = "(EXISTS (SELECT 1 FROM holds
-        WHERE released_index IS NULL AND holds.program = portal_drafts.program AND scope = 'program')
-    OR EXISTS (SELECT 1 FROM signing_keys CROSS JOIN holds ON contractor = thumbprint
-        WHERE signing_keys.person = portal_drafts.person AND released_index IS NULL)
-    OR EXISTS (SELECT 1 FROM held_submissions CROSS JOIN holds ON holds.id = hold
-        WHERE submission = portal_drafts.id AND released_index IS NULL))";
+/// The ways in which the row of `holds` covers the row of `portal_drafts`: by its program, its contractor or its ID.
+pub(super) const HOLD_COVERS: [&str; 3] = [
+    "(holds.program IN (portal_drafts.program, 'operations') AND scope = 'program')",
+    "contractor IN (SELECT thumbprint FROM signing_keys WHERE signing_keys.person = portal_drafts.person)",
+    "holds.id IN (SELECT hold FROM held_submissions WHERE held_submissions.submission = portal_drafts.id)",
+];
+
+/// Whether an active hold covers the row of `portal_drafts`.
+pub(super) fn is_held() -> String {
+    let ways = HOLD_COVERS
+        .map(|way| format!("EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL AND {way})"));
+    format!("({})", ways.join(" OR "))
+}
 
 const HAS_PERSON: &str = "EXISTS (SELECT 1 FROM persons WHERE persons.id = portal_drafts.person AND address IS NOT NULL)";
 
@@ -59,9 +65,10 @@ fn account_of(row: &Row) -> Result<AccountRecord, StoreError> {
 }
 
 fn drafts_where(condition: &str) -> Query {
+    let held = is_held();
     db::query(sqlx::AssertSqlSafe(format!(
-        "SELECT id, account, program, external_id, person, vault_id, content, status, created_at, iif({IS_HELD}, 1, 0),
-         iif(NOT {HAS_PERSON} OR EXISTS (SELECT 1 FROM erasures WHERE submission = vault_id), 1, 0)
+        "SELECT id, account, program, external_id, person, vault_id, content, status, created_at, iif({held}, 1, 0),
+         iif(NOT {HAS_PERSON} OR EXISTS (SELECT 1 FROM erasures WHERE submission = vault_id AND files IS NULL), 1, 0)
          FROM portal_drafts WHERE {condition}"
     )))
 }
@@ -139,7 +146,8 @@ impl Portal for SqlLedger {
 
     fn change_draft<'a>(&'a self, id: Uuid, person: Uuid, content: &'a [u8]) -> Answer<'a, bool> {
         let sql = format!(
-            "UPDATE portal_drafts SET person = ?, content = ? WHERE id = ? AND status = 'waiting' AND NOT {IS_HELD}"
+            "UPDATE portal_drafts SET person = ?, content = ? WHERE id = ? AND status = 'waiting' AND NOT {}",
+            is_held()
         );
         let query = db::query(sqlx::AssertSqlSafe(sql));
         let query = query.bind(bytes(person)).bind(content).bind(bytes(id));
@@ -170,7 +178,7 @@ impl Portal for SqlLedger {
                 page("person = ?3 AND status = 'waiting'").bind(bytes(person))
             }
             Drafts::Finished => {
-                page(&format!("content IS NOT NULL AND status <> 'waiting' AND NOT {IS_HELD}"))
+                page(&format!("content IS NOT NULL AND status <> 'waiting' AND NOT {}", is_held()))
             }
         };
         async move { query.fetch_all(&self.readers).await?.iter().map(draft_of).collect() }.boxed()

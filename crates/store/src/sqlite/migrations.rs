@@ -55,6 +55,7 @@ pub(crate) fn ledger() -> Migrator {
         "0035_hold_matches",
         "0036_banned_texts",
         "0037_portal",
+        "0038_persons",
     )
 }
 

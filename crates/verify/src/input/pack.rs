@@ -11,6 +11,7 @@ use attestry_proof::hash::Hash;
 use attestry_proof::manifest::MAX_OPENINGS_BYTES;
 use attestry_proof::pack::{
     CHECKPOINT, FILES, INDEX, MAX_INDEX_BYTES, PAYLOADS, POLICIES, PackFile, STATEMENTS, combined,
+    production,
 };
 use attestry_proof::payload::fields::Digest;
 use md5::{Digest as _, Md5};
@@ -114,7 +115,8 @@ fn read_from(
         }
         let Some(name) = name_of(&entry, number, has_index).map_err(refuse)? else { continue };
         let most = limits.free.max(entry.compressed_size().saturating_mul(limits.ratio));
-        if name.starts_with(FILES) || (is_combined && !is_combined_evidence(&name)) {
+        let is_content = name.starts_with(FILES) || (has_index && production::is_content(&name));
+        if is_content || (is_combined && !is_combined_evidence(&name)) {
             if has_index && entry.compression() != CompressionMethod::Stored {
                 return Err(refuse(PackFault::Compressed { entry: number }));
             }

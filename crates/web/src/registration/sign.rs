@@ -84,7 +84,7 @@ pub(crate) struct Shown {
     /// Lines with a [`TECHNICAL`] label, and the clauses that are simply agreed to.
     #[serde(skip)]
     pub technical: Vec<(&'static str, Marked)>,
-    /// Its answers that block clearance, in the reader's language.
+    /// Its [`warnings`], which only the submit page shows.
     pub warnings: Vec<String>,
     pub sha256: String,
     pub bytes: String,
@@ -256,14 +256,10 @@ fn shown_one(
         fact_lines: facts.iter().flat_map(Facts::summary).map(stated).collect(),
         title: match payload.waiver() {
             Some(_) => f.say("waiver-title"),
+            None if payload.preserves_only() => f.say("hold-preserves"),
             None => f.word("kind", title_of(payload)),
         },
-        warnings: payload
-            .flags()
-            .iter()
-            .filter(|it| it.blocks())
-            .map(|it| f.word("flag", it))
-            .collect(),
+        warnings: Vec::new(),
         subject: payload.subject().map(|subject| subject.uri()).unwrap_or_default(),
         follows: matches!(payload, Payload::CaseStep(step) if step.body().after == PREVIOUS),
         texts,
@@ -272,6 +268,13 @@ fn shown_one(
         sha256: Hash::of(&bytes).to_hex(),
         bytes: String::from_utf8(bytes).unwrap_or_default(),
     })
+}
+
+/// The answers that block clearance under a program's policy, in the reader's language.
+pub(crate) fn warnings(f: &Frame, payload: &Payload, clearance_policy: &str) -> Vec<String> {
+    let flags = payload.flags().into_iter();
+    let blocking = flags.filter(|it| it.blocks() && it.applies_under(clearance_policy));
+    blocking.map(|it| f.word("flag", it)).collect()
 }
 
 /// A line of a summary, ready to be shown.

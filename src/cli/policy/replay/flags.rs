@@ -4,7 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_policy::load::SCHEMA_PATH;
-use attestry_proof::payload::{Payload, flags::FlagFacts};
+use attestry_proof::payload::{
+    Payload,
+    clearance_facts::Recorded,
+    flags::{COMMISSIONED_POLICY, Flag, FlagFacts},
+};
 
 use super::compare::{Difference, Record, Rules, difference, word_of};
 
@@ -40,6 +44,9 @@ pub(super) fn check(at: u64, rules: &Rules, record: &Record) -> Vec<Difference> 
     }
     let mut differences = Vec::new();
     let named: BTreeSet<&str> = logged.adverse_answers.iter().map(|flag| flag.as_str()).collect();
+    if !named.contains(Flag::NotOnTheJob.as_str()) && !asks_for_real_work(at, rules, record) {
+        raised.remove(Flag::NotOnTheJob.as_str());
+    }
     if !named.iter().eq(raised.keys()) {
         let (named, raised) = (Vec::from_iter(named), Vec::from_iter(raised.keys().copied()));
         differences.push(difference("facts, adverse answers", named.join(", "), raised.join(", ")));
@@ -53,6 +60,16 @@ pub(super) fn check(at: u64, rules: &Rules, record: &Record) -> Vec<Difference> 
         }
     }
     differences
+}
+
+/// The flag is required unless the program allows such work, or the rules are older than that choice.
+fn asks_for_real_work(at: u64, rules: &Rules, record: &Record) -> bool {
+    let (Rules::Archived(bundle), Some(told)) = (rules, record.told.get(&at)) else { return false };
+    let Payload::Clearance(said) = &told.payload else { return false };
+    let Recorded::Known(policy) = &said.body().facts.clearance_policy else { return false };
+    let mut texts = bundle.files.iter().filter(|(path, _)| path.ends_with(".cedar"));
+    Flag::NotOnTheJob.applies_under(policy.as_str())
+        && texts.any(|(_, text)| String::from_utf8_lossy(text).contains(COMMISSIONED_POLICY))
 }
 
 fn asks_for_flags(rules: &Rules) -> bool {

@@ -1,10 +1,10 @@
 //! Conversions between the service's records and API types: holds.
 
 use attestry_proof::payload::hold::HoldScope;
-use attestry_service::legal::{custodians::CustodianTold, holds::HoldTold};
+use attestry_service::legal::{custodians::CustodianTold, holds::HoldTold, inventory::Listing};
 
 use crate::{
-    legal::holds::{CustodianInfo, HoldInfo},
+    legal::holds::{CustodianInfo, HoldInfo, InventoryInfo},
     server::format::time,
 };
 
@@ -20,6 +20,12 @@ impl From<&CustodianTold> for CustodianInfo {
             acknowledged_index: told.acknowledged.map(|(index, _)| index.0),
             acknowledged_at: told.acknowledged.map(|(_, at)| time(at)),
         }
+    }
+}
+
+impl From<Listing> for InventoryInfo {
+    fn from(Listing { count, submissions, drafts }: Listing) -> Self {
+        Self { count, submissions, drafts }
     }
 }
 

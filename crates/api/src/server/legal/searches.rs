@@ -3,7 +3,12 @@
 use attestry_proof::{hash::Hash, payload::fields::KeyId};
 use attestry_service::{
     intake::sketch::{EXAMPLE_MARKS_MAX, Sketch},
-    legal::search::{ContentSearched, Found, LookedFor, Searched, Snippet, findable_states},
+    legal::{
+        inventory::kind_name,
+        search::{
+            ContentSearched, Found, FoundItem, LookedFor, Searched, Snippet, findable_states,
+        },
+    },
 };
 use chrono::{NaiveDate, NaiveTime};
 
@@ -11,8 +16,8 @@ use crate::{
     legal::{
         cases::ListInfo,
         searches::{
-            ContentSearchAnswer, ContentSearchRequest, FoundInfo, SearchAnswer, SearchRequest,
-            SnippetInfo, UnreadInfo,
+            ContentSearchAnswer, ContentSearchRequest, FoundInfo, FoundItemInfo, FoundItemsInfo,
+            SearchAnswer, SearchRequest, SnippetInfo, UnreadInfo,
         },
     },
     problem::Problem,
@@ -46,6 +51,13 @@ impl From<ContentSearched> for ContentSearchAnswer {
     fn from(searched: ContentSearched) -> Self {
         let snippets = searched.snippets.into_iter();
         let unread = searched.unread.into_iter();
+        let item = |FoundItem { record, title, paths }| FoundItemInfo {
+            kind: kind_name(record.kind).to_owned(),
+            id: record.id,
+            program: record.program,
+            title,
+            files: paths,
+        };
         Self {
             search: searched.searched.into(),
             snippets: snippets
@@ -56,6 +68,11 @@ impl From<ContentSearched> for ContentSearchAnswer {
                 })
                 .collect(),
             unread: unread.map(|(submission, files)| UnreadInfo { submission, files }).collect(),
+            other: FoundItemsInfo {
+                found: searched.items.found.into_iter().map(item).collect(),
+                total: searched.items.total,
+                unread: searched.items.unread,
+            },
         }
     }
 }

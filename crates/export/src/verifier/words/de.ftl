@@ -216,6 +216,7 @@ path-end = Das ist die Wurzel { $root }, die das Log signiert hat.
 files-title = Dateien der Einreichung
 side-request = Auftrag
 side-deliverable = Arbeitsergebnis
+earlier-version = { $side }, frühere Version { $version }
 files-unlisted = Das Paket hat keine Dateiliste: Sie wurde für diesen Leser ausgelassen oder gelöscht.
 files-elsewhere = Die Dateien selbst sind nicht im Paket.
 files-erased = Alle Dateien dieser Liste wurden gelöscht.

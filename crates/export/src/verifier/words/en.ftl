@@ -216,6 +216,7 @@ path-end = This is the root { $root } that the log signed.
 files-title = Submission files
 side-request = Task request
 side-deliverable = Deliverable
+earlier-version = { $side }, earlier version { $version }
 files-unlisted = The pack contains no manifest: it was withheld from this reader or erased.
 files-elsewhere = The files themselves are not in the pack.
 files-erased = All files in this manifest were erased.

@@ -166,7 +166,8 @@ async fn forget(
 
 #[derive(Deserialize, IntoParams)]
 struct Work {
-    /// `all`, `waiting` for a review, `sent-back`, `cleared`.
+    /// `all`, `waiting` for a review, `sent-back`, `cleared`, or `second-review` for work that was
+    /// accepted with a key that is now revoked.
     #[serde(default)]
     show: Option<String>,
     /// Continue with submissions opened before this position.
@@ -190,19 +191,21 @@ async fn work(
     Query(page): Query<Work>,
     caller: Caller,
 ) -> Result<Json<Vec<SubmissionInfo>>, Problem> {
-    let filter = match page.show.as_deref().unwrap_or("all") {
-        "all" => WorkFilter::All,
-        "waiting" => WorkFilter::Waiting,
-        "sent-back" => WorkFilter::SentBack,
-        "cleared" => WorkFilter::Cleared,
+    let (key, before) = (&caller.key, LeafIndex(page.before.unwrap_or(u64::MAX)));
+    let listed = |filter| app.service.work_list(key, &name, filter, before, WORK_MAX);
+    let records = match page.show.as_deref().unwrap_or("all") {
+        "all" => listed(WorkFilter::All),
+        "waiting" => listed(WorkFilter::Waiting),
+        "sent-back" => listed(WorkFilter::SentBack),
+        "cleared" => listed(WorkFilter::Cleared),
+        "second-review" => app.service.due_second_review(key, &name, before, WORK_MAX),
         _ => {
             return Err(Problem::malformed(
-                "`show` must be one of: all, waiting, sent-back, cleared",
+                "`show` must be one of: all, waiting, sent-back, cleared, second-review",
             ));
         }
     };
-    let before = LeafIndex(page.before.unwrap_or(u64::MAX));
-    let records = app.service.work_list(&caller.key, &name, filter, before, WORK_MAX).await?;
+    let records = records.await?;
     let mut submissions = Vec::with_capacity(records.len());
     for record in records {
         let manifests = app.service.ledger().manifests_of(record.id).await;

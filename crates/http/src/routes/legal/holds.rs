@@ -53,7 +53,11 @@ async fn holds(
 
 async fn with_later_matches(app: &AppState, hold: HoldTold) -> Result<HoldInfo, Problem> {
     let later = app.service.later_matches(&hold).await?;
+    let preserves_only = app.service.preserves_only(&hold).await?;
     let mut info = HoldInfo::from(hold);
+    if let Some(scope) = info.scope.as_mut().filter(|_| preserves_only) {
+        scope.push_str(" (preservation only)");
+    }
     info.submissions.extend(later);
     Ok(info)
 }

@@ -3,6 +3,7 @@
 pub mod attached;
 pub mod cases;
 pub mod holds;
+pub(crate) mod inventory;
 pub mod notices;
 pub mod parties;
 pub mod recipients;

@@ -22,7 +22,7 @@ fn rules_of_hold() {
     let twice = scope(json!({"submissions": [uuids(1)[0], uuids(1)[0]]}));
     refused(kind, &twice, field, Repeated);
     let found_nothing = scope(json!({"query": {"query": "x", "submissions": []}}));
-    refused(kind, &found_nothing, field, Count { found: 0, min: 1, max: 1_000 });
+    assert!(changed(kind, &found_nothing).is_ok());
     let owner = examples::key(3).thumbprint().to_string();
     let release = json!({"release": "spring-2026"});
     for whole in [json!("program"), json!({"contractor": owner}), release] {

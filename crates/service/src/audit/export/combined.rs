@@ -1,7 +1,7 @@
 //! Combined packs: authorized as a whole, then gathered, logged and written one submission at a time.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     io::{self, Write},
     sync::Arc,
 };
@@ -9,7 +9,8 @@ use std::{
 use attestry_export::{
     Dossier,
     archive::PackWriter,
-    combined::{DETAILED_MAX, Report, Summary, readme},
+    combined::{DETAILED_MAX, OTHER_TABLE, Report, Summary, other_csv, readme},
+    people::People,
     verifier,
 };
 use attestry_proof::{
@@ -17,6 +18,7 @@ use attestry_proof::{
     pack::{
         self, MAX_PACK_FILES, PackFile, Reader,
         combined::{self, CombinedIndex, Scope, member_path, natives_of},
+        production,
     },
     payload::{
         access::{AccessAct, AccessObject},
@@ -32,12 +34,15 @@ use uuid::Uuid;
 use super::{
     PackContent, PackRequest, PackScope,
     gather::Gathering,
+    natives::Natives,
+    other::write_items,
     scope::{Chosen, refused},
 };
 use crate::{
     ServiceError,
     audit::AuditService,
     kernel::{access::Stated, authorize::Action, pieces},
+    legal::inventory::ItemKind,
 };
 
 /// Submissions that are authorized together, and whose access records share a commit.
@@ -97,6 +102,9 @@ impl AuditService {
             }
         }
         stated.purpose.ok_or(ServiceError::PurposeMissing)?;
+        if request.reader == Reader::Contractor {
+            self.require_one_person(&chosen.submissions).await?;
+        }
         if chosen.submissions.is_empty() && chosen.named.is_none() {
             return Err(refused("there are no submissions to export".to_owned()));
         }
@@ -110,7 +118,29 @@ impl AuditService {
         let stated =
             Stated { note: Some(request.note(&of, stated.note.as_ref())?), ..stated.clone() };
         let gathering = self.begin_gathering(request, snapshot).await?;
+        if request.at.is_some() {
+            chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
+        }
+        chosen.about.other = self.describe_items(&chosen.items, request.reader).await?;
         Ok(CombinedPack { officer: caller.clone(), stated, chosen, gathering })
+    }
+
+    /// A pack for a contractor has each submission's names and answers, so it must not have anyone else's work.
+    async fn require_one_person(&self, submissions: &BTreeSet<Uuid>) -> Result<(), ServiceError> {
+        let mut people = BTreeSet::new();
+        for some in Vec::from_iter(submissions.iter().copied()).chunks(TOGETHER) {
+            for record in self.kernel.ledger.people().submissions_among(some).await? {
+                people.insert(self.kernel.key(record.owner).await?.person.ok_or(record.owner));
+            }
+        }
+        if people.len() > 1 {
+            return Err(refused(format!(
+                "these submissions are by {} contractors, and a pack for one of them must not name \
+                 the others; export one person's data, or a selection of their submissions",
+                people.len()
+            )));
+        }
+        Ok(())
     }
 
     /// The first entry of a submission that the caller may export, and the most files that its pack can list.
@@ -133,12 +163,8 @@ impl AuditService {
             }
             found => found?,
         };
-        let mut largest: BTreeMap<&str, u64> = BTreeMap::new();
-        for list in self.kernel.ledger.manifests_of(id).await? {
-            let files = largest.entry(list.role.as_str()).or_default();
-            *files = list.files.max(*files);
-        }
-        Ok((record.opened.0, largest.values().sum()))
+        let lists = self.kernel.ledger.manifests_of(id).await?;
+        Ok((record.opened.0, lists.iter().map(|list| list.files).sum()))
     }
 
     /// Writes a combined pack into a stream, which ends with an error if anything fails.
@@ -148,12 +174,17 @@ impl AuditService {
     ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
         let runtime = Handle::current();
         pieces::send(self.kernel.streams.clone(), move |sink| {
+            let is_production = pack.gathering.request.is_production();
             let writer = Writer {
+                natives: Natives::new(&self, &runtime, is_production)?,
                 service: &self,
                 runtime: &runtime,
                 pack,
                 archive: PackWriter::new(sink),
-                load_file: combined::load_file_header(),
+                load_file: match is_production {
+                    true => production::header(),
+                    false => combined::load_file_header(),
+                },
                 policies: BTreeMap::new(),
             };
             writer.write()
@@ -167,6 +198,7 @@ struct Writer<'a, W: Write> {
     runtime: &'a Handle,
     pack: CombinedPack,
     archive: PackWriter<W>,
+    natives: Natives<'a>,
     load_file: String,
     /// The policy files that were written, by path below their directory.
     policies: BTreeMap<String, PackFile>,
@@ -191,10 +223,12 @@ impl<W: Write> Writer<'_, W> {
                 let mut content = self.gather(*id)?;
                 let dossier = &mut content.dossier;
                 dossier.check().map_err(io::Error::other)?;
-                summary.add(dossier, &self.wait(self.service.parties_of(dossier))?)?;
-                self.write_member(dossier)?;
+                let people = self.wait(self.service.parties_of(dossier))?;
+                summary.add(dossier, &people)?;
+                self.write_member(dossier, &people)?;
             }
         }
+        self.write_other()?;
         self.write_own_evidence()?;
         let mut index = self.index();
         let as_of = self.pack.gathering.as_of;
@@ -232,7 +266,31 @@ impl<W: Write> Writer<'_, W> {
         self.wait(try_join_all(submissions.iter().map(open))).map(drop)
     }
 
-    fn write_member(&mut self, dossier: &mut Dossier) -> io::Result<()> {
+    /// Drafts and notice attachments. The export of each draft is logged first.
+    fn write_other(&mut self) -> io::Result<()> {
+        let CombinedPack { officer, stated, chosen, gathering } = &self.pack;
+        if chosen.items.is_empty() {
+            return Ok(());
+        }
+        let (kernel, act) = (&self.service.kernel, (AccessAct::Export, AccessObject::Record));
+        for some in chosen.items.chunks(TOGETHER) {
+            let drafts = some.iter().filter(|item| item.record.kind == ItemKind::Draft);
+            let noted =
+                drafts.map(|it| kernel.note_access(officer, it.record.vault_id, act, stated));
+            self.wait(try_join_all(noted))?;
+        }
+        self.archive.add(OTHER_TABLE, &other_csv(&chosen.about.other)?)?;
+        if gathering.request.natives {
+            let all = (&chosen.items[..], &chosen.about.other[..]);
+            let lines = write_items(all, &mut self.natives, &mut self.archive)?;
+            if gathering.request.is_production() {
+                self.load_file += &lines;
+            }
+        }
+        Ok(())
+    }
+
+    fn write_member(&mut self, dossier: &mut Dossier, people: &People) -> io::Result<()> {
         let (service, id) = (self.service, dossier.index.subject);
         let mut listed = Vec::new();
         for (name, bytes) in &dossier.policies {
@@ -248,7 +306,7 @@ impl<W: Write> Writer<'_, W> {
         for mut native in dossier.natives() {
             let stored = native.path.replacen(pack::FILES, &natives_of(id), 1);
             let path = std::mem::replace(&mut native.path, stored);
-            let digest = service.write_native(dossier, &native, &mut self.archive, self.runtime)?;
+            let digest = self.natives.write(id.0, &native, &mut self.archive)?;
             md5.insert(native.sha256, digest);
             listed.push(PackFile { path, size: native.size, sha256: Digest(native.sha256) });
         }
@@ -257,8 +315,12 @@ impl<W: Write> Writer<'_, W> {
         for (path, bytes) in dossier.evidence_files() {
             member.add(&path, &bytes)?;
         }
-        let bytes = service.finish_pack(dossier, member, (md5, listed))?;
-        self.load_file += &dossier.evidence.combined_load_lines(&dossier.index, &dossier.custody);
+        let load_file = dossier.load_file(md5);
+        let bytes = service.finish_pack(dossier, member, (&load_file, listed))?;
+        self.load_file += &match self.pack.gathering.request.is_production() {
+            true => self.natives.lines(dossier, people, &natives_of(id)),
+            false => dossier.evidence.combined_load_lines(&dossier.index, &dossier.custody),
+        };
         self.archive.add(&member_path(id), &bytes)
     }
 

@@ -11,7 +11,7 @@ use attestry_proof::{
     custody::{CustodyEvent, CustodyRecord, PayloadState},
     hash::Hash,
     key::Thumbprint,
-    manifest::{Manifest, Role},
+    manifest::Manifest,
     pack::{Evidence, MAX_PACK_FILES, PACK_SCHEMA, PAYLOADS, PackIndex, Reader, statement_path},
     payload::{
         Payload,
@@ -413,7 +413,7 @@ impl AuditService {
         Ok(stamps)
     }
 
-    /// The file lists that count: the newest of each side.
+    /// The newest manifest of each side, then the earlier ones for a reader who may have every version.
     async fn file_lists(
         &self,
         submission: Uuid,
@@ -424,20 +424,29 @@ impl AuditService {
         if !shows_file_lists(request.reader) {
             return Ok((lists, ListsTurn::default()));
         }
-        let mut newest: BTreeMap<&str, Hash> = BTreeMap::new();
+        // Each side's commitments, in the order in which they were first stated, and its newest.
+        let mut sides: BTreeMap<&str, (Vec<Hash>, Hash)> = BTreeMap::new();
         for it in found.values() {
             if let Ok((_, Payload::Manifest(said))) = &it.payload {
-                newest.insert(said.body().role.as_str(), said.body().commitment.0);
+                let commitment = said.body().commitment.0;
+                let (all, newest) =
+                    sides.entry(said.body().role.as_str()).or_insert((Vec::new(), commitment));
+                all.extend((!all.contains(&commitment)).then_some(commitment));
+                *newest = commitment;
             }
         }
-        let commitments: Vec<Hash> = newest.values().copied().collect();
+        let mut commitments: Vec<Hash> = sides.values().map(|(_, newest)| *newest).collect();
+        if matches!(request.reader, Reader::Legal | Reader::Auditor | Reader::Contractor) {
+            for (all, newest) in sides.values() {
+                commitments.extend(all.iter().filter(|it| *it != newest));
+            }
+        }
         let turn = self
             .intake
             .lists
             .to_send(self.intake.bytes_of_lists(submission, &commitments).await?, false)
             .await?;
-        for side in [Role::Deliverable, Role::Request] {
-            let Some(commitment) = newest.get(side.as_str()) else { continue };
+        for commitment in &commitments {
             let record = self.kernel.ledger.manifest(submission, *commitment).await?;
             let Some(record) = record else { continue };
             let file = self.kernel.vault.open_file(submission, record.openings, None).await?;
@@ -461,8 +470,9 @@ impl AuditService {
         }
         let listed = openings.iter().flat_map(|(manifest, _)| manifest.files());
         let mut gone: BTreeSet<Hash> = listed.map(|file| file.sha256).collect();
-        if gone.len() > NATIVES_MAX {
-            let (found, limit) = (gone.len() as u64, NATIVES_MAX as u64);
+        let found: u64 = openings.iter().map(|(manifest, _)| manifest.count()).sum();
+        let limit = NATIVES_MAX as u64;
+        if found > limit {
             return Err(ServiceError::TooLarge { what: "the number of files", found, limit });
         }
         let listed: Vec<Hash> = gone.iter().copied().collect();

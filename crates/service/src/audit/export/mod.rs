@@ -2,6 +2,8 @@
 
 mod combined;
 mod gather;
+mod natives;
+mod other;
 mod own;
 mod people;
 mod scope;

@@ -57,7 +57,11 @@ impl AuditService {
                 let downloads = self.first_downloads(release.id, dossier.index.size).await?;
                 keys.extend(downloads.iter().map(|(key, _)| *key));
                 let downloads = downloads.into_iter().map(|(key, at)| (key.to_string(), at));
+                let before = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
+                let members = self.kernel.ledger.releases().release_members(release.id, before, 1);
+                let member = members.await?.pop().map(|it| it.member);
                 releases.push(Released {
+                    delivered: member.map(|member| [member.request, member.deliverable]),
                     version: release.version,
                     purpose: release.purpose.to_string(),
                     downloads: downloads.collect(),

@@ -11,7 +11,11 @@ use attestry_proof::{
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
-use crate::{ServiceError, audit::AuditService};
+use crate::{
+    ServiceError,
+    audit::AuditService,
+    legal::inventory::{Item, Items},
+};
 
 /// Most submissions in one pack.
 pub(super) const SUBMISSIONS_MAX: usize = 25_000;
@@ -40,6 +44,8 @@ pub(super) struct Chosen {
     pub(super) named: Option<(Scope, Uuid)>,
     /// The keys of the person.
     pub(super) keys: Vec<Thumbprint>,
+    /// The drafts and notice attachments.
+    pub(super) items: Vec<Item>,
     pub(super) about: About,
 }
 
@@ -87,7 +93,23 @@ impl AuditService {
                 "a pack can have at most {SUBMISSIONS_MAX} submissions; export several selections"
             )));
         }
-        Ok(if scope.is_shown_to(reader) { chosen } else { selection(chosen.submissions) })
+        let hold = match scope {
+            PackScope::Hold(id) => Some(self.legal.hold_of_officer(officer, *id).await?),
+            _ => None,
+        };
+        let which = match (scope, &hold) {
+            (_, Some(hold)) => Items::Under(hold),
+            (PackScope::Case(id), _) => Items::InCase(*id, &chosen.submissions),
+            (PackScope::Person(id), _) => Items::OfPerson(*id),
+            _ => Items::OriginalsOf(&chosen.submissions),
+        };
+        let is_own = reader == Reader::Contractor && matches!(scope, PackScope::Person(_));
+        let items = match reader.is_shown_all() || is_own {
+            true => Box::pin(self.legal.items(officer, which)).await?,
+            false => Vec::new(),
+        };
+        let chosen = if scope.is_shown_to(reader) { chosen } else { selection(chosen.submissions) };
+        Ok(Chosen { items, ..chosen })
     }
 
     async fn choose_case(&self, officer: &KeyRecord, id: Uuid) -> Result<Chosen, ServiceError> {
@@ -137,7 +159,7 @@ impl AuditService {
         }
         let title = if person.name.is_empty() { "No name on record" } else { &person.name };
         let about = About { title: title.to_owned(), person: Some(person), ..About::default() };
-        Ok(Chosen { submissions, named: Some((Scope::Person, id)), keys, about })
+        Ok(Chosen { submissions, named: Some((Scope::Person, id)), keys, items: Vec::new(), about })
     }
 
     /// Recipients are named by their e-mail domain, which identifies the organization and not its staff.
@@ -163,12 +185,12 @@ fn named(
     (title, facts): (String, Vec<(&'static str, String)>),
 ) -> Chosen {
     let about = About { title, facts, ..About::default() };
-    Chosen { submissions, named: Some(scope), keys: Vec::new(), about }
+    Chosen { submissions, named: Some(scope), keys: Vec::new(), items: Vec::new(), about }
 }
 
 fn selection(submissions: BTreeSet<Uuid>) -> Chosen {
     let about = About { title: "Selected submissions".to_owned(), ..About::default() };
-    Chosen { submissions, named: None, keys: Vec::new(), about }
+    Chosen { submissions, named: None, keys: Vec::new(), items: Vec::new(), about }
 }
 
 pub(super) fn refused(reason: String) -> ServiceError {

@@ -6,18 +6,17 @@ use std::{
     sync::Arc,
 };
 
-use attestry_export::{Dossier, Native, archive::PackWriter};
+use attestry_export::{Dossier, archive::PackWriter};
 use attestry_policy::words::State;
 use attestry_proof::{
     hash::Hash,
-    pack::{self, PackFile},
+    pack::{self, PackFile, production},
 };
 use bytes::Bytes;
-use futures_util::{Stream, StreamExt as _};
-use md5::{Digest as _, Md5};
+use futures_util::Stream;
 use tokio::runtime::Handle;
 
-use super::{PackContent, ServiceError};
+use super::{PackContent, ServiceError, natives::Natives};
 use crate::{audit::AuditService, kernel::pieces};
 
 impl AuditService {
@@ -45,12 +44,18 @@ impl AuditService {
         for (path, bytes) in dossier.files_naming(&people).map_err(io::Error::other)? {
             pack.add(&path, &bytes)?;
         }
-        let mut md5 = BTreeMap::new();
+        let is_production = dossier.index.natives && dossier.index.reader.is_shown_all();
+        let (mut natives, mut md5) = (Natives::new(self, runtime, is_production)?, BTreeMap::new());
         for native in dossier.natives() {
-            md5.insert(native.sha256, self.write_native(&dossier, &native, &mut pack, runtime)?);
+            md5.insert(native.sha256, natives.write(dossier.index.subject.0, &native, &mut pack)?);
         }
         runtime.block_on(self.require_same(&dossier)).map_err(io::Error::other)?;
-        self.finish_pack(&mut dossier, pack, (md5, Vec::new())).map(drop)
+        let mut load_file = dossier.load_file(md5);
+        if is_production {
+            let lines = natives.lines(&dossier, &people, pack::FILES);
+            load_file = (production::header() + &lines).into_bytes();
+        }
+        self.finish_pack(&mut dossier, pack, (&load_file, Vec::new())).map(drop)
     }
 
     /// Ends a pack with its load file, signature and index. The index also lists the files stored `elsewhere`.
@@ -58,9 +63,9 @@ impl AuditService {
         &self,
         dossier: &mut Dossier,
         mut pack: PackWriter<W>,
-        (md5, elsewhere): (BTreeMap<Hash, [u8; 16]>, Vec<PackFile>),
+        (load_file, elsewhere): (&[u8], Vec<PackFile>),
     ) -> io::Result<W> {
-        pack.add(pack::LOAD_FILE, &dossier.load_file(md5))?;
+        pack.add(pack::LOAD_FILE, load_file)?;
         let index = &mut dossier.index;
         index.files = [pack.written(), elsewhere].concat();
         index.files.sort_by(|a, b| a.path.cmp(&b.path));
@@ -82,32 +87,4 @@ impl AuditService {
             false => Ok(()),
         }
     }
-
-    /// Copies a file of the submission into the pack; answers with its MD5.
-    pub(super) fn write_native(
-        &self,
-        dossier: &Dossier,
-        native: &Native,
-        pack: &mut PackWriter<impl Write>,
-        runtime: &Handle,
-    ) -> io::Result<[u8; 16]> {
-        let subject = dossier.index.subject.0;
-        let opened = runtime.block_on(self.kernel.vault.open_file(subject, native.sha256, None));
-        let mut pieces = Box::pin(opened.map_err(io::Error::other)?.into_stream());
-        let mut file = pack.open(&native.path, native.size)?;
-        let mut md5 = Md5::new();
-        while let Some(piece) = runtime.block_on(pieces.next()) {
-            let piece = piece.map_err(io::Error::other)?;
-            md5.update(&piece);
-            file.write_all(&piece)?;
-        }
-        match file.close() {
-            found if found == native.sha256 => Ok(md5.finalize().into()),
-            found => Err(damaged(native, found)),
-        }
-    }
-}
-
-fn damaged(native: &Native, found: Hash) -> io::Error {
-    io::Error::other(format!("{} has SHA-256 {found}, not {}", native.path, native.sha256))
 }

@@ -65,6 +65,7 @@ impl Came {
 #[derive(Debug)]
 struct HoldTold {
     hold: Hold,
+    preserves_only: bool,
     placed: i64,
     released: Option<i64>,
     /// Who answered, and where first.
@@ -104,6 +105,7 @@ impl Matter {
             }
             Payload::Hold(hold) => Some(Self::Hold(HoldTold {
                 hold: hold.body().clone(),
+                preserves_only: said.payload.preserves_only(),
                 placed: said.index,
                 released: None,
                 acknowledged: Vec::new(),
@@ -189,6 +191,8 @@ impl HoldTold {
             HoldScope::Contractor(key) => ("contractor", Some(facts.latest(key.0))),
             HoldScope::Program => ("program", None),
         };
+        let scope =
+            format!("{scope}{}", if self.preserves_only { ", preservation only" } else { "" });
         let release = match &self.hold.scope {
             HoldScope::Release(version) => Some(version.as_str()),
             _ => None,

@@ -88,7 +88,10 @@ impl ClearanceService {
     }
 
     /// The files that a case names; of a whole submission, all but the common ones and the task request.
-    async fn bannable(&self, target: &ConcernedSubmission) -> Result<Vec<Hash>, ServiceError> {
+    pub(crate) async fn bannable(
+        &self,
+        target: &ConcernedSubmission,
+    ) -> Result<Vec<Hash>, ServiceError> {
         let submission = target.submission;
         let mut files: BTreeSet<Hash> = match &target.files {
             Some(files) => files.iter().copied().collect(),

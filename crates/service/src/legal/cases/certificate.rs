@@ -102,6 +102,14 @@ impl LegalService {
         if erasures.is_empty() {
             return Err(nothing_erased(case));
         }
+        let drafts = match (self.kernel.ledger.legal().inventory(), only) {
+            (Some(store), None) => store.draft_erasures(case).await?,
+            _ => Vec::new(),
+        };
+        for (draft, _) in drafts.iter().take(SUBMISSIONS_MAX) {
+            let found = self.erasures_in(case, *draft, &mut proof, &mut signed).await?;
+            erasures.extend(found.into_iter().map(|it| Erasure { is_draft: true, ..it }));
+        }
         // A reopened case may no longer list what it erased before.
         let is_partial = only.is_none() && (erasures.len() as u64) < erased_in_case;
         let approvals = self.approvals_among(case, &signed).await?;
@@ -117,6 +125,7 @@ impl LegalService {
             issued_at: timestamp(self.kernel.clock.now())?,
             erasures,
             not_erased,
+            drafts_not_erased: drafts.iter().filter(|(_, is_done)| !is_done).count(),
             is_shortened: is_partial || has_more || submissions.len() > SUBMISSIONS_MAX,
             approvals,
             recipients,
@@ -151,7 +160,8 @@ impl LegalService {
                         };
                         proof.extend([(at, Some(text)), (entry.index, Some(bytes))]);
                         signed.extend([(order.decision.0, true), (order.approval.0, false)]);
-                        erasures.push(Erasure { scope: order.scope, erased, index: entry.index.0 });
+                        let (scope, index) = (order.scope, entry.index.0);
+                        erasures.push(Erasure { scope, erased, index, is_draft: false });
                     }
                     _ => {}
                 }

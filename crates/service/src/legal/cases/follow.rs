@@ -8,7 +8,7 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload, Record,
-        case::{CaseChannel, CaseMoved, CaseState, MovedBecause},
+        case::{CaseMoved, CaseState, MovedBecause},
         fields::{Digest, Salt, SubmissionId},
     },
 };
@@ -23,9 +23,7 @@ use super::{
         erase::{Decision, is_stopped},
         recipients::LATE,
     },
-    CONCERNED_PAGE,
-    open::NewCase,
-    rules_of,
+    CONCERNED_PAGE, rules_of,
     submitter::Outcome,
     unruled,
 };
@@ -39,8 +37,6 @@ use crate::{
 const PAGE: u32 = 100;
 /// Orders in flight at once.
 const ORDERS_AT_ONCE: usize = 512;
-/// Ground of the cases that withdrawals open.
-const WITHDRAWAL: &str = "withdrawal";
 
 /// What the service does in a case by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -183,25 +179,6 @@ impl LegalService {
                 }
             }
             previous = due;
-        }
-    }
-
-    async fn open_withdrawal_case(&self, submission: Uuid) -> Result<(), ServiceError> {
-        let Some(record) = self.kernel.ledger.submission(submission).await? else { return Ok(()) };
-        let new = NewCase {
-            program: record.program,
-            ground: WITHDRAWAL.to_owned(),
-            channel: CaseChannel::Withdrawal,
-            entered: None,
-            notice: None,
-            link: None,
-            concerned: vec![ConcernedSubmission { submission, files: None }],
-            marks: Vec::new(),
-        };
-        match self.open_case(new).await {
-            // Another round was faster.
-            Err(ServiceError::Log(LogError::Stale(_))) => Ok(()),
-            opened => opened.map(drop),
         }
     }
 

@@ -15,6 +15,7 @@ mod forms;
 mod letters;
 mod list;
 mod marks;
+mod misuse;
 mod next;
 pub mod notice;
 mod open;
@@ -27,8 +28,10 @@ mod route;
 mod said;
 mod step;
 mod submitter;
+mod suspension;
 mod tell;
 mod unstated;
+mod withdrawal;
 mod years;
 
 pub use self::{

@@ -173,7 +173,7 @@ impl LegalService {
         let list_sha256 = concerned.map(|list| list.sha256);
         let stored: Vec<Hash> =
             notice_sha256.into_iter().chain(list_sha256).map(|it| it.0).collect();
-        // Only a restore opens an officer's case with a list, and it does so to suspend that.
+        // Only the service opens an officer's case with a list, and it does so to suspend that.
         let is_suspension = new.channel == CaseChannel::Officer;
         let lock =
             effect_list.is_some() && (is_suspension || self.locks_on_receipt(&new.ground)?);

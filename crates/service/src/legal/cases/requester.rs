@@ -1,8 +1,7 @@
-//! A contractor's own request to erase their personal data also erases who they are.
+//! A case erases a contractor's name and address only if it is upheld with the reason `contractor-request`.
 //!
-//! The same grounds serve third parties who appear in a contractor's work, and their requests must leave the
-//! contractor alone. The reason of the decision can say whose request it is; otherwise the request has to give the
-//! contractor's e-mail address or full name.
+//! The same grounds serve third parties who appear in a contractor's work, and their notices often name the contractor.
+//! So nothing that a notice says can erase anyone: it only tells which of several contractors made the request.
 
 use std::{
     collections::{BTreeMap, HashSet},
@@ -10,7 +9,11 @@ use std::{
 };
 
 use attestry_policy::takedown::Field;
-use attestry_proof::{key::Thumbprint, payload::case::CaseState, size::LeafIndex};
+use attestry_proof::{
+    key::Thumbprint,
+    payload::case::{CaseChannel, CaseState},
+    size::LeafIndex,
+};
 use attestry_store::legal::{CaseRecord, ConcernedSubmission};
 use uuid::Uuid;
 
@@ -19,9 +22,8 @@ use crate::{ServiceError, identity::members::PersonProfile, legal::LegalService}
 
 /// Public class of the grounds on which people ask for their data to be erased.
 const PERSONAL_DATA: &str = "personal-data";
-/// Reasons of a decision that say whose request it is.
+/// The reason by which a decision says that the contractor made the request.
 const OWN_REQUEST: &str = "contractor-request";
-const THIRD_PARTY_REQUEST: &str = "third-party-request";
 /// Submissions in one question.
 const PAGE: u32 = 200;
 
@@ -31,9 +33,9 @@ const PAGE: u32 = 200;
 pub enum Identity {
     /// It is their request, and carrying it out erases them.
     Erased,
-    /// It is their request, but they have other work here, or a key in another program.
+    /// It is their request, but they have other work, another open case or a key in another program.
     Needed,
-    /// It is not known to be their request.
+    /// No officer has decided that it is their request.
     Kept,
 }
 
@@ -59,7 +61,6 @@ pub struct Contractor {
 
 /// What a request says about its sender.
 enum Sender {
-    Decided(bool),
     Form { name: String, email: String },
     Text(String),
 }
@@ -70,7 +71,6 @@ impl Sender {
         // A single word is too common to stand for someone.
         let is_full = own_name.contains(' ');
         match self {
-            Self::Decided(is_own) => *is_own,
             Self::Form { name, email } => {
                 email.trim().to_lowercase() == own_email || (is_full && normal(name) == own_name)
             }
@@ -98,19 +98,27 @@ impl LegalService {
         }
         let concerned = self.concerned_by(record.id).await?;
         let ids: Vec<Uuid> = concerned.iter().map(|it| it.submission).collect();
-        let mut owners = BTreeMap::new();
+        let (mut owners, mut has_unknown) = (BTreeMap::new(), false);
         for page in ids.chunks(PAGE as usize) {
             for submission in self.kernel.ledger.people().submissions_among(page).await? {
                 let person = self.kernel.key(submission.owner).await?.person;
+                has_unknown |= person.is_none();
                 owners.extend(person.map(|person| (person, submission.owner)));
             }
         }
-        let (sender, mut contractors) = (self.sender(record).await?, Vec::new());
+        let (sender, mut known) = (self.sender(record).await?, Vec::new());
         for (person, key) in owners {
-            let Some(profile) = self.identity.profile(person).await? else { continue };
-            let identity = match sender.is(&profile) {
+            let profile = self.identity.profile(person).await?;
+            known.extend(profile.map(|profile| (person, key, sender.is(&profile))));
+        }
+        // A contractor who was erased by this case still counts as one of several.
+        let is_alone = known.len() == 1 && !has_unknown;
+        let is_one_named = known.iter().filter(|(.., is_named)| *is_named).count() == 1;
+        let (is_decided, mut contractors) = (self.is_own_request(record).await?, Vec::new());
+        for (person, key, is_named) in known {
+            let identity = match is_decided && (is_alone || (is_named && is_one_named)) {
                 false => Identity::Kept,
-                true if self.is_needed(person, &concerned).await? => Identity::Needed,
+                true if self.is_needed(person, record.id, &concerned).await? => Identity::Needed,
                 true => Identity::Erased,
             };
             contractors.push(Contractor { key, person, identity });
@@ -118,16 +126,15 @@ impl LegalService {
         Ok(contractors)
     }
 
-    async fn sender(&self, record: &CaseRecord) -> Result<Sender, ServiceError> {
+    async fn is_own_request(&self, record: &CaseRecord) -> Result<bool, ServiceError> {
         let policies = self.kernel.policies();
         let steps = self.steps_told(record.id, rules_of(&policies)?).await?;
         let decision =
             steps.iter().rfind(|it| matches!(it.to, CaseState::Upheld | CaseState::PartlyUpheld));
-        match decision.map(|it| it.reason.as_str()) {
-            Some(OWN_REQUEST) => return Ok(Sender::Decided(true)),
-            Some(THIRD_PARTY_REQUEST) => return Ok(Sender::Decided(false)),
-            _ => {}
-        }
+        Ok(decision.is_some_and(|it| it.reason == OWN_REQUEST))
+    }
+
+    async fn sender(&self, record: &CaseRecord) -> Result<Sender, ServiceError> {
         if let Some(mut notice) = self.notice_now(record).await? {
             let mut field = |field: Field| notice.fields.remove(field.as_str()).unwrap_or_default();
             return Ok(Sender::Form {
@@ -139,12 +146,18 @@ impl LegalService {
         Ok(Sender::Text(String::from_utf8_lossy(&received).into_owned()))
     }
 
-    /// Whether a person has work that the case leaves, or is a member of several programs.
+    /// Whether a person has work that the case leaves, is a member of several programs, or is a party to another
+    /// open case than their own withdrawals.
     async fn is_needed(
         &self,
         person: Uuid,
+        case: Uuid,
         concerned: &[ConcernedSubmission],
     ) -> Result<bool, ServiceError> {
+        let is_other = |it: &CaseRecord| it.id != case && it.channel != CaseChannel::Withdrawal;
+        if self.cases_of(person).await?.iter().any(is_other) {
+            return Ok(true);
+        }
         let whole = concerned.iter().filter(|it| it.files.is_none());
         let whole: HashSet<Uuid> = whole.map(|it| it.submission).collect();
         let keys = self.kernel.ledger.people().keys_of(person).await?;

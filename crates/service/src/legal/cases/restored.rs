@@ -8,7 +8,6 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload, Record,
-        case::CaseChannel,
         erasure::{ErasureOrdered, ErasureScope, MAX_FILES_ERASED},
         fields::{Digest, Salt, SubmissionId},
         succession::Succession,
@@ -22,25 +21,15 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::open::NewCase;
+use super::suspension::{FALLBACK_GROUND, derived_id};
 use crate::{
     ServiceError,
-    kernel::{genesis::timestamp, own_ids::own_id},
+    kernel::genesis::timestamp,
     legal::LegalService,
     recovery::{Doubtful, Recovered},
 };
 
 const PAGE: u32 = 1_000;
-/// Submissions in one case: as many as an officer's list can name.
-const SUSPENDED_MAX: usize = 100_000;
-/// Every policy bundle has this ground, and a withdrawal that may be lost is the usual reason to suspend.
-const GROUND: &str = "withdrawal";
-
-/// An ID that a repeated restore derives again.
-fn derived_id(succession: Hash, purpose: &str) -> Uuid {
-    let digest = Hash::of_parts(&[b"attestry/restore/v1", &succession.0, purpose.as_bytes()]);
-    own_id(std::array::from_fn(|at| digest.0[at]))
-}
 
 impl LegalService {
     /// Writes the orders that the ledger has journaled to a journal that lacks them, as a new guard's does.
@@ -200,26 +189,11 @@ impl LegalService {
              stays suspended."
         );
         for (program, submissions) in self.doubtful_work(doubtful).await? {
-            for (page, some) in Vec::from_iter(submissions).chunks(SUSPENDED_MAX).enumerate() {
-                let case = derived_id(leaf, &format!("suspension {program} {page}"));
-                if self.kernel.ledger.legal().case(case).await?.is_none() {
-                    let whole = |id: &Uuid| ConcernedSubmission { submission: *id, files: None };
-                    let new = NewCase {
-                        program: program.clone(),
-                        ground: GROUND.to_owned(),
-                        channel: CaseChannel::Officer,
-                        entered: None,
-                        notice: Some(notice.clone().into_bytes()),
-                        link: None,
-                        concerned: some.iter().map(whole).collect(),
-                        marks: Vec::new(),
-                    };
-                    self.state_opened(case, new).await?;
-                }
-                self.acknowledge(case).await;
-                recovered.suspended += some.len() as u64;
-                recovered.cases.push(SubmissionId(case));
-            }
+            let (work, of) = (Vec::from_iter(submissions), (program.as_str(), FALLBACK_GROUND));
+            let id = |page| derived_id(leaf, &format!("suspension {program} {page}"));
+            let cases = self.suspend_by_cases(of, &notice, &work, id).await?;
+            recovered.suspended += work.len() as u64;
+            recovered.cases.extend(cases.into_iter().map(SubmissionId));
         }
         Ok(())
     }

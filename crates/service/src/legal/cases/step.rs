@@ -97,7 +97,8 @@ impl LegalService {
         let heard = self.require_heard(&record, said).await?;
         let mut preconditions = vec![Precondition::Case { case, at: record.step }];
         preconditions.extend(heard);
-        if transition.needs.contains(&Need::NoHold) {
+        // A hold that comes just before a restoration still applies by itself.
+        if transition.needs.contains(&Need::NoHold) && said.to != CaseState::Restored {
             let free =
                 |it: &ConcernedSubmission| Precondition::NotHeld { submission: it.submission };
             preconditions.extend(concerned.iter().map(free));
@@ -291,7 +292,7 @@ impl LegalService {
         let counts = rules
             .next(Some(state_of(record.state)?), ground)
             .any(|step| step.to == *to && step.needs.contains(&Need::NoHold));
-        if counts && !self.any_held(concerned).await? {
+        if counts && !self.any_held(concerned, *to == State::Restored).await? {
             given.insert(Need::NoHold);
         }
         if self.kernel.ledger.legal().erasures_of(record.id).await?.0 == 0
@@ -348,16 +349,23 @@ impl LegalService {
         Ok(obstacles)
     }
 
-    async fn any_held(&self, concerned: &[ConcernedSubmission]) -> Result<bool, ServiceError> {
+    /// Holds that only preserve do not keep content from being restored.
+    async fn any_held(
+        &self,
+        concerned: &[ConcernedSubmission],
+        is_restoring: bool,
+    ) -> Result<bool, ServiceError> {
         let mut by_program: BTreeMap<String, BTreeSet<Uuid>> = BTreeMap::new();
         for it in concerned {
             let Some(record) = self.kernel.ledger.submission(it.submission).await? else {
                 continue;
             };
-            if record.held {
+            if record.held || (!is_restoring && self.kernel.destroyer().is_held(record.id).await?) {
                 return Ok(true);
             }
-            by_program.entry(record.program).or_default().insert(record.id);
+            if !is_restoring {
+                by_program.entry(record.program).or_default().insert(record.id);
+            }
         }
         for (program, submissions) in &by_program {
             if self.is_held_by_search(program, submissions).await? {

@@ -203,7 +203,7 @@ impl LegalService {
         let mut letters = Vec::new();
         for ((person, _), (occasion, submissions)) in told {
             let Some(profile) = self.identity.profile(person).await? else { continue };
-            let named = named(&submissions);
+            let named = named(&submissions, outcome.concerned);
             let value = |blank| match blank {
                 Blank::Number => record.id.to_string(),
                 Blank::Ground => ground.title.to_string(),
@@ -253,11 +253,14 @@ fn occasions(from: CaseState, outcome: &Outcome<'_>, locked: &[Uuid]) -> Vec<(Uu
     all
 }
 
-fn named(submissions: &[Uuid]) -> String {
+fn named(submissions: &[Uuid], concerned: &[ConcernedSubmission]) -> String {
     let mut text = String::new();
     for id in submissions.iter().take(NAMED_MAX) {
+        let is_partial = concerned.iter().any(|it| it.submission == *id && it.files.is_some());
+        let part =
+            if is_partial { " (only some of its files, not the whole submission)" } else { "" };
         // Writing into a string does not fail.
-        let _written = writeln!(text, "  {id}");
+        let _written = writeln!(text, "  {id}{part}");
     }
     if let Some(more) = submissions.len().checked_sub(NAMED_MAX).filter(|more| *more > 0) {
         let _written = writeln!(text, "  and {more} more");
@@ -303,8 +306,8 @@ mod tests {
     #[test]
     fn a_letter_names_some_and_counts_the_rest() {
         let ids: Vec<Uuid> = (0..52).map(Uuid::from_u128).collect();
-        assert_eq!(named(&ids[..2]).lines().count(), 2);
-        assert!(named(&ids).ends_with("\n  and 2 more"));
-        assert_eq!(named(&ids[..50]).lines().count(), 50);
+        assert_eq!(named(&ids[..2], &[]).lines().count(), 2);
+        assert!(named(&ids, &[]).ends_with("\n  and 2 more"));
+        assert_eq!(named(&ids[..50], &[]).lines().count(), 50);
     }
 }

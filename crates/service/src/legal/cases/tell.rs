@@ -439,7 +439,7 @@ impl LegalService {
     }
 
     /// What the statement says that opened a case; `None` once it is erased.
-    pub(super) async fn opening(
+    pub(in crate::legal) async fn opening(
         &self,
         record: &CaseRecord,
     ) -> Result<Option<CaseOpened>, ServiceError> {
@@ -451,7 +451,7 @@ impl LegalService {
         }
     }
 
-    pub(super) async fn small(
+    pub(in crate::legal) async fn small(
         &self,
         id: Uuid,
         sha256: Hash,

@@ -18,7 +18,7 @@ use attestry_store::ledger::KeyRecord;
 use futures_util::future::join_all;
 use uuid::Uuid;
 
-use super::{LookedFor, Searched, query::keywords};
+use super::{FoundItems, LookedFor, Searched, query::alternatives};
 use crate::{
     ServiceError,
     intake::{sketch::Sketch, words::words},
@@ -55,6 +55,8 @@ pub struct ContentSearched {
     pub snippets: BTreeMap<Uuid, Snippet>,
     /// The newest submissions with files that could not be read in full, each with how many.
     pub unread: Vec<(Uuid, u32)>,
+    /// On the first page: the drafts and notice attachments that match.
+    pub items: FoundItems,
 }
 
 /// What a snippet is to show.
@@ -132,12 +134,19 @@ impl LegalService {
     ) -> Result<ContentSearched, ServiceError> {
         let (searched, unread) =
             Box::pin(self.search_like(officer, looked_for, example, stated)).await?;
-        let mut answer = ContentSearched { searched, snippets: BTreeMap::new(), unread };
+        let items = match looked_for.after {
+            None => {
+                let within = (officer, searched.program.as_deref());
+                Box::pin(self.search_items(within, (looked_for, example), stated)).await?
+            }
+            Some(_) => FoundItems::default(),
+        };
+        let mut answer = ContentSearched { searched, snippets: BTreeMap::new(), unread, items };
         let ids: Vec<Uuid> = answer.searched.found.iter().map(|found| found.0.id).collect();
         let sought = Arc::new(match (example, &looked_for.words) {
             _ if ids.is_empty() => return Ok(answer),
             (Some(example), _) => Sought::Like(example.clone()),
-            (None, Some(query)) => Sought::Words(words(&keywords(query)?)),
+            (None, Some(query)) => Sought::Words(words(&alternatives(query)?.join(" "))),
             (None, None) => return Ok(answer),
         });
         let (scanner, until) = (self.intake.transcriber(false)?, Instant::now() + SNIPPETS_WITHIN);

@@ -67,12 +67,22 @@ impl LegalService {
         let stored: BTreeSet<Hash> =
             self.kernel.vault.stored(submission, &digests).await?.into_iter().collect();
         files.retain(|(_, sha256)| stored.contains(sha256));
+        self.files_have_excerpt(submission, files, excerpt).await
+    }
+
+    /// Whether an excerpt stands in one of these files, which are stored under `id`.
+    pub(super) async fn files_have_excerpt(
+        &self,
+        id: Uuid,
+        files: BTreeSet<(String, Hash)>,
+        excerpt: &Excerpt,
+    ) -> Result<bool, ServiceError> {
         let list = excerpt.0.clone();
         let scanner = move |policies: &Policies| {
             let rules = policies.reading_rules()?;
             Ok(Scanner::new(rules).with_deny_list(list))
         };
-        let report = self.intake.search_files(submission, files, scanner).await?;
+        let report = self.intake.search_files(id, files, scanner).await?;
         Ok(report.findings.iter().any(|finding| finding.rule == FOUND))
     }
 }

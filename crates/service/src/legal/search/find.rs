@@ -1,6 +1,6 @@
 //! What an officer asks for, and what is found.
 
-use std::{fmt, ops::Range, str::FromStr};
+use std::{collections::BTreeSet, fmt, ops::Range, str::FromStr};
 
 use attestry_policy::words::State;
 use attestry_proof::{
@@ -26,7 +26,10 @@ use attestry_store::{
 use futures_util::future::join_all;
 use uuid::Uuid;
 
-use super::{excerpt::Excerpt, query::keywords};
+use super::{
+    excerpt::Excerpt,
+    query::{alternatives, require_words},
+};
 use crate::{
     ServiceError,
     intake::sketch::Sketch,
@@ -57,7 +60,8 @@ pub struct LookedFor {
     pub case: Option<Uuid>,
     /// In which program; `None` for that of the officer, or for officers of `operations` in every one.
     pub program: Option<String>,
-    /// Words that are all in what was stated, in files or in their names; or that name its contractor.
+    /// Words that are all in what was stated, in files or in their names; or that name its contractor. `OR`
+    /// separates alternatives.
     pub words: Option<String>,
     /// SHA-256 of a file that is part of it.
     pub file: Option<Hash>,
@@ -146,7 +150,7 @@ pub struct Searched {
 struct Search {
     program: Option<String>,
     terms: Vec<Term>,
-    /// What matches without the terms: by its contractor, or by resembling an example.
+    /// What matches without the terms: by another alternative, by its contractor, or by resembling an example.
     also: Vec<Uuid>,
     kept_by: Option<Thumbprint>,
     excerpt: Option<Excerpt>,
@@ -187,11 +191,16 @@ impl LegalService {
         let malformed =
             |reason: &str| ServiceError::Malformed { what: "search", reason: reason.into() };
         let program = self.program_to_search(officer, looked_for).await?;
-        let words = looked_for.words.as_deref().map(keywords).transpose()?;
+        let alternatives = looked_for.words.as_deref().map(alternatives).transpose()?;
+        let alternatives = alternatives.unwrap_or_default();
+        let words = alternatives.first();
+        if alternatives.len() > 1 {
+            require_words(&alternatives)?;
+        }
         if example.is_some() && (words.is_some() || looked_for.file.is_none()) {
             return Err(malformed("an example goes with its SHA-256 hash, and without keywords"));
         }
-        let terms = self.intake.terms_of(words.as_deref(), looked_for.file).await?;
+        let terms = self.intake.terms_of(words.map(String::as_str), looked_for.file).await?;
         let excerpt = looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?;
         let is_narrowed = looked_for.is_narrowed();
         if terms.is_empty() && (looked_for.words.is_some() || excerpt.is_none() && !is_narrowed) {
@@ -230,8 +239,12 @@ impl LegalService {
         if let Some(example) = example {
             search.also = self.intake.similar_to(example).await?;
         }
-        if let (Some(words), None) = (&words, looked_for.file) {
-            search.also = self.work_of_people(officer, search.program.as_deref(), words).await?;
+        if let Some((first, others)) = alternatives.split_first() {
+            let program = search.program.as_deref();
+            search.also = self.all_matching(officer, program, others, looked_for.file).await?;
+            if looked_for.file.is_none() {
+                search.also.extend(self.work_of_people(officer, program, first).await?);
+            }
         }
         let is_listed = !search.terms.is_empty() || search.kept_by.is_some();
         match (&search.program, is_listed) {
@@ -326,8 +339,14 @@ impl LegalService {
                 (None, Some(texts)) => {
                     texts.find_with(&search.terms, &search.also, after, PAGE).await?
                 }
-                (None, None) => {
+                (None, None) if search.also.is_empty() => {
                     self.kernel.ledger.search().find(&search.terms, after, PAGE).await?
+                }
+                (None, None) => {
+                    let all =
+                        self.kernel.ledger.search().find(&search.terms, None, u32::MAX).await?;
+                    let all: BTreeSet<Uuid> = all.into_iter().chain(search.also.clone()).collect();
+                    all.into_iter().filter(|id| Some(*id) > after).take(PAGE as usize).collect()
                 }
             };
             for record in self.kernel.ledger.people().submissions_among(&page).await? {

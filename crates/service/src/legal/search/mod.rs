@@ -8,11 +8,16 @@
 mod content;
 mod excerpt;
 mod find;
+mod items;
 mod query;
 
-#[doc(hidden)]
-pub use self::content::{ContentSearched, Snippet};
 pub use self::find::{Found, LookedFor, Place, Searched, findable_states};
+pub(super) use self::query::{alternatives, require_words};
+#[doc(hidden)]
+pub use self::{
+    content::{ContentSearched, Snippet},
+    items::{FoundItem, FoundItems},
+};
 use super::LegalService;
 use crate::ServiceError;
 

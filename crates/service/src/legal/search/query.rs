@@ -1,11 +1,12 @@
 //! What is typed into the search box.
 
-use attestry_proof::size::LeafIndex;
+use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
 use crate::{
     ServiceError,
+    identity::directory::Person,
     intake::words::words,
     kernel::{
         authorize::{Action, Thing},
@@ -17,55 +18,139 @@ use crate::{
 /// Programs in one query.
 const PROGRAMS_PAGE: u32 = 200;
 
-/// The words that must all appear. Quotes and `AND` are dropped, which loses no result.
+/// Most alternatives in one query.
+const ALTERNATIVES_MAX: usize = 20;
+const QUOTES: [char; 4] = ['"', '\u{201c}', '\u{201d}', '\u{201e}'];
+
+fn unsupported() -> ServiceError {
+    ServiceError::Malformed { what: "search", reason: causes::SEARCH_OPERATOR.into() }
+}
+
+/// The alternatives that `OR` separates, each as the words that must all appear. Quotes and `AND` are dropped, which
+/// loses no result.
 ///
 /// # Errors
-/// [`ServiceError::Malformed`] for an operator that, taken as a word, would leave results out.
-pub(in crate::legal) fn keywords(query: &str) -> Result<String, ServiceError> {
+/// [`ServiceError::Malformed`] for an operator or grouping that, if ignored, would leave results out.
+pub(in crate::legal) fn alternatives(query: &str) -> Result<Vec<String>, ServiceError> {
     let is_alone = query.split_whitespace().nth(1).is_none();
-    let mut kept = Vec::new();
+    let trimmed = query.trim();
+    let inner = trimmed.strip_prefix('(').and_then(|it| it.strip_suffix(')'));
+    let query = inner.filter(|inner| !inner.contains(['(', ')'])).unwrap_or(trimmed);
+    let (mut all, mut kept) = (Vec::new(), Vec::new());
+    let (mut is_quoted, mut depth) = (false, 0_usize);
     for token in query.split_whitespace() {
-        let bare = token.trim_matches(['"', '\u{201c}', '\u{201d}', '\u{201e}', '(', ')']);
-        let is_operator = !is_alone && matches!(bare, "OR" | "NOT" | "NEAR" | "|" | "||");
+        let bare = token.trim_matches(|it| QUOTES.contains(&it) || it == '(' || it == ')');
+        let is_word = is_alone || is_quoted || token.contains(QUOTES);
+        is_quoted ^= token.matches(QUOTES).count() % 2 == 1;
+        depth = (depth + token.matches('(').count()).saturating_sub(token.matches(')').count());
         let is_negated =
             bare.strip_prefix('-').is_some_and(|it| it.starts_with(char::is_alphabetic));
-        if is_operator || is_negated || bare.starts_with('*') || bare.ends_with('*') {
-            let reason = causes::SEARCH_OPERATOR.into();
-            return Err(ServiceError::Malformed { what: "search", reason });
-        }
-        if is_alone || bare != "AND" {
-            kept.push(bare);
+        match bare {
+            _ if is_negated || bare.starts_with('*') || bare.ends_with('*') => {
+                return Err(unsupported());
+            }
+            "OR" | "|" | "||" if !is_word && depth == 0 && !kept.is_empty() => {
+                all.push(std::mem::take(&mut kept).join(" "));
+            }
+            "OR" | "|" | "||" | "NOT" | "NEAR" if !is_word => return Err(unsupported()),
+            "AND" if !is_word => {}
+            _ => kept.push(bare),
         }
     }
-    Ok(kept.join(" "))
+    // An unclosed quote would turn a later `OR` into a word.
+    let hides_operator = is_quoted && kept.contains(&"OR");
+    if (kept.is_empty() && !all.is_empty()) || hides_operator {
+        return Err(unsupported());
+    }
+    all.push(kept.join(" "));
+    if all.len() > ALTERNATIVES_MAX {
+        let reason = format!("a search can have at most {ALTERNATIVES_MAX} alternatives");
+        return Err(ServiceError::Malformed { what: "search", reason });
+    }
+    Ok(all)
+}
+
+/// Refuses an alternative that has no word to look for.
+pub(in crate::legal) fn require_words(alternatives: &[String]) -> Result<(), ServiceError> {
+    match alternatives.iter().any(|alternative| words(alternative).is_empty()) {
+        true => {
+            Err(ServiceError::Malformed { what: "search", reason: causes::SEARCH_EMPTY.into() })
+        }
+        false => Ok(()),
+    }
 }
 
 impl LegalService {
-    /// Every submission that a search for these keywords finds in the index as it is now, with those of other programs
-    /// and erased ones. Nothing is logged. An operator is taken as a word.
+    /// Every submission that a search for these alternatives finds in the index as it is now, with those of other
+    /// programs and erased ones. Nothing is logged.
     pub(in crate::legal) async fn all_matching(
         &self,
         officer: &KeyRecord,
-        program: &str,
-        words: &str,
+        program: Option<&str>,
+        alternatives: &[String],
+        file: Option<Hash>,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let words = keywords(words).unwrap_or_else(|_| words.to_owned());
-        let terms = self.intake.terms_of(Some(&words), None).await?;
-        let mut found = self.kernel.ledger.search().find(&terms, None, u32::MAX).await?;
-        found.extend(self.work_of_people(officer, Some(program), &words).await?);
+        let mut found = Vec::new();
+        for words in alternatives {
+            let terms = self.intake.terms_of(Some(words), file).await?;
+            found.extend(self.kernel.ledger.search().find(&terms, None, u32::MAX).await?);
+            if file.is_none() {
+                found.extend(self.work_of_people(officer, program, words).await?);
+            }
+        }
         found.sort_unstable();
         found.dedup();
         Ok(found)
     }
 
-    /// The submissions of everybody in one program, or in all, whose name has all the words, or whose address or
-    /// external ID they are; none if the officer may not see members.
+    /// The submissions of the people that a query names.
     pub(super) async fn work_of_people(
         &self,
         officer: &KeyRecord,
         program: Option<&str>,
         query: &str,
     ) -> Result<Vec<Uuid>, ServiceError> {
+        self.work_by(&self.people_named(officer, program, query).await?).await
+    }
+
+    pub(in crate::legal) async fn work_by(
+        &self,
+        people: &[Person],
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let (end, mut work) = (LeafIndex(i64::MAX.unsigned_abs()), Vec::new());
+        for key in people.iter().flat_map(|person| &person.keys) {
+            let records = self.kernel.ledger.submissions_of(*key, end, u32::MAX).await?;
+            work.extend(records.iter().map(|record| record.id));
+        }
+        Ok(work)
+    }
+
+    /// The records that other programs have of a key's holder. Programs share only the address.
+    pub(in crate::legal) async fn in_other_programs(
+        &self,
+        key: Thumbprint,
+    ) -> Result<Vec<Person>, ServiceError> {
+        let (key, mut found) = (self.kernel.key(key).await?, Vec::new());
+        let profile = match key.person.filter(|_| self.kernel.ledger.directory().is_some()) {
+            Some(person) => self.identity.profile(person).await?,
+            None => None,
+        };
+        let Some(profile) = profile else { return Ok(found) };
+        for program in self.program_names().await?.iter().filter(|it| **it != key.program) {
+            let people = self.identity.people(program).await?.into_iter();
+            found.extend(people.filter(|it| it.details.email.eq_ignore_ascii_case(&profile.email)));
+        }
+        Ok(found)
+    }
+
+    /// Everyone in one program, or in all, whose name has all the words, or whose address or external ID they are; no
+    /// one if the officer may not see members.
+    pub(super) async fn people_named(
+        &self,
+        officer: &KeyRecord,
+        program: Option<&str>,
+        query: &str,
+    ) -> Result<Vec<Person>, ServiceError> {
         // Officers of `operations` search every program, with the rights that they have in their own.
         let within = program.filter(|_| officer.program != OPERATIONS).unwrap_or(OPERATIONS);
         let may = self.kernel.authorize(Some(officer), Action::ReadMembers, Thing::Program(within));
@@ -81,24 +166,13 @@ impl LegalService {
         for program in &programs {
             people.extend(self.identity.people(program).await?);
         }
-        let mut keys = Vec::new();
-        for person in people {
-            let details = &person.details;
+        people.retain(|Person { details, .. }| {
             let name = words(&details.name);
-            if sought.iter().all(|word| name.contains(word))
+            sought.iter().all(|word| name.contains(word))
                 || details.email.eq_ignore_ascii_case(query)
                 || details.external_id.as_deref().is_some_and(|id| id.eq_ignore_ascii_case(query))
-            {
-                keys.extend(person.keys);
-            }
-        }
-        let end = LeafIndex(i64::MAX.unsigned_abs());
-        let mut work = Vec::new();
-        for key in keys {
-            let records = self.kernel.ledger.submissions_of(key, end, u32::MAX).await?;
-            work.extend(records.iter().map(|record| record.id));
-        }
-        Ok(work)
+        });
+        Ok(people)
     }
 
     async fn program_names(&self) -> Result<Vec<String>, ServiceError> {
@@ -126,11 +200,24 @@ mod tests {
             ("OR", "OR"),
             ("wind or water", "wind or water"),
             ("north-route -5 7*7", "north-route -5 7*7"),
+            ("Acme OR \"Project Blue\"", "Acme / Project Blue"),
+            ("(Acme OR Apex AND rates)", "Acme / Apex rates"),
+            ("(Acme rates) || (Apex)", "Acme rates / Apex"),
+            ("\u{201c}Portland OR\u{201d} OR Salem", "Portland OR / Salem"),
         ] {
-            assert_eq!(keywords(query).unwrap(), read);
+            assert_eq!(alternatives(query).unwrap().join(" / "), read);
         }
-        for query in ["Acme OR Apex", "Acme NOT Apex", "Acme -Apex", "Acm*", "(*.xlsx)"] {
-            assert!(keywords(query).is_err(), "{query}");
+        for query in [
+            "(Acme OR Apex) rates",
+            "Acme OR",
+            "OR Acme",
+            "\"Acme OR Apex",
+            "Acme NOT Apex",
+            "Acme -Apex",
+            "Acm*",
+            "(*.xlsx)",
+        ] {
+            assert!(alternatives(query).is_err(), "{query}");
         }
     }
 }

@@ -163,8 +163,10 @@ fn every_adverse_answer_can_be_given_and_raises_its_flag() {
 fn an_employee_with_permission_raises_no_flag() {
     let changes = "party=employer|agreements=nda,employment|agreement-nda=covered|\
         agreement-employment=no|exclusion=permission|owner=party|hire=yes|license=permission|\
-        request-right=permission|circumstances=ai,not-on-job|ai-tools=A chatbot|ai-extent=Wording";
+        request-right=permission|circumstances=ai|ai-tools=A chatbot|ai-extent=Wording";
     assert_eq!(flags(&format!("{PERMISSION}|{changes}")), BTreeSet::new());
+    let invented = changes.replace("=ai|", "=ai,not-on-job|");
+    assert_eq!(flags(&format!("{PERMISSION}|{invented}")), BTreeSet::from([Flag::NotOnTheJob]));
     let licensed = "party=self|owner=other|owner-name=Acme|license=granted|license-from=Acme|\
         license-terms=CC BY|request-right=license|request-license=CC BY";
     assert_eq!(flags(licensed), BTreeSet::new());

@@ -38,9 +38,17 @@ impl FromRow for RawCase {
 
 impl FromRow for RawHold {
     fn from_row(row: &dyn Columns) -> Result<Self, sqlx::Error> {
+        let stops_use = match row.try_get("stops_use") {
+            // A PostgreSQL database is checked as it is, also before its upgrade.
+            Err(sqlx::Error::ColumnNotFound(_)) => true,
+            read => read?,
+        };
         Ok(Self {
             program: row.try_get("program")?,
-            scope: row.try_get("scope")?,
+            scope: match stops_use {
+                true => row.try_get("scope")?,
+                false => row.try_get::<String, _>("scope")? + ", preservation only",
+            },
             contractor: row.try_get("contractor")?,
             held: row.try_get("held")?,
             release: row.try_get("version")?,
@@ -95,7 +103,8 @@ impl MattersAudit for SqlLedgerAudit {
              (SELECT coalesce(string_agg(lower(hex(submission)) || iif(matched_index IS NULL, '', ' unrecorded'),
                   ',' ORDER BY submission), '')
               FROM held_submissions WHERE hold = id AND NOT EXISTS (SELECT 1 FROM entries
-                  WHERE leaf_index = matched_index AND subject = submission AND leaf_index > placed_index)) AS held,
+                  WHERE leaf_index = matched_index AND leaf_index > placed_index AND (subject = submission
+                      OR subject IN (SELECT vault_id FROM portal_drafts WHERE portal_drafts.id = submission)))) AS held,
              (SELECT version FROM releases
               WHERE releases.id = of_release AND releases.program = holds.program) AS version,
              iif(custodians_due = 1, NULL,
@@ -144,9 +153,9 @@ impl MattersAudit for SqlLedgerAudit {
                  (SELECT min(ordered_index) FROM erasures WHERE submission = id AND files IS NULL)
              UNION ALL SELECT id, 'erased_index' FROM submissions WHERE erased_index IS DISTINCT FROM
                  (SELECT min(erased_index) FROM erasures WHERE submission = id AND files IS NULL)
-             UNION ALL SELECT id, 'case_due' FROM submissions WHERE case_due <> iif(withdrawn = 1 AND NOT EXISTS
+             UNION ALL SELECT id, 'case_due' FROM submissions WHERE case_due = 0 AND withdrawn = 1 AND NOT EXISTS
                  (SELECT 1 FROM case_submissions JOIN cases ON cases.id = case_id
-                  WHERE submission = submissions.id AND channel = 'withdrawal'), 1, 0)
+                  WHERE submission = submissions.id AND channel = 'withdrawal')
              UNION ALL SELECT id, 'kept_from' FROM submissions WHERE kept_from IS DISTINCT FROM
                  (SELECT issued_at FROM entries WHERE leaf_index = coalesce(attested_index, opened_index))
              LIMIT ?";

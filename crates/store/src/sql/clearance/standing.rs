@@ -20,7 +20,7 @@ use crate::{
     },
     sql::{
         append::placeholders,
-        legal::facts::is_held,
+        legal::facts::is_stopped,
         read::{corrupt, index_of, number},
     },
 };
@@ -120,7 +120,7 @@ const SUBMISSION_COLUMNS: &str = "id, owner, opened_index, withdrawn, program, s
     quarantined > 0, ordered_index IS NOT NULL, erased_index IS NOT NULL";
 
 fn submission_columns() -> String {
-    format!("{SUBMISSION_COLUMNS}, {}", is_held())
+    format!("{SUBMISSION_COLUMNS}, {}", is_stopped())
 }
 
 pub(in crate::sql) async fn submission(

@@ -10,8 +10,8 @@ use uuid::Uuid;
 
 use super::{
     super::{append::insert_rows, read::number},
+    coverage::covered,
     custodians,
-    facts::keys_of_holder,
     recipients::effects as recipients,
 };
 use crate::{
@@ -43,7 +43,7 @@ pub(in crate::sql) async fn apply(
     let at = number(index.0);
     match effect {
         Effect::PlaceHold { hold, program, on } => {
-            place_hold(connection, (*hold, at), program, on).await
+            place_hold(connection, (*hold, at, leaf), program, on).await
         }
         Effect::ReleaseHold(hold) => {
             run(connection, "UPDATE holds SET released_index = ? WHERE id = ?", (at, *hold))
@@ -209,7 +209,7 @@ async fn files_erased(connection: &mut Connection, order: u64) -> Result<(), Sto
 
 async fn place_hold(
     connection: &mut Connection,
-    (hold, at): (Uuid, i64),
+    (hold, at, leaf): (Uuid, i64, Hash),
     program: &str,
     on: &Held,
 ) -> Result<(), StoreError> {
@@ -219,9 +219,11 @@ async fn place_hold(
         Held::Program => ("program", None, None),
         Held::Release(id) => ("submissions", None, Some(id.as_bytes().as_slice())),
     };
+    let intent = db::query("DELETE FROM preservation_intents WHERE leaf_hash = ?");
+    let intent = intent.bind(leaf.as_bytes().as_slice()).execute(&mut *connection).await?;
     db::query(
-        "INSERT INTO holds (id, program, scope, contractor, of_release, placed_index)
-         VALUES (?, ?, ?, ?, ?, ?)",
+        "INSERT INTO holds (id, program, scope, contractor, of_release, placed_index, stops_use)
+         VALUES (?, ?, ?, ?, ?, ?, ?)",
     )
     .bind(hold.as_bytes().as_slice())
     .bind(program)
@@ -229,6 +231,7 @@ async fn place_hold(
     .bind(contractor)
     .bind(release)
     .bind(at)
+    .bind(intent.rows_affected() == 0)
     .execute(&mut *connection)
     .await?;
     if let Held::Submissions(submissions) = on {
@@ -244,19 +247,14 @@ async fn place_hold(
 
 /// Whatever the hold covers is decided again.
 async fn held_again(connection: &mut Connection, hold: Uuid) -> Result<(), StoreError> {
-    let same_holder = keys_of_holder("contractor FROM holds WHERE id = ?1");
-    let sql = format!(
-        "{DECIDE_AGAIN} (SELECT submissions.id FROM holds JOIN submissions ON
-             (scope = 'program' AND submissions.program = holds.program) OR
-             (scope = 'contractor' AND submissions.owner IN {same_holder}) OR
-             (scope = 'submissions' AND submissions.id IN (SELECT submission FROM held_submissions WHERE hold = holds.id
-                  UNION ALL SELECT submission FROM release_members WHERE release = of_release))
-         WHERE holds.id = ?1)"
-    );
-    db::query(sqlx::AssertSqlSafe(sql))
-        .bind(hold.as_bytes().as_slice())
-        .execute(connection)
-        .await?;
+    // Triggers request the status checks within the hold's own program.
+    const OTHER_PROGRAMS: &str = "INSERT INTO status_checks (submission)
+         SELECT DISTINCT submission FROM uncleared_members
+         WHERE EXISTS (SELECT 1 FROM holds WHERE id = ?1 AND holds.program = 'operations')";
+    for sql in [format!("{DECIDE_AGAIN} ({})", covered()), OTHER_PROGRAMS.to_owned()] {
+        let query = db::query(sqlx::AssertSqlSafe(sql)).bind(hold.as_bytes().as_slice());
+        query.execute(&mut *connection).await?;
+    }
     Ok(())
 }
 
@@ -331,7 +329,8 @@ async fn note_spans(connection: &mut Connection, case: Uuid, at: i64) -> Result<
 /// What is withdrawn and leaves the case needs another, unless it has one.
 async fn case_due_without(connection: &mut Connection, case: Uuid) -> Result<(), StoreError> {
     db::query(
-        "UPDATE submissions SET case_due = 1 WHERE withdrawn = 1
+        "UPDATE submissions SET case_due = 1
+         WHERE (withdrawn = 1 OR (SELECT channel FROM cases WHERE id = ?1) = 'withdrawal')
              AND id IN (SELECT submission FROM case_submissions WHERE case_id = ?1)
              AND NOT EXISTS (SELECT 1 FROM case_submissions JOIN cases ON cases.id = case_id
                  WHERE submission = submissions.id AND channel = 'withdrawal' AND case_id <> ?1)",

@@ -35,9 +35,11 @@ pub(super) async fn pending(
 /// A hold suspends an order only until the journal has it.
 pub(super) async fn backlog(pool: &Pool) -> Result<(u64, Option<LeafIndex>), StoreError> {
     let [holds, _] = super::facts::count_matters();
+    let draft_is_held = crate::sql::portal::is_held();
     let sql = format!(
         "SELECT count(*), min(ordered_index) FROM erasures WHERE erased_index IS NULL AND (journalled = 1
-         OR NOT EXISTS (SELECT 1 FROM submissions WHERE submissions.id = erasures.submission AND {holds} > 0))"
+         OR NOT (EXISTS (SELECT 1 FROM submissions WHERE submissions.id = erasures.submission AND {holds} > 0)
+             OR EXISTS (SELECT 1 FROM portal_drafts WHERE vault_id = erasures.submission AND {draft_is_held})))"
     );
     let (count, oldest): (i64, Option<i64>) =
         db::query_as(sqlx::AssertSqlSafe(sql)).fetch_one(pool).await?;

@@ -15,13 +15,29 @@ use crate::{
     legal::{MattersOn, parties::PartyChange},
 };
 
-/// Each way in which a submission can be held, as a question that an index answers.
+/// Whether a hold on a whole program covers this one. A hold of `operations` covers every program.
+pub(in crate::sql) fn spans(program: &str) -> String {
+    format!("holds.program IN ({program}, 'operations')")
+}
+
+/// Whether a hold on a contractor covers their work in this program.
+pub(super) fn reaches(program: &str) -> String {
+    format!(
+        "({} OR EXISTS (SELECT 1 FROM signing_keys AS named
+             WHERE named.thumbprint = holds.contractor AND named.program = {program}))",
+        spans(program)
+    )
+}
+
+/// Each way in which an active hold can cover the row of `submissions`, as a query that an index answers.
 fn holds_on() -> [String; 4] {
     let same_holder = keys_of_holder(&format!("submissions.owner {IF_ANY}"));
+    let (spans, reaches) = (spans("submissions.program"), reaches("submissions.program"));
     [
-        "FROM holds WHERE released_index IS NULL AND holds.program = submissions.program AND scope = 'program'"
-            .to_owned(),
-        format!("FROM holds WHERE released_index IS NULL AND contractor IN {same_holder}"),
+        format!("FROM holds WHERE released_index IS NULL AND {spans} AND scope = 'program'"),
+        format!(
+            "FROM holds WHERE released_index IS NULL AND contractor IN {same_holder} AND {reaches}"
+        ),
         "FROM held_submissions JOIN holds ON holds.id = hold
              WHERE submission = submissions.id AND released_index IS NULL"
             .to_owned(),
@@ -31,38 +47,51 @@ fn holds_on() -> [String; 4] {
     ]
 }
 
-/// Nobody asks for other keys of a holder where no contractor is held.
+/// A holder's other keys are not looked up while no contractor is held.
 const IF_ANY: &str =
     "WHERE EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL AND contractor > x'')";
 
-/// A key, those that it was enrolled in place of after they were lost, and those that were enrolled in
-/// place of it: what is on one is on all. More may follow the key: `FROM` where, `WHERE` what.
+/// The definition of a person: a key, every key that is on record as the same person's, and the keys that replaced
+/// these or were replaced by them. `key` may be followed by `FROM` and `WHERE` clauses.
 pub(in crate::sql) fn keys_of_holder(key: &str) -> String {
     format!(
         "(WITH RECURSIVE same_holder (key) AS (
               SELECT {key}
-              UNION SELECT iif(thumbprint = key, replaces, thumbprint) FROM same_holder
-                 CROSS JOIN signing_keys ON (thumbprint = key AND replaces IS NOT NULL) OR replaces = key)
+              UNION SELECT other.thumbprint FROM same_holder
+                 CROSS JOIN signing_keys AS known ON known.thumbprint = key
+                 CROSS JOIN signing_keys AS other
+                     ON other.thumbprint = known.replaces OR other.replaces = key OR other.person = known.person)
           SELECT key FROM same_holder)"
     )
 }
 
-/// Whether a hold is on the row of `submissions`.
-pub(in crate::sql) fn is_held() -> String {
-    let ways = holds_on().map(|way| format!("EXISTS (SELECT 1 {way})"));
+/// Whether an active hold that meets a condition covers the row of `submissions`.
+pub(super) fn is_held_if(condition: &str) -> String {
+    let ways = holds_on().map(|way| format!("EXISTS (SELECT 1 {way} AND {condition})"));
     format!("({})", ways.join(" OR "))
 }
 
-/// Whether a hold is on what is stored for this id, also where nothing was stated about it yet: a hold on
-/// a contractor or a program covers what comes later. The id may be a column of `drafts` itself.
+/// Whether a hold keeps the row of `submissions` from being erased.
+pub(in crate::sql) fn is_held() -> String {
+    is_held_if("TRUE")
+}
+
+/// Whether a hold also keeps it from being used.
+pub(in crate::sql) fn is_stopped() -> String {
+    is_held_if("stops_use = 1")
+}
+
+/// Whether a hold covers what is stored for this ID, even if nothing was stated about it yet: a hold on a contractor
+/// or a program covers what comes later. The ID may be a column of `drafts` itself.
 pub(in crate::sql) fn is_kept(id: &str) -> String {
     let (held, same_holder) = (is_held(), keys_of_holder(&format!("begun.owner {IF_ANY}")));
+    let spans = spans("signing_keys.program");
     format!(
         "(EXISTS (SELECT 1 FROM submissions WHERE submissions.id = {id} AND {held})
           OR EXISTS (SELECT 1 FROM drafts AS begun JOIN holds ON contractor IN {same_holder}
               WHERE begun.submission = {id} AND released_index IS NULL)
           OR EXISTS (SELECT 1 FROM drafts AS begun JOIN signing_keys ON thumbprint = begun.owner
-              JOIN holds ON holds.program = signing_keys.program
+              JOIN holds ON {spans}
               WHERE begun.submission = {id} AND released_index IS NULL AND scope = 'program'))"
     )
 }

@@ -6,9 +6,11 @@ mod duplicates;
 pub(super) mod effects;
 mod erasures;
 pub(super) mod facts;
+mod inventory;
 mod open;
 mod outcomes;
 pub(super) mod parties;
+mod persons;
 pub(super) mod recipients;
 pub(super) mod retention;
 #[cfg(test)]
@@ -249,6 +251,14 @@ impl Legal for SqlLedger {
         Some(self)
     }
 
+    fn persons(&self) -> Option<&dyn crate::legal::persons::Persons> {
+        Some(self)
+    }
+
+    fn inventory(&self) -> Option<&dyn crate::legal::inventory::Inventory> {
+        Some(self)
+    }
+
     fn hold(&self, id: Uuid) -> BoxFuture<'_, Result<Option<HoldRecord>, StoreError>> {
         async move {
             let sql = format!("SELECT {HOLD_COLUMNS} FROM holds WHERE id = ?");
@@ -356,15 +366,17 @@ impl Legal for SqlLedger {
     fn holds_about(&self, submission: Uuid) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>> {
         async move {
             let same_holder = facts::keys_of_holder("owner");
+            let spans = facts::spans("submissions.program");
+            let reaches = facts::reaches("submissions.program");
             let sql = format!(
                 "SELECT hold FROM held_submissions WHERE submission = ?1
                  UNION SELECT holds.id FROM release_members JOIN holds
                      ON of_release = release_members.release WHERE submission = ?1
                  UNION SELECT holds.id FROM submissions JOIN holds
-                     ON scope = 'program' AND holds.program = submissions.program
+                     ON scope = 'program' AND {spans}
                      WHERE submissions.id = ?1
                  UNION SELECT holds.id FROM submissions JOIN holds
-                     ON scope = 'contractor' AND contractor IN {same_holder}
+                     ON scope = 'contractor' AND contractor IN {same_holder} AND {reaches}
                      WHERE submissions.id = ?1"
             );
             let query = db::query_scalar(sqlx::AssertSqlSafe(sql));

@@ -3,7 +3,7 @@
 use futures_util::{FutureExt as _, future::BoxFuture};
 use uuid::Uuid;
 
-use super::facts::is_held;
+use super::facts::{is_held, spans};
 use crate::{
     db::{self, Connection, Row},
     ledger::StoreError,
@@ -26,11 +26,10 @@ pub(in crate::sql) const PROGRAMS_DUE: &str =
 
 pub(in crate::sql) fn over() -> String {
     // A hold on all of the program is found before any row is looked at.
-    let held = is_held();
+    let (held, spans) = (is_held(), spans("?1"));
     format!(
         "SELECT id FROM submissions WHERE program = ?1 AND kept_from <= ?2 AND ordered_index IS NULL
-           AND NOT EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL AND holds.program = ?1
-               AND scope = 'program')
+           AND NOT EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL AND {spans} AND scope = 'program')
            AND NOT {held} AND {OPEN_CASE} IS NULL AND {COUNTED_FROM} <= ?2
          ORDER BY kept_from LIMIT ?3"
     )

@@ -2,7 +2,7 @@
 
 use sqlx::Row as _;
 
-use super::{custodians, parties, retention, *};
+use super::{custodians, parties, persons, retention, *};
 use crate::{
     identity::people::WorkFilter,
     releases::uses::UsesOf,
@@ -39,6 +39,8 @@ async fn nothing_walks_over_all_holds_cases_or_submissions() {
         list_cases(true),
         holds_in(),
         holder_is_held(),
+        persons::REVOCATIONS_DUE.into(),
+        persons::work_of(true),
         custodians::custodians_of(),
         custodians::reminders_due(),
         custodians::holds_untold(),
@@ -77,6 +79,7 @@ async fn nothing_walks_over_all_holds_cases_or_submissions() {
                 "INDEX submissions_unscanned",
                 "INDEX submissions_due",
                 "INDEX cases_pending",
+                "INDEX signing_keys_revocation_due",
                 "INDEX holds_custodians_due",
             ];
             // What one case or submission has is few, and so are the keys of one holder.

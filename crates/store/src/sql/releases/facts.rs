@@ -6,7 +6,7 @@ use uuid::Uuid;
 
 use super::super::{
     append::{placeholders, row_groups},
-    legal::facts::{count_matters, is_held},
+    legal::facts::{count_matters, is_stopped},
     read::{corrupt, number},
 };
 use crate::{
@@ -14,14 +14,15 @@ use crate::{
     ledger::{Candidate, Effect, Precondition, StoreError},
 };
 
-/// Whether the row of `submissions` is cleared for the purpose with this bit, nothing locks it, and no
-/// file of what was attested was erased since.
+/// Whether the row of `submissions` is cleared for the purpose with this bit, nothing locks it, and its
+/// clearance takes account of every erasure of its files.
 pub(super) fn is_open(bit: &str) -> String {
-    let held = is_held();
+    let held = is_stopped();
     format!(
         "(cleared & {bit} <> 0 AND withdrawn = 0 AND quarantined = 0 AND ordered_index IS NULL AND NOT {held}
           AND NOT EXISTS (SELECT 1 FROM erasures WHERE erasures.submission = submissions.id
-              AND erasures.ordered_index > submissions.attested_index))"
+              AND erasures.ordered_index > submissions.attested_index
+              AND (erasures.erased_index IS NULL OR decision_due = 1)))"
     )
 }
 

@@ -21,11 +21,12 @@ use crate::{
 /// Submissions on one page.
 const SUBMISSIONS: u32 = 25;
 /// What the list can show, by its name in the URL.
-const FILTERS: [(&str, WorkFilter); 4] = [
-    ("waiting", WorkFilter::Waiting),
-    ("sent-back", WorkFilter::SentBack),
-    ("cleared", WorkFilter::Cleared),
-    ("all", WorkFilter::All),
+const FILTERS: [(&str, Option<WorkFilter>); 5] = [
+    ("waiting", Some(WorkFilter::Waiting)),
+    ("sent-back", Some(WorkFilter::SentBack)),
+    ("cleared", Some(WorkFilter::Cleared)),
+    ("second-review", None),
+    ("all", Some(WorkFilter::All)),
 ];
 
 #[derive(Template)]
@@ -34,7 +35,7 @@ struct ListPage<'a> {
     f: &'a Frame,
     program: &'a str,
     shown: &'static str,
-    filters: [&'static str; 4],
+    filters: Vec<&'static str>,
     rows: Vec<Row>,
     older: Option<u64>,
     /// Whether the reader asked for the next submission, and there was none.
@@ -72,8 +73,14 @@ pub(crate) async fn list(
     let asked = FILTERS.into_iter().find(|(word, _)| which.show.as_deref() == Some(*word));
     let (shown, filter) = asked.unwrap_or(FILTERS[0]);
     let before = LeafIndex(which.before.unwrap_or(u64::MAX));
-    let found = app.service.work_list(key, &key.program, filter, before, SUBMISSIONS + 1).await;
-    let mut records = found?;
+    let again = |before, limit| app.service.due_second_review(key, &key.program, before, limit);
+    let mut records = match filter {
+        Some(filter) => app.service.work_list(key, &key.program, filter, before, SUBMISSIONS + 1),
+        None => again(before, SUBMISSIONS + 1),
+    }
+    .await?;
+    let offers_again = filter.is_none() || !again(LeafIndex(u64::MAX), 1).await?.is_empty();
+    let filters = FILTERS.iter().filter(|(_, filter)| filter.is_some() || offers_again);
     let has_more = records.len() > SUBMISSIONS as usize;
     records.truncate(SUBMISSIONS as usize);
     let (ids, opened): (Vec<Uuid>, Vec<LeafIndex>) =
@@ -98,7 +105,7 @@ pub(crate) async fn list(
         f: &f,
         program: &key.program,
         shown,
-        filters: FILTERS.map(|(word, _)| word),
+        filters: filters.map(|(word, _)| *word).collect(),
         rows,
         older: opened.last().filter(|_| has_more).map(|last| last.0),
         is_exhausted: which.exhausted,

@@ -56,7 +56,7 @@ pub(super) async fn forget(
     let key = parse_thumbprint(&thumbprint)?;
     match app.service.forget_member(&act.key, key).await {
         Ok(()) => Ok(Redirect::to(&format!("/program/members/{key}")).into_response()),
-        Err(held @ ServiceError::OwnerOnHold) => {
+        Err(held @ (ServiceError::OwnerOnHold | ServiceError::Malformed { .. })) => {
             page(&app, &f, &thumbprint, Some(held.into())).await
         }
         Err(error) => Err(error.into()),

@@ -22,7 +22,7 @@ use crate::{
 };
 
 /// Ways of deciding about clearance that are explained to people; rules in force may lack one.
-const CLEARANCES: [&str; 2] = ["standard", "reviewed"];
+const CLEARANCES: [&str; 3] = ["standard", "reviewed", "commissioned"];
 
 #[derive(Template)]
 #[template(path = "program-new.html")]

@@ -19,6 +19,7 @@ use attestry_proof::{
     },
 };
 use attestry_service::{
+    ServiceError,
     intake::{common::is_common, removals::Removals},
     kernel::policies::Policies,
     registration::interview::{
@@ -104,7 +105,13 @@ pub(super) async fn draft(
     if let Some((path, sha256)) = first_banned(&app, submission, lists).await? {
         return Ok(refuse_banned(&f, &path, sha256));
     }
-    let statements = sign::shown(&f, &payloads, &policies)?;
+    let mut statements = sign::shown(&f, &payloads, &policies)?;
+    let program = app.service.ledger().people().program(&caller.key.program).await;
+    if let Some(program) = program.map_err(ServiceError::from)? {
+        for (shown, payload) in statements.iter_mut().zip(&payloads) {
+            shown.warnings = sign::warnings(&f, payload, &program.clearance_policy);
+        }
+    }
     let answer = json!({ "statements": statements, "rows": rows(&f, &interview, &payloads) });
     Ok(([(header::CACHE_CONTROL, "private, no-store")], Json(answer)).into_response())
 }

@@ -9,9 +9,10 @@ use attestry_platform::entropy::{OsEntropy, random_bytes};
 use attestry_proof::{
     key::Thumbprint,
     payload::{
-        Payload,
+        OfficialBody as _, Payload,
         access::AccessPurpose,
         fields::{Digest, KeyId, SubmissionId},
+        flags::PRESERVATION_CLAUSES,
         hold::{Hold, HoldAcknowledged, HoldRelease, HoldScope},
     },
     size::LeafIndex,
@@ -25,7 +26,8 @@ use attestry_service::{
     },
     legal::{
         custodians::CustodianTold,
-        holds::{HoldTold, Holds, keywords_of, what_somebody_has},
+        holds::{HoldTold, Holds, keywords_of, programs_of, what_somebody_has},
+        inventory::Within,
         search::LookedFor,
     },
 };
@@ -38,7 +40,7 @@ use axum::{
 };
 use uuid::Uuid;
 
-use super::{matter_id, official, read, results::selection, search::whose};
+use super::{drafted_under, matter_id, official, read, results::selection, search::whose};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
@@ -130,6 +132,10 @@ impl PlacePage<'_> {
         ["", "submissions"].contains(&self.typed.get("covers"))
     }
 
+    fn spans_programs(&self) -> bool {
+        self.f.member().is_some_and(|it| programs_of(&it.caller.key.program).is_none())
+    }
+
     fn is_named(&self, key: &Thumbprint) -> bool {
         self.typed.all("custodian").any(|named| named == key.to_string())
     }
@@ -173,11 +179,7 @@ pub(crate) async fn place(
                 // Without a fragment: the signing page takes this URL, and a link to a fragment of it would load nothing.
                 Some(case) => format!("/cases/{case}?{}", selection(&held)),
             };
-            let mut warning = None;
-            if keywords_of(&scope).is_some() {
-                let (count, _) = app.service.unreadable_for_holds(key, &key.program).await?;
-                warning = (count > 0).then(|| f.with("hold-unreadable", "count", count));
-            }
+            let warning = warning(&app, &f, key, &scope).await?;
             sign::ask_with_warning(&app, &f, &[payload], (&place, f.path()), warning)
         }
         Err(problem) if problem.status().is_client_error() => {
@@ -187,6 +189,33 @@ pub(crate) async fn place(
         }
         Err(problem) => Err(problem),
     }
+}
+
+/// What the officer should know before signing: that nothing is in the scope yet, and what cannot be searched.
+async fn warning(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    scope: &HoldScope,
+) -> Result<Option<String>, Problem> {
+    let listed = |within| app.service.list_inventory(key, &key.program, within);
+    let is_empty = match scope {
+        HoldScope::Program => listed(Within::Program).await?.is_empty(),
+        HoldScope::Contractor(owner) => listed(Within::Person(owner.0)).await?.is_empty(),
+        HoldScope::Query(found) => found.submissions.is_empty(),
+        HoldScope::Submissions(_) | HoldScope::Release(_) => false,
+    };
+    let has_keywords = keywords_of(scope).is_some();
+    let empty = match scope {
+        HoldScope::Query(_) if !has_keywords => "hold-empty-kept",
+        _ => "hold-empty",
+    };
+    let mut lines = Vec::from_iter(is_empty.then(|| f.say(empty)));
+    if has_keywords {
+        let (count, _) = app.service.unreadable_for_holds(key, &key.program).await?;
+        lines.extend((count > 0).then(|| f.with("hold-unreadable", "count", count)));
+    }
+    Ok((!lines.is_empty()).then(|| lines.join(" ")))
 }
 
 async fn hold(
@@ -236,7 +265,11 @@ async fn hold(
         authority: read("authority", &authority)?,
         custodians,
     };
-    Ok((official(app, key, body).await?, scope))
+    let set =
+        if typed.is("effect", "preserve") { PRESERVATION_CLAUSES } else { Hold::KIND.as_str() };
+    let payload = drafted_under(app, key, body, set)?;
+    app.service.would_take(key, &payload).await?;
+    Ok((payload, scope))
 }
 
 /// What is found now. That it was is logged in the officer's name, so it takes more than an address.
@@ -248,7 +281,8 @@ async fn found(
 ) -> Result<HoldScope, Problem> {
     let caller = acts(app, headers, typed.get("csrf_token")).await?;
     let caller = caller.ok_or_else(|| Problem::malformed("you are signed out: sign in again"))?;
-    let looked_for = LookedFor { program: Some(caller.key.program.clone()), ..looked_for };
+    let looked_for =
+        LookedFor { program: programs_of(&caller.key.program).map(str::to_owned), ..looked_for };
     let session = session_method(caller.session.as_ref());
     let stated = Stated { purpose: Some(AccessPurpose::Legal), note: None, session };
     let query = read("words", query)?;
@@ -264,6 +298,7 @@ struct HoldPage<'a> {
     custodians: Vec<Custodian>,
     /// What its keywords could not be searched in, for its officers while it is active.
     unreadable: Option<Unreadable>,
+    preserves_only: bool,
     may_export: bool,
     may_release: bool,
     may_acknowledge: bool,
@@ -278,6 +313,8 @@ struct Covers {
     submissions: Vec<(Uuid, String)>,
     /// Those that matched its keywords after it was placed.
     later: Vec<(Uuid, String)>,
+    /// Portal drafts that it names or that matched.
+    drafts: Vec<Uuid>,
 }
 
 /// Submissions with files that could not be read in full.
@@ -347,15 +384,26 @@ async fn covers(
         }
         Some(HoldScope::Query(found)) => ("hold-covers-submissions", found.query.to_string()),
         Some(HoldScope::Contractor(key)) => ("hold-covers-contractor", name_of(names, key.0)),
+        Some(HoldScope::Program) if programs_of(&hold.record.program).is_none() => {
+            ("hold-covers-programs", String::new())
+        }
         Some(HoldScope::Program) => ("hold-covers-program", hold.record.program.clone()),
         Some(HoldScope::Release(name)) => ("hold-covers-release", name.to_string()),
     };
     let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
-    let ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
-    let later = app.service.later_matches(hold).await?;
+    let mut ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
+    let mut later = app.service.later_matches(hold).await?;
+    let mut drafts = [&ids[..], &later[..]].concat();
+    for page in drafts.clone().chunks(SELECTED_MAX) {
+        let signed = app.service.ledger().people().submissions_among(page).await;
+        let signed = signed.map_err(attestry_service::ServiceError::from)?;
+        drafts.retain(|id| signed.iter().all(|record| record.id != *id));
+    }
+    ids.retain(|id| !drafts.contains(id));
+    later.retain(|id| !drafts.contains(id));
     let titles = SubmissionNames::load(app, f, &[&later[..], &ids[..]].concat()).await?;
     let named = |ids: Vec<Uuid>| ids.into_iter().map(|id| (id, titles.of(id))).collect();
-    Ok(Covers { what, which, submissions: named(ids), later: named(later) })
+    Ok(Covers { what, which, submissions: named(ids), later: named(later), drafts })
 }
 
 /// `GET /holds/{id}`.
@@ -389,6 +437,7 @@ pub(crate) async fn show(
         covers,
         custodians: hold.custodians.iter().map(custodian).collect(),
         unreadable,
+        preserves_only: app.service.preserves_only(&hold).await?,
         may_export: is_officer,
         may_release: is_officer && is_in_place,
         may_acknowledge: is_in_place && hold.custodians.iter().any(is_asked),

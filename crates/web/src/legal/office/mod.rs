@@ -69,12 +69,25 @@ fn drafted<B: OfficialBody>(app: &AppState, reader: &KeyRecord, body: B) -> Resu
 where
     Payload: From<Official<B>>,
 {
+    drafted_under(app, reader, body, B::KIND.as_str())
+}
+
+/// As [`drafted`], under this clause set.
+fn drafted_under<B: OfficialBody>(
+    app: &AppState,
+    reader: &KeyRecord,
+    body: B,
+    set: &str,
+) -> Result<Payload, Problem>
+where
+    Payload: From<Official<B>>,
+{
     let mut roles = B::KIND.speaker().roles().iter().copied();
     let role = roles.find(|role| reader.roles.contains(*role)).ok_or_else(|| {
         let detail = format!("your key has no role in which a {} can be signed", B::KIND.as_str());
         Problem::new(StatusCode::FORBIDDEN, "no-role", "Not in this role", detail)
     })?;
-    let envelope = sign::office(app, B::KIND.as_str(), role, &[])?;
+    let envelope = sign::office(app, set, role, &[])?;
     let payload = Official::new(sign::salt(), envelope, body);
     Ok(payload.map_err(|error| Problem::malformed(error.to_string()))?.into())
 }

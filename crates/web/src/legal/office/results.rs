@@ -10,10 +10,12 @@ use attestry_service::{
     kernel::authorize::Action,
     legal::{
         cases::CaseAction,
-        search::{ContentSearched, Found, Snippet, findable_states},
+        inventory::ItemKind,
+        search::{ContentSearched, Found, FoundItem, FoundItems, Snippet, findable_states},
     },
 };
 use attestry_store::ledger::KeyRecord;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use uuid::Uuid;
 
 use super::step::names_concerned;
@@ -52,6 +54,16 @@ pub(super) struct Results {
     pub unreadable: Vec<Unreadable>,
     pub unsearched: u64,
     pub next: Option<String>,
+    /// Drafts and notice attachments.
+    pub items: FoundItems,
+}
+
+impl Results {
+    /// The drafts among the items, then the attachments.
+    pub fn items_by_kind(&self) -> [Vec<&FoundItem>; 2] {
+        [ItemKind::Draft, ItemKind::Attachments]
+            .map(|kind| self.items.found.iter().filter(|it| it.record.kind == kind).collect())
+    }
 }
 
 pub(super) struct Row {
@@ -96,7 +108,7 @@ impl SearchPanel {
     }
 
     pub fn take(&mut self, answer: ContentSearched) {
-        let ContentSearched { searched, mut snippets, unread } = answer;
+        let ContentSearched { searched, mut snippets, unread, items } = answer;
         let row = |Found(record): Found| Row {
             id: record.id,
             state: Some(status(&record)),
@@ -112,6 +124,7 @@ impl SearchPanel {
             unread: searched.unread,
             unreadable: unread.into_iter().map(|(id, files)| Unreadable { id, files }).collect(),
             unsearched: searched.unsearched,
+            items,
             next: searched.next.map(|place| place.to_string()),
         });
     }
@@ -179,11 +192,17 @@ impl SearchPanel {
 
     /// Whether the results are those of keywords alone, which a hold can cover from now on.
     pub fn is_by_keywords(&self) -> bool {
-        let has_results = self.found.as_ref().is_some_and(|found| found.count > 0);
-        has_results
-            && !self.is_for_any
+        self.found.is_some()
+            && self.typed.filled("program").is_none()
             && self.typed.filled("words").is_some()
             && !self.has_filters()
+    }
+
+    /// The form of a hold on the keywords.
+    pub fn hold_form(&self) -> String {
+        let words = utf8_percent_encode(self.typed.get("words"), NON_ALPHANUMERIC);
+        let case = self.case.map(|case| format!("&case={case}")).unwrap_or_default();
+        format!("/holds/new?covers=found&words={words}{case}")
     }
 
     pub fn has_filters(&self) -> bool {

@@ -28,7 +28,6 @@ use axum::{
     http::{HeaderMap, StatusCode, header},
     response::{IntoResponse as _, Redirect, Response},
 };
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use uuid::Uuid;
 
@@ -172,10 +171,7 @@ async fn act(
             let named: Vec<String> = panel.ticked.iter().map(Uuid::to_string).collect();
             format!("/holds/new?submissions={}{in_case}", named.join("%0A"))
         }
-        ("hold-search", _) => {
-            let words = utf8_percent_encode(panel.typed.get("words"), NON_ALPHANUMERIC);
-            format!("/holds/new?covers=found&words={words}{in_case}")
-        }
+        ("hold-search", _) => panel.hold_form(),
         (_, Some((case, to))) => format!("/cases/{case}/steps/{to}?{}", selection(&panel.ticked)),
         (_, None) => return Err(Problem::malformed("there is no such action on search results")),
     };

@@ -14,6 +14,7 @@ use attestry_proof::payload::{
     text::Passage,
 };
 use attestry_service::legal::cases::{CaseAction, CaseTold, NextStep, Obstacle};
+use attestry_service::legal::inventory::Within;
 use attestry_store::{ledger::KeyRecord, legal::ConcernedSubmission};
 use axum::{
     Form,
@@ -24,6 +25,7 @@ use axum::{
 use chrono::DateTime;
 use uuid::Uuid;
 
+use super::search::whose;
 use super::{Refused, Titles, drafted, matter_id, official, read, show_case};
 use crate::{
     fault::STEP_GONE,
@@ -289,11 +291,33 @@ pub(crate) async fn form(
     State(app): App,
     f: Frame,
     Path((id, to)): Path<(String, String)>,
-    Query(pairs): Query<Vec<(String, String)>>,
+    Query(mut pairs): Query<Vec<(String, String)>>,
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let asked = Asked::of(&app, &member.caller.key, matter_id(&id)?, &to).await?;
-    Ok(f.show(&asked.page(&app, &f, &Typed::new(pairs))?))
+    let key = &member.caller.key;
+    let asked = Asked::of(&app, key, matter_id(&id)?, &to).await?;
+    let mut trouble = None;
+    if let Some(who) = Typed::new(pairs.clone()).filled("person") {
+        match work_of(&app, key, who).await {
+            Ok(work) => {
+                pairs.extend(work.iter().map(|id| ("concerned".to_owned(), id.to_string())))
+            }
+            Err(problem) if problem.status().is_client_error() => trouble = Some(problem),
+            Err(problem) => return Err(problem),
+        }
+    }
+    let typed = Typed::new(pairs);
+    Ok(f.show(&StepPage { trouble, ..asked.page(&app, &f, &typed)? }))
+}
+
+/// Every submission of the contractor with this name, address or key, under any of their keys.
+async fn work_of(app: &AppState, officer: &KeyRecord, who: &str) -> Result<Vec<Uuid>, Problem> {
+    let person = Within::Person(whose(app, officer, ("person", who)).await?);
+    let listed = app.service.list_inventory(officer, &officer.program, person).await?;
+    if listed.count == 0 {
+        return Err(mend("person", "mend-no-work"));
+    }
+    Ok(listed.submissions)
 }
 
 /// `POST /cases/{id}/steps/{to}`: the statement that comes of the answers, to be signed.

@@ -66,3 +66,4 @@ flag-erased-content = Eine Datei wurde aus einer anderen Einreichung gelöscht.
 flag-duplicate = Eine andere Person hat dasselbe Arbeitsergebnis eingereicht.
 flag-personal-data = Der Auftrag enthält personenbezogene Daten.
 flag-descriptive-exception = Eine beschreibende Klausel ist nur mit Vorbehalt bestätigt.
+flag-not-on-the-job = Die Arbeit ist nicht im Beruf entstanden.

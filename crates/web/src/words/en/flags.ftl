@@ -66,3 +66,4 @@ flag-erased-content = A file was erased from another submission.
 flag-duplicate = Another contractor submitted the same deliverable.
 flag-personal-data = The task request contains personal data.
 flag-descriptive-exception = A clause that describes the work has an exception.
+flag-not-on-the-job = The work was not done on the job.

@@ -1,14 +1,17 @@
-//! What a draft holds, and the limits on it.
+//! What a portal draft holds, and the limits on it.
 
 use attestry_proof::{
     hash::Hash,
     manifest::{FileRecord, Manifest, ManifestError, Role},
     payload::{fields::Digest, text::Line},
 };
+use attestry_store::portal::PortalDraft;
+use attestry_vault::{KeysError, open_payload};
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization as _;
+use uuid::Uuid;
 
-use crate::ServiceError;
+use crate::{ServiceError, kernel::Kernel};
 
 /// Most files in a draft.
 pub const DRAFT_FILES_MAX: usize = 200;
@@ -79,8 +82,27 @@ fn is_web_url(url: &str) -> bool {
 }
 
 impl Content {
+    /// What its ciphertext is bound to.
+    pub(crate) fn bound(draft: Uuid) -> Hash {
+        Hash::of_parts(&[b"attestry/draft-content/v1", draft.as_bytes()])
+    }
+
+    /// Decrypts the content of a draft; `None` once it is destroyed.
+    pub(crate) async fn of(
+        kernel: &Kernel,
+        draft: &PortalDraft,
+    ) -> Result<Option<Self>, ServiceError> {
+        let Some(sealed) = &draft.content else { return Ok(None) };
+        let key = match kernel.vault.existing_key(draft.vault_id).await {
+            Err(KeysError::Destroyed { .. }) => return Ok(None),
+            key => key?,
+        };
+        let bytes = open_payload(&key, draft.vault_id, &Self::bound(draft.id), sealed)?;
+        serde_json::from_slice(&bytes).map_err(|error| invalid("the stored draft", error))
+    }
+
     /// The same in canonical form, so that a repeated request compares equal.
-    pub(super) fn checked(mut self) -> Result<Self, ServiceError> {
+    pub(crate) fn checked(mut self) -> Result<Self, ServiceError> {
         let title = self.title.as_deref().map(str::trim).filter(|title| !title.is_empty());
         self.title = title.map(|title| title.nfc().collect());
         if let Some(title) = &self.title {
@@ -111,7 +133,7 @@ impl Content {
         Ok(self)
     }
 
-    pub(super) fn digests(&self) -> Vec<Hash> {
+    pub(crate) fn digests(&self) -> Vec<Hash> {
         let mut digests: Vec<Hash> = self.files.iter().map(|file| file.sha256.0).collect();
         digests.sort_unstable();
         digests.dedup();

@@ -1,0 +1,132 @@
+//! Copies stored files into a pack, with their extracted text if the pack is a production.
+
+use std::{
+    collections::{BTreeMap, HashSet},
+    io::{self, Write},
+    sync::Arc,
+};
+
+use attestry_export::{
+    Dossier, Native,
+    archive::PackWriter,
+    people::{Holder, People},
+};
+use attestry_proof::{
+    hash::Hash,
+    pack::{
+        MAX_PACK_FILES,
+        production::{self, Details},
+    },
+};
+use attestry_scrub::{Scanner, Transcript};
+use futures_util::StreamExt as _;
+use md5::{Digest as _, Md5};
+use tokio::runtime::Handle;
+use uuid::Uuid;
+
+use super::PackRequest;
+use crate::{
+    audit::AuditService,
+    intake::texts::{FILE_BYTES_MAX, TEXT_BYTES_MAX},
+};
+
+/// Most files whose text is extracted, so that the index of a pack stays within its limit.
+const TEXTS_MAX: usize = MAX_PACK_FILES / 4;
+
+/// The files of one archive, while it is written on a thread of its own.
+pub(super) struct Natives<'a> {
+    service: &'a AuditService,
+    runtime: &'a Handle,
+    /// `None` unless the pack is a production.
+    scanner: Option<Arc<Scanner>>,
+    /// For each file that was read, whether it has text.
+    texts: BTreeMap<Hash, bool>,
+}
+
+impl PackRequest {
+    /// Whether the pack is for a review platform: files for a reader from whom nothing is withheld.
+    pub(super) const fn is_production(&self) -> bool {
+        self.natives && self.reader.is_shown_all()
+    }
+}
+
+impl<'a> Natives<'a> {
+    pub(super) fn new(
+        service: &'a AuditService,
+        runtime: &'a Handle,
+        is_production: bool,
+    ) -> io::Result<Self> {
+        let scanner = is_production.then(|| service.intake.transcriber(false));
+        let scanner = scanner.transpose().map_err(io::Error::other)?;
+        Ok(Self { service, runtime, scanner, texts: BTreeMap::new() })
+    }
+
+    pub(super) fn has_text(&self, file: Hash) -> bool {
+        self.texts.get(&file) == Some(&true)
+    }
+
+    /// Copies a file that is stored under `id`; returns its MD5.
+    pub(super) fn write(
+        &mut self,
+        id: Uuid,
+        native: &Native,
+        pack: &mut PackWriter<impl Write>,
+    ) -> io::Result<[u8; 16]> {
+        let Self { service, runtime, .. } = *self;
+        let opened = runtime.block_on(service.kernel.vault.open_file(id, native.sha256, None));
+        let mut pieces = Box::pin(opened.map_err(io::Error::other)?.into_stream());
+        let mut file = pack.open(&native.path, native.size)?;
+        let is_new = native.size <= FILE_BYTES_MAX
+            && self.texts.len() < TEXTS_MAX
+            && !self.texts.contains_key(&native.sha256);
+        let scanner = self.scanner.clone().filter(|_| is_new);
+        let (mut md5, mut bytes) = (Md5::new(), Vec::new());
+        while let Some(piece) = runtime.block_on(pieces.next()) {
+            let piece = piece.map_err(io::Error::other)?;
+            md5.update(&piece);
+            file.write_all(&piece)?;
+            bytes.extend_from_slice(if scanner.is_some() { &piece } else { &[] });
+        }
+        let found = file.close();
+        if found != native.sha256 {
+            let Native { path, sha256, .. } = native;
+            return Err(io::Error::other(format!("{path} has SHA-256 {found}, not {sha256}")));
+        }
+        if let Some(scanner) = scanner {
+            let transcript = scanner.transcribe(&native.path, &bytes, TEXT_BYTES_MAX);
+            let text = plain(&transcript, &native.path);
+            self.texts.insert(native.sha256, !text.is_empty());
+            if !text.is_empty() {
+                pack.add(&production::text_path(native.sha256), text.as_bytes())?;
+            }
+        }
+        Ok(md5.finalize().into())
+    }
+
+    /// The lines of a submission in the load file of a production, whose natives are in this directory.
+    pub(super) fn lines(&self, dossier: &Dossier, people: &People, natives: &str) -> String {
+        let attested = attestry_export::people::attestations(dossier);
+        let keys: HashSet<&str> =
+            attested.iter().map(|(it, _)| it.signed_by.key.as_str()).collect();
+        let name = people.holders.iter().find_map(|(key, holder)| match holder {
+            Holder::Named { name, .. } if keys.contains(key.as_str()) => Some(name.as_str()),
+            _ => None,
+        });
+        let releases = people.releases.iter().flatten();
+        let details = Details {
+            custodian: name.unwrap_or_default(),
+            releases: releases
+                .filter_map(|it| Some((it.version.as_str(), it.delivered?)))
+                .collect(),
+            has_text: &|file| self.has_text(file),
+        };
+        dossier.evidence.production_lines((&dossier.index, &dossier.custody), natives, &details)
+    }
+}
+
+/// The visible text, then comments, properties and whatever else is hidden, without the file's own path.
+fn plain(transcript: &Transcript, path: &str) -> String {
+    let rest = transcript.rest.replacen(path, "", 1);
+    let parts = [transcript.body.trim(), rest.trim()];
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n\n")
+}

@@ -1,0 +1,53 @@
+//! Cases that the service opens to suspend work until a legal officer decides.
+
+use attestry_proof::{hash::Hash, payload::case::CaseChannel};
+use attestry_store::legal::ConcernedSubmission;
+use uuid::Uuid;
+
+use super::open::NewCase;
+use crate::{ServiceError, kernel::own_ids::own_id, legal::LegalService};
+
+/// Submissions in one case: as many as an officer's list can name.
+const SUSPENDED_MAX: usize = 100_000;
+/// Every policy bundle has this ground.
+pub(super) const FALLBACK_GROUND: &str = "withdrawal";
+
+/// An ID that a repeated attempt derives again from the entry that is its cause.
+pub(super) fn derived_id(cause: Hash, purpose: &str) -> Uuid {
+    let digest = Hash::of_parts(&[b"attestry/restore/v1", &cause.0, purpose.as_bytes()]);
+    own_id(std::array::from_fn(|at| digest.0[at]))
+}
+
+impl LegalService {
+    /// Quarantines sorted submissions of a program, by as few cases as possible, and returns those. `id` gives the ID
+    /// of each case from its number, so that none is opened twice.
+    pub(super) async fn suspend_by_cases(
+        &self,
+        (program, ground): (&str, &str),
+        notice: &str,
+        submissions: &[Uuid],
+        id: impl Fn(usize) -> Uuid,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let mut cases = Vec::new();
+        for (number, some) in submissions.chunks(SUSPENDED_MAX).enumerate() {
+            let case = id(number);
+            if self.kernel.ledger.legal().case(case).await?.is_none() {
+                let whole = |id: &Uuid| ConcernedSubmission { submission: *id, files: None };
+                let new = NewCase {
+                    program: program.to_owned(),
+                    ground: ground.to_owned(),
+                    channel: CaseChannel::Officer,
+                    entered: None,
+                    notice: Some(notice.as_bytes().to_vec()),
+                    link: None,
+                    concerned: some.iter().map(whole).collect(),
+                    marks: Vec::new(),
+                };
+                self.state_opened(case, new).await?;
+            }
+            self.acknowledge(case).await;
+            cases.push(case);
+        }
+        Ok(cases)
+    }
+}

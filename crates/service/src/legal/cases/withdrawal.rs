@@ -1,0 +1,74 @@
+//! Withdrawing all consent opens a case, and so does every signed request for erasure.
+
+use attestry_log::LogError;
+use attestry_proof::payload::case::{CaseChannel, CaseState};
+use attestry_store::{
+    ledger::SubmissionRecord,
+    legal::{CaseRecord, ConcernedSubmission, inventory::Inventory},
+};
+use uuid::Uuid;
+
+use super::open::NewCase;
+use crate::{ServiceError, legal::LegalService};
+
+const GROUND: &str = "withdrawal";
+
+/// Whether the officers of a case will still decide, or are already erasing.
+const fn will_consider_erasure(case: &CaseRecord) -> bool {
+    use CaseState as S;
+    matches!(
+        case.state,
+        S::Received
+            | S::Acknowledged
+            | S::NeedsInfo
+            | S::Triaged
+            | S::Quarantined
+            | S::Reviewing
+            | S::Reopened
+            | S::Remediating
+    )
+}
+
+impl LegalService {
+    /// Opens the case that a submission's withdrawals need, or notes that they need none.
+    pub(super) async fn open_withdrawal_case(&self, submission: Uuid) -> Result<(), ServiceError> {
+        let Some(record) = self.kernel.ledger.submission(submission).await? else { return Ok(()) };
+        if let Some(store) = self.kernel.ledger.legal().inventory()
+            && !self.needs_case(store, &record).await?
+        {
+            return Ok(store.note_no_case_due(submission, record.said).await?);
+        }
+        let new = NewCase {
+            program: record.program,
+            ground: GROUND.to_owned(),
+            channel: CaseChannel::Withdrawal,
+            entered: None,
+            notice: None,
+            link: None,
+            concerned: vec![ConcernedSubmission { submission, files: None }],
+            marks: Vec::new(),
+        };
+        match self.open_case(new).await {
+            // Another round was faster.
+            Err(ServiceError::Log(LogError::Stale(_))) => Ok(()),
+            opened => opened.map(drop),
+        }
+    }
+
+    async fn needs_case(
+        &self,
+        store: &dyn Inventory,
+        record: &SubmissionRecord,
+    ) -> Result<bool, ServiceError> {
+        let cases = store.withdrawal_cases(record.id).await?;
+        if record.withdrawn && cases.is_empty() {
+            return Ok(true);
+        }
+        if record.ordered {
+            return Ok(false);
+        }
+        let requested = self.kernel.statements_about(record.id).await?.erasure_requested;
+        let answers = |at| cases.iter().any(|case| case.opened > at || will_consider_erasure(case));
+        Ok(requested.is_some_and(|at| !answers(at)))
+    }
+}

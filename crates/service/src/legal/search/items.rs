@@ -1,0 +1,345 @@
+//! Search in drafts and notice attachments.
+//!
+//! They change without a log entry, so the index has their terms under an ID for each revision, and is reconciled with
+//! the inventory before it is used. The terms have a namespace of their own and never match a query for submissions.
+
+use std::{
+    collections::{BTreeSet, HashMap, HashSet},
+    time::{Duration, Instant},
+};
+
+use attestry_proof::{
+    hash::Hash,
+    payload::access::{AccessAct, AccessObject},
+};
+use attestry_scrub::Transcript;
+use attestry_store::{ledger::KeyRecord, legal::search::Term};
+use attestry_vault::SubmissionKey;
+use futures_util::future::try_join_all;
+use uuid::Uuid;
+
+use super::{LookedFor, excerpt::Excerpt, query::alternatives};
+use crate::{
+    ServiceError,
+    intake::{
+        index::{TERMS, short},
+        sketch::Sketch,
+        texts::{FILE_BYTES_MAX, FileText, unless_damaged},
+        words::words,
+    },
+    kernel::{access::Stated, own_ids::own_id},
+    legal::{
+        LegalService,
+        inventory::{Item, ItemKind, ItemRecord},
+    },
+};
+
+/// Most items in one answer.
+const FOUND_MAX: usize = 100;
+/// Most items whose files are read again to confirm an excerpt or a resemblance.
+const READ_MAX: usize = 200;
+/// How long a search waits for new items to be read.
+const NEWEST_WITHIN: Duration = Duration::from_secs(2);
+
+/// An item that a search found.
+#[derive(Clone, Debug)]
+pub struct FoundItem {
+    /// Which one.
+    pub record: ItemRecord,
+    /// The title of a draft.
+    pub title: Option<String>,
+    /// The paths of its files.
+    pub paths: Vec<String>,
+}
+
+/// What a search found besides submissions.
+#[derive(Clone, Debug, Default)]
+pub struct FoundItems {
+    /// The newest matches.
+    pub found: Vec<FoundItem>,
+    /// How many there are in all.
+    pub total: u64,
+    /// How many items could not be read in full, or not yet, and so may match too.
+    pub unread: u64,
+}
+
+/// What an item is found by.
+#[derive(Clone, Copy)]
+enum By<'a> {
+    /// Every revision that was read.
+    Indexed,
+    Unreadable,
+    Word(&'a str),
+    File(Hash),
+    Mark(u64),
+}
+
+fn term(key: &SubmissionKey, by: By<'_>) -> Term {
+    let text = match by {
+        By::Indexed => "indexed".to_owned(),
+        By::Unreadable => "unreadable".to_owned(),
+        By::Word(word) => format!("word {word}"),
+        By::File(sha256) => format!("file {sha256}"),
+        By::Mark(hash) => format!("mark {hash}"),
+    };
+    short(key.fingerprint("attestry/search-item/v1", &text))
+}
+
+fn revision_id(item: &ItemRecord) -> Uuid {
+    let parts: [&[u8]; 3] =
+        [b"attestry/item-revision/v1", item.vault_id.as_bytes(), &item.revision];
+    let digest = Hash::of_parts(&parts);
+    own_id(std::array::from_fn(|at| digest.0[at]))
+}
+
+/// The inventory's items by revision ID, as far as the index has them.
+pub(in crate::legal) struct ItemIndex {
+    key: SubmissionKey,
+    items: HashMap<Uuid, ItemRecord>,
+    /// Those that are still to be read.
+    due: Vec<Uuid>,
+}
+
+impl LegalService {
+    /// Overwrites the terms of what was changed or destroyed, and reads new items for at most about `within`.
+    pub(in crate::legal) async fn index_items(
+        &self,
+        within: Duration,
+    ) -> Result<ItemIndex, ServiceError> {
+        let (started, search) = (Instant::now(), self.kernel.ledger.search());
+        let key = self.kernel.vault.submission_key(TERMS).await?;
+        let mut index = {
+            let _alone = self.indexing_items.lock().await;
+            let records = self.item_records().await?.into_iter();
+            let items: HashMap<_, _> = records.map(|it| (revision_id(&it), it)).collect();
+            let known = search.find(&[term(&key, By::Indexed)], None, u32::MAX).await?;
+            let (known, stale): (Vec<Uuid>, Vec<Uuid>) =
+                known.into_iter().partition(|id| items.contains_key(id));
+            if !stale.is_empty() {
+                search.forget(&stale).await?;
+            }
+            let known: HashSet<Uuid> = known.into_iter().collect();
+            let due = items.keys().filter(|id| !known.contains(id)).copied().collect();
+            ItemIndex { key, items, due }
+        };
+        while started.elapsed() < within
+            && let Some(id) = index.due.pop()
+        {
+            // An erasure waits for this, and then removes what was read.
+            let _alone = self.indexing_items.lock().await;
+            let terms = self.item_terms(&index.key, index.items[&id].clone()).await?;
+            search.keep(&terms.into_iter().map(|term| (term, id)).collect::<Vec<_>>()).await?;
+        }
+        Ok(index)
+    }
+
+    /// Keeps the index close to the inventory, so that searches find little left to read.
+    pub(crate) async fn follow_items(&self) -> Result<bool, ServiceError> {
+        Ok(!Box::pin(self.index_items(NEWEST_WITHIN)).await?.due.is_empty())
+    }
+
+    async fn item_terms(
+        &self,
+        key: &SubmissionKey,
+        record: ItemRecord,
+    ) -> Result<BTreeSet<Term>, ServiceError> {
+        let (id, mut terms) = (record.vault_id, BTreeSet::from([term(key, By::Indexed)]));
+        let Some(item) = unless_damaged(id, self.open_item(record).await)? else {
+            terms.insert(term(key, By::Unreadable));
+            return Ok(terms);
+        };
+        let names = item.files.iter().filter_map(|file| Some(file.path.split_once('/')?.1));
+        for name in names.chain(item.title.as_deref()) {
+            terms.extend(words(name).iter().map(|word| term(key, By::Word(word))));
+        }
+        let scanner = self.intake.transcriber(true)?;
+        for file in &item.files {
+            terms.insert(term(key, By::File(file.sha256)));
+            let read = self.intake.with_transcript(id, file, &scanner, FileText::of);
+            let text =
+                if file.size > FILE_BYTES_MAX { None } else { unless_damaged(id, read.await)? };
+            if text.as_ref().is_none_or(|text| text.is_partial) {
+                terms.insert(term(key, By::Unreadable));
+            }
+            let Some(text) = text else { continue };
+            terms.extend(text.words.iter().map(|word| term(key, By::Word(word))));
+            terms.extend(text.sketch.hashes().map(|hash| term(key, By::Mark(hash))));
+        }
+        Ok(terms)
+    }
+
+    /// The revisions that have all of these.
+    async fn having(
+        &self,
+        index: &ItemIndex,
+        all: impl IntoIterator<Item = By<'_>>,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let all = all.into_iter().chain([By::Indexed]);
+        let terms: Vec<Term> = all.map(|by| term(&index.key, by)).collect();
+        Ok(self.kernel.ledger.search().find(&terms, None, u32::MAX).await?.into_iter().collect())
+    }
+
+    /// The items of one program or of all that match keywords, or whose contractor these name.
+    pub(in crate::legal) async fn items_matching<'a>(
+        &self,
+        index: &'a ItemIndex,
+        (officer, program): (&KeyRecord, Option<&str>),
+        alternatives: &[String],
+    ) -> Result<Vec<&'a ItemRecord>, ServiceError> {
+        let (mut found, mut people) = (HashSet::new(), HashSet::new());
+        if index.items.is_empty() {
+            return Ok(Vec::new());
+        }
+        for alternative in alternatives {
+            let words = words(alternative);
+            if !words.is_empty() {
+                let all: Vec<By<'_>> = words.iter().map(|word| By::Word(word)).collect();
+                found.extend(self.having(index, all).await?);
+            }
+            let named = self.people_named(officer, program, alternative).await?;
+            people.extend(named.into_iter().map(|person| person.id));
+        }
+        let is_match = |id, item: &ItemRecord| {
+            program.is_none_or(|program| program == item.program)
+                && (found.contains(id) || item.person.is_some_and(|it| people.contains(&it)))
+        };
+        Ok(index.items.iter().filter(|(id, item)| is_match(*id, item)).map(|it| it.1).collect())
+    }
+
+    /// How many drafts of one program, or of all, have files that cannot be read in full.
+    pub(in crate::legal) async fn unreadable_drafts(
+        &self,
+        program: Option<&str>,
+    ) -> Result<u64, ServiceError> {
+        let index = self.index_items(NEWEST_WITHIN).await?;
+        let unread = self.having(&index, [By::Unreadable]).await?;
+        let drafts = unread.iter().filter_map(|id| index.items.get(id));
+        let counts = |it: &&ItemRecord| {
+            it.kind == ItemKind::Draft && program.is_none_or(|program| program == it.program)
+        };
+        Ok(drafts.filter(counts).count() as u64)
+    }
+
+    /// The items that fit a search which was authorized for one program or for all. Each draft among them is logged as
+    /// viewed. Items have no status, so a search by status finds none.
+    pub(super) async fn search_items(
+        &self,
+        (officer, program): (&KeyRecord, Option<&str>),
+        (looked_for, example): (&LookedFor, Option<&Sketch>),
+        stated: &Stated,
+    ) -> Result<FoundItems, ServiceError> {
+        let mut answer = FoundItems::default();
+        let index = self.index_items(NEWEST_WITHIN).await?;
+        if looked_for.state.is_some() || index.items.is_empty() {
+            return Ok(answer);
+        }
+        let mut left = self.items_in_scope(&index, (officer, program), looked_for).await?;
+        if looked_for.words.is_some() || looked_for.excerpt.is_some() || example.is_some() {
+            let mut unread = self.having(&index, [By::Unreadable]).await?;
+            unread.extend(&index.due);
+            answer.unread = left.iter().filter(|(id, _)| unread.contains(id)).count() as u64;
+        }
+        if let Some(query) = &looked_for.words {
+            let alternatives = alternatives(query)?;
+            let matching = self.items_matching(&index, (officer, program), &alternatives).await?;
+            let matching: HashSet<Uuid> = matching.iter().map(|it| it.id).collect();
+            left.retain(|(_, item)| matching.contains(&item.id));
+        }
+        let mut copies = HashSet::new();
+        if let Some(sha256) = looked_for.file {
+            copies = self.having(&index, [By::File(sha256)]).await?;
+            let hashes = example.iter().flat_map(|example| example.hashes());
+            let marks: Vec<Term> = hashes.map(|hash| term(&index.key, By::Mark(hash))).collect();
+            let alike = self.kernel.ledger.search().having_any(&marks).await?;
+            let alike: HashSet<Uuid> = alike.into_iter().map(|(_, id)| id).collect();
+            left.retain(|(id, _)| copies.contains(id) || alike.contains(id));
+        }
+        let (excerpt, mut read) = (looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?, 0);
+        for (id, record) in left {
+            let example = example.filter(|_| !copies.contains(&id));
+            let is_read = excerpt.is_some() || example.is_some();
+            read += usize::from(is_read);
+            if is_read && read > READ_MAX {
+                answer.unread += 1;
+                continue;
+            }
+            if !is_read && answer.found.len() == FOUND_MAX {
+                answer.total += 1;
+                continue;
+            }
+            let item = self.open_item(record.clone()).await?;
+            let is_gone = item.files.is_empty() && item.title.is_none();
+            if !is_gone && self.item_has(&item, excerpt.as_ref(), example).await? {
+                answer.total += 1;
+                let paths = item.files.into_iter().map(|file| file.path).collect();
+                answer.found.push(FoundItem { record: item.record, title: item.title, paths });
+            }
+        }
+        answer.found.truncate(FOUND_MAX);
+        let (mut noting, opened) = (Vec::new(), (AccessAct::View, AccessObject::Record));
+        for it in answer.found.iter().filter(|it| it.record.kind == ItemKind::Draft) {
+            noting.push(self.kernel.note_access(officer, it.record.vault_id, opened, stated));
+        }
+        try_join_all(noting).await?;
+        Ok(answer)
+    }
+
+    /// The revisions that the officer may see and that fit the program, the dates and the custodian, newest first.
+    async fn items_in_scope<'a>(
+        &self,
+        index: &'a ItemIndex,
+        (officer, program): (&KeyRecord, Option<&str>),
+        looked_for: &LookedFor,
+    ) -> Result<Vec<(Uuid, &'a ItemRecord)>, ServiceError> {
+        let keeper = match looked_for.kept_by {
+            Some(key) => Some(self.identity.latest_key(key).await?.person),
+            None => None,
+        };
+        let (from, until) = looked_for.begun;
+        let dates = from.unwrap_or(i64::MIN)..=until.unwrap_or(i64::MAX);
+        let mut left = Vec::new();
+        for (id, item) in &index.items {
+            if program.is_none_or(|program| program == item.program)
+                && keeper.is_none_or(|person| person.is_some() && person == item.person)
+                && dates.contains(&item.stored_at)
+                && self.may_see_item(officer, item).await?
+            {
+                left.push((*id, item));
+            }
+        }
+        left.sort_unstable_by_key(|(_, item)| std::cmp::Reverse((item.stored_at, item.id)));
+        Ok(left)
+    }
+
+    async fn item_has(
+        &self,
+        item: &Item,
+        excerpt: Option<&Excerpt>,
+        example: Option<&Sketch>,
+    ) -> Result<bool, ServiceError> {
+        let id = item.record.vault_id;
+        if let Some(excerpt) = excerpt {
+            let files = item.files.iter().map(|file| (file.path.clone(), file.sha256)).collect();
+            if !self.files_have_excerpt(id, files, excerpt).await? {
+                return Ok(false);
+            }
+        }
+        let Some(example) = example else { return Ok(true) };
+        let scanner = self.intake.transcriber(true)?;
+        for file in item.files.iter().filter(|file| file.size <= FILE_BYTES_MAX) {
+            let example = example.clone();
+            let is_like = move |text: Transcript| example.finds(&Sketch::of(&text.body));
+            if self.intake.with_transcript(id, file, &scanner, is_like).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+impl ItemIndex {
+    /// The drafts for a person.
+    pub(in crate::legal) fn drafts_of(&self, person: Uuid) -> impl Iterator<Item = &ItemRecord> {
+        self.items.values().filter(move |item| item.person == Some(person))
+    }
+}
