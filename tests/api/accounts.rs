@@ -153,6 +153,25 @@ async fn wrapped_keys_end_with_their_key_and_with_their_person() {
 }
 
 #[tokio::test]
+async fn a_contractor_whose_name_is_erased_can_still_sign_in_to_withdraw() {
+    let server = Server::start().await;
+    let (member, method) = (server.person(&["contractor"], "ada@example.org").await, passkey());
+    server.submission(&member).await;
+    add(&server, &member, &passphrase()).await.status(201);
+    let person = format!("/api/v1/keys/{}/person", member.thumbprint());
+    let refused = server.delete(&person).by(&server.admin).send().await.status(400).json();
+    assert!(refused["detail"].as_str().unwrap().contains("add a passkey first"), "{refused}");
+
+    add(&server, &member, &method).await.status(201);
+    server.delete(&person).by(&server.admin).send().await.status(204);
+    server.service.ledger().drop_expired(server.now() + 30 * 86_400).await.unwrap();
+    assert_eq!(stored(&server, &member).await, 1);
+    let found = by_passkey(&server, &method).await.status(200).json().to_string();
+    assert!(found.contains(CIPHERTEXT) && !found.contains("ada@"), "{found}");
+    fsck(server).await;
+}
+
+#[tokio::test]
 async fn a_link_works_once_expires_is_rate_limited_and_reveals_no_member() {
     let server = crate::api::clock::start().await;
     let ada = server.person(&["contractor"], ADA).await;

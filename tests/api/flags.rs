@@ -68,7 +68,7 @@ const ANSWERS: [(&str, &str, &str); 21] = [
         r#"personal_data = { present = { what = "A name.", basis = "Consent." } }"#,
         "",
     ),
-    (r#"on_the_job = "yes""#, r#"on_the_job = "no""#, ""),
+    (r#"on_the_job = "yes""#, r#"on_the_job = "no""#, "not-on-the-job"),
 ];
 
 /// A takedown scene with a reviewer.

@@ -129,6 +129,6 @@ fn what_a_search_finds_is_held(scene: &Scene, submission: &Value) {
     assert_eq!(shown["submissions"], json!([submission]), "{shown}");
     assert!(shown["scope"].as_str().unwrap().contains(&me), "{shown}");
     by("large", &["--kept-by", &me]).exits(USAGE);
-    let refused = by("zeppelin", &[]).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("no submissions match"), "{refused}");
+    let early = by("zeppelin", &[]).exits(DONE);
+    assert!(early.stderr.contains("nothing is in the scope of this legal hold now"), "{early:?}");
 }

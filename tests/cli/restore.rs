@@ -184,6 +184,7 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     let old_trust = scene.at("old.policy");
     fs::copy(scene.path("trust.policy"), &old_trust).unwrap();
     let withdrawn = scene.submitted("withdrawn")["submission"].as_str().unwrap().to_owned();
+    scene.join("pilot", "reviewer", "vera");
     let size = backup(&scene, &[])["entries"].clone();
     scene.submitted("lost");
     scene.run("me", &["withdraw", &withdrawn, "--yes"]).exits(DONE);
@@ -193,7 +194,7 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     let hold = scene.run("nora", &[&place[..], &MATTER].concat()).exits(DONE).json();
     let revoke = ["key", "revoke", &scene.thumbprint("carl"), "--reason", "compromised"];
     scene.run("eve", &revoke).exits(DONE);
-    scene.run("eve", &["program", "forget", &scene.thumbprint("carl"), "--yes"]).exits(DONE);
+    scene.run("eve", &["program", "forget", &scene.thumbprint("vera"), "--yes"]).exits(DONE);
     attestry(&["key", "new", "--out", &scene.key("cara-new")]).exits(DONE);
     scene.run("cara", &["key", "rotate", "--to", &scene.key("cara-new")]).exits(DONE);
     let sync = ["sync", "--state", &scene.at("log.state")];
@@ -233,7 +234,7 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     fails(scene.run("cara", &["custody", &kept]), REFUSED, "revoked");
     scene.run("cara-new", &["custody", &kept]).exits(DONE);
     let members = scene.run("eve", &["program", "members", "pilot"]).exits(DONE).stdout;
-    assert!(members.contains("cara@example.org") && !members.contains("carl@"), "{members}");
+    assert!(members.contains("cara@example.org") && !members.contains("vera@"), "{members}");
     let hold = hold["hold"].as_str().unwrap();
     assert_eq!(
         scene.run("lena", &["hold", "show", hold]).exits(DONE).json()["submissions"],

@@ -113,11 +113,11 @@ pub async fn a_withdrawal_is_due_a_case_until_it_has_one(engine: &impl Engine) {
     assert_eq!(outcomes[1], Outcome::Dropped(if_due.clone()));
     assert_eq!(append_one(&*ledger, opened(other)).await, Outcome::Dropped(if_due.clone()));
     assert_eq!(due().await, [work(2)]);
-    place(&*ledger, withdrawn(1)).await;
-    assert_eq!(due().await, [work(2)], "said twice");
     // Whatever leaves its case needs another.
     place(&*ledger, concerns(own, vec![whole(2)])).await;
     assert_eq!(due().await, [work(1)]);
+    place(&*ledger, withdrawn(2)).await;
+    assert_eq!(due().await, [work(1), work(2)], "a second withdrawal may request erasure");
     assert_eq!(engine.audit().await.submissions_apart(10).await.unwrap(), []);
 }
 

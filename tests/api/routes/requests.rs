@@ -57,6 +57,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/programs", LOG),
     ("GET /api/v1/programs/{name}/members", PROGRAMS),
     ("GET /api/v1/programs/{name}/submissions", PROGRAMS),
+    ("GET /api/v1/programs/{name}/inventory", PROGRAMS),
     ("GET /api/v1/programs/{name}/retention", PROGRAMS),
     ("PUT /api/v1/programs/{name}/retention", PROGRAMS),
     ("POST /api/v1/programs/{name}/releases", PROGRAMS),
@@ -417,6 +418,9 @@ async fn program(world: &World, route: &str, target: &str, caller: &Caller) -> O
         }
         "GET /api/v1/programs/{name}/submissions" => {
             server.get(format!("/api/v1/programs/{}/submissions", World::program(target)))
+        }
+        "GET /api/v1/programs/{name}/inventory" => {
+            server.get(format!("/api/v1/programs/{}/inventory", World::program(target)))
         }
         "GET /api/v1/programs/{name}/retention" => {
             server.get(format!("/api/v1/programs/{}/retention", World::program(target)))

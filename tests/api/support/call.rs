@@ -1,5 +1,7 @@
 //! One request and its answer.
 
+use std::{cell::RefCell, collections::BTreeSet, rc::Rc};
+
 use attestry_proof::hash::Hash;
 use coset::cbor::Value as Cbor;
 use reqwest::{
@@ -11,6 +13,17 @@ use serde_json::Value;
 use super::{Member, Refusal, Server, Token};
 
 const TYPE_PREFIX: &str = "urn:attestry:problem:";
+
+type Calls = Rc<RefCell<BTreeSet<String>>>;
+
+thread_local! {
+    static RECORDED: RefCell<Option<Calls>> = const { RefCell::new(None) };
+}
+
+/// The method and path of every call that this test makes from now on.
+pub fn record_calls() -> Calls {
+    RECORDED.with_borrow_mut(|calls| Rc::clone(calls.insert(Calls::default())))
+}
 
 pub struct Call<'a> {
     server: &'a Server,
@@ -65,6 +78,11 @@ impl<'a> Call<'a> {
     /// The error is a connection that failed or broke off.
     pub async fn try_send(self) -> Result<Answer, reqwest::Error> {
         let url = format!("{}{}", self.server.url, self.path);
+        RECORDED.with_borrow(|calls| {
+            if let Some(calls) = calls {
+                calls.borrow_mut().insert(format!("{} {}", self.method, self.path));
+            }
+        });
         let token = self.token.or_else(|| {
             let member = self.signer.as_ref()?;
             let now = self.server.now();

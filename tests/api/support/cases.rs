@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 use super::{
     Answer, Draft, Member, Server,
-    office::{official, read},
+    office::{official, official_under, read},
 };
 
 /// A step that an officer takes; what is left out is not said.
@@ -167,6 +167,16 @@ pub fn hold_in(
     (id, scope): (Uuid, HoldScope),
     custodians: &[&Member],
 ) -> Draft {
+    hold_under(server, (officer, program, "hold"), (id, scope), custodians)
+}
+
+/// The same under this clause set.
+pub fn hold_under(
+    server: &Server,
+    (officer, program, clauses): (&Member, &str, &str),
+    (id, scope): (Uuid, HoldScope),
+    custodians: &[&Member],
+) -> Draft {
     let body = Hold {
         hold: SubmissionId(id),
         program: read(program),
@@ -175,7 +185,7 @@ pub fn hold_in(
         authority: read("A letter of 2 February asks us to keep it."),
         custodians: custodians.iter().map(|member| KeyId(member.thumbprint())).collect(),
     };
-    let payload = official(server, MemberRole::Legal, body);
+    let payload = official_under(server, (MemberRole::Legal, clauses), body);
     Draft::new(officer, id, payload.to_bytes(), server.now())
 }
 

@@ -18,10 +18,11 @@ mod statement;
 mod token;
 mod uses;
 
-pub use call::{Answer, Call};
+pub use call::{Answer, Call, record_calls};
 pub use cases::{
     Step, acknowledges, case_approval, case_extension, case_step, case_step_arrived,
     counter_notice, hold, hold_acknowledged, hold_in, hold_on, hold_release, hold_telling,
+    hold_under,
 };
 pub use dossier::{Files, Work};
 pub use engine::stay_on_sqlite;

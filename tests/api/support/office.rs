@@ -35,7 +35,7 @@ where
     official_under(server, (capacity, B::KIND.as_str()), body)
 }
 
-fn official_under<B: OfficialBody>(
+pub fn official_under<B: OfficialBody>(
     server: &Server,
     (capacity, clauses): (MemberRole, &str),
     body: B,

@@ -20,7 +20,7 @@ pub async fn execute(storage: &Storage, sql: &str) {
 }
 
 /// A change, and a part of the line that tells it.
-const CHANGES: [(&str, &str); 43] = [
+const CHANGES: [(&str, &str); 44] = [
     ("UPDATE cases SET state = 'closed'", "cases CASE: state does not match"),
     ("UPDATE cases SET step_leaf = zeroblob(32)", "cases CASE: step_leaf"),
     ("UPDATE cases SET step_index = step_index - 1", "cases CASE: step_index"),
@@ -55,6 +55,7 @@ const CHANGES: [(&str, &str); 43] = [
     ("DELETE FROM refused_files", "refused_files does not match its statements"),
     ("UPDATE holds SET released_index = 3", "holds HOLD: released_index"),
     ("UPDATE holds SET program = 'other'", "holds HOLD: program"),
+    ("UPDATE holds SET stops_use = 0", "holds HOLD: scope"),
     ("DELETE FROM held_submissions", "holds HOLD: held_submissions"),
     ("DELETE FROM holds", "holds HOLD: it was opened by a statement"),
     ("UPDATE holds SET id = randomblob(16)", ": no statement opened it"),

@@ -12,6 +12,7 @@ pub mod destruction;
 mod erasure;
 mod history;
 pub mod holds;
+mod inventory;
 mod kill;
 mod longer;
 mod mail;

@@ -70,7 +70,7 @@ async fn a_contractors_own_notice_erases_who_they_are() {
     let sent = server.post("/api/v1/notices").json(&notice).send().await.status(201).json();
     let case: Uuid = sent["case"].as_str().unwrap().parse().unwrap();
     catch_up(&scene).await;
-    assert_eq!(carried_out(&scene, case, &work, "erasure-due").await, "erased-with-case");
+    assert_eq!(carried_out(&scene, case, &work, "contractor-request").await, "erased-with-case");
     catch_up(&scene).await;
 
     let shown = server.case(&scene.first, case).await;
@@ -87,10 +87,10 @@ async fn a_contractors_own_notice_erases_who_they_are() {
 }
 
 #[tokio::test]
-async fn the_request_or_the_decision_says_whose_it_is() {
+async fn only_the_decision_says_whose_request_it_is() {
     for (letter, reason, is_erased) in [
-        (OWN_LETTER, "erasure-due", true),
-        ("A text of yours names me.", "erasure-due", false),
+        (OWN_LETTER, "erasure-due", false),
+        ("Name of owner@example.org wrote about me.", "erasure-due", false),
         ("She called from her new number.", "contractor-request", true),
         ("owner@example.org wrote about me.", "third-party-request", false),
     ] {
@@ -111,7 +111,7 @@ async fn a_case_does_not_close_by_itself_while_other_work_needs_the_name() {
     let work = Work::attested(&scene.server, &scene.owner).await;
     Work::attested(&scene.server, &scene.owner).await;
     let case = entered(&scene, OWN_LETTER).await;
-    assert_eq!(carried_out(&scene, case, &work, "erasure-due").await, "still-needed");
+    assert_eq!(carried_out(&scene, case, &work, "contractor-request").await, "still-needed");
     catch_up(&scene).await;
     assert_eq!(scene.state(case).await, "propagating");
     let kept = Step::new("closed", "contractor-kept").because("Your other work stays.");
@@ -134,7 +134,7 @@ async fn a_legal_hold_keeps_the_name_and_the_case_open() {
     assert!(is_known(&scene).await, "withdrawing work erases no one");
 
     let case = entered(&scene, OWN_LETTER).await;
-    carried_out(&scene, case, &work, "erasure-due").await;
+    carried_out(&scene, case, &work, "contractor-request").await;
     let (id, scope) = (matter_id(), HoldScope::Contractor(KeyId(owner.thumbprint())));
     server.send(&hold(server, first, id, scope), first).await.status(201);
     catch_up(&scene).await;
@@ -193,7 +193,7 @@ async fn an_erased_persons_unsent_mail_is_deleted() {
     let server = &scene.server;
     let work = Work::attested(server, &scene.owner).await;
     let case = scene.withdrawn(&work).await;
-    scene.upheld(case).await;
+    scene.erased(case).await;
     let unsent = async || {
         let messages = server.service.ledger().outbox().about(case, 100).await.unwrap();
         messages.iter().filter(|it| it.settled_at.is_none()).count()

@@ -8,6 +8,7 @@ use crate::api::{
     sessions::sign_in,
     support::{
         MailServer, Member, Server, Step, Work, case_approval, courier, fsck, hold_in, hold_on,
+        hold_release,
     },
 };
 
@@ -165,17 +166,20 @@ async fn administrators_are_warned_until_an_officer_of_operations_can_act_in_eve
 
     // Other work opens only once a search in the case has found it.
     assert!(!opens_work(server, &first, &unrelated).await);
-    let id = matter_id();
-    let hold =
-        || hold_in(server, (&first, "operations"), (id, hold_on(&[unrelated.id])), &[&first]);
-    server.send(&hold(), &first).await.status(404);
     let search = json!({ "case": case, "file": unrelated.file().to_hex() });
     server.post("/api/v1/searches?purpose=case").json(&search).by(&first).send().await.status(200);
     assert!(opens_work(server, &first, &unrelated).await);
-    server.send(&hold(), &first).await.status(201);
+    let hold = matter_id();
+    let scope = (hold, hold_on(&[unrelated.id]));
+    server
+        .send(&hold_in(server, (&first, "operations"), scope, &[&first]), &first)
+        .await
+        .status(201);
     assert!(!opens_work(server, &scene.owner, &unrelated).await, "it is held");
 
     erase(&scene, [&first, &second], case, &[&work, &elsewhere]).await;
+    assert!(opens_work(server, &first, &unrelated).await, "their office holds it");
+    server.send(&hold_release(server, &first, hold), &first).await.status(201);
     assert!(!opens_work(server, &first, &unrelated).await, "the case is closed");
     fsck(scene.server).await;
 }

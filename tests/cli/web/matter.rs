@@ -145,7 +145,7 @@ fn a_notice_leads_to_a_verified_certificate_in_three_confirmations() {
     assert!(site.words().contains(earlier), "{}", site.words());
     browser.click("#why-erasure-due");
     browser.write("#text", "The workbook names the claimant.");
-    site.press("main form button", "Review and sign");
+    site.press("main form[method=post] button", "Review and sign");
     assert_eq!(browser.run("return document.querySelectorAll('.statement').length"), json!(4));
     assert!(site.words().contains("The workbook names the claimant."), "{}", site.words());
     site.is_sound("office-sign-steps");

@@ -1,0 +1,166 @@
+//! Compares what the service stores and says with the facts.
+
+use attestry::{store::outbox::Channel, vault::open_payload};
+use attestry_proof::{
+    hash::Hash,
+    payload::{erasure::ErasureScope, fields::Digest, withdrawal::Purpose},
+};
+use uuid::Uuid;
+
+use super::{
+    World,
+    facts::{Case, PILOT, Submission, content, digest},
+};
+use crate::support::wait::eventually;
+
+/// What differs.
+type Checked = Result<(), String>;
+
+fn same<T: PartialEq + std::fmt::Debug>(what: &str, found: &T, required: &T) -> Checked {
+    (found == required).then_some(()).ok_or_else(|| format!("{what}: {found:?}, not {required:?}"))
+}
+
+impl World {
+    /// Does the service's background work until everything agrees with the facts.
+    pub async fn settle(&mut self) {
+        self.facts.follow();
+        let (service, mut last) = (&self.server.service, String::new());
+        let agrees = async || {
+            while service.follow_log().await.unwrap() || service.read_texts().await.unwrap() {}
+            service.catch_up().await.unwrap();
+            let Err(difference) = self.compare().await else { return Some(()) };
+            if difference != last {
+                println!("  not yet: {difference}");
+                last = difference;
+            }
+            None
+        };
+        eventually("the service agrees with the facts", agrees).await;
+    }
+
+    async fn compare(&self) -> Checked {
+        let ledger = self.server.service.ledger();
+        same("due", &ledger.people().submissions_undecided(1).await.unwrap(), &Vec::new())?;
+        for (at, it) in self.facts.submissions.iter().enumerate() {
+            self.compare_submission(it).await.map_err(|why| format!("submission {at}, {why}"))?;
+        }
+        for (at, it) in self.facts.drafts.iter().enumerate() {
+            let draft = ledger.portal().unwrap().portal_draft(it.id).await.unwrap().unwrap();
+            let is_stored = self.is_stored(draft.vault_id, it.file).await;
+            same(&format!("draft {at} is stored"), &is_stored, &it.is_stored)?;
+            let is_theirs = |seat: &&super::facts::Seat| {
+                (seat.person, seat.program, seat.is_valid) == (it.person, PILOT, true)
+            };
+            if let Some(seat) = self.facts.seats.iter().find(is_theirs)
+                && is_stored
+                && self.facts.banned.contains(&it.file)
+            {
+                let path = format!("/api/v1/drafts/{}/files/{}", it.id, digest(it.file));
+                let answer = self.server.get(path).by(&seat.key).send().await;
+                assert!(answer.status.is_client_error(), "draft {at} serves an erased file");
+            }
+        }
+        for seat in &self.facts.seats {
+            let key = ledger.key(seat.key.thumbprint()).await.unwrap().unwrap();
+            same("a person is known", &key.person.is_some(), &self.facts.is_known(seat))?;
+        }
+        Ok(())
+    }
+
+    async fn compare_submission(&self, it: &Submission) -> Checked {
+        let (facts, id) = (&self.facts, it.work.id);
+        let record = self.server.service.ledger().submission(id).await.unwrap().unwrap();
+        for file in it.files() {
+            let is_stored = self.is_stored(id, file).await;
+            same(&format!("file {file} is stored"), &is_stored, &it.stored().contains(&file))?;
+        }
+        same("erased", &record.erased, &it.is_erased)?;
+        if it.is_erased {
+            return Ok(());
+        }
+        same("withdrawn", &record.withdrawn, &it.is_withdrawn)?;
+        same("held", &record.held, &facts.is_stopped(it))?;
+        same("quarantined", &record.quarantined, &facts.is_locked(it))?;
+        if it.is_withdrawn || it.asks_for_erasure {
+            same("has a case", &self.withdrawal_case(id).await.is_some(), &true)?;
+        }
+        for purpose in Purpose::ALL {
+            let (is_cleared, may) =
+                (record.cleared.contains(*purpose), facts.may_be_released(it, *purpose));
+            if is_cleared || facts.is_unique(it) {
+                same(&format!("cleared for {purpose}"), &is_cleared, &may)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the vault has a file, byte for byte.
+    async fn is_stored(&self, under: Uuid, file: usize) -> bool {
+        let Ok(found) = self.server.service.vault().open_file(under, digest(file), None).await
+        else {
+            return false;
+        };
+        found.into_bytes().await.is_ok_and(|bytes| bytes[..] == content(file)[..])
+    }
+
+    pub async fn withdrawal_case(&self, submission: Uuid) -> Option<Uuid> {
+        let inventory = self.server.service.ledger().legal().inventory().unwrap();
+        let cases = inventory.withdrawal_cases(submission).await.unwrap();
+        cases
+            .iter()
+            .find(|case| case.state.as_str() == "acknowledged")
+            .or(cases.first())
+            .map(|it| it.id)
+    }
+
+    /// The certificate and the contractor's e-mail say what a case erased, and recipients are asked to delete it.
+    pub async fn check_messages(&self, case: Case, drafts: &[usize]) {
+        let (server, it) = (&self.server, &self.facts.submissions[case.submission]);
+        let seat = self.facts.seat_of(it);
+        let officer = &self.offices[seat.program].first;
+        let waits = it.is_downloaded || self.facts.is_any_stored(drafts);
+        let is_told = async || {
+            server.service.catch_up().await.unwrap();
+            let state = server.case(officer, case.id).await["case"]["state"].clone();
+            (state == if waits { "propagating" } else { "closed" }).then_some(())
+        };
+        eventually("the case to close, unless recipients or held drafts keep it open", is_told)
+            .await;
+
+        let key = server.service.key(officer.thumbprint()).await.unwrap();
+        let certificate = server.service.certificate_of_case(&key, case.id).await.unwrap();
+        let scope = case.file.map(|file| ErasureScope::Files(vec![Digest(digest(file))]));
+        let own = certificate.erasures.iter().filter(|it| !it.is_draft).map(|it| it.scope.clone());
+        assert_eq!(own.collect::<Vec<_>>(), [scope.unwrap_or(ErasureScope::Everything)]);
+        assert_eq!(!certificate.recipients.is_empty(), it.is_downloaded);
+        let kept = drafts.iter().filter(|at| self.facts.drafts[**at].is_stored);
+        assert_eq!(certificate.drafts_not_erased, kept.count());
+
+        let letters = self.letters(case.id, "submitter-erased").await;
+        assert_eq!(letters.len(), usize::from(self.facts.is_known(seat)));
+        for letter in letters {
+            assert!(
+                letter.contains("35 days") && letter.contains(&it.work.id.to_string()),
+                "{letter}"
+            );
+            assert_eq!(letter.contains("only some of its files"), case.file.is_some(), "{letter}");
+        }
+    }
+
+    /// The unsent e-mails to contractors, decrypted.
+    async fn letters(&self, case: Uuid, occasion: &str) -> Vec<String> {
+        let (service, mut letters) = (&self.server.service, Vec::new());
+        let unsent =
+            service.ledger().outbox().due(Channel::Mail, i64::MAX, u32::MAX).await.unwrap();
+        for (message, sealed) in
+            unsent.iter().filter(|it| it.0.about == case && it.0.occasion == occasion)
+        {
+            let person = Uuid::from_slice(&sealed[1..17]).unwrap();
+            let key = service.vault().existing_key(person).await.unwrap();
+            let bound = Hash::of_parts(&[b"attestry/outbox/v1", message.id.as_bytes()]);
+            let text = open_payload(&key, person, &bound, &sealed[17..]).unwrap();
+            letters.push(String::from_utf8(text.to_vec()).unwrap());
+        }
+        letters
+    }
+}

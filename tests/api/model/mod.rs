@@ -1,0 +1,188 @@
+//! Seeded random sequences of everything that people do, against the real service and an oracle that knows people and
+//! content. After each step, what is held survives, erased bytes are gone, every signed request has had its effect, and
+//! statuses, searches, packs, releases, e-mails and certificates agree with the facts.
+
+mod checks;
+mod facts;
+mod legal;
+mod people;
+mod routes;
+mod work;
+
+use std::collections::BTreeSet;
+
+use attestry_proof::hash::Hash;
+use serde_json::json;
+
+use self::facts::{Facts, PROGRAMS};
+use crate::api::{
+    clock,
+    support::{Member, Server, fsck, record_calls},
+};
+
+const STEPS: usize = 60;
+
+#[tokio::test]
+async fn random_histories_keep_every_promise() {
+    let (calls, mut seen) = (record_calls(), BTreeSet::new());
+    for seed in [1, 2] {
+        seen.extend(run(seed, STEPS).await);
+    }
+    // Otherwise a change to the generator could make the test pass without trying anything.
+    let situations = [
+        "a draft in a pack",
+        "a draft kept by a hold",
+        "a hold on work under a revoked key",
+        "a name kept for a dispute",
+        "a release with members",
+        "a restart",
+        "a waiver",
+        "an earlier version in a pack",
+        "an erased file",
+        "an erased file in a draft",
+        "an erased name",
+        "an erased submission",
+        "an erasure refused by a hold",
+        "an upload under the files key of held work",
+        "erasure requested by purposes",
+        "flagged work at a release",
+        "preserved work in a release",
+        "withdrawn work at a release",
+        "work suspended for misuse",
+    ];
+    assert_eq!(seen, BTreeSet::from(situations));
+    routes::require_all_covered(&calls.borrow());
+}
+
+/// `MODEL_SEEDS=FIRST..END` and `MODEL_STEPS` choose other sequences.
+#[tokio::test]
+#[ignore = "takes minutes; tests/run --deep"]
+async fn many_more_random_histories_keep_every_promise() {
+    let seeds = std::env::var("MODEL_SEEDS").unwrap_or_else(|_| "100..140".to_owned());
+    let (first, end) = seeds.split_once("..").unwrap();
+    let steps = std::env::var("MODEL_STEPS").map_or(STEPS, |steps| steps.parse().unwrap());
+    for seed in first.parse().unwrap()..end.parse().unwrap() {
+        println!("seed {seed} passed: {:?}", run(seed, steps).await);
+    }
+}
+
+struct Dice(u64);
+
+impl Dice {
+    fn below(&mut self, bound: usize) -> usize {
+        let digest = Hash::of(&self.0.to_be_bytes());
+        self.0 = u64::from_be_bytes(digest.0[..8].try_into().unwrap());
+        (self.0 % bound as u64) as usize
+    }
+
+    fn pick<T>(&mut self, all: &[T], fits: impl Fn(&T) -> bool) -> Option<usize> {
+        let fitting: Vec<usize> = (0..all.len()).filter(|at| fits(&all[*at])).collect();
+        (!fitting.is_empty()).then(|| fitting[self.below(fitting.len())])
+    }
+}
+
+/// The staff of a program.
+struct Office {
+    first: Member,
+    second: Member,
+    reviewer: Member,
+    admin: Member,
+    consumer: Member,
+}
+
+impl Office {
+    async fn of(server: &Server, program: &str) -> Self {
+        let person = async |role: &str, name: &str| {
+            server.person_in(program, &[role], &format!("{name}@{program}.example.org")).await
+        };
+        let first = person("legal", "first").await;
+        if program == "operations" {
+            let [second, reviewer, admin, consumer] = [0; 4].map(|_| Member::new());
+            return Self { first, second, reviewer, admin, consumer };
+        }
+        Self {
+            first,
+            second: person("legal", "second").await,
+            reviewer: person("reviewer", "rosa").await,
+            admin: person("admin", "eve").await,
+            consumer: person("consumer", "lab").await,
+        }
+    }
+}
+
+struct World {
+    server: Server,
+    offices: Vec<Office>,
+    portal_token: String,
+    facts: Facts,
+    dice: Dice,
+    seen: BTreeSet<&'static str>,
+}
+
+impl World {
+    async fn new(seed: u64) -> Self {
+        let server = clock::start().await;
+        server.open_program("second").await;
+        let mut offices = Vec::new();
+        for program in PROGRAMS {
+            offices.push(Office::of(&server, program).await);
+        }
+        let body = json!({ "scopes": ["create", "read", "erase"] });
+        let call = server.put("/api/v1/programs/pilot/service-accounts/portal").json(&body);
+        let account = call.by(&server.admin).send().await.status(200).json();
+        let portal_token = account["token"].as_str().unwrap().to_owned();
+        let (facts, seen) = Default::default();
+        let mut world = Self { server, offices, portal_token, facts, dice: Dice(seed), seen };
+        world.add_person(&[0]).await;
+        world.add_person(&[0, 1]).await;
+        world
+    }
+
+    async fn act(&mut self, action: usize) {
+        match action {
+            0..=3 => self.submit().await,
+            4..=9 => self.review().await,
+            10 => self.amend_answers().await,
+            11..=13 => self.amend_files().await,
+            14 => self.waive().await,
+            15..=17 => self.withdraw().await,
+            18..=20 => self.prepare_draft().await,
+            21 => self.sign_draft().await,
+            22 => self.erase_draft().await,
+            23..=26 => self.hold().await,
+            27..=30 => self.release_hold().await,
+            31..=33 => self.object().await,
+            34 => self.grant_erasure().await,
+            35 => self.retry_erasure().await,
+            36 => self.search().await,
+            37 => self.export().await,
+            38 => self.rotate_key().await,
+            39 | 40 => self.revoke_and_invite("lost").await,
+            41 => self.revoke_and_invite("misuse").await,
+            42 => self.recover_key().await,
+            43 => self.forget_contractor().await,
+            44 => self.forget_staff().await,
+            45 => self.abandon_upload_and_sweep().await,
+            _ => self.release().await,
+        }
+    }
+}
+
+async fn run(seed: u64, steps: usize) -> BTreeSet<&'static str> {
+    const RESTART: usize = 50;
+    let mut world = Box::pin(World::new(seed)).await;
+    for step in 0..steps {
+        let action = [0, 4, 0].get(step).copied().unwrap_or_else(|| world.dice.below(RESTART + 1));
+        println!("seed {seed}, step {step}: action {action}");
+        if action == RESTART {
+            world.server = clock::restarted(world.server).await;
+            world.seen.insert("a restart");
+        } else {
+            Box::pin(world.act(action)).await;
+        }
+        Box::pin(world.settle()).await;
+    }
+    Box::pin(world.release()).await;
+    fsck(world.server).await;
+    world.seen
+}

@@ -1,0 +1,153 @@
+//! What happens to keys and identities.
+
+use attestry::store::ledger::Role;
+use attestry_proof::payload::withdrawal::Scope as Withdrawn;
+
+use super::{
+    World,
+    facts::{PILOT, PROGRAMS, PortalDraft, Scope, Seat},
+};
+use crate::api::{
+    replacement::replace,
+    rotation::rotate,
+    support::{Draft, Member, approval, withdrawal},
+};
+
+impl World {
+    pub async fn enroll(&mut self, person: usize, program: usize) {
+        let address = self.facts.people[person].as_ref().unwrap();
+        let key = self.server.person_in(PROGRAMS[program], &["contractor"], address).await;
+        self.facts.seats.push(Seat { person, program, key, earlier: Vec::new(), is_valid: true });
+    }
+
+    pub async fn add_person(&mut self, programs: &[usize]) {
+        let person = self.facts.people.len();
+        self.facts.people.push(Some(format!("person{person}@example.org")));
+        for program in programs {
+            self.enroll(person, *program).await;
+        }
+    }
+
+    pub fn active_seat(&mut self) -> usize {
+        let facts = &self.facts;
+        self.dice.pick(&facts.seats, |it| it.is_valid && facts.is_known(it)).unwrap()
+    }
+
+    pub async fn rotate_key(&mut self) {
+        let at = self.active_seat();
+        let seat = &mut self.facts.seats[at];
+        let new = rotate(&self.server, &seat.key).await;
+        seat.earlier.push(std::mem::replace(&mut seat.key, new));
+    }
+
+    /// Revokes a key, and invites the same address again.
+    pub async fn revoke_and_invite(&mut self, reason: &str) {
+        let at = self.active_seat();
+        let Seat { person, program, .. } = self.facts.seats[at];
+        self.revoke(at, reason).await;
+        self.enroll(person, program).await;
+        let (server, new) = (&self.server, &self.facts.seats.last().unwrap().key);
+        for it in self.facts.submissions.iter_mut().filter(|it| !it.is_erased) {
+            let seat = &self.facts.seats[it.seat];
+            if reason == "misuse" && (seat.person, seat.program) == (person, program) {
+                it.is_suspended |= !it.is_withdrawn;
+                it.was_in_case = true;
+                self.seen.insert("work suspended for misuse");
+            } else if it.seat == at && !it.is_withdrawn {
+                let policies = server.service.policies();
+                let said = withdrawal(policies.clauses(), it.work.id, Withdrawn::Everything);
+                let draft = Draft::new(new, it.work.id, said.to_bytes(), server.now());
+                let refused = server.send(&draft, new).await.status(404).json();
+                assert!(refused["detail"].as_str().unwrap().contains("key replace"), "{refused}");
+            }
+        }
+    }
+
+    async fn revoke(&mut self, at: usize, reason: &str) {
+        let seat = &mut self.facts.seats[at];
+        self.server.revoke(&self.server.admin, &seat.key, reason).await.status(201);
+        seat.is_valid = false;
+    }
+
+    /// Two officers replace a revoked key, as the refusal of a withdrawal advises.
+    pub async fn recover_key(&mut self) {
+        let facts = &self.facts;
+        let Some(at) = self.dice.pick(&facts.seats, |it| !it.is_valid && facts.is_known(it)) else {
+            return;
+        };
+        let Seat { person, program, .. } = facts.seats[at];
+        let is_current =
+            |it: &Seat| (it.person, it.program, it.is_valid) == (person, program, true);
+        self.revoke(facts.seats.iter().position(is_current).unwrap(), "enrolled-in-error").await;
+        let (server, office, seat) =
+            (&self.server, &self.offices[program], &mut self.facts.seats[at]);
+        let new = Member::new();
+        for (officer, role) in [(&office.first, Role::Legal), (&office.admin, Role::Admin)] {
+            let approved = approval(server, (officer, role), &seat.key, &new);
+            let approved = approved.edit("\"pilot\"", &format!("{:?}", PROGRAMS[program]));
+            server.send(&approved, officer).await.status(201);
+        }
+        replace(server, &seat.key, &new, &new).await.status(201);
+        seat.earlier.push(std::mem::replace(&mut seat.key, new));
+        seat.is_valid = true;
+    }
+
+    async fn forget(&self, key: &Member) -> bool {
+        let path = format!("/api/v1/keys/{}/person", key.thumbprint());
+        let answer = self.server.delete(path).by(&self.server.admin).send().await;
+        assert!([204, 409].contains(&answer.status.as_u16()), "{}", answer.json());
+        answer.status == 204
+    }
+
+    /// Each program has its own record of a person, and erases only that.
+    pub async fn forget_contractor(&mut self) {
+        let at = self.active_seat();
+        let (facts, Seat { person, program, .. }) = (&self.facts, &self.facts.seats[at]);
+        let (person, program) = (*person, *program);
+        let is_theirs = |seat: &Seat| (seat.person, seat.program) == (person, program);
+        let is_their_draft = |it: &PortalDraft| (it.person, PILOT) == (person, program);
+        let work = || facts.submissions.iter().filter(|it| is_theirs(facts.seat_of(it)));
+        let mut drafts = facts.drafts.iter().filter(|it| is_their_draft(it) && it.is_stored);
+        let is_disputed = work().any(|it| facts.is_held(it) || facts.is_locked(it))
+            || drafts.any(|it| facts.is_draft_held(it))
+            || facts.holds.iter().filter(|hold| hold.office == program).any(|hold| {
+                hold.custodian == Some(person)
+                    || matches!(hold.scope, Scope::Person(it) if it == person)
+            });
+        let is_forgotten = self.forget(&facts.seats[at].key).await;
+        assert!(!(is_disputed && is_forgotten), "person {person} is a party to a dispute");
+        let is_in_doubt = !facts.holds.is_empty() || work().any(|it| it.was_in_case);
+        assert!(is_forgotten || is_disputed || is_in_doubt, "nothing needs person {person}");
+        self.seen.insert(if is_forgotten { "an erased name" } else { "a name kept for a dispute" });
+        if !is_forgotten {
+            return;
+        }
+        // Nothing links their keys any more.
+        for seat in self.facts.seats.iter_mut().filter(|it| is_theirs(it)) {
+            seat.person = self.facts.people.len();
+            self.facts.people.push(None);
+        }
+        for draft in self.facts.drafts.iter_mut().filter(|it| is_their_draft(it)) {
+            draft.is_waiting = false;
+        }
+        self.add_person(&[program]).await;
+    }
+
+    /// What a former reviewer accepted stays cleared. An officer with an active hold or case stays known.
+    pub async fn forget_staff(&mut self) {
+        let program = self.dice.below(2);
+        let facts = &self.facts;
+        let has_case = facts
+            .cases
+            .iter()
+            .any(|case| facts.seat_of(&facts.submissions[case.submission]).program == program);
+        if has_case || facts.holds.iter().any(|hold| hold.office == program) {
+            assert!(!self.forget(&self.offices[program].first).await);
+        }
+        let address = format!("reviewer{}@example.org", self.server.size().0);
+        let new = self.server.person_in(PROGRAMS[program], &["reviewer"], &address).await;
+        let former = std::mem::replace(&mut self.offices[program].reviewer, new);
+        self.server.revoke(&self.server.admin, &former, "left-program").await.status(201);
+        assert!(self.forget(&former).await);
+    }
+}
