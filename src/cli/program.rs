@@ -104,7 +104,7 @@ pub struct RetentionArguments {
 pub struct WorkArguments {
     /// Program name.
     name: String,
-    /// all, waiting, sent-back or cleared.
+    /// all, waiting, sent-back, cleared or second-review.
     #[arg(long, default_value = "waiting")]
     show: String,
     #[command(flatten)]

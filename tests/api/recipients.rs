@@ -1,7 +1,10 @@
 //! A takedown reaches everybody who holds a copy: they are asked, answer, and the case waits for them.
 
-use attestry::config::Storage;
-use attestry_proof::payload::consumer::{Leftover, Remains};
+use attestry::{config::Storage, store::outbox::Channel};
+use attestry_proof::payload::{
+    consumer::{Leftover, Remains},
+    hold::HoldScope,
+};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -9,11 +12,12 @@ use crate::api::{
     clock,
     releases::Scene,
     support::{
-        MailServer, Member, Refusal, Server, Step, Work, courier, findings, fsck, purged,
-        purged_but, stopped,
+        MailServer, Member, Refusal, Server, Step, Work, courier, findings, fsck, hold,
+        hold_release, purged, purged_but, stopped,
     },
     takedown,
 };
+use crate::support::wait::eventually;
 
 const NOT_FOUND: Refusal = (404, "not-found", "Not found");
 const NOT_POSSIBLE: Refusal = (409, "case-step", "Step not possible");
@@ -366,4 +370,28 @@ async fn every_change_to_who_has_copies_is_named() {
         let found = findings(&storage).await;
         assert!(found.iter().any(|line| line.contains(told)), "{change}: {told}\n{found:#?}");
     }
+}
+
+#[tokio::test]
+async fn consumers_are_told_when_a_recall_that_a_later_hold_suspended_applies_again() {
+    let taken = Taken::new().await;
+    let Taken { officers, lab, works, release } = &taken;
+    let (server, officer) = (taken.server(), &officers.first);
+    let case = officers.objected(&works[0]).await;
+    officers.reaches(case, "propagating").await;
+    server.send(&purged(server, lab, release, works[0].id), lab).await.status(201);
+    officers.reaches(case, "closed").await;
+    let told = async |occasion: &str| {
+        server.service.catch_up().await.unwrap();
+        let outbox = server.service.ledger().outbox();
+        let unsent = outbox.due(Channel::Mail, i64::MAX, u32::MAX).await.unwrap();
+        unsent.iter().filter(|it| it.0.occasion == occasion).count()
+    };
+    let id = takedown::matter_id();
+    server.send(&hold(server, officer, id, HoldScope::Program), officer).await.status(201);
+    eventually("the suspension", async || (told("release-suspended").await > 0).then_some(()))
+        .await;
+    assert_eq!(told("release-recalled").await, 0);
+    server.send(&hold_release(server, officer, id), officer).await.status(201);
+    eventually("the recall", async || (told("release-recalled").await == 1).then_some(())).await;
 }

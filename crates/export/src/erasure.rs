@@ -8,6 +8,7 @@ use attestry_proof::{
         fields::{MatterId, Timestamp},
     },
 };
+use uuid::Uuid;
 
 use crate::{
     pdf::{Cell, Column, Document, Imprint, Table, TypesetError},
@@ -55,8 +56,8 @@ pub struct Erasure {
     pub erased: Erased,
     /// The entry that records it.
     pub index: u64,
-    /// Whether it is of copies in a portal draft.
-    pub is_draft: bool,
+    /// The portal draft, if it is of copies in one. The log knows a draft by another ID.
+    pub draft: Option<Uuid>,
 }
 
 /// A legal officer's decision, or a second officer's approval of it.
@@ -146,7 +147,7 @@ impl Certificate {
         for erasure in &self.erasures {
             match &erasure.scope {
                 ErasureScope::Everything => submissions += 1,
-                ErasureScope::Files(named) if erasure.is_draft => copies += named.len(),
+                ErasureScope::Files(named) if erasure.draft.is_some() => copies += named.len(),
                 ErasureScope::Files(named) => files += named.len(),
             }
         }
@@ -183,18 +184,19 @@ impl Certificate {
     }
 
     fn destroyed(&self, document: &mut Document) {
+        const WHOLE: &str = "The whole submission: every version of its files, their names, its \
+                             answers and any portal originals";
         document.section("What was destroyed");
         document.paragraph(
             "The service destroyed the encryption keys of this content and deleted the stored data.",
         );
-        let rows = self.erasures.iter().map(|Erasure { scope, erased, index, is_draft }| {
+        let rows = self.erasures.iter().map(|Erasure { scope, erased, index, draft }| {
             let what = match scope {
-                ErasureScope::Everything => {
-                    Cell::text("The whole submission: every version of its files, their names, its answers and any portal originals")
-                }
+                ErasureScope::Everything => Cell::text(WHOLE),
                 ErasureScope::Files(files) => {
-                    let place = if *is_draft { " in a portal draft" } else { "" };
- let cell = Cell::text(counted(files.len(), "file") + place);
+                    let place =
+                        draft.map(|id| format!(" in the portal draft {id}")).unwrap_or_default();
+                    let cell = Cell::text(counted(files.len(), "file") + &place);
                     files
                         .iter()
                         .fold(cell, |cell, file| cell.and_digest("SHA-256", file.to_string()))

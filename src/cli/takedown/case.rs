@@ -391,9 +391,13 @@ async fn with_work_of(
     if lines.is_empty() {
         lines = shown.concerned.into_iter().filter(|line| !line.ends_with(')')).collect();
     }
+    // A public notice is a case of `operations`, also when a program's officers handle it.
+    let program = match &client.programs().await?[..] {
+        [own] => own.name.clone(),
+        _ => shown.case.program,
+    };
     for key in people {
-        let work =
-            client.inventory(&shown.case.program, Some(("person", &key.to_string()))).await?;
+        let work = client.inventory(&program, Some(("person", &key.to_string()))).await?;
         if work.count == 0 {
             return Err(Failure::refused(format!("the holder of {key} has no submissions here")));
         }

@@ -289,6 +289,9 @@ async fn found(
              legal hold misses any match in those files; attestry search lists them"
         ));
     }
+    if words.contains('"') {
+        output.caution("quoted words match anywhere in a submission, not only as a phrase");
+    }
     match found.len() {
         0 if arguments.kept_by.is_some() && drafts == 0 => Err(Failure::refused(format!(
             "no submissions match {words:?}, so no legal hold was placed"

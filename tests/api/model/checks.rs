@@ -3,13 +3,16 @@
 use attestry::{store::outbox::Channel, vault::open_payload};
 use attestry_proof::{
     hash::Hash,
-    payload::{erasure::ErasureScope, fields::Digest, withdrawal::Purpose},
+    payload::{
+        Payload, erasure::ErasureScope, fields::Digest, recall::Disposition, withdrawal::Purpose,
+    },
+    size::LeafIndex,
 };
 use uuid::Uuid;
 
 use super::{
     World,
-    facts::{Case, PILOT, Submission, content, digest},
+    facts::{Case, Delivery, PILOT, Submission, content, digest},
 };
 use crate::support::wait::eventually;
 
@@ -75,6 +78,7 @@ impl World {
             same(&format!("file {file} is stored"), &is_stored, &it.stored().contains(&file))?;
         }
         same("erased", &record.erased, &it.is_erased)?;
+        self.compare_copies(it).await?;
         if it.is_erased {
             return Ok(());
         }
@@ -90,6 +94,39 @@ impl World {
             if is_cleared || facts.is_unique(it) {
                 same(&format!("cleared for {purpose}"), &is_cleared, &may)?;
             }
+        }
+        Ok(())
+    }
+
+    /// What the newest public status tells consumers to do with each downloaded version.
+    async fn compare_copies(&self, it: &Submission) -> Checked {
+        let (facts, store) =
+            (&self.facts, self.server.service.ledger().releases().recalls().unwrap());
+        let Some(said) = store.status_before(it.work.id, LeafIndex(u64::MAX)).await.unwrap() else {
+            return same("copies without a status", &it.copies.len(), &0);
+        };
+        let Payload::Status(said) = Payload::parse(&said, false).unwrap() else { panic!() };
+        let has_erased =
+            |copy: &Delivery| copy.files.iter().any(|file| !it.stored().contains(file));
+        for (at, copy) in it.copies.iter().enumerate() {
+            let is_cleared = said.body().purposes.contains(&copy.purpose);
+            let release = (copy.purpose, copy.release["judged_at"].as_u64().unwrap());
+            let told = Disposition::of((said.body().status, said.recall()), is_cleared, release);
+            // A recall also reaches every earlier release for the same purpose.
+            let is_clean = !it.copies[at..]
+                .iter()
+                .any(|later| later.purpose == copy.purpose && has_erased(later));
+            let is_void = has_erased(copy)
+                || it.is_withdrawn
+                || it.withdrawn_purposes.contains(&copy.purpose);
+            let is_deferred = !is_cleared && facts.holds.iter().any(|hold| facts.reaches(hold, it));
+            let required = match () {
+                () if is_deferred => Some(Disposition::Suspended),
+                () if is_void => Some(Disposition::Recalled),
+                () if is_clean && is_cleared => None,
+                () => continue,
+            };
+            same(&format!("copy {at}"), &told, &required)?;
         }
         Ok(())
     }
@@ -118,7 +155,7 @@ impl World {
         let (server, it) = (&self.server, &self.facts.submissions[case.submission]);
         let seat = self.facts.seat_of(it);
         let officer = &self.offices[seat.program].first;
-        let waits = it.is_downloaded || self.facts.is_any_stored(drafts);
+        let waits = it.has_copies() || self.facts.is_any_stored(drafts);
         let is_told = async || {
             server.service.catch_up().await.unwrap();
             let state = server.case(officer, case.id).await["case"]["state"].clone();
@@ -130,9 +167,10 @@ impl World {
         let key = server.service.key(officer.thumbprint()).await.unwrap();
         let certificate = server.service.certificate_of_case(&key, case.id).await.unwrap();
         let scope = case.file.map(|file| ErasureScope::Files(vec![Digest(digest(file))]));
-        let own = certificate.erasures.iter().filter(|it| !it.is_draft).map(|it| it.scope.clone());
+        let own =
+            certificate.erasures.iter().filter(|it| it.draft.is_none()).map(|it| it.scope.clone());
         assert_eq!(own.collect::<Vec<_>>(), [scope.unwrap_or(ErasureScope::Everything)]);
-        assert_eq!(!certificate.recipients.is_empty(), it.is_downloaded);
+        assert_eq!(certificate.recipients.is_empty(), it.copies.is_empty());
         let kept = drafts.iter().filter(|at| self.facts.drafts[**at].is_stored);
         assert_eq!(certificate.drafts_not_erased, kept.count());
 

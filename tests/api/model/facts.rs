@@ -54,15 +54,27 @@ pub struct Submission {
     pub is_suspended: bool,
     /// Whether any case has concerned it.
     pub was_in_case: bool,
-    pub is_downloaded: bool,
+    pub copies: Vec<Delivery>,
     pub is_erased: bool,
-    /// Whether a case that erased any of it waits for recipients, who never answer here.
+    /// Whether a case that erased any of it waits for recipients.
     pub is_recalled: bool,
     /// The drafts whose erasure its cases ordered. A case stays open until they are gone.
     pub ordered_drafts: Vec<usize>,
 }
 
+/// A version of a submission that a consumer downloaded.
+pub struct Delivery {
+    pub release: serde_json::Value,
+    pub purpose: Purpose,
+    pub files: Vec<usize>,
+    pub is_deleted: bool,
+}
+
 impl Submission {
+    pub fn has_copies(&self) -> bool {
+        self.copies.iter().any(|copy| !copy.is_deleted)
+    }
+
     pub fn current(&self) -> &[usize] {
         self.versions.last().unwrap()
     }
@@ -154,13 +166,18 @@ impl Facts {
     }
 
     pub fn covers(&self, hold: &Hold, it: &Submission) -> bool {
+        self.reaches(hold, it) && !it.is_erased
+    }
+
+    /// Whether it is in a hold's scope. If it is erased, that still concerns the copies that consumers have.
+    pub fn reaches(&self, hold: &Hold, it: &Submission) -> bool {
         let seat = self.seat_of(it);
         let is_in_scope = match hold.scope {
             Scope::Listed | Scope::Topics(_) => hold.listed.contains(&it.work.id),
             Scope::Person(person) => person == seat.person,
             Scope::Program => true,
         };
-        is_in_scope && hold.reaches(seat.program) && !it.is_erased
+        is_in_scope && hold.reaches(seat.program)
     }
 
     pub fn covers_draft(hold: &Hold, draft: &PortalDraft) -> bool {

@@ -264,7 +264,7 @@ impl World {
         it.is_erased = case.file.is_none();
         it.erased_files.extend(case.file);
         self.seen.insert(if it.is_erased { "an erased submission" } else { "an erased file" });
-        it.is_recalled |= it.is_downloaded;
+        it.is_recalled |= it.has_copies();
         it.is_tainted &= it
             .current()
             .iter()

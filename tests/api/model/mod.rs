@@ -30,6 +30,7 @@ async fn random_histories_keep_every_promise() {
     }
     // Otherwise a change to the generator could make the test pass without trying anything.
     let situations = [
+        "a confirmed deletion",
         "a draft in a pack",
         "a draft kept by a hold",
         "a hold on work under a revoked key",
@@ -163,13 +164,14 @@ impl World {
             43 => self.forget_contractor().await,
             44 => self.forget_staff().await,
             45 => self.abandon_upload_and_sweep().await,
+            46..=48 => self.confirm_deletion().await,
             _ => self.release().await,
         }
     }
 }
 
 async fn run(seed: u64, steps: usize) -> BTreeSet<&'static str> {
-    const RESTART: usize = 50;
+    const RESTART: usize = 54;
     let mut world = Box::pin(World::new(seed)).await;
     for step in 0..steps {
         let action = [0, 4, 0].get(step).copied().unwrap_or_else(|| world.dice.below(RESTART + 1));

@@ -12,14 +12,14 @@ use uuid::Uuid;
 
 use super::{
     World,
-    facts::{PILOT, PROGRAMS, PortalDraft, Submission, content, digest},
+    facts::{Delivery, PILOT, PROGRAMS, PortalDraft, Submission, content, digest},
 };
 use crate::api::{
     clock::{self, DAY},
     duplicates::{BRIEF, HOOK, LICENSE},
     flags::RESTRICTS,
     releases::files_of,
-    support::{Answer, Call, Draft, Work, new_id, review, waiver, withdrawal},
+    support::{Answer, Call, Draft, Work, new_id, purged, review, waiver, withdrawal},
     takedown::destruction::files_key_id,
 };
 
@@ -88,7 +88,7 @@ impl World {
             asks_for_erasure: false,
             is_suspended: false,
             was_in_case: false,
-            is_downloaded: false,
+            copies: Vec::new(),
             is_erased: false,
             is_recalled: false,
             ordered_drafts: Vec::new(),
@@ -276,7 +276,7 @@ impl World {
         let created = server.post(&path).json(&body).by(&office.admin).send().await;
         let mut files = Default::default();
         if created.status != 409 {
-            created.status(201);
+            assert_eq!(created.status, 201, "{created:?}");
             let download = server.get(format!("{path}/{version}/content")).by(&office.consumer);
             files = files_of(&download.send().await.status(200).body);
             self.seen.insert("a release with members");
@@ -304,7 +304,23 @@ impl World {
             }
         }
         for at in downloaded {
-            self.facts.submissions[at].is_downloaded = true;
+            let it = &mut self.facts.submissions[at];
+            let (release, files) = (created.json(), it.current().to_vec());
+            it.copies.push(Delivery { release, purpose, files, is_deleted: false });
         }
+    }
+
+    /// The consumer confirms what a case asked for.
+    pub async fn confirm_deletion(&mut self) {
+        let Some(at) = self.dice.pick(&self.facts.submissions, |it| it.is_recalled) else { return };
+        let it = &mut self.facts.submissions[at];
+        let consumer = &self.offices[self.facts.seats[it.seat].program].consumer;
+        for copy in it.copies.iter_mut().filter(|copy| !copy.is_deleted) {
+            let confirmed = purged(&self.server, consumer, &copy.release, it.work.id);
+            self.server.send(&confirmed, consumer).await.status(201);
+            copy.is_deleted = true;
+        }
+        it.is_recalled = false;
+        self.seen.insert("a confirmed deletion");
     }
 }

@@ -200,3 +200,20 @@ async fn a_case_is_acknowledged_once_opened_and_names_contractors_without_an_add
     server.step(first, case, &Step::new("triaged", "content-identified").concerns(list)).await;
     assert_eq!(server.case(first, case).await["without_address"], json!([unknown.id]));
 }
+
+#[tokio::test]
+async fn a_contractor_whose_work_a_new_notice_names_stays_known() {
+    let scene = Scene::new().await;
+    let server = &scene.server;
+    let forget = async |email: &str, is_named: bool| {
+        let owner = server.person(&["contractor"], email).await;
+        let work = Work::attested(server, &owner).await;
+        if is_named {
+            noticed(&scene, &[work.id]).await;
+        }
+        let path = format!("/api/v1/keys/{}/person", owner.thumbprint());
+        server.delete(path).by(&server.admin).send().await
+    };
+    forget("named@example.org", true).await.status(409);
+    forget("other@example.org", false).await.status(204);
+}

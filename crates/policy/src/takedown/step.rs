@@ -241,7 +241,9 @@ const fn requirement(need: Need) -> &'static str {
         Need::Evidence => "evidence",
         Need::StatementOfReasons => "a statement of reasons",
         Need::SecondOfficer => "approval by a second legal officer",
-        Need::NoHold => "the content to be free of legal holds",
+        Need::NoHold => {
+            "the content to be free of legal holds, including those of the program operations"
+        }
         Need::WaitingTimeOver => "the waiting period to have ended",
         Need::Erased => "the erasure to be complete",
         Need::ContentKept => "the content to still exist",

@@ -25,6 +25,7 @@ use attestry_store::{
     ledger::{KeyRecord, SubmissionRecord},
     legal::MattersOn,
 };
+use uuid::Uuid;
 
 use super::ClearanceService;
 use crate::{
@@ -99,10 +100,20 @@ impl ClearanceService {
         else {
             return Ok(false);
         };
-        let stored = self.kernel.ledger.manifest(record.id, said.body().commitment.0).await?;
+        self.lists_any(record.id, said.body().commitment.0, &about.erased_files).await
+    }
+
+    /// Whether the manifest with this commitment lists any of these files.
+    pub(super) async fn lists_any(
+        &self,
+        submission: Uuid,
+        commitment: Hash,
+        files: &BTreeSet<Hash>,
+    ) -> Result<bool, ServiceError> {
+        let stored = self.kernel.ledger.manifest(submission, commitment).await?;
         let Some(stored) = stored else { return Ok(false) };
-        let list = self.intake.manifest_in_turn(record.id, stored.openings).await?;
-        Ok(list.files().iter().any(|file| about.erased_files.contains(&file.sha256)))
+        let list = self.intake.manifest_in_turn(submission, stored.openings).await?;
+        Ok(list.files().iter().any(|file| files.contains(&file.sha256)))
     }
 
     async fn review_fact(

@@ -1,7 +1,10 @@
 //! From which releases a submission is recalled. Whatever else keeps it from being used only suspends it.
 //!
 //! Recalled are copies for a purpose that the contractor no longer consents to, and copies of files that a takedown
-//! or an erasure removed. A legal hold defers every recall until it is released.
+//! or an erasure removed. A legal hold turns a recall into a suspension until it is released, but never makes a recalled
+//! copy usable.
+
+use std::collections::BTreeSet;
 
 use attestry_proof::{
     payload::{
@@ -13,7 +16,10 @@ use attestry_proof::{
 };
 use attestry_store::{
     ledger::{Precondition, SubmissionRecord},
-    releases::{ReleaseRecord, recalls::ReleasedFor},
+    releases::{
+        ReleaseRecord,
+        recalls::{ReleasedFor, ReleasedVersion},
+    },
 };
 use uuid::Uuid;
 
@@ -50,15 +56,17 @@ impl ClearanceService {
         else {
             return Ok(RecallDue::default());
         };
-        let (submission, released) = (record.id, store.released_for(record.id).await?);
+        let (submission, mut released) = (record.id, store.released_for(record.id).await?);
         if released.is_empty() {
             return Ok(RecallDue::default());
         }
         let found = self.kernel.ledger.legal().matters_on(submission).await?;
         let recall = match (found.holds > 0, record.withdrawn || record.erased) {
             (true, true) => Some(Vec::new()),
-            (true, false) | (false, true) => None,
-            (false, false) => {
+            (false, true) => None,
+            (is_held, false) => {
+                // Work stays cleared under a hold that only preserves, and a status cannot suspend just one version.
+                released.retain(|it| !is_held || record.cleared.contains(it.purpose));
                 Some(self.recalled(record, &released).await?).filter(|it| !it.is_empty())
             }
         };
@@ -71,7 +79,7 @@ impl ClearanceService {
         })
     }
 
-    /// The recalls of a submission that is neither held, nor withdrawn or erased as a whole.
+    /// The recalls of a submission that is neither withdrawn nor erased as a whole.
     async fn recalled(
         &self,
         record: &SubmissionRecord,
@@ -82,14 +90,42 @@ impl ClearanceService {
             true => None,
             false => Some(self.kernel.statements_about(record.id).await?.consented()),
         };
+        let affected = match released.iter().any(|it| it.taken_down.is_some()) && !record.ordered {
+            true => self.releases_with_erased_files(record.id).await?,
+            false => None,
+        };
+        let taken_down = |it: &ReleasedFor| match &affected {
+            Some(all) => all.iter().filter(|of| of.purpose == it.purpose).map(|of| of.index).max(),
+            None => it.taken_down,
+        };
         let recall = |it: &ReleasedFor| {
             // The statements of what is being erased may be gone already, and so will be all of it.
             let is_refused =
                 record.ordered || consented.is_some_and(|set| !set.contains(it.purpose));
-            let newest = if is_refused { Some(it.newest) } else { it.taken_down };
+            let newest = if is_refused { Some(it.newest) } else { taken_down(it) };
             Some(Recall { purpose: it.purpose, before: newest?.0 + 1 })
         };
         Ok(released.iter().filter_map(recall).collect())
+    }
+
+    /// The releases that delivered an erased file of a submission; `None` if a takedown concerns more than that.
+    async fn releases_with_erased_files(
+        &self,
+        submission: Uuid,
+    ) -> Result<Option<Vec<ReleasedVersion>>, ServiceError> {
+        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(None) };
+        let Some(mut versions) = store.versions_released(submission).await? else {
+            return Ok(None);
+        };
+        let erased = self.kernel.statements_about(submission).await?.erased_files;
+        let mut affected = BTreeSet::new();
+        for commitment in versions.iter().flat_map(|it| it.manifests).collect::<BTreeSet<_>>() {
+            if self.lists_any(submission, commitment, &erased).await? {
+                affected.insert(commitment);
+            }
+        }
+        versions.retain(|it| it.manifests.iter().any(|manifest| affected.contains(manifest)));
+        Ok(Some(versions))
     }
 
     /// What the newest status of a member, which was `earlier` suspended or recalled, means for a release.

@@ -43,7 +43,9 @@ impl IdentityService {
         // The text may be an address, which does not belong in a log.
         let unknown = || ServiceError::NotFound {
             what: "person",
-            id: format!("with that e-mail address, key or ID in the program {program}"),
+            id: format!(
+                "with that e-mail address, key or ID in the program {program}, which has its own records of people"
+            ),
         };
         let person = person.ok_or_else(unknown)?;
         match self.personal_data(officer, person).await {

@@ -6,7 +6,9 @@
 use std::collections::{BTreeSet, HashSet};
 
 use attestry_log::journal::JournalRecord;
-use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint, size::LeafIndex};
+use attestry_proof::{
+    cose::Subject, hash::Hash, key::Thumbprint, payload::case::CaseState, size::LeafIndex,
+};
 use attestry_store::{
     ledger::{KeyRecord, Role},
     legal::{CaseRecord, ConcernedSubmission, ErasureRecord, OpenCase, persons::Dispute},
@@ -64,14 +66,21 @@ impl LegalService {
                 ids.insert(case);
             }
         }
-        // The service signs the opening of a case, and names the officer who entered it.
-        if keys.iter().any(|key| key.roles.contains(Role::Legal)) {
-            for OpenCase { record, .. } in legal.open_cases(None).await? {
-                let by =
-                    self.opening(&record).await?.and_then(|said| said.entered).map(|it| it.by.0);
-                ids.extend(
-                    keys.iter().any(|key| Some(key.key.thumbprint()) == by).then_some(record.id),
-                );
+        let is_own = |key: Thumbprint| keys.iter().any(|own| own.key.thumbprint() == key);
+        let is_officer = keys.iter().any(|key| key.roles.contains(Role::Legal));
+        for OpenCase { record, .. } in legal.open_cases(None).await? {
+            // The service signs the opening of a case, and names the officer who entered it.
+            let opening = if is_officer { self.opening(&record).await? } else { None };
+            let has_entered =
+                opening.and_then(|said| said.entered).is_some_and(|it| is_own(it.by.0));
+            // Until triage, a case concerns what its notice names.
+            let is_new = matches!(
+                record.state,
+                CaseState::Received | CaseState::Acknowledged | CaseState::NeedsInfo
+            );
+            let named = if is_new { self.submissions_meant(&record).await? } else { Vec::new() };
+            if has_entered || named.iter().any(|it| is_own(it.owner)) {
+                ids.insert(record.id);
             }
         }
         let mut cases = Vec::new();

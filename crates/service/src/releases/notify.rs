@@ -6,7 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use attestry_proof::{key::Thumbprint, payload::recall::Disposition, size::LeafIndex};
+use attestry_proof::{
+    key::Thumbprint,
+    payload::{recall::Disposition, status::SubmissionStatus},
+    size::LeafIndex,
+};
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
@@ -95,7 +99,10 @@ impl ReleasesService {
             let was = before.and_then(|said| disposition_in(said, &release));
             let change = disposition_in(&now, &release).filter(|_| release.index < until);
             let is_recall = change == Some(Disposition::Recalled);
-            if change == was || (is_recall && self.is_announced(submission, &release, was).await?) {
+            let before = (was, before.map(|said| said.body().status));
+            if change == was
+                || (is_recall && self.is_announced(submission, &release, before).await?)
+            {
                 continue;
             }
             let notice = notices.entry((release.id, recipient, change));
@@ -109,13 +116,16 @@ impl ReleasesService {
         &self,
         submission: Uuid,
         release: &ReleaseRecord,
-        was: Change,
+        (was, status): (Change, Option<SubmissionStatus>),
     ) -> Result<bool, ServiceError> {
         let Some(record) = self.kernel.ledger.submission(submission).await? else {
             return Ok(true);
         };
         let has_case = self.kernel.ledger.legal().matters_on(submission).await?.open_cases > 0;
-        if record.withdrawn || record.ordered || has_case {
+        // A hold has suspended what was recalled before, and its case is long closed.
+        let resumes =
+            matches!(status, Some(SubmissionStatus::Withdrawn | SubmissionStatus::Erased));
+        if has_case || ((record.withdrawn || record.ordered) && !resumes) {
             return Ok(true);
         }
         Ok(was.is_none()

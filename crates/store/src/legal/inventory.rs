@@ -46,8 +46,8 @@ pub trait Inventory: Send + Sync {
     /// The IDs of the drafts that a hold covers, or covered until its release.
     fn drafts_under(&self, hold: Uuid) -> Answer<'_, Vec<Uuid>>;
 
-    /// The vault IDs of the drafts from which a case ordered files erased, each with whether that is complete.
-    fn draft_erasures(&self, case: Uuid) -> Answer<'_, Vec<(Uuid, bool)>>;
+    /// The drafts from which a case ordered files erased: each one's ID, its vault ID and whether that is complete.
+    fn draft_erasures(&self, case: Uuid) -> Answer<'_, Vec<(Uuid, Uuid, bool)>>;
 
     /// The cases opened by a withdrawal that list a submission now.
     fn withdrawal_cases(&self, submission: Uuid) -> Answer<'_, Vec<CaseRecord>>;

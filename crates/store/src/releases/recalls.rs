@@ -1,6 +1,6 @@
 //! The port for suspensions and recalls: what they follow from, and how far consumers have been notified.
 
-use attestry_proof::{payload::withdrawal::Purpose, size::LeafIndex};
+use attestry_proof::{hash::Hash, payload::withdrawal::Purpose, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
@@ -17,11 +17,31 @@ pub struct ReleasedFor {
     pub taken_down: Option<LeafIndex>,
 }
 
+/// The version of a submission in one release.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReleasedVersion {
+    /// What the release is for.
+    pub purpose: Purpose,
+    /// Position of the release.
+    pub index: LeafIndex,
+    /// Commitments to the files of the task request and the deliverable.
+    pub manifests: [Hash; 2],
+}
+
 /// What the database must do for suspensions and recalls.
 pub trait Recalls: Send + Sync {
     /// The purposes for which a submission was released.
     fn released_for(&self, submission: Uuid)
     -> BoxFuture<'_, Result<Vec<ReleasedFor>, StoreError>>;
+
+    /// The releases that have a submission, if its takedowns are over and did nothing but erase single files; `None`
+    /// if a takedown still concerns all of it.
+    fn versions_released(
+        &self,
+        _submission: Uuid,
+    ) -> BoxFuture<'_, Result<Option<Vec<ReleasedVersion>>, StoreError>> {
+        Box::pin(async { Ok(None) })
+    }
 
     /// Payload of the newest `status` about a submission before a position.
     fn status_before(

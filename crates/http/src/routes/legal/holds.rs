@@ -1,6 +1,7 @@
 //! Holds, for the officers who place them and for whoever they name.
 
 use attestry_api::{legal::holds::HoldInfo, problem::Problem};
+use attestry_proof::payload::hold::HoldScope;
 use attestry_service::legal::holds::{HoldTold, Holds};
 use axum::{
     Json,
@@ -54,7 +55,12 @@ async fn holds(
 async fn with_later_matches(app: &AppState, hold: HoldTold) -> Result<HoldInfo, Problem> {
     let later = app.service.later_matches(&hold).await?;
     let preserves_only = app.service.preserves_only(&hold).await?;
+    let spans_programs = !later.is_empty()
+        && hold.said.as_ref().is_some_and(|said| matches!(said.scope, HoldScope::Contractor(_)));
     let mut info = HoldInfo::from(hold);
+    if let Some(scope) = info.scope.as_mut().filter(|_| spans_programs) {
+        scope.push_str(", and their listed work in other programs");
+    }
     if let Some(scope) = info.scope.as_mut().filter(|_| preserves_only) {
         scope.push_str(" (preservation only)");
     }

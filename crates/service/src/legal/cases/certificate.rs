@@ -106,9 +106,9 @@ impl LegalService {
             (Some(store), None) => store.draft_erasures(case).await?,
             _ => Vec::new(),
         };
-        for (draft, _) in drafts.iter().take(SUBMISSIONS_MAX) {
-            let found = self.erasures_in(case, *draft, &mut proof, &mut signed).await?;
-            erasures.extend(found.into_iter().map(|it| Erasure { is_draft: true, ..it }));
+        for (draft, vault_id, _) in drafts.iter().take(SUBMISSIONS_MAX) {
+            let found = self.erasures_in(case, *vault_id, &mut proof, &mut signed).await?;
+            erasures.extend(found.into_iter().map(|it| Erasure { draft: Some(*draft), ..it }));
         }
         // A reopened case may no longer list what it erased before.
         let is_partial = only.is_none() && (erasures.len() as u64) < erased_in_case;
@@ -125,7 +125,7 @@ impl LegalService {
             issued_at: timestamp(self.kernel.clock.now())?,
             erasures,
             not_erased,
-            drafts_not_erased: drafts.iter().filter(|(_, is_done)| !is_done).count(),
+            drafts_not_erased: drafts.iter().filter(|(.., is_done)| !is_done).count(),
             is_shortened: is_partial || has_more || submissions.len() > SUBMISSIONS_MAX,
             approvals,
             recipients,
@@ -161,7 +161,7 @@ impl LegalService {
                         proof.extend([(at, Some(text)), (entry.index, Some(bytes))]);
                         signed.extend([(order.decision.0, true), (order.approval.0, false)]);
                         let (scope, index) = (order.scope, entry.index.0);
-                        erasures.push(Erasure { scope, erased, index, is_draft: false });
+                        erasures.push(Erasure { scope, erased, index, draft: None });
                     }
                     _ => {}
                 }

@@ -75,7 +75,7 @@ impl LegalService {
     }
 
     /// What a case concerns; until an officer has said so, the submissions that its notice names.
-    pub(super) async fn submissions_meant(
+    pub(in crate::legal) async fn submissions_meant(
         &self,
         record: &CaseRecord,
     ) -> Result<Vec<SubmissionRecord>, ServiceError> {

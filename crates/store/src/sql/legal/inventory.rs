@@ -79,14 +79,18 @@ impl Inventory for SqlLedger {
         .boxed()
     }
 
-    fn draft_erasures(&self, case: Uuid) -> Answer<'_, Vec<(Uuid, bool)>> {
-        const SQL: &str = "SELECT vault_id, iif(count(*) = count(erased_index), 1, 0)
+    fn draft_erasures(&self, case: Uuid) -> Answer<'_, Vec<(Uuid, Uuid, bool)>> {
+        const SQL: &str = "SELECT id, vault_id, iif(count(*) = count(erased_index), 1, 0)
              FROM erasures CROSS JOIN portal_drafts ON vault_id = submission WHERE case_id = ?
-             GROUP BY vault_id ORDER BY vault_id";
+             GROUP BY id, vault_id ORDER BY vault_id";
         async move {
             let query = db::query_as(SQL).bind(case.as_bytes().to_vec());
-            let rows: Vec<(Vec<u8>, bool)> = query.fetch_all(&self.readers).await?;
-            rows.iter().map(|(id, is_done)| Ok((submission_of(id)?, *is_done))).collect()
+            let rows: Vec<(Vec<u8>, Vec<u8>, bool)> = query.fetch_all(&self.readers).await?;
+            rows.iter()
+                .map(|(id, vault, is_done)| {
+                    Ok((submission_of(id)?, submission_of(vault)?, *is_done))
+                })
+                .collect()
         }
         .boxed()
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use attestry_proof::size::LeafIndex;
+use attestry_proof::{hash::Hash, size::LeafIndex};
 use futures_util::{FutureExt as _, future::BoxFuture};
 use uuid::Uuid;
 
@@ -14,7 +14,7 @@ use crate::{
     db::{self, Connection},
     ledger::{Ledger as _, PurposeSet, StoreError, StoredPayload},
     notifications::outbox::{NewMessage, OutboxChange},
-    releases::recalls::{Recalls, ReleasedFor, Unnotified},
+    releases::recalls::{Recalls, ReleasedFor, ReleasedVersion, Unnotified},
     sql::notifications::outbox,
 };
 
@@ -39,6 +39,19 @@ const RELEASED_FOR: &str = "WITH removed (at) AS MATERIALIZED (
      CROSS JOIN releases ON releases.id = member.release AND releases.leaf_index IS NOT NULL
      CROSS JOIN removed ON TRUE
      WHERE member.submission = ?1 GROUP BY releases.purpose ORDER BY releases.purpose";
+
+const HAS_STANDING_TAKEDOWN: &str = "SELECT EXISTS (SELECT 1 FROM case_submissions
+     CROSS JOIN cases ON cases.id = case_submissions.case_id
+     CROSS JOIN case_history AS asked ON asked.case_id = cases.id AND asked.state = 'propagating'
+     WHERE submission = ?1
+         AND NOT EXISTS (SELECT 1 FROM case_history AS later
+             WHERE later.case_id = cases.id AND later.leaf_index > asked.leaf_index AND later.state = 'restored')
+         AND (cases.state <> 'closed' OR locked = 1 OR NOT EXISTS
+             (SELECT 1 FROM erasures WHERE erasures.submission = ?1 AND erasures.case_id = cases.id)))";
+
+const VERSIONS_RELEASED: &str = "SELECT releases.purpose, releases.leaf_index, request, deliverable
+     FROM release_members CROSS JOIN releases ON releases.id = release AND releases.leaf_index IS NOT NULL
+     WHERE submission = ?";
 
 const STATUS_BEFORE: &str = "SELECT leaf_index FROM entries INDEXED BY entries_by_subject
      WHERE subject = ? AND leaf_index < ? AND content_type = 'application/vnd.attestry.status+json'
@@ -67,6 +80,29 @@ async fn released_for(
         })
     };
     rows.into_iter().map(released).collect()
+}
+
+async fn versions_released(
+    ledger: &SqlLedger,
+    submission: Uuid,
+) -> Result<Option<Vec<ReleasedVersion>>, StoreError> {
+    let id = submission.as_bytes().as_slice();
+    let stands: bool =
+        db::query_scalar(HAS_STANDING_TAKEDOWN).bind(id).fetch_one(&ledger.readers).await?;
+    if stands {
+        return Ok(None);
+    }
+    let rows: Vec<(u8, i64, Vec<u8>, Vec<u8>)> =
+        db::query_as(VERSIONS_RELEASED).bind(id).fetch_all(&ledger.readers).await?;
+    let version = |(bit, index, request, deliverable): (u8, i64, Vec<u8>, Vec<u8>)| {
+        Some(ReleasedVersion {
+            purpose: PurposeSet::from_bits(bit)?.iter().next()?,
+            index: index_of(index).ok()?,
+            manifests: [Hash::from_slice(&request)?, Hash::from_slice(&deliverable)?],
+        })
+    };
+    let versions: Option<Vec<_>> = rows.into_iter().map(version).collect();
+    versions.ok_or_else(|| corrupt("release", 0)).map(Some)
 }
 
 async fn status_before(
@@ -122,6 +158,13 @@ impl Recalls for SqlLedger {
         submission: Uuid,
     ) -> BoxFuture<'_, Result<Vec<ReleasedFor>, StoreError>> {
         released_for(self, submission).boxed()
+    }
+
+    fn versions_released(
+        &self,
+        submission: Uuid,
+    ) -> BoxFuture<'_, Result<Option<Vec<ReleasedVersion>>, StoreError>> {
+        versions_released(self, submission).boxed()
     }
 
     fn status_before(
