@@ -29,6 +29,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             output.line(format_args!("  {label}: {}", values.join(", ")));
         }
     }
+    if found.state == "reviewed" {
+        output
+            .line("  accepted, but not cleared for any purpose; its page in the browser says why");
+    }
     output.json(&found);
     Ok(ExitCode::SUCCESS)
 }

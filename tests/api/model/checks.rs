@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 use super::{
     World,
-    facts::{Case, Delivery, PILOT, Submission, content, digest},
+    facts::{Case, Delivery, Hold, OPERATIONS, PILOT, Scope, Submission, content, digest},
 };
 use crate::support::wait::eventually;
 
@@ -120,7 +120,13 @@ impl World {
                 || it.is_withdrawn
                 || it.withdrawn_purposes.contains(&copy.purpose);
             let is_deferred = !is_cleared && facts.holds.iter().any(|hold| facts.reaches(hold, it));
+            // A hold of `operations` on a person follows them into other programs only for work that is still stored.
+            let is_remote =
+                |hold: &Hold| hold.office == OPERATIONS && matches!(hold.scope, Scope::Person(_));
             let required = match () {
+                () if it.is_erased && facts.holds.iter().any(is_remote) && told.is_some() => {
+                    continue;
+                }
                 () if is_deferred => Some(Disposition::Suspended),
                 () if is_void => Some(Disposition::Recalled),
                 () if is_clean && is_cleared => None,

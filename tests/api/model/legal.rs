@@ -67,7 +67,17 @@ impl World {
             }
             (signed, _) => signed,
         };
-        let (id, preserves_only, seat) = (matter_id(), self.dice.below(3) == 0, self.active_seat());
+        let preserves_only = self.dice.below(3) == 0;
+        self.place_hold(office, (scope, signed, listed), preserves_only).await;
+    }
+
+    pub async fn place_hold(
+        &mut self,
+        office: usize,
+        (scope, signed, listed): (Scope, HoldScope, BTreeSet<Uuid>),
+        preserves_only: bool,
+    ) {
+        let (id, seat) = (matter_id(), self.active_seat());
         let seat = Some(&self.facts.seats[seat]).filter(|it| it.program == office);
         let (officer, set) =
             (&self.offices[office].first, if preserves_only { "preservation" } else { "hold" });
@@ -191,9 +201,14 @@ impl World {
         let has_copy = |it: &Submission| may(it) && it.stored().into_iter().any(in_draft);
         let copied = self.dice.pick(&facts.submissions, has_copy);
         let Some(at) = copied.or_else(|| self.dice.pick(&facts.submissions, may)) else { return };
-        let (server, it) = (&self.server, &facts.submissions[at]);
-        let stored = Vec::from_iter(it.stored());
+        let stored = Vec::from_iter(facts.submissions[at].stored());
         let file = stored.get(self.dice.below(2 * stored.len())).copied();
+        self.object_to(at, file).await;
+    }
+
+    pub async fn object_to(&mut self, at: usize, file: Option<usize>) {
+        let (server, facts) = (&self.server, &self.facts);
+        let it = &facts.submissions[at];
         let officer = &self.offices[facts.seat_of(it).program].first;
         // The notice names the contractor, who must stay known.
         let address = facts.people[facts.seat_of(it).person].as_deref().unwrap_or("Someone");

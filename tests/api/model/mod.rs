@@ -11,13 +11,16 @@ mod work;
 
 use std::collections::BTreeSet;
 
-use attestry_proof::hash::Hash;
+use attestry_proof::{
+    hash::Hash,
+    payload::{hold::HoldScope, withdrawal::Purpose},
+};
 use serde_json::json;
 
-use self::facts::{Facts, PROGRAMS};
+use self::facts::{Facts, PILOT, PROGRAMS, Scope};
 use crate::api::{
     clock,
-    support::{Member, Server, fsck, record_calls},
+    support::{Member, Server, fsck, new_id, record_calls},
 };
 
 const STEPS: usize = 60;
@@ -25,7 +28,7 @@ const STEPS: usize = 60;
 #[tokio::test]
 async fn random_histories_keep_every_promise() {
     let (calls, mut seen) = (record_calls(), BTreeSet::new());
-    for seed in [1, 2] {
+    for seed in [1018, 1423] {
         seen.extend(run(seed, STEPS).await);
     }
     // Otherwise a change to the generator could make the test pass without trying anything.
@@ -53,6 +56,32 @@ async fn random_histories_keep_every_promise() {
     ];
     assert_eq!(seen, BTreeSet::from(situations));
     routes::require_all_covered(&calls.borrow());
+}
+
+/// Random sequences rarely get this far.
+#[tokio::test]
+async fn only_the_version_with_an_erased_file_stays_recalled_also_under_a_preservation_hold() {
+    let mut world = Box::pin(World::new(1)).await;
+    world.facts.files = 1;
+    world.submit_as(new_id(), 0, 0).await;
+    for is_amendment in [false, true] {
+        while is_amendment && world.facts.submissions[0].current().contains(&0) {
+            world.amend_files().await;
+        }
+        world.review().await;
+        world.settle().await;
+        world.waive().await;
+        world.settle().await;
+        world.release_for(PILOT, Purpose::Training).await;
+    }
+    assert_eq!(world.facts.submissions[0].copies.len(), 2);
+    Box::pin(world.object_to(0, Some(0))).await;
+    world.confirm_deletion().await;
+    world.settle().await;
+    assert!(world.facts.may_be_released(&world.facts.submissions[0], Purpose::Training));
+    let everything = (Scope::Program, HoldScope::Program, BTreeSet::new());
+    Box::pin(world.place_hold(PILOT, everything, true)).await;
+    fsck(world.server).await;
 }
 
 /// `MODEL_SEEDS=FIRST..END` and `MODEL_STEPS` choose other sequences.

@@ -108,7 +108,8 @@ impl World {
         let is_their_draft = |it: &PortalDraft| (it.person, PILOT) == (person, program);
         let work = || facts.submissions.iter().filter(|it| is_theirs(facts.seat_of(it)));
         let mut drafts = facts.drafts.iter().filter(|it| is_their_draft(it) && it.is_stored);
-        let is_disputed = work().any(|it| facts.is_held(it) || facts.is_locked(it))
+        let is_disputed = work()
+            .any(|it| facts.is_held(it) || it.is_recalled || !it.is_erased && facts.is_locked(it))
             || drafts.any(|it| facts.is_draft_held(it))
             || facts.holds.iter().filter(|hold| hold.office == program).any(|hold| {
                 hold.custodian == Some(person)

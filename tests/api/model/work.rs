@@ -66,7 +66,7 @@ impl World {
         self.submit_as(id.unwrap(), seat, file).await;
     }
 
-    async fn submit_as(&mut self, id: Uuid, seat: usize, file: usize) {
+    pub async fn submit_as(&mut self, id: Uuid, seat: usize, file: usize) {
         let Some(mut work) = self.store(id, seat, &[file]).await else { return };
         let is_adverse = self.dice.below(5) == 0;
         println!("  file {file} by seat {seat}, adverse: {is_adverse}");
@@ -269,6 +269,10 @@ impl World {
 
     pub async fn release(&mut self) {
         let (program, purpose) = (self.dice.below(3) / 2, Purpose::ALL[self.dice.below(2)]);
+        self.release_for(program, purpose).await;
+    }
+
+    pub async fn release_for(&mut self, program: usize, purpose: Purpose) {
         let (server, office, facts) = (&self.server, &self.offices[program], &self.facts);
         let (path, version) =
             (format!("/api/v1/programs/{}/releases", PROGRAMS[program]), server.size().0);

@@ -33,6 +33,19 @@ use crate::{
 /// Most files whose text is extracted, so that the index of a pack stays within its limit.
 const TEXTS_MAX: usize = MAX_PACK_FILES / 4;
 
+/// Most bytes of one submission that are kept in memory, because its versions mostly share their files.
+const RECENT_BYTES_MAX: u64 = 16 << 20;
+/// Larger files cost more to copy than to open.
+const SMALL_BYTES_MAX: u64 = 256 << 10;
+
+/// Small files that were read under one ID, each with its MD5.
+#[derive(Default)]
+struct Recent {
+    id: Uuid,
+    bytes: u64,
+    files: BTreeMap<Hash, (Vec<u8>, [u8; 16])>,
+}
+
 /// The files of one archive, while it is written on a thread of its own.
 pub(super) struct Natives<'a> {
     service: &'a AuditService,
@@ -41,6 +54,7 @@ pub(super) struct Natives<'a> {
     scanner: Option<Arc<Scanner>>,
     /// For each file that was read, whether it has text.
     texts: BTreeMap<Hash, bool>,
+    recent: Recent,
 }
 
 impl PackRequest {
@@ -58,7 +72,7 @@ impl<'a> Natives<'a> {
     ) -> io::Result<Self> {
         let scanner = is_production.then(|| service.intake.transcriber(false));
         let scanner = scanner.transpose().map_err(io::Error::other)?;
-        Ok(Self { service, runtime, scanner, texts: BTreeMap::new() })
+        Ok(Self { service, runtime, scanner, texts: BTreeMap::new(), recent: Recent::default() })
     }
 
     pub(super) fn has_text(&self, file: Hash) -> bool {
@@ -72,6 +86,14 @@ impl<'a> Natives<'a> {
         native: &Native,
         pack: &mut PackWriter<impl Write>,
     ) -> io::Result<[u8; 16]> {
+        if self.recent.id != id {
+            self.recent = Recent { id, ..Recent::default() };
+        }
+        if let Some((bytes, md5)) = self.recent.files.get(&native.sha256) {
+            pack.add(&native.path, bytes)?;
+            return Ok(*md5);
+        }
+        let is_kept = native.size <= SMALL_BYTES_MAX && self.recent.bytes < RECENT_BYTES_MAX;
         let Self { service, runtime, .. } = *self;
         let opened = runtime.block_on(service.kernel.vault.open_file(id, native.sha256, None));
         let mut pieces = Box::pin(opened.map_err(io::Error::other)?.into_stream());
@@ -85,7 +107,7 @@ impl<'a> Natives<'a> {
             let piece = piece.map_err(io::Error::other)?;
             md5.update(&piece);
             file.write_all(&piece)?;
-            bytes.extend_from_slice(if scanner.is_some() { &piece } else { &[] });
+            bytes.extend_from_slice(if is_kept || scanner.is_some() { &piece } else { &[] });
         }
         let found = file.close();
         if found != native.sha256 {
@@ -100,7 +122,12 @@ impl<'a> Natives<'a> {
                 pack.add(&production::text_path(native.sha256), text.as_bytes())?;
             }
         }
-        Ok(md5.finalize().into())
+        let md5 = md5.finalize().into();
+        if is_kept {
+            self.recent.bytes += native.size;
+            self.recent.files.insert(native.sha256, (bytes, md5));
+        }
+        Ok(md5)
     }
 
     /// The lines of a submission in the load file of a production, whose natives are in this directory.

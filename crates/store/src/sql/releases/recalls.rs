@@ -33,7 +33,9 @@ const RELEASED_FOR: &str = "WITH removed (at) AS MATERIALIZED (
      SELECT releases.purpose, max(releases.leaf_index), max(iif(releases.leaf_index < removed.at AND NOT EXISTS (
              SELECT 1 FROM submissions CROSS JOIN clearances ON clearances.submission = submissions.id
              WHERE submissions.id = ?1 AND attested_index > removed.at AND clearances.purpose = releases.purpose
-                 AND clearances.request = member.request AND clearances.deliverable = member.deliverable),
+                 AND clearances.request = member.request AND clearances.deliverable = member.deliverable
+                 AND EXISTS (SELECT 1 FROM entries WHERE entries.subject = ?1 AND entries.leaf_index > removed.at
+                     AND entries.leaf_hash = clearances.leaf_hash)),
          releases.leaf_index, NULL))
      FROM release_members AS member
      CROSS JOIN releases ON releases.id = member.release AND releases.leaf_index IS NOT NULL
