@@ -15,7 +15,7 @@ use attestry_export::{
 use attestry_proof::{
     cose::Subject,
     custody::{CustodyEvent, CustodyRecord, to_csv},
-    payload::StatementKind,
+    payload::{StatementKind, redaction_check::Originals},
 };
 use attestry_service::kernel::own_ids::is_own_id;
 use uuid::Uuid;
@@ -92,7 +92,9 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             output.line(format_args!("│   existed by {existed_by}, according to {authority}"));
         }
         output.line(format_args!("│   leaf {}", event.leaf_hash));
-        for (label, value) in event.summary.iter().flatten().filter(|_| arguments.full) {
+        let lines = event.summary.iter().flatten();
+        for (label, value) in lines.filter(|(label, _)| arguments.full || label == Originals::LABEL)
+        {
             output.line(format_args!("│     {label:<28}  {value}"));
         }
     }

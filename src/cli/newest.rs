@@ -2,7 +2,11 @@
 
 use attestry_api::intake::submissions::CustodyInfo;
 use attestry_client::Client;
-use attestry_proof::{hash::Hash, manifest::Role, payload::StatementKind};
+use attestry_proof::{
+    hash::Hash,
+    manifest::Role,
+    payload::{StatementKind, redaction_check::Originals},
+};
 use attestry_service::registration::interview::earlier::Newest;
 use uuid::Uuid;
 
@@ -22,11 +26,20 @@ pub async fn newest_about(client: &Client, submission: Uuid) -> Result<Newest, F
         let leaf = Hash::from_hex(&event.leaf_hash)
             .ok_or_else(|| Failure::service("the service returned a malformed leaf hash"))?;
         newest.add(kind, side_of(event, kind), leaf);
+        if kind == StatementKind::RedactionCheck {
+            newest.set_originals(originals_of(event));
+        }
     }
     match newest.leaves().is_empty() {
         true => Err(Failure::refused("this submission has no attestation")),
         false => Ok(newest),
     }
+}
+
+/// What a `redaction-check` says about the original files.
+fn originals_of(event: &CustodyInfo) -> Option<Originals> {
+    let (_, value) = event.summary.iter().flatten().find(|(label, _)| label == Originals::LABEL)?;
+    Originals::ALL.iter().copied().find(|originals| originals.meaning() == value.as_str())
 }
 
 /// Which side a manifest lists.

@@ -28,6 +28,8 @@ pub enum Command {
     /// List submissions that are due for disposal (legal officers, auditors), or set the retention
     /// period (administrators).
     Retention(RetentionArguments),
+    /// Show whether files may be uploaded before they are anonymized, or set it (administrators).
+    Originals(OriginalsArguments),
     /// Show a program's data use agreement, or set it (administrators).
     Agreement(agreement::SetArguments),
     /// List a program's submissions, for example those awaiting review.
@@ -101,6 +103,22 @@ pub struct RetentionArguments {
     caller: Caller,
 }
 
+/// A program, and its new rule for original files.
+#[derive(clap::Args)]
+pub struct OriginalsArguments {
+    /// Program name.
+    name: String,
+    /// Forbid uploading originals. Contractors anonymize on their own device, and portals cannot
+    /// prepare drafts.
+    #[arg(long, conflicts_with = "allow")]
+    forbid: bool,
+    /// Allow uploading originals, as a new program does.
+    #[arg(long)]
+    allow: bool,
+    #[command(flatten)]
+    caller: Caller,
+}
+
 /// Which work.
 #[derive(clap::Args)]
 pub struct WorkArguments {
@@ -121,6 +139,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Forget(arguments) => forget(&arguments, output),
         Command::DualControl(arguments) => super::approval::dual_control(&arguments, output),
         Command::Retention(arguments) => retention(&arguments, output),
+        Command::Originals(arguments) => originals(&arguments, output),
         Command::Agreement(arguments) => agreement::set(&arguments, output),
         Command::Work(arguments) => work(&arguments, output),
     }
@@ -244,6 +263,22 @@ fn kept_for(days: Option<u32>) -> String {
         }
         None => "no retention period is set".to_owned(),
     }
+}
+
+fn originals(arguments: &OriginalsArguments, output: &Output) -> Result<ExitCode, Failure> {
+    let OriginalsArguments { name, forbid, allow, caller } = arguments;
+    let setting = block_on(async {
+        let client = caller.connect().await?;
+        if *forbid || *allow {
+            client.set_allows_originals(name, *allow).await
+        } else {
+            client.originals_setting(name).await
+        }
+    })?;
+    let rule = if setting.allowed { "allowed" } else { "forbidden" };
+    output.line(format_args!("{name}: uploading original files is {rule}"));
+    output.json(&setting);
+    Ok(ExitCode::SUCCESS)
 }
 
 fn work(arguments: &WorkArguments, output: &Output) -> Result<ExitCode, Failure> {

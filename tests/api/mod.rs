@@ -29,6 +29,7 @@ mod manifests;
 mod members;
 mod model;
 pub mod oidc;
+mod originals;
 mod passkeys;
 mod policies;
 mod portal;

@@ -11,6 +11,7 @@ use uuid::Uuid;
 
 use crate::api::{
     clock,
+    originals::{assert_forbidden, set_allowed},
     support::{
         Answer, Call, Member, Receiver, Refusal, Server, Work, fsck, hold, hold_on, hold_release,
         review,
@@ -293,4 +294,26 @@ async fn a_service_account_has_quotas() {
     portal.erase(first).await;
     server.settle().await;
     portal.post(&request("third", OWNER, b"more")).await.status(201);
+}
+
+#[tokio::test]
+async fn a_program_that_forbids_originals_refuses_drafts_and_their_files() {
+    let server = Server::start().await;
+    server.invite_person("pilot", &["contractor"], OWNER).await;
+    let portal = Portal::new(&server, "acme", &["create"]).await;
+    let file = content("early");
+    let draft = portal.post(&request("early", OWNER, &file)).await.status(201).json();
+    let id: Uuid = draft["id"].as_str().unwrap().parse().unwrap();
+    let upload = || server.put(file_path(id, &file)).body(file.clone());
+
+    set_allowed(&server, false).await;
+    assert_forbidden(portal.send(upload()).await);
+    assert!(!is_stored(&server, id, &file).await);
+    for job in ["early", "late"] {
+        assert_forbidden(portal.post(&request(job, OWNER, &file)).await);
+    }
+
+    set_allowed(&server, true).await;
+    portal.send(upload()).await.status(204);
+    portal.prepare("late", OWNER).await;
 }

@@ -6,7 +6,7 @@
 mod accounts;
 mod matters;
 mod office;
-mod pages;
+pub mod pages;
 mod portal;
 mod programs;
 mod requests;

@@ -6,7 +6,7 @@ use attestry_api::{
     identity::{
         key_changes::ReplaceRequest,
         keys::EnrollAnswer,
-        programs::{MemberInfo, OpenRequest, ProgramInfo},
+        programs::{MemberInfo, OpenRequest, OriginalsSetting, ProgramInfo},
     },
     intake::submissions::SubmissionInfo,
     legal::retention::{RetentionInfo, RetentionRequest, RetentionSet},
@@ -70,6 +70,27 @@ impl Client {
     /// A [`Failure`] if this key may not.
     pub async fn members(&self, program: &str, from: u64) -> Result<Vec<MemberInfo>, Failure> {
         self.get_signed(&format!("/api/v1/programs/{program}/members?from={from}")).await
+    }
+
+    /// Whether a program allows uploading original files.
+    ///
+    /// # Errors
+    /// A [`Failure`] if this key may not view the program.
+    pub async fn originals_setting(&self, program: &str) -> Result<OriginalsSetting, Failure> {
+        self.get_signed(&format!("/api/v1/programs/{program}/originals")).await
+    }
+
+    /// Allows or forbids uploading original files.
+    ///
+    /// # Errors
+    /// A [`Failure`] if this key may not.
+    pub async fn set_allows_originals(
+        &self,
+        program: &str,
+        allowed: bool,
+    ) -> Result<OriginalsSetting, Failure> {
+        let path = format!("/api/v1/programs/{program}/originals");
+        self.send_json(Method::PUT, &path, &OriginalsSetting { allowed }).await
     }
 
     /// Sets for how many days a program keeps content.

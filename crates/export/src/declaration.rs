@@ -73,6 +73,10 @@ impl Signed {
         ];
         pairs(&mut document, "Who signed, and when", facts);
         self.files(&mut document);
+        if let Some(originals) = payloads().rev().find_map(Payload::originals) {
+            document
+                .note(&format!("The original files were {} to the service.", originals.meaning()));
+        }
         if !self.answers.is_empty() {
             document.section("Your answers");
             let answers = self.answers.iter().map(|(label, value)| (label.as_str(), value.clone()));

@@ -9,6 +9,7 @@ use attestry_proof::payload::flags::Flag;
 pub(crate) const NOTES: &[[&str; 3]] = &[
     ["manifest", "request: {}", "task request: {0}"],
     ["redaction-check", "residual risk: {}", "residual risk: {0:risk}"],
+    ["redaction-check", "originals {}; residual risk: {}", "original files {0}; residual risk: {1:risk}"],
     ["scan", "{}; residual risk: {}", "findings: {0}; residual risk: {1:risk}"],
     ["withdrawal", "withdrawn: {}", "{0:withdrawal}"],
     ["review", "sent-back", "sent back"],
@@ -180,6 +181,11 @@ mod tests {
         for (kind, recorded, shown) in [
             ("manifest", "request: 1 file, 9 bytes", "task request: 1 file, 9 bytes"),
             ("redaction-check", "residual risk: none-known", "residual risk: none known"),
+            (
+                "redaction-check",
+                "originals not uploaded; residual risk: none-known",
+                "original files not uploaded; residual risk: none known",
+            ),
             ("review", "sent-back", "sent back"),
             ("review", "waived: covered-text", "waived: covered text was left in the files"),
             ("clearance", "not cleared: hold, x", "not cleared: on legal hold; requirement ID: x"),

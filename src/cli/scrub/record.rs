@@ -3,7 +3,8 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    io,
+    fs::File,
+    io::{self, Read as _},
     path::{Path, PathBuf},
 };
 
@@ -14,6 +15,7 @@ use attestry_scrub::{
     anonymize::{Action, Row},
 };
 use attestry_service::intake::removals::Removals;
+use attestry_verify::digest::ContentHasher;
 use serde::{Deserialize, Serialize};
 
 use crate::cli::output::Failure;
@@ -25,6 +27,9 @@ pub(crate) struct Record {
     pub(crate) done: Removals,
     /// Values that would block a submission and that the plan keeps, with the reasons.
     pub(crate) kept: Plan,
+    /// In a sum: whether `scrub` made every one of the files.
+    #[serde(skip)]
+    pub(crate) covers_all_files: bool,
 }
 
 fn folder() -> Option<PathBuf> {
@@ -36,6 +41,17 @@ fn folder() -> Option<PathBuf> {
 
 fn file_name(size: u64, digest: Hash) -> String {
     format!("{size}-{}.json", digest.to_hex())
+}
+
+fn digest_of(path: &Path) -> io::Result<Hash> {
+    let (mut file, mut hasher) = (File::open(path)?, ContentHasher::default());
+    let mut buffer = vec![0; 64 << 10];
+    loop {
+        match file.read(&mut buffer)? {
+            0 => return Ok(hasher.finish()),
+            read => hasher.update(&buffer[..read]),
+        }
+    }
 }
 
 impl Record {
@@ -64,16 +80,19 @@ impl Record {
         }
     }
 
-    /// Saves it, unless there is nothing to say.
+    /// Saves it. With nothing to say, an empty file marks the copy as one that `scrub` made.
     pub(super) fn save(&self, size: u64, digest: Hash) -> Result<(), Failure> {
-        if self.done.removed.is_empty() && self.kept.rows.is_empty() {
-            return Ok(());
-        }
         let folder = folder().ok_or_else(|| Failure::usage("there is no home folder"))?;
-        write(
-            &folder.join(file_name(size, digest)),
-            &serde_json::to_vec(self).map_err(Failure::usage)?,
-        )
+        let path = folder.join(file_name(size, digest));
+        if self.done.removed.is_empty() && self.kept.rows.is_empty() {
+            if !folder.is_dir() {
+                return write(&path, &[]);
+            }
+            // Not synced, because a repository has thousands. After a crash, `submit` states nothing about originals.
+            let marker = File::options().create(true).append(true).open(path);
+            return marker.map(drop).map_err(Failure::usage);
+        }
+        write(&path, &serde_json::to_vec(self).map_err(Failure::usage)?)
     }
 
     /// The sum of the records of these files, each given with its size. A file that was edited since has none.
@@ -85,12 +104,13 @@ impl Record {
         };
         let sizes: BTreeSet<u64> =
             folder.read_dir().into_iter().flatten().filter_map(size_of).collect();
-        let files: BTreeMap<&Path, u64> = files.filter(|(_, size)| sizes.contains(size)).collect();
+        let files: BTreeMap<&Path, u64> = files.collect();
+        sum.covers_all_files = true;
         for (path, size) in files {
-            let bytes = std::fs::read(path).ok();
-            let Some(record) = bytes.and_then(|it| Self::load(size, Hash::of(&it))) else {
-                continue;
-            };
+            let digest = if sizes.contains(&size) { digest_of(path).ok() } else { None };
+            sum.covers_all_files &=
+                digest.is_some_and(|it| folder.join(file_name(size, it)).exists());
+            let Some(record) = digest.and_then(|it| Self::load(size, it)) else { continue };
             sum.done.merge(record.done);
             record.kept.rows.iter().for_each(|row| sum.keep(row));
         }

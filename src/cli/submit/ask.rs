@@ -5,7 +5,7 @@ use std::io::{BufRead as _, Read as _, Write as _};
 use attestry_api::intake::submissions::ProfileInfo;
 use attestry_client::Client;
 use attestry_policy::{clauses::ClauseCatalogue, questions::Further};
-use attestry_proof::payload::codes::ListedOccupation;
+use attestry_proof::payload::{Payload, codes::ListedOccupation, redaction_check::Originals};
 use attestry_service::registration::interview::{
     questions::{Input, Interview, Question, Section},
     remembered::Remembered,
@@ -97,6 +97,9 @@ impl Asking {
         }
         for row in Wording::english(&self.interview).rows(&self.replies) {
             tell_row(&row.label, &row.value);
+        }
+        if let Some(originals) = reading.payloads().find_map(Payload::originals) {
+            tell_row(Originals::LABEL, originals.meaning());
         }
         reading.warn(output);
         if yes {

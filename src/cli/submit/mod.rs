@@ -24,11 +24,13 @@ use attestry_platform::{entropy::OsEntropy, keys::Signer as _};
 use attestry_proof::{
     cose::{SignedStatement, key::encode_key_set},
     manifest::RequestPart,
-    payload::Payload,
+    payload::{Payload, redaction_check::Originals},
     size::LeafIndex,
 };
 use attestry_service::registration::interview::{
-    declare::ScanFacts, earlier::Newest, report::SearchReport,
+    declare::{ScanFacts, with_originals},
+    earlier::Newest,
+    report::SearchReport,
 };
 use indicatif::{ProgressBar, ProgressStyle};
 use uuid::Uuid;
@@ -274,12 +276,14 @@ async fn prepare_selected(
         return Ok(signed);
     }
     client.require_clock()?;
+    let claimed = record.covers_all_files.then_some(Originals::NotUploaded);
+    let originals = submission.amends.map_or(claimed, |newest| newest.next_originals(claimed));
     let mut asking = None;
     let drafted = if let Some(answers) = &answers {
         let searched = search::search(submission, &found, rules, None, output)?;
         let (known, progress) = ((&catalogue, &searched), progress(output, "hashing"));
         prepare::draft(submission, &found, known, &OsEntropy, &progress, |context, sides, salt| {
-            answers.statements(context, sides, salt)
+            with_originals(answers.statements(context, sides, salt)?, originals)
         })?
     } else {
         let asking = asking.insert(ask::Asking::begin(client, &catalogue).await?);
@@ -292,7 +296,8 @@ async fn prepare_selected(
         };
         let (known, progress) = ((&catalogue, &searched), progress(output, "hashing"));
         prepare::draft(submission, &found, known, &OsEntropy, &progress, |context, sides, salt| {
-            asking.interview.statements((&checked, &facts), context, sides, salt)
+            let payloads = asking.interview.statements((&checked, &facts), context, sides, salt)?;
+            with_originals(payloads, originals)
         })?
     };
     drafted.refuse_banned(client).await?;

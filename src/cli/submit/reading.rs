@@ -81,7 +81,7 @@ impl<'a> Reading<'a> {
         self
     }
 
-    fn payloads(&self) -> impl Iterator<Item = &'a Payload> {
+    pub(super) fn payloads(&self) -> impl Iterator<Item = &'a Payload> {
         self.parts.iter().filter_map(|part| match part {
             Part::Payload(payload) => Some(*payload),
             Part::Text(_) => None,

@@ -78,7 +78,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         "POST /submissions/{id}/withdraw" | "POST /submissions/withdraw" => {
             "scope=everything&reason=changed-mind".to_owned()
         }
-        "POST /submissions/new/copies" => {
+        "POST /submissions/new/copies"
+        | "POST /submissions/new/view"
+        | "POST /submissions/new/check" => {
             let file = json!({ "part": "prompt", "name": "a.txt", "size": 2, "mayStay": false });
             let head = json!({
                 "files": [file], "title": "Memo", "names": "", "party": "", "plan": { "rows": [] },
@@ -108,7 +110,7 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
 }
 
 /// What statements about work are made of, as the page for it sends that.
-fn handed_in(server: &Server, submission: Uuid) -> Value {
+pub fn handed_in(server: &Server, submission: Uuid) -> Value {
     let content = b"The work.\n";
     let openings = [Role::Request, Role::Deliverable].map(|role| {
         let file = FileRecord {

@@ -65,6 +65,7 @@ pub fn form(route: &str, caller: &str, browser: Option<&Browser>) -> String {
         "POST /agreement" => format!("shown={}", Hash::of(AGREEMENT.as_bytes())),
         "POST /program/new" => format!("name=page-{caller}&clearance=standard&risk=low"),
         "POST /program/retention" => "days=36500".to_owned(),
+        "POST /program/originals" => "allowed=true".to_owned(),
         "POST /program/agreement" => format!("text={}", AGREEMENT.replace(' ', "+")),
         "POST /program/release" => format!("version=page-{caller}&purpose=evaluation"),
         "POST /program/invite" => "name=Ann&email=ann%40example.org&role=contractor".to_owned(),

@@ -60,6 +60,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/programs/{name}/inventory", PROGRAMS),
     ("GET /api/v1/programs/{name}/retention", PROGRAMS),
     ("PUT /api/v1/programs/{name}/retention", PROGRAMS),
+    ("GET /api/v1/programs/{name}/originals", PROGRAMS),
+    ("PUT /api/v1/programs/{name}/originals", PROGRAMS),
     ("POST /api/v1/programs/{name}/releases", PROGRAMS),
     ("GET /api/v1/programs/{name}/releases", PROGRAMS),
     ("GET /api/v1/programs/{name}/releases/{version}", PROGRAMS),
@@ -226,6 +228,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /review/{id}/both", WORK),
     ("GET /review/{id}/changes", WORK),
     ("GET /review/{id}/files/{sha256}", WORK),
+    ("GET /review/{id}/files/{sha256}/view", WORK),
     ("GET /review/{id}/files/{sha256}/picture", WORK),
     ("GET /review/{id}/files/{sha256}/pages/{page}", WORK),
     ("GET /submissions/{id}/cases/{case}", WORK),
@@ -235,6 +238,9 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /drafts/{id}", LOG),
     ("GET /submissions/new", SESSIONS),
     ("POST /submissions/new/copies", &["by session"]),
+    ("POST /submissions/new/view", &["by session"]),
+    ("POST /submissions/new/check", &["by session"]),
+    ("GET /submissions/new/rules", &["by session"]),
     ("POST /submissions/new/statements", WRITTEN),
     ("GET /submissions/{id}", WORK),
     ("GET /submissions/{id}/amend", WORK),
@@ -269,6 +275,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /program/new", LOG),
     ("GET /program/retention", LOG),
     ("POST /program/retention", LOG),
+    ("POST /program/originals", LOG),
     ("GET /program/agreement", LOG),
     ("POST /program/agreement", LOG),
     ("GET /program/approvals", LOG),
@@ -437,6 +444,13 @@ async fn program(world: &World, route: &str, target: &str, caller: &Caller) -> O
         "PUT /api/v1/programs/{name}/retention" => {
             let path = format!("/api/v1/programs/{}/retention", World::program(target));
             server.put(path).json(&json!({ "days": 36_500 }))
+        }
+        "GET /api/v1/programs/{name}/originals" => {
+            server.get(format!("/api/v1/programs/{}/originals", World::program(target)))
+        }
+        "PUT /api/v1/programs/{name}/originals" => {
+            let path = format!("/api/v1/programs/{}/originals", World::program(target));
+            server.put(path).json(&json!({ "allowed": true }))
         }
         "POST /api/v1/programs/{name}/releases/{version}/links" => {
             let program = World::program(target);

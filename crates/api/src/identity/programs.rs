@@ -50,6 +50,13 @@ pub struct ProgramInfo {
     pub client: Option<String>,
 }
 
+/// A program's rule for original files.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct OriginalsSetting {
+    /// Whether contractors and portals may upload files that are not anonymized yet.
+    pub allowed: bool,
+}
+
 /// A key and its holder.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct MemberInfo {

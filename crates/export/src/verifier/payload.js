@@ -31,6 +31,7 @@ function parsePayload(bytes, statement) {
   if (kind === "case-step" && payload.body?.to === "countered" && typeof payload.arrived_on === "string") members.push("arrived_on");
   const hasOptionalMembers = payload.schema === 2 && STATEMENT_TYPES[kind].id === "envelope.subject";
   if (hasOptionalMembers && kind === "task-authority" && "title" in payload) members.push("title");
+  if (hasOptionalMembers && kind === "redaction-check" && "originals" in payload) members.push("originals");
   const isForm = hasMembers(payload, members) && (payload.schema === 1 || hasOptionalMembers) &&
     typeof payload.body === "object" && payload.body !== null &&
     (isPublic || hashOfBase64url(payload.salt) !== null) &&

@@ -113,7 +113,11 @@ impl CustodyEvent {
                     self.configuration = Some(*rules_sha256);
                     self.before = vec![content("scan report", *report_sha256)];
                 }
-                self.note = Some(format!("residual risk: {}", said.residual_risk));
+                let risk = format!("residual risk: {}", said.residual_risk);
+                self.note = Some(match payload.originals() {
+                    Some(originals) => format!("originals {}; {risk}", originals.meaning()),
+                    None => risk,
+                });
             }
             Payload::Withdrawal(said) => {
                 let said = said.body();

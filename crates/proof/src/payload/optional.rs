@@ -13,6 +13,7 @@ use super::{
     fields::Date,
     json,
     kind::StatementKind as Kind,
+    redaction_check::Originals,
     summary::Lines,
 };
 
@@ -255,6 +256,28 @@ impl Payload {
         match self {
             Self::TaskAuthority(said) => said.title(),
             _ => None,
+        }
+    }
+
+    /// Whether the original files were uploaded, which a `redaction-check` of schema 2 may state.
+    #[must_use]
+    pub fn originals(&self) -> Option<Originals> {
+        match self {
+            Self::RedactionCheck(said) => said.originals(),
+            _ => None,
+        }
+    }
+
+    /// The same `redaction-check` with this member, and so in schema 2; unchanged for `None` and for other types.
+    ///
+    /// # Errors
+    /// [`PayloadError::TooLarge`].
+    pub fn with_originals(self, originals: Option<Originals>) -> Result<Self, PayloadError> {
+        match (self, originals) {
+            (Self::RedactionCheck(said), Some(originals)) => {
+                said.with_originals(originals).map(Self::from)
+            }
+            (payload, _) => Ok(payload),
         }
     }
 }

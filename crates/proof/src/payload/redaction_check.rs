@@ -209,6 +209,30 @@ pub enum Substance {
     Secret(Passage),
 }
 
+words! {
+    /// Whether the service received the files as they were before redaction.
+    Originals {
+        /// It did, from the contractor or from a portal.
+        Uploaded = "uploaded",
+        /// It received only the redacted copies.
+        NotUploaded = "not-uploaded",
+    }
+}
+
+impl Originals {
+    /// Label of its line in a summary.
+    pub const LABEL: &'static str = "Original files";
+
+    /// The value in plain words, as a summary shows it.
+    #[must_use]
+    pub const fn meaning(self) -> &'static str {
+        match self {
+            Self::Uploaded => "uploaded",
+            Self::NotUploaded => "not uploaded",
+        }
+    }
+}
+
 impl AttestationBody for RedactionCheck {
     const KIND: StatementKind = StatementKind::RedactionCheck;
 

@@ -53,8 +53,9 @@ strings! {
 }
 
 /// Members of a frame that only one type of payload may have.
-const ONLY_IN: [(&str, StatementKind); 5] = [
+const ONLY_IN: [(&str, StatementKind); 6] = [
     ("title", StatementKind::TaskAuthority),
+    ("originals", StatementKind::RedactionCheck),
     ("arrived_on", StatementKind::CaseStep),
     ("flags", StatementKind::Clearance),
     ("recall", StatementKind::Status),
@@ -104,6 +105,9 @@ fn specialized(
         }
     }
     in_schema_1.push(json!({ "not": { "required": ["title"] } }));
+    if kind == StatementKind::RedactionCheck {
+        in_schema_1.push(json!({ "not": { "required": ["originals"] } }));
+    }
     frame["if"] = json!({ "properties": { "schema": { "const": SCHEMA_VERSION } } });
     frame["then"] = json!({ "allOf": in_schema_1 });
     frame

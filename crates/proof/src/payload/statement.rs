@@ -20,6 +20,7 @@ use super::{
     optional::{ANY_TIME, OPTIONAL_SCHEMA_VERSION, Omitted, is_schema_2},
     policy_version::PolicyVersion,
     recall::Recall,
+    redaction_check::Originals,
     status::Status,
     succession::Succession,
     summary::Summary,
@@ -157,6 +158,9 @@ pub(super) struct AttestationJson<B> {
     /// Only in a `task-authority` of schema 2.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     title: Option<Line>,
+    /// Only in a `redaction-check` of schema 2.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    originals: Option<Originals>,
     #[serde(skip)]
     omitted: Omitted,
 }
@@ -294,7 +298,17 @@ impl<B: AttestationBody> Attestation<B> {
     pub fn new(salt: Salt, envelope: Envelope, body: B) -> Result<Self, PayloadError> {
         let kind = B::KIND;
         let (schema, title, omitted) = (SCHEMA_VERSION, None, Omitted::default());
-        Self(AttestationJson { schema, kind, salt, envelope, body, title, omitted }).checked()
+        Self(AttestationJson {
+            schema,
+            kind,
+            salt,
+            envelope,
+            body,
+            title,
+            originals: None,
+            omitted,
+        })
+        .checked()
     }
 
     fn decode(text: &str) -> Result<Self, PayloadError> {
@@ -313,6 +327,16 @@ impl<B: AttestationBody> Attestation<B> {
         self.0.title.as_ref().map(Line::as_str)
     }
 
+    pub(super) const fn originals(&self) -> Option<Originals> {
+        self.0.originals
+    }
+
+    pub(super) fn with_originals(mut self, originals: Originals) -> Result<Self, PayloadError> {
+        self.0.schema = OPTIONAL_SCHEMA_VERSION;
+        self.0.originals = Some(originals);
+        self.checked()
+    }
+
     /// What every attestation says.
     #[must_use]
     pub const fn envelope(&self) -> &Envelope {
@@ -322,6 +346,7 @@ impl<B: AttestationBody> Attestation<B> {
     pub(super) fn summarize(&self, summary: &mut Summary) {
         summary.add("Statement", self.0.kind);
         summary.add_some("Title", self.0.title.as_ref());
+        summary.add_some(Originals::LABEL, self.0.originals.map(Originals::meaning).as_ref());
         self.0.body.summarize(summary);
         self.0.envelope.summarize(summary);
         summary.add("Salt", self.0.salt);
@@ -339,6 +364,10 @@ impl<B: AttestationBody> Attestation<B> {
         let may_have_title = has_optional_members && B::KIND == StatementKind::TaskAuthority;
         if self.0.title.is_some() && !may_have_title {
             return Err(PayloadError::field("title", FieldProblem::Unexpected));
+        }
+        let may_have_originals = has_optional_members && B::KIND == StatementKind::RedactionCheck;
+        if self.0.originals.is_some() && !may_have_originals {
+            return Err(PayloadError::field("originals", FieldProblem::Unexpected));
         }
         envelope.validate(B::KIND)?;
         self.0.body.validate(&envelope)

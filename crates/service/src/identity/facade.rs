@@ -109,6 +109,20 @@ delegate! {
         after: Option<Hash>,
         limit: u32,
     ) -> Result<Vec<(Invitation, Option<PersonProfile>)>, ServiceError>;
+    async fn allows_originals(&'a self, program: &'a str) -> Result<bool, ServiceError>;
+    async fn require_originals_allowed(&'a self, program: &'a str) -> Result<(), ServiceError>;
+    #[doc(hidden)]
+    async fn originals_setting(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+    ) -> Result<bool, ServiceError>;
+    async fn set_allows_originals(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+        allowed: bool,
+    ) -> Result<(), ServiceError>;
     async fn open_program(
         &'a self,
         caller: &'a KeyRecord,

@@ -11,6 +11,7 @@ pub(crate) mod fingerprint;
 pub mod invitee;
 pub(crate) mod mailbox;
 pub mod members;
+mod originals;
 #[doc(hidden)]
 pub mod passkeys;
 mod personal_data;

@@ -130,6 +130,9 @@ impl PortalService {
         {
             return Ok((self.show(known, Reader::Account, false).await?, Put::Unchanged));
         }
+        if !content.files.is_empty() {
+            self.identity.require_originals_allowed(&account.program).await?;
+        }
         let person = self.contractor(&account.program, &new.contractor).await?;
         let files: Vec<(Hash, bool)> =
             content.files.iter().map(|file| (file.sha256.0, is_common(&file.path))).collect();
@@ -230,6 +233,7 @@ impl PortalService {
         sha256: Hash,
     ) -> Result<(Uuid, u64), ServiceError> {
         let (draft, _) = self.draft_for(actor, id, Scope::Create).await?;
+        self.identity.require_originals_allowed(&draft.program).await?;
         let file = self.listed_file(&draft, sha256).await?;
         self.legal.refuse_erased_here(draft.vault_id, &[sha256]).await?;
         self.refuse_banned(&file).await?;

@@ -11,6 +11,7 @@ use attestry_proof::{
     payload::{
         Payload, Speaker, StatementKind,
         key_approval::KeyApproval,
+        redaction_check::Originals,
         review::{Review, ReviewVerdict},
         withdrawal::Scope,
     },
@@ -214,6 +215,13 @@ impl RegistrationService {
         self.check_answers(key, payload)?;
         self.intake.check_manifest(submission, payload).await?;
         self.check_superseded(submission, payload).await?;
+        if payload.originals() == Some(Originals::NotUploaded)
+            && Box::pin(self.is_from_portal(key, submission)).await?
+        {
+            let reason = "it says that the original files were not uploaded, but they came from a \
+                          portal; sign the draft through its signing link";
+            return Err(ServiceError::Malformed { what: "the attestation", reason: reason.into() });
+        }
         let effect = match payload {
             Payload::Withdrawal(said) => Some(Effect::Withdraw {
                 submission,

@@ -102,6 +102,23 @@ pub trait People: Send + Sync {
         program: &'a ProgramRecord,
     ) -> BoxFuture<'a, Result<bool, StoreError>>;
 
+    /// Whether a program allows uploading original files. It does until that is forbidden.
+    fn allows_originals<'a>(
+        &'a self,
+        _program: &'a str,
+    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(async { Ok(true) })
+    }
+
+    /// Allows or forbids uploading original files; returns whether the setting was stored.
+    fn set_allows_originals<'a>(
+        &'a self,
+        _program: &'a str,
+        _allowed: bool,
+    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(async { Ok(false) })
+    }
+
     /// A person by id.
     fn person(&self, id: Uuid) -> BoxFuture<'_, Result<Option<PersonRecord>, StoreError>>;
 

@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 11] = [
+const STEPS: [(&str, &str); 12] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -23,6 +23,7 @@ const STEPS: [(&str, &str); 11] = [
     ("0009_portal", include_str!("../../migrations/postgres/0009_portal.sql")),
     ("0010_persons", include_str!("../../migrations/postgres/0010_persons.sql")),
     ("0011_governance", include_str!("../../migrations/postgres/0011_governance.sql")),
+    ("0012_originals", include_str!("../../migrations/postgres/0012_originals.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.

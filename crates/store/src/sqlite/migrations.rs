@@ -57,6 +57,7 @@ pub(crate) fn ledger() -> Migrator {
         "0037_portal",
         "0038_persons",
         "0039_governance",
+        "0040_originals",
     )
 }
 

@@ -371,7 +371,13 @@ fn outcome(language: Language, kind: StatementKind, note: &str) -> Option<String
     match kind {
         Kind::Manifest => language.find("side", head),
         Kind::RedactionCheck | Kind::Scan => {
-            Some(language.say_with("event-risk", "risk", language.find("risk", last)?))
+            let risk = language.say_with("event-risk", "risk", language.find("risk", last)?);
+            let originals = match note.split_once("; ") {
+                Some(("originals uploaded", _)) => "event-originals-uploaded",
+                Some(("originals not uploaded", _)) => "event-originals-not-uploaded",
+                _ => return Some(risk),
+            };
+            Some(format!("{}; {risk}", language.say(originals)))
         }
         Kind::Withdrawal => language.find("reason", last),
         Kind::Review if head == "waived" => reasons(),
@@ -412,6 +418,8 @@ mod tests {
         assert!(refused.starts_with("Not cleared: The scan found sensitive"), "{refused}");
         assert!(refused.ends_with("submitted the same deliverable."), "{refused}");
         assert_eq!(english(Kind::Status, "uncleared").unwrap(), "Not cleared");
+        let check = english(Kind::RedactionCheck, "originals not uploaded; residual risk: low");
+        assert!(check.unwrap().starts_with("original files not uploaded; residual risk: "));
         let step = "reviewing to partly-upheld: erasure-due";
         assert_eq!(english(Kind::CaseStep, step).unwrap(), "Partly upheld");
         assert_eq!(

@@ -3,7 +3,7 @@
 use attestry_api::{
     identity::{
         keys::KeyInfo,
-        programs::{MemberInfo, OpenRequest, ProgramInfo},
+        programs::{MemberInfo, OpenRequest, OriginalsSetting, ProgramInfo},
     },
     intake::submissions::SubmissionInfo,
     problem::Problem,
@@ -41,6 +41,7 @@ const WORK_MAX: u32 = 200;
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(open, list))
+        .routes(routes!(originals, set_originals))
         .routes(routes!(members))
         .routes(routes!(forget))
         .routes(routes!(work))
@@ -105,6 +106,50 @@ async fn list(
     let programs = app.service.programs(&caller.key, &page.after, PROGRAMS_MAX).await?;
     let programs = programs.into_iter().map(|(record, profile)| ProgramInfo::new(record, profile));
     Ok(Json(programs.collect()))
+}
+
+/// Show whether a program allows uploading original files (its members).
+#[utoipa::path(
+    get, path = "/api/v1/programs/{name}/originals", operation_id = "show_originals_setting", tag = "Programs",
+    params(("name" = String, Path, description = "Program")),
+    responses(
+        (status = 200, body = OriginalsSetting, description = "The setting"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not a member of the program"),
+        (status = 404, body = Problem, description = "Program not found"),
+    ),
+    security(("request-token" = []))
+)]
+async fn originals(
+    State(app): App,
+    Path(name): Path<String>,
+    caller: Caller,
+) -> Result<Json<OriginalsSetting>, Problem> {
+    let allowed = app.service.originals_setting(&caller.key, &name).await?;
+    Ok(Json(OriginalsSetting { allowed }))
+}
+
+/// Allow or forbid uploading original files, portal drafts included (administrators).
+#[utoipa::path(
+    put, path = "/api/v1/programs/{name}/originals", operation_id = "set_originals_setting", tag = "Programs",
+    params(("name" = String, Path, description = "Program")), request_body = OriginalsSetting,
+    responses(
+        (status = 200, body = OriginalsSetting, description = "The new setting"),
+        (status = 400, body = Problem, description = "The request is malformed"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not an administrator of the program"),
+        (status = 404, body = Problem, description = "Program not found"),
+    ),
+    security(("request-token" = []))
+)]
+async fn set_originals(
+    State(app): App,
+    Path(name): Path<String>,
+    body: SignedBody,
+) -> Result<Json<OriginalsSetting>, Problem> {
+    let setting: OriginalsSetting = json_body(&body.bytes)?;
+    app.service.set_allows_originals(&body.key, &name, setting.allowed).await?;
+    Ok(Json(setting))
 }
 
 #[derive(Deserialize, IntoParams)]

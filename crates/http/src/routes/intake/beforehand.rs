@@ -48,6 +48,7 @@ async fn search(
     let id = submission_id(&id)?;
     require_content_type(&headers, FILE_SEQUENCE)?;
     app.service.writable_submission(&caller.key, Action::Upload, id).await?;
+    app.service.require_originals_allowed(&caller.key.program).await?;
     // Before anything is read: files that wait for a turn would take the room of other requests.
     let turn = turn_for(&app, &caller, &headers).await?;
     let wants_names = query.is_some_and(|query| query.split('&').any(|pair| pair == "names=true"));

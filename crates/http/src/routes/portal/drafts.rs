@@ -64,7 +64,7 @@ fn page_size(limit: Option<u32>) -> u32 {
         (status = 201, body = DraftInfo, description = "The new draft, with its signing URL and the files to upload"),
         (status = 400, body = Problem, description = "The request is malformed, or the contractor was not invited"),
         (status = 401, body = Problem, description = "Missing or revoked token"),
-        (status = 403, body = Problem, description = "The account lacks the scope create"),
+        (status = 403, body = Problem, description = "The account lacks the scope create, or the program forbids uploading originals"),
         (status = 409, body = Problem, description = "The draft is on legal hold, or a file is banned"),
         (status = 410, body = Problem, description = "The draft was erased"),
     ),

@@ -33,6 +33,7 @@ pub(crate) fn routes() -> OpenApiRouter<AppState> {
         (status = 204, description = "The file is stored"),
         (status = 400, body = Problem, description = "The bytes do not have the declared size or hash"),
         (status = 401, body = Problem, description = "Missing or revoked token"),
+        (status = 403, body = Problem, description = "The account lacks the scope create, or the program forbids uploading originals"),
         (status = 404, body = Problem, description = "The account has no such draft, or it lists no such file"),
         (status = 410, body = Problem, description = "The draft was erased"),
     ),

@@ -1,6 +1,7 @@
 //! Schema 2: optional members.
 
 use super::*;
+use crate::payload::redaction_check::Originals;
 
 const ENVELOPE: [&str; 4] = [
     "envelope.signer.capacity",
@@ -103,4 +104,32 @@ fn only_a_task_authority_of_schema_2_has_a_title() {
     let unexpected = Err(PayloadError::field("title", FieldProblem::Unexpected));
     assert_eq!(titled(StatementKind::TaskAuthority, 1), unexpected);
     assert_eq!(titled(StatementKind::Effort, 2), unexpected);
+}
+
+#[test]
+fn only_a_redaction_check_of_schema_2_says_whether_originals_were_uploaded() {
+    let stating = |kind, schema: u32, word: &str| {
+        let mut value = example(kind);
+        (value["schema"], value["originals"]) = (json!(schema), json!(word));
+        parse(&value.to_string())
+    };
+    let kind = StatementKind::RedactionCheck;
+    for (word, originals, shown) in [
+        ("uploaded", Originals::Uploaded, "uploaded"),
+        ("not-uploaded", Originals::NotUploaded, "not uploaded"),
+    ] {
+        let payload = stating(kind, 2, word).unwrap();
+        assert_eq!(payload.originals(), Some(originals));
+        assert!(payload.summary().contains(&("Original files", shown.into())));
+        assert_eq!(whole(kind).with_originals(Some(originals)), Ok(payload));
+    }
+    let unexpected = Err(PayloadError::field("originals", FieldProblem::Unexpected));
+    assert_eq!(stating(kind, 1, "uploaded"), unexpected);
+    assert_eq!(stating(StatementKind::Effort, 2, "uploaded"), unexpected);
+    assert!(stating(kind, 2, "maybe").is_err());
+
+    assert_eq!(whole(kind).originals(), None);
+    assert_eq!(whole(kind).with_originals(None), Ok(whole(kind)));
+    let effort = whole(StatementKind::Effort);
+    assert_eq!(effort.clone().with_originals(Some(Originals::Uploaded)), Ok(effort));
 }

@@ -12,7 +12,7 @@ use attestry_proof::{
         fields::Salt,
         manifest,
         nda_check::AgreementKind,
-        redaction_check::{ChannelResult, HiddenChannel, Removal},
+        redaction_check::{ChannelResult, HiddenChannel, Originals, Removal},
     },
 };
 use serde_json::{Value, json};
@@ -98,6 +98,18 @@ impl Interview {
         }
         Ok(payloads)
     }
+}
+
+/// The same statements, whose `redaction-check` says whether the original files were uploaded.
+///
+/// # Errors
+/// [`AnswersError::Payload`] if that makes it too large.
+pub fn with_originals(
+    payloads: Vec<Payload>,
+    originals: Option<Originals>,
+) -> Result<Vec<Payload>, AnswersError> {
+    let refused = |error| AnswersError::Payload { kind: Kind::RedactionCheck, error };
+    payloads.into_iter().map(|payload| payload.with_originals(originals).map_err(refused)).collect()
 }
 
 /// Checked answers. A question that was not asked gives `null`, which schema 2 reads as omitted.

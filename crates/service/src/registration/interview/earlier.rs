@@ -12,7 +12,7 @@ use attestry_proof::{
         envelope::{ClauseAnswer, Envelope, EsignDisclosures},
         fields::Digest,
         nda_check::{AgreementFinding, AgreementKind, DtsaNotice, NdaCheck},
-        redaction_check::{ChannelResult, HiddenChannel, RedactionCheck},
+        redaction_check::{ChannelResult, HiddenChannel, Originals, RedactionCheck},
         review::SendBackReason,
     },
 };
@@ -33,13 +33,14 @@ pub struct Newest {
     /// The submission.
     pub submission: Uuid,
     leaves: Vec<((StatementKind, Option<Role>), Digest)>,
+    originals: Option<Originals>,
 }
 
 impl Newest {
     /// About this submission, before anything was stated.
     #[must_use]
     pub const fn about(submission: Uuid) -> Self {
-        Self { submission, leaves: Vec::new() }
+        Self { submission, leaves: Vec::new(), originals: None }
     }
 
     /// Takes in a statement; they come in the order of the log. What is not made anew does not count.
@@ -47,6 +48,22 @@ impl Newest {
         if kind.is_contractor() && kind != StatementKind::Withdrawal {
             self.leaves.retain(|(known, _)| *known != (kind, side));
             self.leaves.push(((kind, side), Digest(leaf)));
+        }
+    }
+
+    /// Records what the newest `redaction-check` says about the original files.
+    pub const fn set_originals(&mut self, originals: Option<Originals>) {
+        self.originals = originals;
+    }
+
+    /// What the next `redaction-check` states, given what is `claimed` for its own files. It covers the earlier versions too:
+    /// an upload cannot be undone, and a version that stated nothing may have had one.
+    #[must_use]
+    pub fn next_originals(&self, claimed: Option<Originals>) -> Option<Originals> {
+        match (self.originals, claimed) {
+            (Some(Originals::Uploaded), _) => Some(Originals::Uploaded),
+            (None, Some(Originals::NotUploaded)) if !self.leaves.is_empty() => None,
+            _ => claimed,
         }
     }
 
@@ -91,6 +108,17 @@ impl RegistrationService {
         }
     }
 
+    /// Whether a portal prepared this submission for the caller. Every such draft lists original files.
+    pub(in crate::registration) async fn is_from_portal(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<bool, ServiceError> {
+        let Some(portal) = self.kernel.ledger.portal() else { return Ok(false) };
+        let draft = portal.portal_draft(submission).await?;
+        Ok(draft.is_some_and(|draft| draft.person == caller.person))
+    }
+
     /// What the caller's next statements about a submission take the place of; nothing if it is new.
     ///
     /// # Errors
@@ -101,6 +129,9 @@ impl RegistrationService {
         submission: Uuid,
     ) -> Result<Newest, ServiceError> {
         let mut newest = Newest::about(submission);
+        if self.is_from_portal(caller, submission).await? {
+            newest.originals = Some(Originals::Uploaded);
+        }
         if self.kernel.ledger.submission(submission).await?.is_none() {
             self.intake.writable_submission(caller, Action::Attest, submission).await?;
             return Ok(newest);
@@ -113,6 +144,7 @@ impl RegistrationService {
                 _ => None,
             };
             newest.add(payload.kind(), side, leaf);
+            newest.originals = newest.originals.or(payload.originals());
         }
         Ok(newest)
     }

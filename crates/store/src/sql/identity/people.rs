@@ -230,6 +230,22 @@ impl People for SqlLedger {
         open_program(&self.writer, program).boxed()
     }
 
+    fn allows_originals<'a>(&'a self, program: &'a str) -> BoxFuture<'a, Result<bool, StoreError>> {
+        let query = db::query("SELECT name FROM programs WHERE name = ? AND allows_originals = 0");
+        let query = query.bind(program);
+        async move { Ok(query.fetch_optional(&self.readers).await?.is_none()) }.boxed()
+    }
+
+    fn set_allows_originals<'a>(
+        &'a self,
+        program: &'a str,
+        allowed: bool,
+    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+        let query = db::query("UPDATE programs SET allows_originals = ? WHERE name = ?");
+        let query = query.bind(allowed).bind(program);
+        async move { Ok(query.execute(&self.writer).await?.rows_affected() == 1) }.boxed()
+    }
+
     fn person(&self, id: Uuid) -> BoxFuture<'_, Result<Option<PersonRecord>, StoreError>> {
         async move { person(&mut *self.readers.acquire().await?, id).await }.boxed()
     }

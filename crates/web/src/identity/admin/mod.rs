@@ -38,6 +38,7 @@ pub(crate) fn routes() -> Router<AppState> {
         .route("/program/people", get(people::list).post(people::search))
         .route("/program/new", get(terms::blank).post(terms::open))
         .route("/program/retention", get(due::show).post(terms::retention))
+        .route("/program/originals", post(terms::originals))
         .route("/program/agreement", get(agreement::show).post(agreement::set))
         .route("/program/approvals", get(approvals::show).post(approvals::request))
         .route("/program/approvals/{id}", post(approvals::decline))

@@ -50,6 +50,8 @@ struct ProgramPage<'a> {
     may_release: bool,
     may_open: bool,
     may_set_retention: bool,
+    allows_originals: bool,
+    lacks_browser_module: bool,
     /// For whoever runs the service: whether some public notices would reach no one.
     lacks_notice_officer: bool,
     /// Every program of the service, for whoever may open them.
@@ -132,6 +134,7 @@ pub(super) async fn show(
         Vec::new()
     };
     let lost_keys = if is_named { lost_keys(&app, key).await? } else { Vec::new() };
+    let allows_originals = app.service.allows_originals(program).await?;
     let last_opened = opened.get(OPENED as usize - 1).map(|last| last.name.clone());
     let opened = opened.into_iter().map(|it| Opened { name: it.name, since: f.time(it.opened_at) });
     Ok(f.show(&ProgramPage {
@@ -152,6 +155,8 @@ pub(super) async fn show(
         may_open,
         lacks_notice_officer: may_open && app.service.lacks_notice_officer().await?,
         may_set_retention: may(Action::SetRetention),
+        allows_originals,
+        lacks_browser_module: app.service.browser_module().is_none(),
         opened: opened.collect(),
         last_opened,
     }))

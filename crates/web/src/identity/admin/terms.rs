@@ -1,4 +1,4 @@
-//! The terms of a program: opening one, and how long it keeps content.
+//! The terms of a program: opening one, how long it keeps content, and whether it accepts original files.
 
 use askama::Template;
 use attestry_api::problem::Problem;
@@ -88,4 +88,12 @@ pub(super) async fn retention(State(app): App, act: Act) -> Result<Response, Pro
     };
     app.service.set_retention(&act.key, &act.key.program, days).await?;
     Ok(Redirect::to("/program#retention").into_response())
+}
+
+/// `POST /program/originals`.
+pub(super) async fn originals(State(app): App, act: Act) -> Result<Response, Problem> {
+    let allowed = act.typed.get("allowed").parse::<bool>();
+    let allowed = allowed.map_err(|_| Problem::malformed("`allowed` must be true or false"))?;
+    app.service.set_allows_originals(&act.key, &act.key.program, allowed).await?;
+    Ok(Redirect::to("/program#originals").into_response())
 }

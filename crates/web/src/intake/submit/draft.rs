@@ -15,6 +15,7 @@ use attestry_proof::{
         Payload,
         envelope::{ManifestCommitment, Tool},
         fields::{SubmissionId, Timestamp},
+        redaction_check::Originals,
         text::Passage,
     },
 };
@@ -24,7 +25,7 @@ use attestry_service::{
     kernel::policies::Policies,
     registration::interview::{
         Context,
-        declare::ScanFacts,
+        declare::{ScanFacts, with_originals},
         earlier::Newest,
         questions::Interview,
         recall::replies_of,
@@ -66,6 +67,8 @@ struct Draft {
     reasons: BTreeMap<String, Passage>,
     removals: Removals,
     replies: Replies,
+    /// Whether the page uploaded an original file; absent if it does not know.
+    originals: Option<Originals>,
 }
 
 /// `POST /submissions/new/statements`.
@@ -130,6 +133,13 @@ fn rows(
         let check = check.body();
         let places: u64 = check.removed.iter().map(|it| u64::from(it.places)).sum();
         rows.push(("anonymize", f.say("submit-removed"), places.to_string()));
+        if let Some(originals) = payload.originals() {
+            let value = match originals {
+                Originals::Uploaded => "summary-originals-uploaded",
+                Originals::NotUploaded => "summary-originals-not-uploaded",
+            };
+            rows.push(("anonymize", f.say("summary-originals"), f.say(value)));
+        }
         let reasons: BTreeSet<&str> =
             check.accepted_findings.iter().map(|it| it.reason.as_str()).collect();
         if !reasons.is_empty() {
@@ -186,7 +196,8 @@ impl Draft {
         };
         let channels = report.channels(&Vec::from_iter(self.removals.cleaned));
         let facts = ScanFacts { removed: self.removals.removed, channels };
-        Ok(interview
-            .statements((checked, &facts), &context, &sides, || random_bytes(&OsEntropy))?)
+        let payloads = interview
+            .statements((checked, &facts), &context, &sides, || random_bytes(&OsEntropy))?;
+        Ok(with_originals(payloads, newest.next_originals(self.originals))?)
     }
 }

@@ -92,6 +92,12 @@ risk-high = Hoch
 
 # Terms
 
+program-originals = Originaldateien
+program-originals-allowed = Auftragnehmer und Portale dürfen Dateien hochladen, die noch nicht anonymisiert sind.
+program-originals-forbidden = Das Hochladen von Originalen ist verboten. Auftragnehmer anonymisieren auf dem eigenen Gerät, und Portale können keine Entwürfe vorbereiten.
+program-originals-no-module = Dieser Dienst kann nicht im Browser anonymisieren, daher brauchen Auftragnehmer die Kommandozeile. Bitten Sie den Betreiber, das Browser-Modul zu installieren.
+program-originals-allow = Hochladen von Originalen erlauben
+program-originals-forbid = Hochladen von Originalen verbieten
 retention-title = Aufbewahrungsfrist
 retention-set = Inhalte werden aufbewahrt für
 retention-none = Es ist keine Aufbewahrungsfrist festgelegt.

@@ -607,6 +607,11 @@ uncleared-other = Eine weitere Voraussetzung der Freigaberichtlinie ist nicht er
 
 event-countered = Eingereicht
 event-erase-all = Gesamte Einreichung
+event-originals-uploaded = Originaldateien hochgeladen
+event-originals-not-uploaded = Originaldateien nicht hochgeladen
+summary-originals = Originale
+summary-originals-uploaded = Hochgeladen
+summary-originals-not-uploaded = Nicht hochgeladen
 event-risk = Restrisiko: { $risk }
 decided-training = Training
 decided-evaluation = Evaluierung

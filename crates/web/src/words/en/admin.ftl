@@ -92,6 +92,12 @@ risk-high = High
 
 # Terms
 
+program-originals = Original files
+program-originals-allowed = Contractors and portals may upload files that are not anonymized yet.
+program-originals-forbidden = Uploading originals is forbidden. Contractors anonymize on their own device, and portals cannot prepare drafts.
+program-originals-no-module = This service cannot anonymize in the browser, so contractors need the command line. Ask the operator to install the browser module.
+program-originals-allow = Allow uploading originals
+program-originals-forbid = Forbid uploading originals
 retention-title = Retention period
 retention-set = Content is retained for
 retention-none = No retention period is set.

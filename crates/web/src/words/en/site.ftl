@@ -607,6 +607,11 @@ uncleared-other = Another requirement of the clearance policy is not met.
 
 event-countered = Filed
 event-erase-all = Entire submission
+event-originals-uploaded = original files uploaded
+event-originals-not-uploaded = original files not uploaded
+summary-originals = Originals
+summary-originals-uploaded = Uploaded
+summary-originals-not-uploaded = Not uploaded
 event-risk = residual risk: { $risk }
 decided-training = Training
 decided-evaluation = Evaluation
