@@ -19,6 +19,7 @@ use attestry_http::{
     server::{ListenError, TlsFiles},
 };
 use attestry_log::OpenError;
+use attestry_service::intake::browser_module::BrowserModule;
 use attestry_service::{Service, ServiceError, jobs::Tick};
 
 use attestry_service::kernel::quotas::Quotas;
@@ -57,6 +58,13 @@ pub struct Arguments {
     /// Office files for reviewers.
     #[arg(long, value_name = "FILE")]
     office_program: Option<PathBuf>,
+    /// Folder of the browser module, with which contractors anonymize on their own devices.
+    /// Default: "browser" beside this program, or one level up.
+    #[arg(long, value_name = "DIR")]
+    browser_module: Option<PathBuf>,
+    /// Do not serve the browser module, even if it is present.
+    #[arg(long)]
+    no_browser_module: bool,
     /// TLS certificate chain, PEM.
     #[arg(long, value_name = "FILE", requires = "tls_key")]
     tls_cert: Option<PathBuf>,
@@ -128,9 +136,17 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     #[cfg(unix)]
     allow_more_files();
     let delay = Duration::from_secs(arguments.shutdown_delay);
+    // An unusable module stops the start: without it, the page would ask for originals.
+    let folder = arguments.browser_module.clone().or_else(BrowserModule::default_folder);
+    let folder = folder.filter(|_| !arguments.no_browser_module);
+    let module = folder.as_deref().map(BrowserModule::read).transpose().map_err(Failure::usage)?;
     block_on(async {
         let (storage, backends) = arguments.storage.connect_to_serve().await?;
         let listening = open(arguments, &storage, backends).await.map_err(start_failure)?;
+        if let Some(module) = module {
+            tracing::info!(sha256 = %module.wasm.sha256, "serving the browser module");
+            listening.service().set_browser_module(module);
+        }
         let (stop, reloads) = (stop_signal()?, reloads(listening.reloader())?);
         announce(&listening, output).await?;
         let service = Arc::downgrade(listening.service());

@@ -4,6 +4,9 @@ use std::collections::HashMap;
 
 use crate::finding::{Channel, Location};
 
+/// Most images of one part that the view shows in place.
+const ANCHORS_MAX: usize = 2_000;
+
 /// Where a piece of text stands within its part. Zero means: does not apply.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Place {
@@ -42,6 +45,18 @@ struct Piece {
     place: Place,
 }
 
+/// Where a part shows an image.
+#[derive(Clone, Debug)]
+pub(crate) struct Anchor {
+    /// Bytes of the text before it.
+    pub(crate) offset: usize,
+    pub(crate) place: Place,
+    /// The relationship ID.
+    pub(crate) link: String,
+    /// Whether the image is only the fallback for an SVG file.
+    pub(crate) has_vector: bool,
+}
+
 /// Text of one part.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Block {
@@ -52,6 +67,7 @@ pub(crate) struct Block {
     field_index: HashMap<String, u32>,
     pieces: Vec<Piece>,
     text: String,
+    anchors: Vec<Anchor>,
 }
 
 impl Block {
@@ -133,6 +149,44 @@ impl Block {
             }
         }
         Some(joined)
+    }
+
+    /// Notes an image after the text so far. A vector image belongs to the image before it.
+    pub(crate) fn anchor(&mut self, place: Place, link: String, is_vector: bool) {
+        if let Some(last) = self.anchors.last_mut() {
+            last.has_vector |= is_vector;
+        }
+        if self.anchors.len() < ANCHORS_MAX {
+            self.anchors.push(Anchor { offset: self.text.len(), place, link, has_vector: false });
+        }
+    }
+
+    pub(crate) fn anchors(&self) -> &[Anchor] {
+        &self.anchors
+    }
+
+    /// A copy of its first pieces.
+    pub(crate) fn first(&self, count: usize) -> Self {
+        let end = self.pieces.get(count).map_or(self.text.len(), |piece| piece.start);
+        Self {
+            part: self.part.clone(),
+            sheet: self.sheet.clone(),
+            fields: self.fields.clone(),
+            field_index: HashMap::new(),
+            pieces: self.pieces.iter().take(count).copied().collect(),
+            text: self.text[..end].to_owned(),
+            anchors: self.anchors.clone(),
+        }
+    }
+
+    pub(crate) fn field_name(&self, place: Place) -> Option<&str> {
+        self.fields.get((place.field as usize).checked_sub(1)?).map(String::as_str)
+    }
+
+    /// Whether a range stays within one cell or paragraph, as a value must that a copy replaces.
+    pub(crate) fn is_in_one_piece(&self, range: &std::ops::Range<usize>) -> bool {
+        let next = self.pieces.partition_point(|piece| piece.start <= range.start);
+        self.pieces.get(next).is_none_or(|piece| range.end <= piece.start)
     }
 
     pub(crate) fn text(&self) -> &str {

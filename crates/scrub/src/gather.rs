@@ -367,7 +367,7 @@ const fn is_seen(channel: Channel) -> bool {
     matches!(channel, Channel::Visible | Channel::HeaderFooter | Channel::Output | Channel::Form)
 }
 
-const fn is_overlooked(channel: Channel) -> bool {
+pub(crate) const fn is_overlooked(channel: Channel) -> bool {
     matches!(
         channel,
         Channel::TrackedDeletion

@@ -31,6 +31,8 @@
 #![deny(missing_docs)]
 
 pub mod anonymize;
+#[doc(hidden)]
+pub mod browser;
 pub mod finding;
 pub mod fix;
 pub mod input;
@@ -61,6 +63,7 @@ mod skim;
 mod stream;
 mod text;
 mod transcript;
+mod view;
 mod window;
 
 pub use anonymize::Plan;

@@ -25,6 +25,7 @@ use crate::report::{Encoding, Input, NotRead, Partial, Read, Reason, Report};
 use crate::rules::{Notice, RuleSet, Trigger, Wording};
 use crate::search::{Hit, What};
 use crate::stream::Opened;
+use crate::view::Sources;
 use crate::window::in_parallel;
 
 /// Scans files with given rules, deny-list and limits.
@@ -232,6 +233,8 @@ pub(crate) struct Scan<'s> {
     pub(crate) binding: Binding,
     /// The text of the file, where somebody wants to read it.
     pub(crate) shown: Option<Gathering>,
+    /// Set to collect the text for a view, in place of searching it.
+    pub(crate) sources: Option<Sources>,
 }
 
 impl<'s> Scan<'s> {
@@ -248,6 +251,7 @@ impl<'s> Scan<'s> {
             values: Values::new(),
             binding: Binding::default(),
             shown: None,
+            sources: None,
         }
     }
 
@@ -296,6 +300,10 @@ impl<'s> Scan<'s> {
         })
     }
 
+    pub(crate) fn missing(&self) -> &[NotRead] {
+        &self.missing
+    }
+
     /// Whether anything at any depth may have text that was not read.
     pub(crate) fn has_unread(&self) -> bool {
         let hides = |reason: Reason| reason.hides_something() && reason != Reason::TooManyFindings;
@@ -333,7 +341,9 @@ impl<'s> Scan<'s> {
             evidence.may_have_pictures(&site.path[0]);
         }
         self.file_name(site);
-        read::file(self, site, kind, bytes);
+        if !self.view_file(site, kind, bytes) {
+            read::file(self, site, kind, bytes);
+        }
     }
 
     /// Says that a file of a length was read, and whether its name promises something else.
@@ -513,14 +523,19 @@ impl<'s> Scan<'s> {
         let (scanner, held) = (self.scanner, self.held);
         let (budget, commit) = (self.budget.clone(), self.commit.clone());
         let shown = self.shown.as_ref().map(Gathering::beside);
+        let sources = self.sources.as_ref().map(Sources::fork);
         let one = |item: &T| {
+            let sources = sources.as_ref().map(Sources::fork);
             let (budget, commit, shown) = (budget.clone(), commit.clone(), shown.clone());
-            let mut scan = Self { held, budget, commit, shown, ..Self::new(scanner) };
+            let mut scan = Self { held, budget, commit, shown, sources, ..Self::new(scanner) };
             work(&mut scan, item);
             scan
         };
         for scan in in_parallel(items, one, || meanwhile(self)) {
-            let Scan { read, missing, findings, named, values, shown, .. } = scan;
+            let Scan { read, missing, findings, named, values, shown, sources, .. } = scan;
+            if let (Some(all), Some(more)) = (&mut self.sources, sources) {
+                all.append(more);
+            }
             let room = self.budget.limits().findings_max.saturating_sub(self.named.len());
             self.named.extend(named.into_iter().take(room));
             if self.room() > 0 {
@@ -543,6 +558,9 @@ impl<'s> Scan<'s> {
 
     /// Searches the text of a part.
     pub(crate) fn block(&mut self, site: &Site, block: &Block) {
+        if let Some(sources) = &mut self.sources {
+            return sources.add_block(site, block);
+        }
         if block.is_empty() {
             return;
         }
@@ -559,6 +577,9 @@ impl<'s> Scan<'s> {
 
     /// Notes what was found in the text of a part.
     pub(crate) fn block_hits(&mut self, site: &Site, block: &Block, hits: &[Hit]) {
+        if let Some(sources) = &mut self.sources {
+            return sources.add_block(site, block);
+        }
         if let Some(shown) = self.shown.as_mut().filter(|it| site.depth == 1 || it.is_transcript())
         {
             shown.add(block);
@@ -589,6 +610,11 @@ impl<'s> Scan<'s> {
 
     /// Searches a text that is a whole file.
     pub(crate) fn plain(&mut self, site: &Site, text: &str, encoding: Encoding, channel: Channel) {
+        if self.is_viewing() {
+            let mut block = Block::whole();
+            block.push(Place::of(channel), text);
+            return self.block(site, &block);
+        }
         self.transcribe(text);
         self.transcribe("\n");
         if self.scanner.evidence.is_some() && channel == Channel::CommitMessage {

@@ -5,19 +5,22 @@ use std::sync::{LazyLock, OnceLock};
 
 use attestry_api::problem::Problem;
 use attestry_export::verifier;
+use attestry_http::App;
 use attestry_proof::{hash::Hash, payload::codes::ListedOccupation};
 use axum::{
     body::Bytes,
-    extract::Path,
+    extract::{Path, State},
     http::{HeaderMap, HeaderValue, header},
     response::{IntoResponse as _, Response},
 };
 use flate2::Compression;
 
-use super::packed;
+use super::{intake::submit::module, packed, view, words::Language};
 
 /// Letters of a digest in a name.
 const DIGEST_LETTERS: usize = 12;
+
+const STYLE: &str = "text/css; charset=utf-8";
 
 /// What the browser keeps for a member.
 const MEMBER: &str = include_str!("assets/member.js");
@@ -36,7 +39,7 @@ fn signing() -> String {
     verifier::statement_library() + &parts.concat()
 }
 
-/// The modules of the submit page. The first has what signs and uploads.
+/// The modules of the submit page, and those of the document view, which load on demand. The first has what signs and uploads.
 fn submit_modules(kind: &'static str) -> Vec<Asset> {
     let parts = [
         QUESTIONS,
@@ -44,6 +47,7 @@ fn submit_modules(kind: &'static str) -> Vec<Asset> {
         include_str!("intake/submit/service.js"),
     ];
     let library = signing() + &parts.concat();
+    let [english, german] = [Language::English, Language::German].map(view::messages);
     let sources = [
         ("service.js", library.as_str()),
         ("dom.js", include_str!("intake/submit/dom.js")),
@@ -52,9 +56,27 @@ fn submit_modules(kind: &'static str) -> Vec<Asset> {
         ("choose.js", include_str!("intake/submit/choose.js")),
         ("answers.js", include_str!("intake/submit/answers.js")),
         ("findings.js", include_str!("intake/submit/findings.js")),
-        ("entities.js", include_str!("intake/submit/entities.js")),
-        ("compare.js", include_str!("intake/submit/compare.js")),
         ("removals.js", include_str!("intake/submit/removals.js")),
+        ("state.js", include_str!("intake/submit/state.js")),
+        ("report.js", include_str!("intake/submit/report.js")),
+        ("view-en.js", &english),
+        ("view-de.js", &german),
+        ("view-style.css", include_str!("view/style.css")),
+        ("view-ui.js", include_str!("view/ui.js")),
+        ("view-model.js", include_str!("view/model.js")),
+        ("view-items.js", include_str!("view/items.js")),
+        ("view-pixels.js", include_str!("view/pixels.js")),
+        ("view-selection.js", include_str!("view/selection.js")),
+        ("view-pane.js", include_str!("view/pane.js")),
+        ("view-viewer.js", include_str!("view/viewer.js")),
+        ("view-stored.js", include_str!("view/stored.js")),
+        ("view-review.js", include_str!("clearance/review/review.js")),
+        ("view-engine.js", include_str!("intake/submit/engine.js")),
+        ("view-prepare.js", include_str!("intake/submit/prepare.js")),
+        ("view-plan.js", include_str!("intake/submit/plan.js")),
+        ("view-boxes.js", include_str!("intake/submit/boxes.js")),
+        ("view-panel.js", include_str!("intake/submit/panel.js")),
+        ("view-editor.js", include_str!("intake/submit/editor.js")),
         ("anonymize.js", include_str!("intake/submit/anonymize.js")),
         ("check.js", include_str!("intake/submit/check.js")),
         ("submit.js", include_str!("intake/submit/page.js")),
@@ -99,7 +121,7 @@ struct Asset {
 
 static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
     let script = "text/javascript; charset=utf-8";
-    let style = "text/css; charset=utf-8";
+    let style = STYLE;
     let style_of = |parts: &[&str]| parts.concat();
     let mut assets = vec![
         Asset::new("mark.svg", "image/svg+xml", include_str!("assets/mark.svg").into()),
@@ -179,10 +201,12 @@ fn key_modules(kind: &'static str) -> Vec<Asset> {
 fn linked(kind: &'static str, sources: &[(&'static str, &str)]) -> Vec<Asset> {
     let mut modules: Vec<Asset> = Vec::new();
     for &(name, source) in sources {
-        let linked = modules.iter().fold(source.to_owned(), |text, module| {
-            text.replace(&format!("\"./{}\"", module.name), &format!("\"{}\"", module.path))
-        });
-        modules.push(Asset::new(name, kind, linked));
+        let linked =
+            modules.iter().fold(source.replace("\"../../view/", "\"./"), |text, module| {
+                let file = module.name.trim_start_matches("view-");
+                text.replace(&format!("\"./{file}\""), &format!("\"{}\"", module.path))
+            });
+        modules.push(Asset::new(name, if name.ends_with(".css") { STYLE } else { kind }, linked));
     }
     modules
 }
@@ -252,13 +276,16 @@ pub(super) fn path(name: &str) -> &'static str {
 
 /// `GET /assets/{name}`.
 pub(super) async fn serve(
+    State(app): App,
     Path(name): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let asked = |asset: &&Asset| asset.path.strip_prefix("/assets/") == Some(&name);
-    let asset = ASSETS.iter().find(asked);
-    let asset =
-        asset.ok_or_else(|| Problem::not_found("no such file; the pages name those there are"))?;
+    let Some(asset) = ASSETS.iter().find(asked) else {
+        let file = module::serve(&app, name, &headers).await;
+        return file
+            .ok_or_else(|| Problem::not_found("no such file; the pages name those there are"));
+    };
     let coding = ["br", "gzip"].into_iter().find(|it| packed::is_accepted(&headers, it));
     let body = match coding {
         Some("br") => asset.brotli(),

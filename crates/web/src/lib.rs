@@ -27,6 +27,7 @@ mod styleguide;
 mod titles;
 mod transparency;
 mod typed;
+mod view;
 mod words;
 
 use std::sync::Arc;
@@ -139,6 +140,8 @@ fn pages() -> Router<AppState> {
         .route("/review/{id}/files/{sha256}", get(clearance::review::file::show))
         .route("/review/{id}/files/{sha256}/picture", get(clearance::review::file::picture))
         .route("/review/{id}/files/{sha256}/pages/{page}", get(clearance::review::file::page))
+        .route("/review/{id}/files/{sha256}/view", get(clearance::review::view::show))
+        .route("/submissions/new/rules", get(intake::submit::module::rules))
         .route("/submissions", get(intake::list::list))
         .route(
             "/submissions/withdraw",

@@ -16,6 +16,7 @@ macro_rules! catalogue {
             include_str!(concat!("words/", $language, "/keys.ftl")),
             include_str!(concat!("words/", $language, "/sign.ftl")),
             include_str!(concat!("words/", $language, "/submit.ftl")),
+            include_str!(concat!("words/", $language, "/view.ftl")),
             include_str!(concat!("words/", $language, "/interview.ftl")),
             include_str!(concat!("words/", $language, "/office.ftl")),
             include_str!(concat!("words/", $language, "/review.ftl")),
@@ -170,6 +171,12 @@ impl Language {
             Self::English => &ENGLISH,
             Self::German => &GERMAN,
         }
+    }
+
+    /// The IDs of all messages.
+    pub(crate) fn ids(self) -> impl Iterator<Item = &'static str> {
+        let ids = self.source().lines().filter_map(|line| Some(line.split_once(" =")?.0));
+        ids.filter(|id| !id.starts_with([' ', '#']))
     }
 
     const fn source(self) -> &'static str {
@@ -365,9 +372,7 @@ mod tests {
     use super::*;
 
     fn ids(language: Language) -> BTreeSet<String> {
-        let lines = language.source().lines();
-        let ids = lines.filter_map(|line| line.split_once(" ="));
-        ids.map(|(id, _)| id.to_owned()).filter(|id| !id.starts_with([' ', '#'])).collect()
+        language.ids().map(str::to_owned).collect()
     }
 
     /// Messages whose ids are put together from a word of the service.
@@ -452,6 +457,20 @@ mod tests {
         add("clauses", vec!["waiver", "declaration", "e-sign", "dtsa-notice"]);
         add("submit-step", vec!["profile", "employer", "work"]);
         add("submit-summary", vec!["describe", "anonymize", "profile", "employer", "work"]);
+        for (group, words) in [
+            (
+                "entity",
+                "person organization term address domain email phone identifier birth-date secret",
+            ),
+            ("entity", "place image area suggested staying"),
+            ("view-section", "header footer charts images details"),
+            ("view-hidden", "tracked-deletion tracked-insertion white-text tiny-text thumbnail"),
+            ("view-cause", "encrypted broken too-large crashed"),
+            ("view-remedy", "encrypted broken too-large crashed unreadable"),
+            ("view-from", "reviewer second-pass"),
+        ] {
+            add(group, words.split(' ').collect());
+        }
         ids.extend((1..=12).map(|month| format!("month-{month}")));
         ids
     }
@@ -473,12 +492,15 @@ mod tests {
         let mut used = made();
         for entry in walkdir::WalkDir::new(root).into_iter().map(Result::unwrap) {
             let name = entry.file_name().to_string_lossy().into_owned();
-            if !(name.ends_with(".rs") || name.ends_with(".html")) || name == "words.rs" {
+            if ![".rs", ".html", ".js"].iter().any(|end| name.ends_with(end)) || name == "words.rs"
+            {
                 continue;
             }
             let text = std::fs::read_to_string(entry.path()).unwrap();
             let known = ids(Language::English);
             used.extend(known.into_iter().filter(|id| text.contains(&format!("\"{id}\""))));
+            let in_scripts = text.split("say(\"view-").skip(1);
+            used.extend(in_scripts.map(|rest| format!("view-{}", rest.split('"').next().unwrap())));
             for call in ["f.say(\"", "f.with(\""] {
                 for rest in text.split(call).skip(1) {
                     used.insert(rest.split('"').next().unwrap().to_owned());

@@ -22,6 +22,7 @@ use attestry_client::write;
 use attestry_connectors::webhook::Reach;
 use attestry_http::EntriesAccess;
 use attestry_service::identity::enroll::Invited;
+use attestry_service::intake::browser_module::BrowserModule;
 use tokio::{sync::oneshot, task::JoinHandle};
 
 use super::{
@@ -174,6 +175,10 @@ impl Stage {
         let application =
             Application::open(&self.storage, identity).await.map_err(start_failure)?;
         let listening = application.listen(&listen).await.map_err(start_failure)?;
+        if let Some(Ok(module)) = BrowserModule::default_folder().map(|it| BrowserModule::read(&it))
+        {
+            listening.service().set_browser_module(module);
+        }
         let invitation = listening.first_invitation().await.map_err(start_failure)?;
         let url = listening.base_url().to_owned();
         let (stop, stopped) = oneshot::channel();

@@ -63,7 +63,7 @@ pub(super) fn of(row: &Row, is_listed: bool, vocabulary: Vocabulary<'_>) -> Vec<
             forms.whole_name(is_listed);
         }
         EntityKind::Address => forms.address(),
-        EntityKind::Image => {}
+        EntityKind::Image | EntityKind::Area => {}
         _ => forms.value(is_listed),
     }
     if row.action != Action::Keep {

@@ -5,6 +5,7 @@
 //! [`Copier`](crate::Copier) carries it out. A plan holds the original values, so it stays with the contractor.
 
 mod allowance;
+mod area;
 pub(crate) mod code;
 mod edit;
 mod evidence;
@@ -23,6 +24,7 @@ mod vocabulary;
 
 #[doc(hidden)]
 pub use allowance::Allowance;
+pub(crate) use area::PlannedArea;
 pub(crate) use edit::Edit;
 pub(crate) use evidence::Evidence;
 pub use plan::{Action, EntityKind, Kept, Plan, PlanError, Row};

@@ -102,6 +102,13 @@ impl Row {
             _ if self.value.chars().count() < 2 || !self.value.contains(char::is_alphanumeric) => {
                 Err("the value needs at least two characters, with a letter or digit")
             }
+            _ if self.kind == EntityKind::Area
+                && super::PlannedArea::parse(&self.value).is_none() =>
+            {
+                Err(
+                    "an area needs a file's ID, a page and four edges from 0 to 1; draw it in the browser",
+                )
+            }
             Action::Keep if self.reason.trim().is_empty() => Err("give a reason for keeping it"),
             Action::Replace if self.stand_in.contains(is_markup) => {
                 Err("a stand-in cannot contain a line break or any of \" < > \\")
@@ -145,10 +152,12 @@ pub enum EntityKind {
     Place,
     /// An image, or a drawing in a PDF file. Its value is a digest, and a placeholder replaces it.
     Image,
+    /// A box on a PDF page or an image. What it covers is removed.
+    Area,
 }
 
 impl EntityKind {
-    pub(super) const ALL: [Self; 12] = [
+    pub(super) const ALL: [Self; 13] = [
         Self::Person,
         Self::Organization,
         Self::Term,
@@ -161,6 +170,7 @@ impl EntityKind {
         Self::Secret,
         Self::Place,
         Self::Image,
+        Self::Area,
     ];
 
     /// Its name in a plan file.
@@ -179,7 +189,13 @@ impl EntityKind {
             Self::Secret => "secret",
             Self::Place => "place",
             Self::Image => "image",
+            Self::Area => "area",
         }
+    }
+
+    /// Whether its value is an ID, and not text to be searched for.
+    pub(super) const fn is_graphic(self) -> bool {
+        matches!(self, Self::Image | Self::Area)
     }
 
     pub(super) const fn is_name(self) -> bool {

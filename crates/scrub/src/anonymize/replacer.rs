@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use aho_corasick::{AhoCorasick, AhoCorasickKind};
 
+use super::area::PlannedArea;
 use super::edit::Edit;
 use super::forms::{self, Form, Pattern};
 use super::guard::{Around, Guard};
@@ -30,6 +31,8 @@ pub(crate) struct Replacer {
     exact_forms: Vec<usize>,
     /// The row of each picture.
     pictures: HashMap<String, usize>,
+    /// Each box with its row.
+    areas: Vec<(usize, PlannedArea)>,
     allowance: Option<std::sync::Arc<super::Allowance>>,
 }
 
@@ -62,7 +65,7 @@ impl Replacer {
             row.check().map_err(|problem| refuse(at, problem))?;
             if row.action == Action::Replace
                 && row.stand_in.trim().is_empty()
-                && row.kind != EntityKind::Image
+                && !row.kind.is_graphic()
             {
                 return Err(refuse(at, "the stand-in is empty"));
             }
@@ -126,7 +129,13 @@ impl Replacer {
         builder.ascii_case_insensitive(true).kind(Some(AhoCorasickKind::ContiguousNFA));
         let exact = builder.build(exact).map_err(|_| PlanError::TooLarge)?;
         let pictures = rows.iter().enumerate().filter(|(_, row)| row.kind == EntityKind::Image);
+        let areas = rows.iter().enumerate();
+        let areas =
+            areas.filter(|(_, row)| row.kind == EntityKind::Area && row.action != Action::Keep);
         Ok(Self {
+            areas: areas
+                .filter_map(|(at, row)| Some((at, PlannedArea::parse(&row.value)?)))
+                .collect(),
             pictures: pictures.map(|(at, row)| (row.value.clone(), at)).collect(),
             rows,
             forms,
@@ -195,6 +204,23 @@ impl Replacer {
             }
         }
         chosen.into_values().collect()
+    }
+
+    /// The bytes and the row of each value in a text, kept ones too.
+    pub(crate) fn occurrences(
+        &self,
+        text: &str,
+        is_candidate: impl Fn(&Range<usize>) -> bool,
+    ) -> Vec<(Range<usize>, usize)> {
+        let matches = self.matches_among(text, |it| is_candidate(&it.range));
+        matches.into_iter().map(|it| (it.range, it.row)).collect()
+    }
+
+    /// The boxes on a PDF or image file, each with the position and the value of its row.
+    pub(crate) fn areas_on(&self, file: &[u8]) -> Vec<(usize, &str, &PlannedArea)> {
+        let id = std::cell::LazyCell::new(|| super::pictures::id(&[file]));
+        let own = self.areas.iter().filter(|(_, area)| area.file == *id);
+        own.map(|(at, area)| (*at, self.rows[*at].value.as_str(), area)).collect()
     }
 
     /// The row of a picture, and whether the picture stays.

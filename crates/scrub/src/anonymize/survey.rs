@@ -35,7 +35,14 @@ pub struct Survey {
     pub thumbnails: BTreeMap<String, Vec<u8>>,
     /// Whether the files have stand-ins that the given plan does not know.
     pub has_other_stand_ins: bool,
+    pub(crate) places: Places,
 }
+
+/// Where each value occurs: its first place in each file, channel, sheet, slide and page.
+type Places = HashMap<String, Vec<Location>>;
+
+/// Most places that are noted for one value.
+const PLACES_MAX: usize = 6;
 
 /// Most names that are suggested.
 const SUGGESTIONS_MAX: usize = 4;
@@ -125,7 +132,7 @@ impl Scanner {
         let known = rows.len();
         rows.extend(added.into_iter().chain(dependencies));
 
-        scanner.count(&mut rows, files())?;
+        let places = scanner.count(&mut rows, files())?;
         let mut added = rows.split_off(known);
         added.retain(|row| row.count > 0);
         name_parties(&rows, &mut added);
@@ -142,7 +149,7 @@ impl Scanner {
             .fill(&mut rows, |text| going.first_in(text).is_some());
         let illustrated = if seen.illustrated.is_empty() { Vec::new() } else { files() };
         let thumbnails = self.plan_pictures(&mut rows, going, illustrated, &seen.illustrated);
-        Ok(Survey { plan: Plan { rows }, thumbnails, has_other_stand_ins })
+        Ok(Survey { plan: Plan { rows }, thumbnails, has_other_stand_ins, places })
     }
 
     pub(super) fn load(&self, file: File<'_>) -> Option<(String, Vec<u8>)> {
@@ -178,7 +185,8 @@ impl Scanner {
     }
 
     /// Sets each row's count and context.
-    fn count(&self, rows: &mut [Row], files: Vec<File<'_>>) -> Result<(), PlanError> {
+    fn count(&self, rows: &mut [Row], files: Vec<File<'_>>) -> Result<Places, PlanError> {
+        let mut places = Places::new();
         let probe = Probe::counting(Arc::new(Replacer::new(rows.to_vec(), self)?));
         rows.iter_mut().for_each(|row| row.count = 0);
         let listed: HashSet<&str> = self.deny_list.iter().flat_map(|list| list.terms()).collect();
@@ -188,42 +196,20 @@ impl Scanner {
                 is_counted(row, listed.contains(row.value.as_str()), &finding.location)
             }) {
                 row.count += finding.count;
+                let (known, new) =
+                    (places.entry(row.value.clone()).or_default(), &finding.location);
+                let is_near = |old: &Location| {
+                    (&old.path, old.channel, &old.sheet, old.slide, old.page)
+                        == (&new.path, new.channel, &new.sheet, new.slide, new.page)
+                };
+                if known.len() < PLACES_MAX && !known.iter().any(is_near) {
+                    known.push(new.clone());
+                }
             }
         });
         for (at, context) in probe.take_contexts() {
             rows[at].context = context;
         }
-        Ok(())
-    }
-
-    /// Where the value of each row occurs: its first place in each file, channel, sheet, slide and page, and at most
-    /// `limit` of those.
-    ///
-    /// # Errors
-    /// [`PlanError::TooLarge`].
-    #[doc(hidden)]
-    pub fn places(
-        &self,
-        plan: &Plan,
-        files: Vec<File<'_>>,
-        limit: usize,
-    ) -> Result<Vec<Vec<Location>>, PlanError> {
-        let probe = Probe::counting(Arc::new(Replacer::new(plan.rows.clone(), self)?));
-        let mut places: Vec<Vec<Location>> = vec![Vec::new(); plan.rows.len()];
-        self.probing(probe).each_value(files, |finding, value| {
-            let row = value.parse::<usize>().ok().filter(|_| finding.rule == Probe::RULE);
-            let new = &finding.location;
-            let is_near = |old: &Location| {
-                (&old.path, old.channel, &old.sheet, old.slide, old.page)
-                    == (&new.path, new.channel, &new.sheet, new.slide, new.page)
-            };
-            if let Some(known) = row.and_then(|row| places.get_mut(row))
-                && known.len() < limit
-                && !known.iter().any(is_near)
-            {
-                known.push(new.clone());
-            }
-        });
         Ok(places)
     }
 

@@ -18,6 +18,7 @@ use crate::scan::Scanner;
 pub struct Copier<'s> {
     scanner: &'s Scanner,
     hidden: Hidden,
+    allows_unread_images: bool,
     anonymizing: Option<(Arc<Replacer>, Arc<Scanner>)>,
     /// Set to find pictures instead, with the plan so far.
     surveying: Option<(Arc<Replacer>, Arc<Album>)>,
@@ -35,6 +36,8 @@ pub struct Copied {
     pub bytes: Option<Vec<u8>>,
     /// Why a file that is only cleaned was copied as it is.
     pub unchanged: Option<Reason>,
+    /// Why a refused file could not be read.
+    pub(crate) unreadable: Option<Reason>,
     /// Hidden content that is gone.
     pub removed: Vec<Removed>,
     /// Losses, changes and refusals.
@@ -55,7 +58,13 @@ impl<'s> Copier<'s> {
     /// A copier that cleans. It has the scanner's limits and OCR engine.
     #[must_use]
     pub fn new(scanner: &'s Scanner) -> Self {
-        Self { scanner, hidden: Hidden::default(), anonymizing: None, surveying: None }
+        Self {
+            scanner,
+            hidden: Hidden::default(),
+            allows_unread_images: false,
+            anonymizing: None,
+            surveying: None,
+        }
     }
 
     /// A copier whose copies are discarded, and which puts the pictures that they would have into an album.
@@ -71,6 +80,12 @@ impl<'s> Copier<'s> {
     #[must_use]
     pub const fn with_hidden(mut self, hidden: Hidden) -> Self {
         self.hidden = hidden;
+        self
+    }
+
+    /// The same for a user who sees each image, and can draw on it. The scan of a copy still reports it as not read.
+    pub(crate) const fn with_unread_images(mut self, are_allowed: bool) -> Self {
+        self.allows_unread_images = are_allowed;
         self
     }
 
@@ -90,7 +105,15 @@ impl<'s> Copier<'s> {
         let (so_far, album) = self.surveying.clone().unzip();
         let replacer = replacer.or(so_far);
         let (hidden, ocr) = (self.hidden, self.scanner.ocr.clone());
-        Job { hidden, ocr, replacer, verifier, album, ..Job::new(Budget::new(self.scanner.limits)) }
+        Job {
+            hidden,
+            ocr,
+            replacer,
+            verifier,
+            album,
+            allows_unread_images: self.allows_unread_images,
+            ..Job::new(Budget::new(self.scanner.limits))
+        }
     }
 
     /// Copies one file. Its name may have folders, with `/` between them.
@@ -182,6 +205,7 @@ fn finished(job: Job, original: &str, name: String, bytes: Vec<u8>) -> Copied {
         name,
         bytes: Some(bytes),
         unchanged: None,
+        unreadable: None,
         removed,
         notes,
         replaced,
@@ -191,5 +215,6 @@ fn finished(job: Job, original: &str, name: String, bytes: Vec<u8>) -> Copied {
 fn refused(name: &str, failure: &Failure) -> Copied {
     let (path, message) = (vec![name.to_owned()], failure.message());
     let note = Note { path, effect: Effect::Refused, code: "refused", message };
-    Copied { original: name.to_owned(), notes: vec![note], ..Copied::default() }
+    let unreadable = if let Failure::Unreadable(reason) = failure { Some(*reason) } else { None };
+    Copied { original: name.to_owned(), unreadable, notes: vec![note], ..Copied::default() }
 }

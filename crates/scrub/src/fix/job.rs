@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::{Effect, Hidden, Note, Removed, mail, odf, pdf, picture, tar, text, zip};
 use crate::anonymize::pictures::{Album, Sighting};
-use crate::anonymize::{Edit, Replacer};
+use crate::anonymize::{Edit, PlannedArea, Replacer};
 use crate::finding::Channel;
 use crate::kind::Kind;
 use crate::limits::Budget;
@@ -26,6 +26,8 @@ pub(crate) struct Job {
     pub(crate) verifier: Option<Arc<Scanner>>,
     /// Set when the copy is made only to find the pictures that it would have.
     pub(crate) album: Option<Arc<Album>>,
+    /// Whether an image file is copied although no OCR engine has read it.
+    pub(crate) allows_unread_images: bool,
     /// The parts that the document's headers, footers and slide masters show.
     pub(crate) template_parts: BTreeSet<String>,
     pub(crate) removed: Vec<Removed>,
@@ -43,6 +45,7 @@ impl Job {
             replacer: None,
             verifier: None,
             album: None,
+            allows_unread_images: false,
             template_parts: BTreeSet::new(),
             removed: Vec::new(),
             notes: Vec::new(),
@@ -178,6 +181,19 @@ impl Job {
         };
         *self.replaced.entry(row).or_default() += 1;
         true
+    }
+
+    /// The boxes that the plan draws on a PDF or image file. They are counted.
+    pub(crate) fn areas_on(&mut self, file: &[u8]) -> Vec<PlannedArea> {
+        let mut areas = Vec::new();
+        for (row, value, area) in self.replacer.iter().flat_map(|it| it.areas_on(file)) {
+            if let Some(album) = &self.album {
+                album.add(value, || None);
+            }
+            *self.replaced.entry(row).or_default() += 1;
+            areas.push(area.clone());
+        }
+        areas
     }
 
     /// A path with each of its names replaced. A known file extension stays.

@@ -80,7 +80,8 @@ impl Job {
             Kind::GitBundle | Kind::GitPack => "Clone it and anonymize the repository.",
             _ => "Remove the value there by hand, or keep it in the plan with a reason.",
         };
-        match (verdict.remains, verdict.unread) {
+        let unread = verdict.unread.filter(|it| *it != Reason::NoOcr || !self.allows_unread_images);
+        match (verdict.remains, unread) {
             (_, Some(reason)) if must_be_read => Err(Failure::Unreadable(reason)),
             // Nothing removes the earlier text and the properties that these keep.
             _ if must_be_read && matches!(kind, Kind::Ole | Kind::Rtf) => {

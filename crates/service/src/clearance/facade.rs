@@ -123,6 +123,15 @@ delegate! {
         sha256: Hash,
         stated: &'a Stated,
     ) -> Result<Option<Vec<u8>>, ServiceError>;
+    #[doc(hidden)]
+    async fn view_file(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        sha256: Hash,
+        targets: Vec<attestry_scrub::browser::Target>,
+        stated: &'a Stated,
+    ) -> Result<Vec<u8>, ServiceError>;
     async fn page(
         &'a self,
         caller: &'a KeyRecord,

@@ -12,6 +12,7 @@ pub(crate) mod recall;
 pub mod review;
 pub mod show;
 pub mod status;
+mod view;
 
 use std::sync::Arc;
 

@@ -238,7 +238,7 @@ impl ClearanceService {
     }
 
     /// Logs the access once it is known that the file is there; answers with its length.
-    async fn open_to_look(
+    pub(super) async fn open_to_look(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -255,7 +255,7 @@ impl ClearanceService {
     }
 
     /// The same for what belongs to a look at the file: that is logged once.
-    async fn go_on_looking(
+    pub(super) async fn go_on_looking(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -272,7 +272,7 @@ impl ClearanceService {
     }
 
     /// Reads a file on a thread of its own, as one of few; `None` if it is not its turn for too long.
-    async fn look<T: Send + 'static>(
+    pub(super) async fn look<T: Send + 'static>(
         &self,
         submission: Uuid,
         sha256: Hash,
@@ -299,7 +299,7 @@ fn find(sides: &[Manifest], sha256: Hash) -> Option<(Role, FileRecord)> {
 }
 
 /// What was drawn, if anything; only a missing process is the operator's to know.
-fn drawn<T>(drawn: Result<T, DrawError>) -> Option<T> {
+pub(super) fn drawn<T>(drawn: Result<T, DrawError>) -> Option<T> {
     if matches!(drawn, Err(DrawError::Unavailable)) {
         tracing::warn!("PDF previews are disabled: the rendering process cannot be started");
     }
@@ -308,14 +308,7 @@ fn drawn<T>(drawn: Result<T, DrawError>) -> Option<T> {
 
 /// What is packed into the file is not looked at, and a document unpacks to little.
 fn limits() -> Limits {
-    Limits {
-        depth_max: 1,
-        entries_max: 20_000,
-        entry_bytes_max: 64 << 20,
-        stream_bytes_max: 64 << 20,
-        total_bytes_max: 256 << 20,
-        ..Limits::default()
-    }
+    Limits { depth_max: 1, ..crate::intake::anonymize::view_limits() }
 }
 
 pub(crate) fn failed(error: &dyn std::fmt::Display) -> ServiceError {

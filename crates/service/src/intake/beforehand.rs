@@ -198,7 +198,7 @@ pub(super) fn in_background<T: Send + 'static>(
 }
 
 /// A file in memory that cannot be read any more once nobody waits for the result.
-pub(super) fn watched(name: String, bytes: Bytes, watch: &Watch) -> File<'static> {
+fn watched(name: String, bytes: Bytes, watch: &Watch) -> File<'static> {
     let watched = Watched { bytes: Cursor::new(bytes), watch: watch.clone() };
     File::opened_by(name, move || Ok(watched))
 }

@@ -1,6 +1,6 @@
 //! The intake operations of [`Service`]. Each is documented where it is implemented.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 
 use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_store::ledger::{KeyRecord, ManifestRecord};
@@ -8,8 +8,9 @@ use bytes::Bytes;
 use uuid::Uuid;
 
 use super::{
-    anonymize::{Anonymized, Originals},
+    anonymize::{Operation, Outcome},
     beforehand::{Busy, Turn},
+    browser_module::BrowserModule,
     drafts::Swept,
     names::Names,
     sketch::Sketch,
@@ -27,12 +28,6 @@ delegate! {
         submission: Uuid,
         files: &'a [(Hash, bool)],
     ) -> Result<BTreeSet<Hash>, ServiceError>;
-    #[doc(hidden)]
-    async fn anonymize(
-        &'a self,
-        turn: Turn,
-        originals: Originals,
-    ) -> Result<Anonymized, ServiceError>;
     #[doc(hidden)]
     async fn read_texts(&'a self) -> Result<bool, ServiceError>;
     #[doc(hidden)]
@@ -71,4 +66,34 @@ delegate! {
         openings: Hash,
     ) -> Result<ManifestRecord, ServiceError>;
     async fn scan_due(&'a self) -> Result<(), ServiceError>;
+}
+
+#[doc(hidden)]
+impl Service {
+    /// Responds to a request of the submit page.
+    pub async fn anonymize(
+        &self,
+        turn: Turn,
+        operation: Operation,
+        request: Bytes,
+    ) -> Result<Vec<u8>, ServiceError> {
+        match self.intake.anonymize(turn, operation, request).await? {
+            Outcome::Response(response) => Ok(response),
+            Outcome::Rendering(rendering, _turn) => self.clearance.render_pages(rendering).await,
+        }
+    }
+
+    pub fn set_browser_module(&self, module: BrowserModule) {
+        self.intake.browser_module.set(Some(Arc::new(module)));
+    }
+
+    #[must_use]
+    pub fn browser_module(&self) -> Option<Arc<BrowserModule>> {
+        self.intake.browser_module.get()
+    }
+
+    #[must_use]
+    pub fn has_picture_reader(&self) -> bool {
+        self.intake.pictures.get().is_some()
+    }
 }

@@ -4,6 +4,8 @@
 pub mod anonymize;
 pub(crate) mod banned;
 pub mod beforehand;
+#[doc(hidden)]
+pub mod browser_module;
 pub mod common;
 mod copies;
 pub(crate) mod draft_content;
@@ -40,6 +42,7 @@ pub(crate) struct IntakeService {
     pub(crate) pictures: Slot<Arc<dyn Ocr>>,
     /// Finds names that the rules miss.
     pub(crate) name_model: Slot<Arc<dyn Recognizer>>,
+    pub(crate) browser_module: Slot<Arc<browser_module::BrowserModule>>,
     /// Whether the scan job runs.
     pub(crate) is_scanning: AtomicBool,
     pub(crate) lists: manifests::ListBudget,
@@ -57,6 +60,7 @@ impl IntakeService {
             kernel: Arc::clone(kernel),
             pictures: Slot::new(),
             name_model: Slot::new(),
+            browser_module: Slot::new(),
             is_scanning: AtomicBool::new(false),
             lists: manifests::ListBudget::new(),
             scan_queue: beforehand::ScanQueue::new(),

@@ -182,6 +182,13 @@ impl Policies {
             .map_err(PoliciesError::Scan)
     }
 
+    /// The files of [`Self::scan_rules`], by name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn scan_files(&self) -> Vec<(&str, &[u8])> {
+        scan_files(&self.files)
+    }
+
     /// Whether the bundle has rules that files are searched by. Without them nothing is searched.
     #[must_use]
     pub fn has_scan_rules(&self) -> bool {

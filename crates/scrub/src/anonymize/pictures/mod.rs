@@ -24,6 +24,7 @@ use crate::scan::Scanner;
 const ICON_SIDE: u32 = 24;
 const THUMBNAIL_SIDE: u32 = 160;
 const THUMBNAILS_MAX: usize = 200;
+const COLLECTED_BYTES_MAX: usize = 128 << 20;
 
 /// Whether a file of this kind is a picture, or can draw one.
 pub(crate) const fn may_be_in(kind: Kind) -> bool {
@@ -152,14 +153,37 @@ pub(crate) struct Album(Mutex<Pages>);
 struct Pages {
     counts: HashMap<String, u64>,
     sightings: Vec<(String, Sighting)>,
+    /// Set to collect the image files, in place of examining them.
+    files: Option<Vec<ImageFile>>,
+    file_bytes: usize,
+}
+
+/// An image as a copy would have it.
+#[derive(Debug)]
+pub(crate) struct ImageFile {
+    pub(crate) path: Vec<String>,
+    pub(crate) id: String,
+    pub(crate) bytes: Vec<u8>,
 }
 
 impl Album {
+    /// Keeps an image file, and returns whether this album collects them.
+    pub(crate) fn collects(&self, path: &[String], bytes: &[u8]) -> bool {
+        let pages = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(files) = &mut pages.files else { return false };
+        pages.file_bytes = pages.file_bytes.saturating_add(bytes.len());
+        if pages.file_bytes <= COLLECTED_BYTES_MAX {
+            files.push(ImageFile { path: path.to_vec(), id: id(&[bytes]), bytes: bytes.to_vec() });
+        }
+        true
+    }
+
     pub(crate) fn add(&self, id: &str, describe: impl FnOnce() -> Option<Sighting>) {
         let mut pages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let count = pages.counts.entry(id.to_owned()).or_default();
         *count += 1;
         if *count == 1
+            && pages.files.is_none()
             && let Some(mut sighting) = describe()
         {
             sighting.thumbnail.take_if(|_| pages.sightings.len() >= THUMBNAILS_MAX);
@@ -169,6 +193,19 @@ impl Album {
 }
 
 impl Scanner {
+    /// The image files that a copy of a file would have, before the plan's decisions about them.
+    pub(crate) fn copied_images(
+        &self,
+        name: &str,
+        bytes: &[u8],
+        so_far: Arc<Replacer>,
+    ) -> Vec<ImageFile> {
+        let album =
+            Arc::new(Album(Mutex::new(Pages { files: Some(Vec::new()), ..Pages::default() })));
+        let _discarded = Copier::surveying(self, so_far, Arc::clone(&album)).copy(name, bytes);
+        album.0.lock().unwrap_or_else(PoisonError::into_inner).files.take().unwrap_or_default()
+    }
+
     /// Adds and counts the pictures of the files that are, or lie in, one of `roots`. Returns their thumbnails.
     pub(super) fn plan_pictures(
         &self,
@@ -198,10 +235,10 @@ impl Scanner {
             read,
             |_| Ok(()),
         );
-        let Pages { counts, sightings } =
+        let Pages { counts, sightings, .. } =
             std::mem::take(&mut *album.0.lock().unwrap_or_else(PoisonError::into_inner));
         let mut known = BTreeSet::new();
-        for row in rows.iter_mut().filter(|row| row.kind == EntityKind::Image) {
+        for row in rows.iter_mut().filter(|row| row.kind.is_graphic()) {
             row.count = counts.get(&row.value).copied().unwrap_or(0);
             known.insert(row.value.clone());
         }

@@ -237,7 +237,7 @@ impl<'l> StandIns<'l> {
             }
             if row.action != Action::Replace
                 || !row.stand_in.trim().is_empty()
-                || row.kind == EntityKind::Image
+                || row.kind.is_graphic()
             {
                 continue;
             }
@@ -288,7 +288,7 @@ impl<'l> StandIns<'l> {
     fn of(&mut self, row: &Row) -> String {
         let value = row.value.as_str();
         match row.kind {
-            EntityKind::Image => String::new(),
+            EntityKind::Image | EntityKind::Area => String::new(),
             EntityKind::Person => self.person(value),
             EntityKind::Organization | EntityKind::Place | EntityKind::Term => {
                 self.organization(value)

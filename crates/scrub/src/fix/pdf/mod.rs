@@ -3,6 +3,7 @@
 //! and what nothing points to are left out. Anonymizing also replaces the planned values on the pages,
 //! in images, in strings and in attachments.
 
+mod areas;
 mod attachments;
 mod bitmap;
 mod clean;
@@ -25,6 +26,8 @@ use lopdf::{Document, Object};
 use super::{Effect, Job};
 use crate::finding::Channel;
 use crate::read::pdf::document::{Pdf, dict_of, dictionary, get, name_of};
+use crate::read::pdf::geometry::Rect;
+use crate::read::pdf::page::Looked;
 use crate::report::Reason;
 use clean::Options;
 use pages::Changes;
@@ -66,7 +69,8 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
         pdf.doc.trailer.remove(key);
     }
     let mut orphans = pdf.doc.prune_objects().len();
-    let changes = Changes::find(job, path, &pdf)?;
+    let areas = job.areas_on(bytes);
+    let changes = Changes::find(job, path, &pdf, &areas)?;
     if job.album.is_some() {
         attachments::anonymize(job, path, &mut pdf);
         return Ok(Vec::new());
@@ -106,6 +110,13 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
     let mut out = Vec::new();
     pdf.doc.save_to(&mut out).map_err(|_| Reason::Broken)?;
     Ok(out)
+}
+
+/// The images and drawings of a page, with the IDs that a plan has for them.
+pub(crate) fn pictures_on(pdf: &Pdf, looked: &Looked) -> Vec<(String, Rect)> {
+    let images = looked.canvas.pictures.iter();
+    let images = images.filter_map(|it| Some((placeholders::identify(pdf, it)?.0, it.bounds)));
+    images.chain(drawings::find(looked).iter().map(|it| (it.id(), it.bounds))).collect()
 }
 
 /// Tells the user how many annotations cleaning will remove.

@@ -9,7 +9,8 @@ use super::edits::Edits;
 use super::fonts::{Face, Fonts};
 use super::images::{self, Values};
 use super::stand_in::{self, StandIn};
-use super::{drawings, placeholders, set_content, strings, text_layer};
+use super::{areas, drawings, placeholders, set_content, strings, text_layer};
+use crate::anonymize::PlannedArea;
 use crate::anonymize::pictures::{Setting, Sighting, Subject};
 use crate::finding::Channel;
 use crate::fix::picture::text;
@@ -23,7 +24,7 @@ use crate::read::pdf::document::{Pdf, dict_of, name_of};
 use crate::read::pdf::geometry::{Area, Rect};
 use crate::read::pdf::layers::Layers;
 use crate::read::pdf::lex::{Lexer, Token};
-use crate::read::pdf::page::{Looked, view, view_alone};
+use crate::read::pdf::page::{Looked, view_alone, view_redacted};
 use crate::read::pdf::pages::standing_of;
 use crate::read::pdf::pictures::raster_of;
 use crate::read::pdf::placements::Placements;
@@ -49,18 +50,40 @@ pub(super) struct Changes {
     inline_images: u64,
     /// Images that a placeholder replaces.
     removed: BTreeSet<ObjectId>,
+    /// For each page with a planned box, the links under it.
+    boxed: BTreeMap<ObjectId, BTreeSet<usize>>,
 }
 
 impl Changes {
     /// A page that cannot be read wholly cannot be fixed.
-    pub(super) fn find(job: &mut Job, path: &[String], pdf: &Pdf) -> Result<Self, Reason> {
+    pub(super) fn find(
+        job: &mut Job,
+        path: &[String],
+        pdf: &Pdf,
+        planned: &[PlannedArea],
+    ) -> Result<Self, Reason> {
         let (layers, fonts) = (Layers::of(&pdf.doc), content::Fonts::default());
         let shared = Shared { pdf, layers: &layers, fonts: &fonts };
         let (mut changes, mut shown) = (Self::default(), BTreeSet::new());
         let pages = Some(pdf.pages()).filter(|pages| !pages.is_empty()).ok_or(Reason::Broken)?;
         for (number, id) in (1..).zip(pages) {
             let page = pdf.page(id).ok_or(Reason::Broken)?;
-            let mut looked = view(&shared, &page);
+            let on_page =
+                |it: &PlannedArea| Some(page.display.to_fractions.inverse()?.bounds(&it.edges));
+            let own = planned.iter().filter(|it| it.page == number).map(on_page);
+            let own: Vec<Rect> = own.collect::<Option<_>>().ok_or(Reason::Broken)?;
+            let mut looked = view_redacted(&shared, &page, &own);
+            if !own.is_empty() {
+                changes.boxed.insert(id, areas::links(&pdf.doc, &page, &own));
+            }
+            for shape in looked
+                .canvas
+                .shapes
+                .iter()
+                .filter(|it| own.iter().any(|area| areas::hides(area, it)))
+            {
+                changes.edits_of(id, &looked.canvas, shape.source).drop_shape(shape);
+            }
             if let Some(reason) = looked.canvas.troubles.first() {
                 return Err(*reason);
             }
@@ -125,6 +148,7 @@ impl Changes {
     pub(super) fn is_redacted(&self) -> bool {
         let mut images = self.placements.images.values();
         !self.unseen.is_empty()
+            || !self.boxed.is_empty()
             || !self.removed.is_empty()
             || self.inline_images > 0
             || images.any(|it| !it.markup.is_empty() || !it.bars.is_empty())
@@ -270,6 +294,9 @@ impl Changes {
         self.report(job, path);
         job.removed(path, None, Channel::CoveredText, self.copies.remove(&mut pdf.doc));
         strings::drop_stale_appearances(job, &mut pdf.doc, |id| self.edits.contains_key(&id));
+        for (page, links) in &self.boxed {
+            areas::remove_links(&mut pdf.doc, *page, links);
+        }
         let mut faces = BTreeMap::new();
         for (id, edits) in &self.edits {
             self.rewrite(pdf, *id, edits, &mut faces).ok_or(Reason::Broken)?;

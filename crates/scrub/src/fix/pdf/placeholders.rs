@@ -42,6 +42,17 @@ fn shown(pdf: &Pdf, image: &Stream) -> Option<DynamicImage> {
     )
 }
 
+/// The ID and the stream of an image that is large enough to need a decision.
+pub(super) fn identify<'p>(pdf: &'p Pdf, picture: &'p Picture) -> Option<(String, &'p Stream)> {
+    let stream =
+        picture.inline.as_ref().or_else(|| pdf.doc.get_object(picture.id?).ok()?.as_stream().ok());
+    let image = stream.filter(|_| picture.bounds.thickness() >= THICKNESS_MIN)?;
+    Some((
+        pictures::id(&[&image.content, mask(&pdf.doc, image).map_or(&[], |it| &it.content)]),
+        image,
+    ))
+}
+
 /// Whether the plan removes an image.
 pub(super) fn is_removed(
     job: &mut Job,
@@ -50,12 +61,7 @@ pub(super) fn is_removed(
     page: Rect,
     place: &str,
 ) -> bool {
-    let stream =
-        picture.inline.as_ref().or_else(|| pdf.doc.get_object(picture.id?).ok()?.as_stream().ok());
-    let Some(image) = stream.filter(|_| picture.bounds.thickness() >= THICKNESS_MIN) else {
-        return false;
-    };
-    let id = pictures::id(&[&image.content, mask(&pdf.doc, image).map_or(&[], |it| &it.content)]);
+    let Some((id, image)) = identify(pdf, picture) else { return false };
     let fills_page = picture.bounds.meet(&page).area() > PAGE_SHARE * page.area();
     job.replaces_picture(&id, |job| match shown(pdf, image) {
         Some(image) => Sighting::of(

@@ -1,6 +1,7 @@
 //! Pictures: everything beside the pixels and what they need to be shown right is dropped. Pixels
 //! are copied as they are coded, unless they show a value that is to be anonymized.
 
+mod areas;
 mod gif;
 mod heic;
 mod jpeg;
@@ -33,6 +34,10 @@ pub(super) fn fix<'b>(
     kind: Kind,
     bytes: &'b [u8],
 ) -> Result<Cow<'b, [u8]>, Reason> {
+    if job.album.as_ref().is_some_and(|album| album.collects(path, bytes)) {
+        return Ok(Cow::Borrowed(bytes));
+    }
+    let areas = job.areas_on(bytes);
     if job.is_anonymizing()
         && job.replaces_picture(&pictures::id(&[bytes]), |job| {
             pictures::of_file(job, path, kind, bytes)
@@ -40,7 +45,10 @@ pub(super) fn fix<'b>(
     {
         return placeholder::of(kind, bytes).map(Cow::Owned).ok_or(Reason::Broken);
     }
-    let stripped = strip(job, path, kind, bytes)?;
+    let mut stripped = strip(job, path, kind, bytes)?;
+    if !areas.is_empty() {
+        stripped = Cow::Owned(areas::paint(job, path, kind, &stripped, &areas)?);
+    }
     let anonymized = match kind {
         _ if !job.is_anonymizing() => None,
         Kind::Svg => svg_text::anonymize(job, &stripped)?,

@@ -27,7 +27,7 @@ pub(super) fn all(scanner: &Scanner, text: &str, core: Range<usize>, is_page: bo
 }
 
 /// Adds what is written in escapes to what was found without them.
-pub(super) fn add(
+pub(crate) fn add(
     scanner: &Scanner,
     text: &str,
     core: &Range<usize>,

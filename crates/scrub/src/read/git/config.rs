@@ -23,34 +23,46 @@ impl Config {
             remotes: Vec::new(),
             identity: Vec::new(),
         };
-        let content = text(bytes);
-        let Ok(file) = gix_config::File::try_from(content.as_ref()) else { return config };
-        for section in file.sections() {
-            let header = section.header();
-            let name = header.name().to_string().to_ascii_lowercase();
-            let inner = header.subsection_name().map(ToString::to_string).unwrap_or_default();
-            let values = |key: &str| section.body().values(key).into_iter().map(|v| v.to_string());
-            match name.as_str() {
-                "remote" | "submodule" => {
-                    let urls = values("url").chain(values("pushurl"));
-                    config.remotes.extend(urls.map(|url| (inner.clone(), url)));
-                    config.is_partial |= values("promisor").any(|value| value == "true");
+        let (content, mut section, mut subsection) = (text(bytes), String::new(), String::new());
+        let content =
+            content.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace("\\\n", "");
+        for mut line in content.lines().map(str::trim) {
+            if let Some((header, rest)) = line.strip_prefix('[').and_then(|it| it.split_once(']')) {
+                let (name, inner) = header.split_once([' ', '\t', '.']).unwrap_or((header, ""));
+                (section, subsection, line) = (name.to_ascii_lowercase(), unquoted(inner), rest);
+            }
+            let (key, value) = line.split_once('=').unwrap_or((line, ""));
+            let value = unquoted(value);
+            match (section.as_str(), key.trim().to_ascii_lowercase().as_str()) {
+                ("remote" | "submodule", "url" | "pushurl") => {
+                    config.remotes.push((subsection.clone(), value))
                 }
-                "extensions" => {
-                    let is_sha256 =
-                        values("objectformat").any(|v| v.eq_ignore_ascii_case("sha256"));
-                    if is_sha256 {
-                        config.hash = gix_hash::Kind::Sha256;
-                    }
+                ("remote" | "submodule", "promisor") => config.is_partial |= value == "true",
+                ("extensions", "objectformat") if value.eq_ignore_ascii_case("sha256") => {
+                    config.hash = gix_hash::Kind::Sha256;
                 }
-                "user" | "author" | "committer" => {
-                    config.identity.extend(values("name").chain(values("email")));
-                }
+                ("user" | "author" | "committer", "name" | "email") => config.identity.push(value),
                 _ => {}
             }
         }
         config
     }
+}
+
+/// A value without its quotation marks, escapes and comment.
+fn unquoted(raw: &str) -> String {
+    let (mut value, mut is_quoted, mut chars) = (String::new(), false, raw.chars());
+    while let Some(c) = chars.next() {
+        match c {
+            '"' => is_quoted = !is_quoted,
+            '#' | ';' if !is_quoted => break,
+            '\\' => {
+                value.extend(chars.next().map(|c| if matches!(c, 'n' | 't') { ' ' } else { c }))
+            }
+            _ => value.push(c),
+        }
+    }
+    value.trim().to_owned()
 }
 
 #[cfg(test)]
@@ -68,5 +80,14 @@ mod tests {
         assert_eq!(config.remotes, [("origin".to_owned(), "https://x.example/a.git".to_owned())]);
         assert_eq!(config.identity, ["A B"]);
         assert!(Config::of(b"[[[").remotes.is_empty());
+    }
+
+    #[test]
+    fn quotes_comments_and_continued_lines_are_read() {
+        let config = Config::of(
+            b"[User] Name = \"A #\\\"B\\\"\" ; why\r\n# email = no\r\n[remote.up]\r\nURL = https://x.\\\r\nexample # old\r\n",
+        );
+        assert_eq!(config.identity, ["A #\"B\""]);
+        assert_eq!(config.remotes, [("up".to_owned(), "https://x.example".to_owned())]);
     }
 }

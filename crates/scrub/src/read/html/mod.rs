@@ -39,6 +39,9 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, bytes: &[u8], mark: usize) 
 /// Reads a page that is a part of a file, as the body of a message: what it shows, what it hides,
 /// and the rest of its source.
 pub(super) fn body(scan: &mut Scan<'_>, site: &Site, part: &str, html: &str) {
+    if let Some(sources) = &mut scan.sources {
+        sources.add_html(site, html);
+    }
     let source = Source { site, part: Some(part), text: html, encoding: Encoding::Utf8 };
     let (page, mark) = (source.page(), scan.mark());
     source.tell(scan, source.spots(scan, &page), mark);

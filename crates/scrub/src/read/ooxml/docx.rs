@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::alternate::Alternate;
 use super::far_box::FarBoxes;
 use super::package::Package;
-use super::parts::finish;
+use super::parts::{anchor, finish};
 use super::styles::{Look, Styles};
 use super::tables::Tables;
 use super::unseen::{Stories, Unseen};
@@ -223,6 +223,10 @@ impl<'s> Story<'s> {
             }
             "delText" | "delInstrText" => self.text_element = Some(Channel::TrackedDeletion),
             "instrText" => self.text_element = Some(Channel::OtherPart),
+            "blip" | "svgBlip" | "imagedata" => {
+                let place = self.place(self.base);
+                anchor(&mut self.block, place, element);
+            }
             "tab" => self.text("\t", self.pending_channel),
             "br" | "cr" => self.text("\n", self.pending_channel),
             _ => {}

@@ -71,7 +71,10 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, kind: Kind, archive: &mut A
         }
     }
     package.search_names(scan, site);
-    cropped::read(scan, site, &package);
+    match &mut scan.sources {
+        Some(sources) => sources.add_links(site, &package, &package.names("", ".xml")),
+        None => cropped::read(scan, site, &package),
+    }
     match kind {
         Kind::Docx => {
             let taken = docx::take(&mut package);

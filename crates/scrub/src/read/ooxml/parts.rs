@@ -204,6 +204,13 @@ fn any(scan: &mut Scan<'_>, site: &Site, mut block: Block, text: &str, channel: 
     finish(scan, site, &block, &part, is_whole);
 }
 
+/// Notes the image that a `blip`, `svgBlip` or `imagedata` element shows.
+pub(super) fn anchor(block: &mut Block, place: Place, element: &crate::read::xml::Element<'_>) {
+    if let Some(link) = element.get("embed").or_else(|| element.get("id")) {
+        block.anchor(place, link, element.name() == "svgBlip");
+    }
+}
+
 /// Searches the text of a part and says if the part is broken.
 pub(super) fn finish(scan: &mut Scan<'_>, site: &Site, block: &Block, part: &str, is_whole: bool) {
     scan.block(site, block);

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 
 use super::alternate::Alternate;
 use super::package::{Package, number_of};
-use super::parts::finish;
+use super::parts::{anchor, finish};
+use super::tables::Tables;
 use super::unseen::{Deck, Unseen, is_shape};
-use crate::block::{Block, Place};
+use crate::block::{Block, Place, Shape};
 use crate::finding::Channel;
 use crate::read::rest::Rest;
 use crate::read::xml::{Element, Node, is_on, walk};
@@ -81,6 +82,9 @@ struct Story<'s> {
     pending: String,
     found: Vec<(Notice, Place, String)>,
     rest: Rest,
+    /// Followed only for a view.
+    tables: Option<Tables>,
+    is_title: bool,
 }
 
 impl Story<'_> {
@@ -94,7 +98,8 @@ impl Story<'_> {
             (Channel::Visible, None) if self.is_off_slide() => Channel::OffSlide,
             (base, _) => base,
         };
-        Place { slide: self.slide, paragraph: self.paragraph, ..Place::of(channel) }
+        let shape = self.tables.as_ref().map_or(Shape::Plain, |it| it.shape(self.is_title.into()));
+        Place { slide: self.slide, paragraph: self.paragraph, shape, ..Place::of(channel) }
     }
 
     fn open(&mut self, element: &Element<'_>) {
@@ -102,6 +107,9 @@ impl Story<'_> {
         self.elements += 1;
         self.rest.element(element);
         self.alternate.open(element.name());
+        if let Some(tables) = &mut self.tables {
+            tables.open(element.name());
+        }
         match element.name() {
             "sld" if element.get("show").is_some_and(|show| !is_on(Some(&show))) => {
                 self.base = Channel::HiddenSlide;
@@ -118,6 +126,13 @@ impl Story<'_> {
                     );
                 }
                 self.note_shape(&element.get("name").unwrap_or_default());
+            }
+            "ph" => {
+                self.is_title = matches!(element.get("type").as_deref(), Some("title" | "ctrTitle"))
+            }
+            "blip" | "svgBlip" => {
+                let place = self.place();
+                anchor(&mut self.block, place, element);
             }
             "r" | "fld" => self.is_tiny = false,
             "p" => self.paragraph += 1,
@@ -143,6 +158,10 @@ impl Story<'_> {
 
     fn close(&mut self, name: &str) {
         self.alternate.close(name);
+        if let Some(tables) = &mut self.tables {
+            tables.close(name);
+        }
+        self.is_title &= !is_shape(name);
         match name {
             "t" => self.close_text(),
             "p" => self.flush(),
@@ -204,6 +223,8 @@ fn story(scan: &mut Scan<'_>, site: &Site, part: &str, text: &str, base: Channel
         pending: String::new(),
         found: Vec::new(),
         rest: Rest::default(),
+        tables: scan.is_viewing().then(Tables::default),
+        is_title: false,
     };
     let is_whole = walk(text, |node| match node {
         Node::Open(element) => story.open(&element),

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use lopdf::{Dictionary, Document, Error, LoadOptions, Object, ObjectId, Stream};
 
-use super::geometry::Rect;
+use super::geometry::{Display, Rect};
 use crate::limits::Limits;
 use crate::report::Reason;
 
@@ -37,6 +37,7 @@ pub(crate) struct PageDict<'d> {
     pub(crate) resources: Option<&'d Dictionary>,
     /// What is shown: the crop box within the media box.
     pub(crate) shown: Rect,
+    pub(crate) display: Display,
 }
 
 impl Pdf {
@@ -100,7 +101,9 @@ impl Pdf {
         let shown = corners(b"CropBox").map_or(media, |crop| crop.meet(&media));
         let shown = if shown.is_empty() { media } else { shown };
         let resources = inherited(&self.doc, dict, b"Resources").and_then(dictionary);
-        Some(PageDict { dict, resources, shown })
+        let degrees = inherited(&self.doc, dict, b"Rotate").and_then(|it| it.as_float().ok());
+        let display = Display::of(shown, degrees.unwrap_or(0.0) as i32);
+        Some(PageDict { dict, resources, shown, display })
     }
 
     /// The content of a page, its streams joined.

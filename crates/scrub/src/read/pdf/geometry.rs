@@ -229,6 +229,30 @@ fn winding(outline: &[Point], (x, y): Point) -> i64 {
     count
 }
 
+/// A page as a viewer displays it: cropped and rotated.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Display {
+    /// Width and height in points.
+    pub(crate) size: (f64, f64),
+    /// From user space to fractions of that size, with y downwards.
+    pub(crate) to_fractions: Matrix,
+}
+
+impl Display {
+    pub(crate) fn of(shown: Rect, degrees: i32) -> Self {
+        let (width, height) = (shown.right - shown.left, shown.top - shown.bottom);
+        let upright =
+            Matrix([1.0 / width, 0.0, 0.0, -1.0 / height, -shown.left / width, shown.top / height]);
+        let (size, turn) = match degrees.rem_euclid(360) {
+            90 => ((height, width), Matrix([0.0, 1.0, -1.0, 0.0, 1.0, 0.0])),
+            180 => ((width, height), Matrix([-1.0, 0.0, 0.0, -1.0, 1.0, 1.0])),
+            270 => ((height, width), Matrix([0.0, -1.0, 1.0, 0.0, 0.0, 1.0])),
+            _ => ((width, height), Matrix::ONE),
+        };
+        Self { size, to_fractions: upright.then(&turn) }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

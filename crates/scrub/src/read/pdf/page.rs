@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use lopdf::{Dictionary, Object, ObjectId, Stream};
 
-use super::canvas::{Canvas, Glyph};
+use super::canvas::{Brush, Canvas, Cover, Glyph};
 use super::content::{Runner, Shared};
 use super::cover::{Sight, Standing, look};
 use super::document::{PageDict, get};
-use super::geometry::Rect;
+use super::geometry::{Area, Display, Rect};
 
 /// A gap of this share of the size is a space.
 const SPACE: f64 = 0.17;
@@ -28,21 +28,44 @@ pub(crate) struct Looked {
     pub(crate) canvas: Canvas,
     pub(crate) sight: Sight,
     pub(crate) shown: Rect,
+    pub(crate) display: Display,
 }
 
 /// Runs the content of a page with its annotations, and looks at it.
 pub(crate) fn view(shared: &Shared<'_>, page: &PageDict<'_>) -> Looked {
+    view_redacted(shared, page, &[])
+}
+
+/// The same, as if these areas were marked for redaction.
+pub(crate) fn view_redacted(shared: &Shared<'_>, page: &PageDict<'_>, areas: &[Rect]) -> Looked {
     let content = shared.pdf.content(page);
     let mut runner = Runner::new(shared);
     runner.run(&content.content, page.resources);
     runner.annotate(&annotations(shared, page));
     let mut canvas = runner.finish();
+    for area in areas {
+        let (area, order, brush) = (Area::Box(*area), canvas.next_order(), Brush::Redaction);
+        canvas.cover(Cover {
+            area,
+            clip: Rect::EVERYTHING,
+            clip_path: None,
+            order,
+            brush,
+            colour: None,
+        });
+    }
     canvas.troubles.extend(content.trouble);
-    let sight = look(&canvas, page.shown);
+    let mut sight = look(&canvas, page.shown);
+    // Whatever else lies on a glyph, such as the scan above a text layer, the box decides.
+    for (glyph, standing) in canvas.glyphs.iter().zip(&mut sight.standings) {
+        if areas.iter().any(|area| area.holds(glyph.point(0.5, 0.3))) {
+            *standing = Standing::Redaction;
+        }
+    }
     if sight.is_cut {
         canvas.troubles.insert(crate::report::Reason::TooLarge);
     }
-    Looked { canvas, sight, shown: page.shown }
+    Looked { canvas, sight, shown: page.shown, display: page.display }
 }
 
 /// Runs a form or pattern that no page shows. All of its text counts as seen.
@@ -53,7 +76,7 @@ pub(crate) fn view_alone<'d>(shared: &'d Shared<'d>, id: ObjectId, stream: &'d S
     let canvas = runner.finish();
     let standings = vec![Standing::Seen; canvas.glyphs.len()];
     let sight = Sight { standings, hiding: BTreeMap::new(), is_cut: false };
-    Looked { canvas, sight, shown: Rect::EVERYTHING }
+    Looked { canvas, sight, shown: Rect::EVERYTHING, display: Display::of(Rect::EVERYTHING, 0) }
 }
 
 /// The annotations of a page in their order.

@@ -73,7 +73,9 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>) -> Shown {
             }
         }
     }
-    hidden_pixels(scan, reading, &placements);
+    if !scan.is_viewing() {
+        hidden_pixels(scan, reading, &placements);
+    }
     shown
 }
 
@@ -205,7 +207,10 @@ fn tell(scan: &mut Scan<'_>, reading: &Reading<'_>, page: u32, told: &Told) {
         let place = Place { page, ..Place::of(Notice::CoveredText.channel()) };
         scan.notice(Notice::CoveredText, block.locate(&site.path, place), "", bars);
     }
-    scan.block_hits(site, block, &told.hits);
+    match &mut scan.sources {
+        Some(sources) => sources.add_page(site, reading.shared.pdf, page, &told.looked, &told.runs),
+        None => scan.block_hits(site, block, &told.hits),
+    }
     for font in &told.looked.canvas.unknown_fonts {
         refuse(scan, reading, page, &format!(", font {font}"), Reason::UnknownLetters);
     }

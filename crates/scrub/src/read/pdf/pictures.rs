@@ -24,6 +24,10 @@ pub(crate) struct Samples {
 
 /// Hands a picture on under a name.
 pub(super) fn hand_on(scan: &mut Scan<'_>, reading: &Reading<'_>, name: &str, stream: &Stream) {
+    // A view shows it with its page.
+    if scan.is_viewing() {
+        return;
+    }
     let inner = reading.site.inner(name);
     if let Err(reason) = scan.budget.entry() {
         scan.refuse(reading.site, Some(name), Kind::Unknown, reason);

@@ -177,6 +177,9 @@ impl Picture<'_, '_> {
         if !is_whole {
             self.scan.refuse(self.site, Some("structure"), self.kind, Reason::Broken);
         }
+        if self.scan.is_viewing() {
+            return;
+        }
         let previews = std::mem::take(&mut self.previews);
         let decoded = pixels::decode(self.kind, self.bytes);
         for (part, bytes) in &previews {

@@ -118,7 +118,7 @@ impl Opened {
 }
 
 /// A file's text, with a line for each paragraph and table row.
-pub(super) fn text_of(shown: &Shown) -> String {
+fn text_of(shown: &Shown) -> String {
     let lines = shown.passages.iter().flat_map(|passage| match passage {
         Passage::Lines(text) | Passage::Paragraph(text) | Passage::Heading(_, text) => {
             vec![text.trim_end().to_owned()]
@@ -139,7 +139,7 @@ fn has_sheets(shown: &Shown) -> bool {
     shown.passages.iter().any(|passage| matches!(passage, Passage::Sheet(_)))
 }
 
-fn digest(text: &str) -> Result<Hash, Problem> {
+pub(super) fn digest(text: &str) -> Result<Hash, Problem> {
     Hash::from_hex(text).ok_or_else(|| Problem::not_found("there is no such file"))
 }
 

@@ -45,6 +45,8 @@ pub(super) struct Group {
 
 pub(super) struct Found {
     pub file: String,
+    /// The path of the submitted file that holds it.
+    pub outermost: String,
     pub place: String,
     pub excerpt: String,
     /// The contractor's reason, if the group has several.
@@ -99,6 +101,27 @@ pub(super) fn scanned(
     }
 }
 
+/// A place without the name of its XML part, which means nothing to a reviewer.
+pub(super) fn readable(place: &str) -> String {
+    let (part, rest) = place.split_once(", ").unwrap_or((place, ""));
+    if ![".xml", ".rels", ".vml"].iter().any(|end| part.ends_with(end)) {
+        return place.to_owned();
+    }
+    let names = [
+        ("header", "header"),
+        ("footer", "footer"),
+        ("notes", "notes"),
+        ("comment", "comments"),
+        ("docProps", "properties"),
+        ("chart", "chart"),
+        ("slideMaster", "slide master"),
+        ("slideLayout", "slide layout"),
+        (".rels", "links"),
+    ];
+    let name = names.iter().find(|(word, _)| part.contains(word)).map(|(_, name)| *name);
+    Vec::from_iter(name.into_iter().chain(Some(rest).filter(|it| !it.is_empty()))).join(", ")
+}
+
 /// The most findings of each group that keep a page within [`LISTED`].
 fn share_of(counts: &[usize]) -> usize {
     let fits = |share: &usize| counts.iter().map(|count| count.min(share)).sum::<usize>() <= LISTED;
@@ -129,7 +152,8 @@ fn group(
     let titles: BTreeSet<&str> = findings.iter().map(|it| it.why.as_str()).collect();
     let listed = findings.iter().skip(skipped).take(share).map(|it| Found {
         file: it.path.join(" › "),
-        place: it.place.clone(),
+        outermost: it.path.first().cloned().unwrap_or_default(),
+        place: readable(&it.place),
         excerpt: it.excerpt.clone(),
         reason: reasons_of(&it.id).next().filter(|_| single.len() > 1).map(str::to_owned),
     });
@@ -190,6 +214,16 @@ mod tests {
             |findings: &[&FoundInFile]| group("rule", findings, &Reasons::new(), (0, 9)).name;
         assert_eq!(name(&[&closed, &open]), "b");
         assert_eq!(name(&[&open, &other]), "all:rule");
+    }
+
+    #[test]
+    fn places_name_no_xml_part() {
+        let places = [
+            "xl/worksheets/sheet1.xml, sheet Costs, cell B4",
+            "word/header2.xml",
+            "page 2, line 3",
+        ];
+        assert_eq!(places.map(readable), ["sheet Costs, cell B4", "header", "page 2, line 3"]);
     }
 
     #[test]

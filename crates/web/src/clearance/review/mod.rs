@@ -4,9 +4,9 @@ pub(crate) mod changes;
 pub(crate) mod file;
 mod findings;
 mod names;
-mod previews;
 pub(crate) mod queue;
 mod verdict;
+pub(crate) mod view;
 
 use askama::Template;
 use attestry_api::problem::Problem;
@@ -19,6 +19,7 @@ use attestry_proof::{
     payload::{
         access::AccessPurpose,
         flags::Flag,
+        redaction_check::Originals,
         review::{ReviewTopic, SendBackCode},
     },
     size::LeafIndex,
@@ -41,7 +42,6 @@ use uuid::Uuid;
 use self::{
     findings::Scanned,
     names::{NameList, NamesQuery},
-    previews::Preview,
 };
 use crate::{
     frame::{Frame, Kept},
@@ -91,7 +91,10 @@ struct ReviewPage<'a> {
     /// Files and findings that come before those listed.
     from: usize,
     sides: Vec<Side>,
-    previews: Vec<Preview>,
+    /// The files of the document view, as JSON.
+    viewed: String,
+    /// The message that says whether the originals were uploaded.
+    originals: &'static str,
     is_listed_anew: bool,
     /// What all attestations say alike.
     shared: Lines,
@@ -114,10 +117,6 @@ impl ReviewPage<'_> {
     /// Where the next part of the lists begins.
     fn rest(&self) -> usize {
         self.from.saturating_add(LISTED)
-    }
-
-    fn preview(&self, sha256: &str) -> Option<&Preview> {
-        self.previews.iter().find(|preview| preview.sha256 == sha256)
     }
 
     /// What was typed in the field of a row.
@@ -251,21 +250,17 @@ async fn page<'a>(
     typed: &'a Typed,
 ) -> Result<ReviewPage<'a>, Problem> {
     let (service, key) = (&app.service, &caller.key);
-    // Long file lists are in memory for one call at a time, so flags come before them and previews after them.
+    // Long file lists are in memory for one call at a time, so flags come before them.
     let obstacles = service.obstacles(key, id).await?;
     let (told, kinds) = service.open_review(key, id, &stated(caller)).await?;
     let sides = told.sides.iter().map(|manifest| side(manifest, from)).collect();
-    let mut to_preview = previews::chosen(&told.sides);
+    let viewed = view::files(&told.sides, told.scan.as_ref(), &kinds, from);
     drop(told.sides);
 
     let claimed_until = claim(app, caller, id).await?;
     let is_free = claimed_until.is_none();
     let may_accept = is_free && service.submission_for(key, Action::Review, id).await.is_ok();
     let may_send_back = is_free && service.submission_for(key, Action::SendBack, id).await.is_ok();
-    if from > 0 || !(may_accept || may_send_back) {
-        to_preview.clear();
-    }
-    let previews = previews::load(app, caller, id, &to_preview).await;
     let open = obstacles.raised.iter().filter(|it| it.blocks() && it.flag.needs_waiver());
     let mut waivable: Vec<Flag> = open.map(|it| it.flag).collect();
     if !waivable.is_empty() && service.waivable(key, id).await.is_err() {
@@ -284,7 +279,12 @@ async fn page<'a>(
         waivable,
         from,
         sides,
-        previews,
+        viewed,
+        originals: match told.attested.iter().find_map(|it| it.payload.originals()) {
+            Some(Originals::Uploaded) => "review-originals-uploaded",
+            Some(Originals::NotUploaded) => "review-originals-not-uploaded",
+            _ => "review-originals-not-stated",
+        },
         is_listed_anew: told.is_listed_anew,
         shared,
         statements,

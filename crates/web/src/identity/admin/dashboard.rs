@@ -97,7 +97,7 @@ pub(super) async fn show(
     let is_backed_up = last_backup.is_some_and(|at| at > since);
     let is_own = program == key.program;
     let lost_keys = if is_own { app.service.recoveries(key).await?.len() } else { 0 };
-    let checklist = checklist(&progress, app.service.can_send_mail(), is_backed_up);
+    let checklist = checklist(&app, &progress, is_backed_up);
     Ok(f.show(&DashboardPage {
         f: &f,
         program,
@@ -120,14 +120,15 @@ pub(super) fn default_program<'a>(app: &AppState, key: &'a KeyRecord) -> &'a str
     if key.program == OPERATIONS && may_invite { FIRST_PROGRAM } else { &key.program }
 }
 
-fn checklist(progress: &Progress, has_mail: bool, is_backed_up: bool) -> Vec<Check> {
+fn checklist(app: &AppState, progress: &Progress, is_backed_up: bool) -> Vec<Check> {
     let check = |what, how, is_done, role| Check { what, how, is_done, role };
     vec![
-        check("setup-mail", "setup-mail-how", has_mail, None),
+        check("setup-mail", "setup-mail-how", app.service.can_send_mail(), None),
         check("setup-admin", "setup-admin-how", progress.administrators >= 1, Some("admin")),
         check("setup-officers", "setup-officers-how", progress.officers >= 2, Some("legal")),
         check("setup-reviewer", "setup-reviewer-how", progress.reviewers >= 1, Some("reviewer")),
         check("setup-backup", "setup-backup-how", is_backed_up, None),
+        check("setup-module", "setup-module-how", app.service.browser_module().is_some(), None),
     ]
 }
 

@@ -1,251 +1,212 @@
-// The anonymization step. It turns the originals into the files to submit: copies from the service (copies.rs), or the
-// originals themselves with the report of a scan on this device.
+// The anonymization step. It turns the originals into the files to submit, and shows what they are still waiting for.
 
-import { partyName } from "./answers.js";
-import { fitsInRequest, originals } from "./choose.js";
-import { showCopies } from "./compare.js";
+import { originals } from "./choose.js";
 import { all, appendSome, at, messageOf, radios, say, toggle } from "./dom.js";
-import { draft, save, saveFiles, stored } from "./draft.js";
-import { showEntities } from "./entities.js";
+import { draft, isOnDevice, save, saveFiles, start, stored } from "./draft.js";
 import { placeLines, showFindings } from "./findings.js";
-import { hashed, listOf } from "./hash.js";
-import { sum } from "./removals.js";
-import { ask, element, form, passes, sending } from "./service.js";
+import { element, form } from "./service.js";
+import { ROLES, current, inputs, isBlocking, keyOf, unchecked } from "./state.js";
 
-/** @typedef {{part: string, name: string, reason: string, isFile: boolean}} Refused */
-/**
- * @typedef {object} Prepared The files to submit, and what is known about them.
- * @property {string} inputs What they were made from; see `inputs`.
- * @property {string | null} decisions See `decisions`; null after a scan on this device.
- * @property {string} title
- * @property {import("./compare.js").Copy[]} files
- * @property {import("./hash.js").FileList[]} lists One for each role that has files.
- * @property {string} report
- * @property {import("./removals.js").Removals} removals
- * @property {import("./draft.js").Draft["done"]} [done] The same for each file.
- * @property {Record<string, number>} kept Blocking findings that the plan keeps, with their rows.
- * @property {string[]} settled
- * @property {Record<string, string>} values What the report masks, by finding.
- * @property {import("./findings.js").Place[][]} places
- * @property {Refused[]} refused
- * @property {{path: string[], message: string}[]} notes
- * @property {Record<string, string>} [thumbnails] PNG files in base64, by the value of a picture's row.
- * @property {boolean} [hasOtherStandIns] Whether some files were anonymized with a plan that this browser lacks.
- * @property {string} [coverage] How much the name model read.
- */
+/** @typedef {import("./state.js").Prepared} Prepared */
 
-const ROLES = ["request", "deliverable"];
-const TOO_LARGE = 413;
-const NEWLINE = 10;
+/** Decisions are applied after this pause. Where that takes a slow upload, the contractor says when. */
+const APPLY_PAUSE_MS = 300;
+const SLOW_MS = 5000;
 
-let isBusy = false;
+/** @type {typeof import("./editor.js") | undefined} */
+let editor;
+let [isBusy, isSlow, timer] = [false, false, 0];
 
-/** @param {string} part */
-const roleOf = (part) => (part === "deliverable" ? part : "request");
-/** @param {{part: string, name: string}} file */
-const keyOf = ({ part, name }) => `${part}/${name}`;
-const title = () => draft.replies.title?.[0] ?? "";
+/** @param {unknown} cause A browser does not repeat a failed import. */
+const notLoaded = (cause) => Promise.reject(new Error(say("anonymize-reload"), { cause }));
+const loadEditor = async () => (editor ??= await import("./editor.js").catch(notLoaded));
+const hasView = () => stored.prepared?.inputs === inputs() && stored.prepared.decisions !== null;
+const blocking = () => (hasView() ? draft.rows.find(isBlocking) : undefined);
 
-/** @returns {string} Changes whenever the files have to be read again. */
-function inputs() {
-  const files = originals().map((one) => [keyOf(one), one.file.size, one.file.lastModified]);
-  return JSON.stringify([files, draft.request, title(), partyName(draft.replies), draft.names.trim()]);
-}
-
-/** @returns {string} Changes whenever the copies have to be made again. */
-function decisions() {
-  const unchanged = Object.keys(draft.refused).filter((key) => draft.refused[key] === "unchanged");
-  return JSON.stringify([draft.rows.map(({ action, party }) => [action, party]), unchanged]);
-}
-
-/** @returns {Prepared | null} The files to submit, unless something has changed since they were made. */
-function current() {
-  const { prepared } = stored;
-  const isCurrent = prepared?.inputs === inputs() && (prepared.decisions === null || prepared.decisions === decisions());
-  return isCurrent && !isBusy ? prepared : null;
-}
-
-/** @returns {Prepared | null} The same, if both the task request and the deliverable have files. */
+/** @returns {Prepared | null} The files to submit, if nothing about them is left to do. */
 export function ready() {
-  const prepared = current();
-  return prepared?.lists.length === ROLES.length ? prepared : null;
+  const prepared = isBusy ? null : current();
+  return prepared?.lists.length === ROLES.length && unchecked(prepared).length === 0 && !blocking() ? prepared : null;
 }
 
 /**
- * @param {import("./hash.js").Hashed[]} files
- * @returns {Promise<import("./hash.js").FileList[]>}
- */
-function listsOf(files) {
-  return Promise.all(ROLES.filter((role) => files.some((file) => file.role === role)).map((role) => listOf(role, files)));
-}
-
-/** @returns {Promise<Prepared>} */
-async function anonymize() {
-  const [files, sent] = [originals(), inputs()];
-  const isNew = sent !== stored.prepared?.inputs || stored.prepared.decisions === null;
-  // With new inputs, a listed name overrides what was kept by default.
-  const rows = isNew ? draft.rows.filter((row) => row.isDecided || row.action !== "keep") : draft.rows;
-  const head = {
-    files: files.map((one) => ({ part: one.part, name: one.name, size: one.file.size, mayStay: draft.refused[keyOf(one)] === "unchanged" })),
-    title: title(), names: draft.names, party: partyName(draft.replies), plan: { rows }, findsNames: isNew,
-  };
-  sending.files = files.map(({ file }) => file);
-  const request = { body: new Blob([JSON.stringify(head), "\n", ...sending.files]), attempts: 1, outcomes: [TOO_LARGE] };
-  const answer = fitsInRequest(files) ? await ask("/submissions/new/copies", request) : null;
-  if (answer === null || answer.status === TOO_LARGE) {
-    at("by-tool").setAttribute("open", "");
-    throw new Error(answer === null ? say("anonymize-large") : form.dataset.tooLarge);
-  }
-  const content = await answer.arrayBuffer().catch(() => null);
-  if (content === null) throw new Error(say("submit-offline"));
-  const bytes = new Uint8Array(content);
-  let end = bytes.indexOf(NEWLINE) + 1;
-  const { copies, rows: planned, ...result } = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end)));
-  if (result.title === null) throw new Error(say("anonymize-title"));
-  const types = new Map(files.map((one) => [keyOf(one), one.file.type]));
-  /** @type {import("./compare.js").Copy[]} */
-  const made = await hashed(copies.map((/** @type {any} */ { part, original, path, size, previews }) => {
-    const file = new File([bytes.subarray(end, (end += size))], path, { type: types.get(keyOf({ part, name: original })) });
-    return { role: roleOf(part), path, file, original, previews };
-  }));
-  const lists = await listsOf(made);
-  const sizes = new Map(files.map((one) => [keyOf(one), one.file.size]));
-  /** @type {[string, import("./removals.js").Removals][]} */
-  const counts = copies.map((/** @type {any} */ { part, original, path, size, removals }) => {
-    const earlier = draft.done?.[`${sizes.get(keyOf({ part, name: original }))} ${part}/${original}`];
-    return [`${size} ${part === "deliverable" ? keyOf({ part, name: path }) : path}`, earlier ? sum([earlier, removals]) : removals];
-  });
-  Object.assign(result, { removals: sum(counts.map(([, removals]) => removals)), done: Object.fromEntries(counts) });
-  const decided = new Set(rows.filter(({ isDecided }) => isDecided).map(({ value }) => value));
-  draft.rows = planned.map((/** @type {import("./entities.js").Row} */ row) => ({ ...row, isDecided: decided.has(row.value) }));
-  return { ...result, coverage: result.coverage ?? stored.prepared?.coverage, inputs: sent, decisions: decisions(), files: made, lists };
-}
-
-/**
- * @param {File} reportFile From `attestry scrub --report`.
- * @returns {Promise<Prepared>}
- */
-async function takeReport(reportFile) {
-  const [chosen, sent, report] = [originals(), inputs(), await reportFile.text()];
-  if (chosen.some(({ isPasted }) => isPasted)) throw new Error(say("submit-report-pasted"));
-  let scanned, denyListDigest;
-  try {
-    const parsed = JSON.parse(report);
-    if (![parsed.findings, parsed.notRead].every(Array.isArray)) throw new TypeError();
-    scanned = new Set(parsed.inputs.map((/** @type {any} */ { name, sha256 }) => `${sha256} ${name}`));
-    denyListDigest = parsed.denyListDigest;
-  } catch {
-    throw new Error(say("submit-report-other"));
-  }
-  if (denyListDigest !== undefined) throw new Error(say("submit-report-words"));
-  let [done, total] = [0, 1];
-  for (const { file } of chosen) total += file.size;
-  const hasParts = chosen.some(({ part }) => part === "reference" || part === "rubric");
-  const files = (await hashed(chosen, (bytes) => at("anonymize-progress").setAttribute("value", `${(done += bytes) / total}`))).map((one) => {
-    // As in `attestry submit`, a task request without reference files or a rubric needs no folder.
-    const paths = one.part === "deliverable" ? [one.name] : hasParts ? [keyOf(one)] : [keyOf(one), one.name];
-    const path = paths.find((candidate) => scanned.has(`${one.digest} ${candidate}`));
-    if (path === undefined) throw new Error(say("submit-report-other"));
-    return { role: roleOf(one.part), path, file: one.file, digest: one.digest, salt: one.salt };
-  });
-  // The service scans only the listed files, and would take a report on more files for a false one.
-  if (new Set(files.map(({ digest, path }) => `${digest} ${path}`)).size !== scanned.size) throw new Error(say("submit-report-other"));
-  const nothing = { removals: { removed: [], cleaned: [] }, kept: {}, settled: [], values: {}, places: [], refused: [], notes: [] };
-  return { ...nothing, inputs: sent, decisions: null, title: title(), files, lists: await listsOf(files), report };
-}
-
-/**
- * @param {Refused} refused
+ * @param {import("./state.js").Refused} refused
  * @param {number} number
  * @returns {HTMLElement}
  */
 function refusal(refused, number) {
   /** @type {[string, string][]} */
   const options = [["omit", say("anonymize-omit")], ["unchanged", say("anonymize-unchanged")]];
-  const choices = radios(`refused-${number}`, options.slice(0, refused.isFile ? 2 : 1), draft.refused[keyOf(refused)], (value) => {
+  const offered = options.slice(0, refused.isFile && start.allowsOriginals ? 2 : 1);
+  const choices = radios(`refused-${number}`, offered, draft.refused[keyOf(refused)], (value) => {
     draft.refused[keyOf(refused)] = value;
     save();
+    decided();
   });
-  const reason = element("p", { className: "hint", lang: "en" }, refused.reason);
+  const reason = element("p", { className: "hint", lang: refused.lang ?? document.documentElement.lang }, refused.reason);
   return element("fieldset", { className: "field entity" }, element("legend", { dir: "auto" }, refused.name), reason, ...choices);
+}
+
+/**
+ * @template T
+ * @param {string} id An element with a list, which is hidden without items.
+ * @param {T[]} items
+ * @param {(item: T) => (string | Node)[]} content
+ */
+function showList(id, items, content) {
+  const [list] = all(at(id), "ul");
+  at(id).hidden = items.length === 0;
+  list.replaceChildren();
+  appendSome(list, items, (item) => element("li", { dir: "auto" }, ...content(item)));
 }
 
 /** @param {Prepared} prepared */
 function render(prepared) {
-  const { removals: { cleaned }, notes, coverage } = prepared;
-  showEntities(prepared);
-  showFindings(prepared);
-  showCopies(prepared.decisions === null ? [] : prepared.files);
-  at("compare").hidden = prepared.decisions === null;
+  const [{ removals: { cleaned }, notes, coverage }, waiting, focused] = [prepared, unchecked(prepared), document.activeElement];
+  showFindings(prepared, waiting.length > 0);
   at("refused-files").replaceChildren(...prepared.refused.map(refusal));
+  if (focused?.isConnected === false) at(focused.id)?.focus();
   at("names-note").textContent = [say(`names-${coverage}`), prepared.hasOtherStandIns ? say("anonymize-other-stand-ins") : ""].join(" ").trim();
   at("names-note").hidden = at("names-note").textContent === "";
   const removed = new Set(cleaned.map((channel) => say(`place-${channel}`) || say("place-other")));
   at("cleaned").textContent = removed.size > 0 ? say("anonymize-removed", [...removed].join(", ")) : "";
-  at("notes").hidden = notes.length === 0;
-  const [list] = all(at("notes"), "ul");
-  list.replaceChildren();
-  appendSome(list, notes, (note) => element("li", {}, `${placeLines([note])}: `, element("span", { lang: "en" }, note.message)));
+  showList("notes", notes, (note) => [`${placeLines([note])}: `, element("span", { lang: "en" }, note.message)]);
+  showList("unread", waiting.flatMap(({ unread }) => unread ?? []), (name) => [name]);
 }
 
 /** Shows the parts of the step that apply now. */
 export function update() {
-  const { prepared } = stored;
-  const [isSame, isOnline, now] = [prepared?.inputs === inputs(), Boolean(prepared?.decisions), current()];
+  const [isViewed, now] = [hasView(), isBusy ? null : current()];
   const absent = ROLES.find((role) => now?.lists.every((list) => list.role !== role));
-  at("upload").hidden = isSame && isOnline;
-  at("anonymize-go").disabled = at("report").disabled = at("names").readOnly = isBusy;
+  const needsCheck = now !== null && unchecked(now).length > 0;
+  at("upload").hidden = isViewed;
+  // Once the contractor has chosen to upload, only the button with that consent remains.
+  if (draft.usesService && !isOnDevice()) [at("on-device").hidden, at("on-service").hidden] = [true, false];
+  for (const control of all(at("upload"), "button, input")) control.disabled = isBusy;
+  at("names").readOnly = isBusy;
   at("anonymize-progress").hidden = !isBusy;
-  toggle(at("decisions"), isOnline && !isBusy);
-  toggle(at("refused"), isSame && !isBusy && Boolean(prepared?.refused.length));
-  toggle(at("outcome"), now !== null);
-  at("apply").hidden = !isOnline || now !== null || isBusy;
-  at("anonymized").hidden = now === null || absent !== undefined;
-  const found = draft.rows.some(({ count }) => count > 0) ? "anonymize-done" : "anonymize-nothing";
-  const status = absent ? say("anonymize-empty", say(`role-${absent}`)) : isSame ? say(isOnline ? found : "anonymize-scanned") : "";
-  const text = isBusy ? say("anonymize-busy") : status;
+  at("view").hidden = !isViewed;
+  toggle(at("refused"), isViewed && Boolean(stored.prepared?.refused.length));
+  toggle(at("outcome"), isViewed || now !== null);
+  at("apply").hidden = !isViewed || now !== null || isBusy || timer !== 0;
+  at("second-pass").hidden = !needsCheck || absent !== undefined;
+  at("anonymized").hidden = now === null || needsCheck || absent !== undefined;
+  const found = draft.rows.filter(({ addedBy, isDecided, count }) => addedBy === "second-pass" && !isDecided && count > 0).length;
+  const outcome = isViewed ? (found > 0 ? say("anonymize-found", found) : "") : now ? say("anonymize-scanned") : "";
+  const text = isBusy ? say("anonymize-busy") : absent ? say("anonymize-empty", say(`role-${absent}`)) : outcome;
   if (at("anonymize-status").textContent !== text) at("anonymize-status").textContent = text;
 }
 
-/** @param {() => Promise<Prepared>} prepare */
-async function run(prepare) {
+/** @param {unknown} error */
+function complain(error) {
+  const { value } = /** @type {{value?: string}} */ (error);
+  at("anonymize-problem").textContent = messageOf(error);
+  if (value && hasView()) {
+    editor?.choose(value);
+    at("view-status").textContent = messageOf(error);
+  }
+  if (editor && error instanceof editor.Unavailable && start.allowsOriginals) at("on-service").hidden = false;
+}
+
+/** Called when the step is opened, and when its files or decisions have changed. */
+export function enter() {
+  update();
+  if (hasView() && location.hash === "#anonymize") loadEditor().then((loaded) => hasView() && loaded.show()).catch(complain);
+}
+
+/** @param {(loaded: NonNullable<typeof editor>) => Promise<unknown>} task */
+async function run(task) {
   if (isBusy) return;
   isBusy = true;
   at("anonymize-problem").textContent = "";
   at("anonymize-progress").removeAttribute("value");
   update();
-  at("anonymize-state").focus();
-  try {
-    stored.prepared = await prepare();
-    render(stored.prepared);
-    saveFiles();
-  } catch (error) {
-    at("anonymize-problem").textContent = messageOf(error);
-  }
-  isBusy = false;
+  const began = performance.now();
+  await loadEditor().then(task).catch(complain);
+  [isBusy, isSlow] = [false, !isOnDevice() && performance.now() - began > SLOW_MS];
+  if (stored.prepared) render(stored.prepared);
+  saveFiles();
+  enter();
+}
+
+function apply() {
+  clearTimeout(timer);
+  timer = 0;
+  if (hasView() && current() === null) run((loaded) => loaded.makeCopies(false));
   update();
 }
 
-for (const id of ["anonymize-go", "apply"]) {
-  at(id).addEventListener("click", () => {
-    // Enter in a field presses the hidden button too.
-    if (at(id).hidden) at("anonymized").click();
-    else if (current() !== null || passes(at("anonymize"))) run(anonymize);
-  });
+function decided() {
+  clearTimeout(timer);
+  const lacksStandIn = draft.rows.some((row) => row.action === "replace" && row.kind !== "image" && row.stand_in === "");
+  timer = isSlow && !lacksStandIn ? 0 : setTimeout(apply, APPLY_PAUSE_MS);
+  at("anonymize-problem").textContent = "";
+  if (at("view-status")) at("view-status").textContent = "";
+  enter();
 }
+
+/** @param {boolean} isUpload Whether the contractor has just consented to uploading the originals. */
+async function readFiles(isUpload) {
+  if (originals().length > Number(form.dataset.searchFiles)) {
+    at("by-tool").setAttribute("open", "");
+    return complain(new Error(say("anonymize-large")));
+  }
+  if (isUpload) Object.assign(draft, { hasUploaded: true, usesService: start.module !== null });
+  at("anonymize-state").focus();
+  await run((loaded) => save().then(loaded.readFiles));
+  if (!hasView()) return;
+  at("view").scrollIntoView();
+  at("view-file").focus({ preventScroll: true });
+}
+
+/**
+ * @param {Event} event
+ * @returns {boolean} Whether the copies may leave. If not, it leads to the open decision.
+ */
+function isDecided(event) {
+  const row = blocking();
+  if (row === undefined) return true;
+  event.preventDefault();
+  event.stopPropagation();
+  at("view").scrollIntoView();
+  editor?.goTo(row.value);
+  at("view-status").textContent = at("anonymize-problem").textContent = say("anonymize-decide");
+  return false;
+}
+
+for (const go of all(at("upload"), "button")) go.addEventListener("click", () => readFiles(at("on-service").contains(go)));
+at("apply").addEventListener("click", () => {
+  // Enter in a field presses the hidden button too.
+  if (!at("apply").hidden) apply();
+  else if (!at("anonymized").hidden) at("anonymized").click();
+});
+at("anonymized").addEventListener("click", isDecided);
+at("check-go").addEventListener("click", async (event) => {
+  if (!isDecided(event)) return;
+  at("anonymize-state").focus();
+  // The consent is for the copies as they are now, so no decision may add to them between the rounds.
+  at("view").inert = true;
+  await run((loaded) => loaded.checkCopies());
+  [at("view").inert, at("check-skip").hidden] = [false, at("second-pass").hidden];
+});
+at("check-skip").addEventListener("click", () => run(async () => (stored.secondPass = { ...stored.secondPass, skipped: inputs() })));
 at("report").addEventListener("change", () => {
   const [file] = at("report").files ?? [];
   // The same report can be chosen again once it has been made again.
   at("report").value = "";
-  if (file) run(() => takeReport(file));
+  if (file) run(async () => (stored.prepared = await (await import("./report.js").catch(notLoaded)).takeReport(file)));
 });
 at("names").value = draft.names;
 at("names").addEventListener("input", () => {
   draft.names = at("names").value;
   at("anonymize-problem").textContent = "";
   save();
+  enter();
 });
-at("anonymize").addEventListener("input", update);
-// The plan is saved more often than the copies, and their positions must agree.
-if (stored.prepared?.decisions && stored.prepared.places.length !== draft.rows.length) stored.prepared = null;
+addEventListener("decided", decided);
+addEventListener("copies-wanted", apply);
+
+const preload = () => loadEditor().then((loaded) => loaded.warmUp(), () => {});
+if (stored.parts || start.earlier || start.handed) preload();
+else for (const type of ["focusin", "input", "drop"]) form.addEventListener(type, preload, { once: true });
 if (stored.prepared) render(stored.prepared);

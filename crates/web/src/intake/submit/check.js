@@ -7,8 +7,9 @@ import { all, appendSome, at, messageOf, say } from "./dom.js";
 import { draft, finishSubmitted, isFinished, save, start } from "./draft.js";
 import { reasons } from "./findings.js";
 import { ask, askJson, element, hex, passes, place, problems, sendFiles, sending, sha256, typeset, whenSigning } from "./service.js";
+import { originalsOf } from "./state.js";
 
-/** @typedef {import("./anonymize.js").Prepared} Prepared */
+/** @typedef {import("./state.js").Prepared} Prepared */
 /** @typedef {{title: string, content: string, is_notice: boolean}} Text */
 /**
  * @typedef {{title: string, subject: string, sha256: string, bytes: string, facts: string, texts: Text[], warnings: string[],
@@ -34,7 +35,7 @@ function requestFor(prepared) {
   const { lists, report, removals, title } = prepared;
   const openings = lists.map((list) => new TextDecoder().decode(list.openings));
   const replies = { ...draft.replies, title: [title] };
-  return JSON.stringify({ submission: draft.submission, openings, report, reasons: reasons(prepared), removals, replies });
+  return JSON.stringify({ submission: draft.submission, openings, report, reasons: reasons(prepared), removals, replies, originals: originalsOf(prepared) });
 }
 
 /**
@@ -173,6 +174,7 @@ export async function refresh() {
 async function upload() {
   if (drafted === null) return;
   const { prepared: { files, lists, report }, reportDigest } = drafted;
+  draft.hasUploaded = originalsOf(drafted.prepared) === "uploaded";
   await save();
   /** @type {Map<string, Blob>} */
   const blobs = new Map(files.map(({ digest, file }) => [digest, file]));

@@ -159,10 +159,10 @@ class Part {
   }
 
   changed(problem = "") {
-    const isKept = fitsInRequest(originals());
+    const fits = fitting(originals());
     /** @param {Part} part */
     const record = ({ name, files, lost }) => {
-      const kept = [...files].map(([path, file]) => [path, isKept ? file : null]);
+      const kept = [...files].map(([path, file]) => [path, fits.has(file) ? file : null]);
       return [name, files.size > 0 ? kept : lost.map((path) => [path, null])];
     };
     if (this.files.size > 0) this.lost = [];
@@ -216,9 +216,19 @@ export function originals() {
  * @param {{file: {size: number}}[]} files
  * @returns {boolean} Whether the service anonymizes this many files and bytes at once.
  */
-export function fitsInRequest(files) {
+function fitsInRequest(files) {
   const bytes = files.reduce((sum, { file }) => sum + file.size, 0);
   return bytes <= Number(form.dataset.searchBytes) && files.length <= Number(form.dataset.searchFiles);
+}
+
+/**
+ * @param {Original[]} files
+ * @returns {Set<File>} Those that this page anonymizes and keeps: the smallest, as far as they fit together.
+ */
+export function fitting(files) {
+  let room = Number(form.dataset.searchBytes);
+  const bySize = files.map(({ file }) => file).sort((one, other) => one.size - other.size);
+  return new Set(bySize.slice(0, Number(form.dataset.searchFiles)).filter(({ size }) => (room -= size) >= 0));
 }
 
 function checkRequest() {

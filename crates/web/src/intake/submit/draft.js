@@ -16,16 +16,19 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  * @property {Replies} replies
  * @property {string} request The pasted task request.
  * @property {string} names Client names, as typed.
- * @property {import("./entities.js").Row[]} rows The anonymization plan.
+ * @property {import("./state.js").Row[]} rows The anonymization plan.
  * @property {Record<string, import("./removals.js").Removals>} [done] What was removed from the earlier version's files, by size and path.
  * @property {Record<string, string>} reasons Why findings are kept.
  * @property {Record<string, string>} refused What to do with each file that could not be anonymized.
+ * @property {boolean} [hasUploaded] Whether originals have been sent to the service.
+ * @property {boolean} [usesService] Whether the contractor chose that because the module did not run.
  * @property {string[]} visited IDs of steps.
  */
 /**
  * @typedef {object} Stored The large part of a draft, which is written only when it changes.
  * @property {Record<string, [string, File | null][]>} [parts] Chosen files by part; null for one that is too large to keep.
- * @property {import("./anonymize.js").Prepared | null} [prepared]
+ * @property {import("./state.js").SecondPass} [secondPass]
+ * @property {import("./state.js").Prepared | null} [prepared]
  */
 
 /**
@@ -33,6 +36,8 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  *   earlier: {submission: string, replies: Replies, reasons: Record<string, string>, files: EarlierFile[]} | null,
  *   handed: {submission: string, revision: string, title: string | null, files: EarlierFile[]} | null,
  *   remembered: {profile: Replies, employers: Replies[]}, blocking: string[], harmless: string[],
+ *   module: {wasm: string, integrity: string, script: string, rules: string} | null,
+ *   signer: string | null, allowsOriginals: boolean, hasModel: boolean, hasOcr: boolean,
  * }}
  */
 export const start = JSON.parse(form.dataset.start);
@@ -107,6 +112,10 @@ if (!restored) await claim(draft.id);
 /** @type {Stored} */
 export const stored = (await access("chosen", (records) => records.get(draft.id))) ?? {};
 sending.submission = draft.submission;
+// Earlier releases made all copies on the service, and did not note it.
+if (Array.isArray(stored.prepared?.places) && stored.prepared.decisions !== null) draft.hasUploaded = true;
+
+export const isOnDevice = () => start.module !== null && !(draft.usesService && start.allowsOriginals);
 
 export let isFinished = false;
 let isSaved = restored !== undefined;
@@ -146,8 +155,10 @@ export async function saveFiles() {
   const put = (/** @type {Stored} */ record) => access("chosen", (records) => records.put({ ...record, id: draft.id }));
   areFilesSaved = false;
   const hasAll = Object.values(stored.parts ?? {}).every((files) => files.every(([, file]) => file !== null));
-  if (hasAll && (await put(stored)) !== undefined) {
-    areFilesSaved = true;
+  // Files that the command-line tool scanned are the chosen ones, of any size.
+  const prepared = hasAll || stored.prepared?.decisions ? stored.prepared : null;
+  if ((await put({ ...stored, prepared })) !== undefined) {
+    areFilesSaved = hasAll || Boolean(prepared);
     return;
   }
   const names = Object.entries(stored.parts ?? {}).map(([part, files]) => [part, files.map(([path]) => [path, null])]);
@@ -156,7 +167,7 @@ export async function saveFiles() {
 
 /** Keeps the plan until sign-out, so that an amendment gets the same stand-ins, and deletes the rest of the draft. */
 export async function finishSubmitted() {
-  const rows = draft.rows.filter((row) => row.isDecided || row.action !== "keep").map((row) => ({ ...row, context: "" }));
+  const rows = draft.rows.filter((row) => row.isDecided || row.action !== "keep").map((row) => ({ ...row, context: "", addedBy: undefined }));
   const plan = { rows, names: draft.names, done: stored.prepared?.done };
   if (!isEmptied) await access("chosen", (records) => records.put({ id: planId, plan }));
   await finish();

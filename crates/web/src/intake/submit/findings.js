@@ -68,13 +68,16 @@ function keyOf({ rule, excerpt, location }) {
   return `${rule} ${excerpt || location.path.join("/")}`;
 }
 
-/** @param {import("./anonymize.js").Prepared} prepared */
-export function showFindings({ report, kept, settled, values }) {
+/**
+ * @param {import("./state.js").Prepared} prepared
+ * @param {boolean} awaitsOcr Whether the second pass is still to read the images.
+ */
+export function showFindings({ report, kept, settled, values }, awaitsOcr) {
   /** @type {{findings: Finding[], notRead: {id: string, path: string[], reason: string}[]}} */
   const { findings, notRead } = JSON.parse(report);
   for (const finding of findings) finding.excerpt = values[finding.id]?.slice(0, VALUE_CHARS) ?? finding.excerpt;
   const isBlocking = (/** @type {Finding} */ { severity }) => start.blocking.includes(severity);
-  const unread = notRead.filter(({ reason }) => !start.harmless.includes(reason)).map(({ id, path }) => (
+  const unread = notRead.filter(({ reason }) => !start.harmless.includes(reason) && !(awaitsOcr && reason === "no-ocr")).map(({ id, path }) => (
     { id, rule: "", severity: "", location: { path }, excerpt: "", why: say("submit-unread"), what: say("submit-unread-hint") }
   ));
   groups = byRule([...findings.filter((finding) => isBlocking(finding) && !(finding.id in kept)), ...unread]).map((found) => {
@@ -100,10 +103,9 @@ export function showFindings({ report, kept, settled, values }) {
 }
 
 /**
- * @param {import("./anonymize.js").Prepared} prepared
+ * @param {import("./state.js").Prepared} prepared
  * @returns {Record<string, string>} The reason for each blocking finding, by its ID.
  */
 export function reasons({ kept }) {
-  const planned = Object.entries(kept).map(([id, row]) => [id, draft.rows[row].reason]);
-  return Object.fromEntries([...planned, ...groups.flatMap(({ findings, reason }) => findings.map(({ id }) => [id, reason]))]);
+  return Object.fromEntries([...Object.entries(kept), ...groups.flatMap(({ findings, reason }) => findings.map(({ id }) => [id, reason]))]);
 }

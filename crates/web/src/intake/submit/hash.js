@@ -1,6 +1,7 @@
 // Hashes files and builds their manifests in workers (listing.js), so that the page stays responsive.
 
 import { say } from "./dom.js";
+import { start } from "./draft.js";
 import { base64url, form } from "./service.js";
 
 /** @typedef {{role: string, path: string, file: File, digest: string, salt: string}} Hashed */
@@ -10,15 +11,18 @@ const SALT_BYTES = 32;
 // Two, because one large file keeps a worker busy.
 const WORKERS = 2;
 
-const policy = /** @type {any} */ (window).trustedTypes?.createPolicy("worker", { createScriptURL: () => form.dataset.worker });
+const createScriptURL = (/** @type {string} */ url) => (url === start.module?.script ? url : form.dataset.worker);
+const policy = /** @type {any} */ (window).trustedTypes?.createPolicy("worker", { createScriptURL });
 /** @type {Worker[]} */
 let workers = [];
 let tasks = 0;
 
+/** @param {string} url One of the page's two worker scripts. */
+export const startWorker = (url) => new Worker(policy?.createScriptURL(url) ?? url, { type: "module" });
+
 /** @returns {Worker[]} */
 function started() {
-  const startOne = () => new Worker(policy?.createScriptURL("") ?? form.dataset.worker, { type: "module" });
-  if (workers.length === 0) workers = Array.from({ length: WORKERS }, startOne);
+  if (workers.length === 0) workers = Array.from({ length: WORKERS }, () => startWorker(form.dataset.worker));
   return workers;
 }
 
@@ -73,10 +77,18 @@ export async function hashed(files, report) {
  * @param {Hashed[]} files Those of other roles are skipped.
  * @returns {Promise<FileList>}
  */
-export function listOf(role, files) {
+function listOf(role, files) {
   const records = files.filter((entry) => entry.role === role).map(({ path, file, digest, salt }) => {
     const type = file.type.split(";")[0].trim() || "application/octet-stream";
     return { path, size: file.size, media_type: type, sha256: digest, salt };
   });
   return run(started()[0], "list", { role, files: records });
+}
+
+/**
+ * @param {Hashed[]} files
+ * @returns {Promise<FileList[]>} One for each role that has files.
+ */
+export function listsOf(files) {
+  return Promise.all(["request", "deliverable"].filter((role) => files.some((file) => file.role === role)).map((role) => listOf(role, files)));
 }

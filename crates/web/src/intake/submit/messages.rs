@@ -4,7 +4,7 @@ use attestry_proof::payload::redaction_check::HiddenChannel;
 use attestry_service::registration::interview::report::channels_of;
 use serde_json::{Map, Value, json};
 
-use crate::frame::Frame;
+use crate::{frame::Frame, words::Language};
 
 /// Each has at most the blank `value`, which scripts get as `{}`.
 #[rustfmt::skip]
@@ -17,15 +17,9 @@ const MESSAGES: &[&str] = &[
     "submit-fault-reason", "submit-unread", "submit-unread-hint", "submit-report-other",
     "submit-report-words", "submit-report-pasted", "role-request", "role-deliverable",
     "submit-offline", "q-title", "answer-unchosen", "names-no-model", "names-partial",
-    "anonymize-busy", "anonymize-done", "anonymize-nothing", "anonymize-scanned",
-    "anonymize-large", "anonymize-title", "anonymize-empty", "anonymize-removed",
-    "anonymize-replace", "anonymize-replace-with", "anonymize-redact", "anonymize-keep",
-    "anonymize-omit", "anonymize-unchanged", "anonymize-before", "anonymize-after",
-    "anonymize-download", "file-cut", "file-no-text", "file-overlooked",
-    "entity-person", "entity-organization", "entity-term", "entity-address", "entity-domain",
-    "entity-email", "entity-phone", "entity-identifier", "entity-birth-date", "entity-secret",
-    "entity-place", "entity-image", "entity-suggested", "entity-staying", "anonymize-remove", "anonymize-merge",
-    "anonymize-separate", "anonymize-other-stand-ins",
+    "anonymize-busy", "anonymize-found", "anonymize-decide", "anonymize-scanned", "anonymize-large",
+    "anonymize-empty", "anonymize-removed", "anonymize-omit", "anonymize-unchanged",
+    "anonymize-other-stand-ins", "anonymize-reload",
     "place-sheet", "place-cell", "place-slide", "place-page", "place-paragraph", "place-line",
     "place-file-name", "place-header-footer", "place-picture-text", "place-form", "place-other",
     "place-tracked-changes", "place-comments", "place-hidden-content", "place-speaker-notes",
@@ -34,7 +28,7 @@ const MESSAGES: &[&str] = &[
     "place-notebook-outputs", "place-author",
 ];
 
-/// A JSON object of the messages by ID. Each channel of the scanner that has no message of its own gets that of its group.
+/// A JSON object of the messages by ID.
 pub(super) fn for_scripts(f: &Frame) -> String {
     let mut messages = Map::new();
     for id in MESSAGES {
@@ -44,11 +38,19 @@ pub(super) fn for_scripts(f: &Frame) -> String {
         };
         messages.insert((*id).to_owned(), text.into());
     }
+    Value::Object(with_channels(f.language(), messages)).to_string()
+}
+
+/// Gives each channel of the scanner that has no message of its own that of its group.
+pub(crate) fn with_channels(
+    language: Language,
+    mut messages: Map<String, Value>,
+) -> Map<String, Value> {
     for group in HiddenChannel::ALL {
         for channel in channels_of(*group) {
             let id = format!("place-{}", json!(channel).as_str().unwrap_or_default());
-            messages.entry(id).or_insert_with(|| f.word("place", group).into());
+            messages.entry(id).or_insert_with(|| language.say(&format!("place-{group}")).into());
         }
     }
-    Value::Object(messages).to_string()
+    messages
 }

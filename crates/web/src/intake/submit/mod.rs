@@ -6,7 +6,8 @@
 mod copies;
 mod draft;
 mod fields;
-mod messages;
+pub(crate) mod messages;
+pub(crate) mod module;
 pub(crate) mod portal;
 mod refusal;
 
@@ -67,6 +68,9 @@ struct SubmitPage<'a> {
     again: Option<Uuid>,
     /// Whether a portal prepared the work.
     is_prepared: bool,
+    /// Whether the page can anonymize on the device, and whether it may on the service.
+    has_module: bool,
+    allows_originals: bool,
     /// Where the contractor goes after signing, if the portal said.
     return_url: Option<String>,
     /// Why a reviewer sent it back.
@@ -130,6 +134,8 @@ impl Earlier {
 pub(crate) fn patient() -> Router<AppState> {
     Router::new()
         .route("/submissions/new/copies", post(copies::copies))
+        .route("/submissions/new/view", post(copies::view))
+        .route("/submissions/new/check", post(copies::check))
         .route("/submissions/new/statements", post(draft::draft))
 }
 
@@ -199,15 +205,20 @@ async fn show(
     let signer = app.service.signer_name(&caller.key).await?;
     let interview = app.service.interview(&caller.key)?;
     let blocking: Vec<Severity> = SEVERITIES.into_iter().filter(|it| *it >= THRESHOLD).collect();
+    let module = app.service.browser_module().map(|it| module::locations(app, &it));
+    let allows_originals = app.service.allows_originals(&caller.key.program).await?;
     let start = json!({
         "earlier": earlier, "remembered": remembered, "blocking": blocking, "harmless": HARMLESS,
-        "handed": handed,
+        "handed": handed, "module": module, "signer": signer, "allowsOriginals": allows_originals,
+        "hasModel": app.service.has_name_model(), "hasOcr": app.service.has_picture_reader(),
     });
     let thumbprint = caller.key.key.thumbprint().to_string();
     Ok(f.show_with_worker(&SubmitPage {
         f,
         again: earlier.as_ref().map(|it| it.submission),
         is_prepared: handed.is_some(),
+        has_module: module.is_some(),
+        allows_originals,
         return_url: handed.and_then(|it| it.return_url),
         comments: earlier.map(|it| it.comments).unwrap_or_default(),
         start: start.to_string(),

@@ -1,6 +1,6 @@
 // The submit page's steps: which are skipped, and which may be opened.
 
-import { ready, update } from "./anonymize.js";
+import { enter as enterAnonymize, ready } from "./anonymize.js";
 import { isRemembered } from "./answers.js";
 import { isSigning, refresh } from "./check.js";
 import { all, at, say } from "./dom.js";
@@ -42,7 +42,7 @@ function enter() {
   }
   link();
   step.querySelector("[data-key-slot]")?.append(at("key-needed"));
-  if (step.id === "anonymize") update();
+  if (step.id === "anonymize") enterAnonymize();
   if (step.id === "check") refresh();
   return step;
 }

@@ -140,7 +140,9 @@ review-may-stay = { $count ->
     [one] Begründung für die Annahme dieses Funds:
    *[other] Begründung für die Annahme dieser Funde:
 }
-review-preview-cut = Dies ist nur der Anfang. Öffnen Sie die Datei, um alles zu sehen.
+review-originals-uploaded = Die Originale wurden zu diesem Dienst hochgeladen.
+review-originals-not-uploaded = Die Originale blieben auf dem Gerät der einreichenden Person.
+review-originals-not-stated = Die Einreichung gibt nicht an, ob die Originale hochgeladen wurden.
 review-shared = In jeder Erklärung
 review-decision = Entscheidung
 review-accept-next = Annehmen und weiter

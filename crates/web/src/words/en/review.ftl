@@ -140,7 +140,9 @@ review-may-stay = { $count ->
     [one] Reason for accepting this finding:
    *[other] Reason for accepting these findings:
 }
-review-preview-cut = This is only the beginning. Open the file to see all of it.
+review-originals-uploaded = The originals were uploaded to this service.
+review-originals-not-uploaded = The originals stayed on the contractor’s device.
+review-originals-not-stated = The submission does not say whether the originals were uploaded.
 review-shared = In every attestation
 review-decision = Decision
 review-accept-next = Accept and next

@@ -1,0 +1,154 @@
+//! The second pass. The service reads the copies with its OCR engine and name model, and records their answers. The device
+//! replays those while it anonymizes the originals again, so the service needs neither the originals nor the plan.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use aho_corasick::{AhoCorasick, MatchKind};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+
+use super::Request;
+use crate::ocr::{Gray, Line, LineWithWords, Ocr, OcrError};
+use crate::recognize::{Label, Name, Recognizer, RecognizerError};
+use crate::{Plan, Scanner};
+
+/// Most words that are recorded. Images beyond them count as not read.
+const WORDS_MAX: usize = 200_000;
+const LABELS: [Label; 3] = [Label::Person, Label::Organization, Label::Place];
+
+/// A line's text, place, confidence and the places of its words.
+type Reading = (String, [u32; 4], u8, Vec<[u32; 4]>);
+
+/// What the service's engines found in some copies.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct SecondPass {
+    /// The OCR engine's name and version.
+    ocr: Option<String>,
+    /// By the digest of an image's pixels.
+    readings: BTreeMap<String, Vec<Reading>>,
+    /// Each name with the ID of the model's rule.
+    names: BTreeMap<String, String>,
+}
+
+fn digest(image: &Gray) -> String {
+    hex::encode(
+        Sha256::new_with_prefix(image.width.to_le_bytes()).chain_update(&image.pixels).finalize(),
+    )
+}
+
+impl Request<'_> {
+    /// Reads the files with the scanner's engines.
+    #[must_use]
+    pub fn second_pass(&self, scanner: &Scanner) -> SecondPass {
+        let recorder = scanner.ocr.clone().map(|engine| {
+            Arc::new(Recorder { engine, readings: Mutex::default(), words: AtomicUsize::new(0) })
+        });
+        let scanner =
+            Scanner { ocr: recorder.clone().map(|it| it as Arc<dyn Ocr>), ..scanner.clone() };
+        let (report, _, values) = scanner.scan_unmasked(self.open_all(), &Plan::default());
+        let names = report.model_findings();
+        let names =
+            names.filter_map(|it| Some((values.get(&it.id)?.clone(), it.rule.clone()))).collect();
+        let take = |it: Arc<Recorder>| {
+            std::mem::take(&mut *it.readings.lock().unwrap_or_else(PoisonError::into_inner))
+        };
+        SecondPass { ocr: report.ocr, readings: recorder.map(take).unwrap_or_default(), names }
+    }
+}
+
+impl SecondPass {
+    /// The scanner with engines that repeat the recorded answers.
+    pub(super) fn attach(&self, mut scanner: Scanner) -> Scanner {
+        if let Some(name) = self.ocr.clone() {
+            let (readings, has_missed) = (self.readings.clone(), AtomicBool::new(false));
+            scanner = scanner.with_ocr(Arc::new(Replay { name, readings, has_missed }));
+        }
+        let label = |rule: &String| LABELS.into_iter().find(|it| it.wording().0 == rule);
+        let labels = self.names.values().map(label).collect();
+        match AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(self.names.keys())
+        {
+            Ok(names) if !self.names.is_empty() => {
+                scanner.with_recognizer(Arc::new(KnownNames { names, labels }))
+            }
+            _ => scanner,
+        }
+    }
+}
+
+#[derive(Debug)]
+struct Recorder {
+    engine: Arc<dyn Ocr>,
+    readings: Mutex<BTreeMap<String, Vec<Reading>>>,
+    words: AtomicUsize,
+}
+
+impl Ocr for Recorder {
+    fn name_and_version(&self) -> String {
+        self.engine.name_and_version()
+    }
+
+    fn lines(&self, image: &Gray) -> Result<Vec<Line>, OcrError> {
+        if self.words.load(Relaxed) > WORDS_MAX {
+            return Err(OcrError::TooSlow);
+        }
+        let lines = self.engine.lines_with_words(image)?;
+        self.words.fetch_add(lines.iter().map(|it| 1 + it.words.len()).sum(), Relaxed);
+        let reading =
+            |LineWithWords { line, words }| (line.text, line.place, line.confidence, words);
+        let (key, readings) = (digest(image), lines.iter().cloned().map(reading).collect());
+        self.readings.lock().unwrap_or_else(PoisonError::into_inner).insert(key, readings);
+        Ok(lines.into_iter().map(|it| it.line).collect())
+    }
+}
+
+#[derive(Debug)]
+struct Replay {
+    name: String,
+    readings: BTreeMap<String, Vec<Reading>>,
+    has_missed: AtomicBool,
+}
+
+impl Ocr for Replay {
+    /// A report may name the service's engine only if the service's own scan will give the same report.
+    fn name_and_version(&self) -> String {
+        if self.has_missed.load(Relaxed) {
+            format!("{}, for some images", self.name)
+        } else {
+            self.name.clone()
+        }
+    }
+
+    fn lines(&self, image: &Gray) -> Result<Vec<Line>, OcrError> {
+        Ok(self.lines_with_words(image)?.into_iter().map(|it| it.line).collect())
+    }
+
+    fn lines_with_words(&self, image: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
+        let readings = self.readings.get(&digest(image));
+        self.has_missed.fetch_or(readings.is_none(), Relaxed);
+        let line = |(text, place, confidence, words)| LineWithWords {
+            line: Line { text, place, confidence },
+            words,
+        };
+        Ok(readings.ok_or(OcrError::Unavailable)?.iter().cloned().map(line).collect())
+    }
+}
+
+#[derive(Debug)]
+struct KnownNames {
+    names: AhoCorasick,
+    labels: Vec<Option<Label>>,
+}
+
+impl Recognizer for KnownNames {
+    fn names(&self, text: &str) -> Result<Vec<Name>, RecognizerError> {
+        let name = |found: aho_corasick::Match| {
+            let is_inside_word = text.get(..found.start())?.ends_with(char::is_alphanumeric)
+                || text.get(found.end()..)?.starts_with(char::is_alphanumeric);
+            let label = self.labels[found.pattern().as_usize()].filter(|_| !is_inside_word)?;
+            Some(Name { range: found.range(), label })
+        };
+        Ok(self.names.find_iter(text).filter_map(name).collect())
+    }
+}

@@ -1,0 +1,153 @@
+//! What the view highlights in a text.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
+
+use serde::Serialize;
+
+use crate::anonymize::{Action, EntityKind, Plan, PlanError, Replacer, Row};
+use crate::block::Block;
+use crate::browser::is_stand_in_rule;
+use crate::finding::{Category, Channel, Severity};
+use crate::scan::Scanner;
+use crate::search::What;
+
+/// Who looks at which file.
+#[derive(Clone, Copy)]
+pub enum Highlights<'p> {
+    /// The contractor, at an original: the plan's values, and findings that no plan covers.
+    Original(&'p Plan),
+    /// The contractor, at a copy: the same, with the stand-ins in the place of the values.
+    Copy(&'p Plan),
+    /// A reviewer: every finding.
+    Findings,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(untagged)]
+pub(super) enum Subject {
+    /// By its value.
+    Row {
+        row: String,
+    },
+    Finding {
+        finding: String,
+        severity: Severity,
+    },
+    Hidden {
+        hidden: Channel,
+    },
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct Mark {
+    #[serde(flatten)]
+    subject: Subject,
+    /// How many items have it.
+    pub(super) count: u32,
+}
+
+/// Marked bytes of a text.
+pub(super) struct Span {
+    pub(super) range: Range<usize>,
+    pub(super) mark: u32,
+    /// Whether it matters even in styles and settings, where many words look like names.
+    pub(super) is_certain: bool,
+}
+
+pub(super) struct Marker<'s> {
+    scanner: &'s Scanner,
+    plan: Option<(&'s Plan, Replacer)>,
+    pub(super) marks: Vec<Mark>,
+    positions: HashMap<Subject, u32>,
+}
+
+impl<'s> Marker<'s> {
+    pub(super) fn new(scanner: &'s Scanner, highlights: Highlights<'s>) -> Result<Self, PlanError> {
+        let in_copy = |row: &Row| match row.action {
+            Action::Replace if !row.stand_in.is_empty() => {
+                Row { value: row.stand_in.clone(), ..row.clone() }
+            }
+            _ => row.clone(),
+        };
+        let plan = match highlights {
+            Highlights::Original(plan) => Some((plan, Replacer::new(plan.rows.clone(), scanner)?)),
+            Highlights::Copy(plan) => {
+                Some((plan, Replacer::new(plan.rows.iter().map(in_copy).collect(), scanner)?))
+            }
+            Highlights::Findings => None,
+        };
+        Ok(Self { scanner, plan, marks: Vec::new(), positions: HashMap::new() })
+    }
+
+    pub(super) fn mark(&mut self, subject: Subject) -> u32 {
+        *self.positions.entry(subject).or_insert_with_key(|subject| {
+            self.marks.push(Mark { subject: subject.clone(), count: 0 });
+            self.marks.len() as u32 - 1
+        })
+    }
+
+    /// The mark of an image, if the plan has a row for it.
+    pub(super) fn image(&mut self, id: &str) -> Option<u32> {
+        self.plan.as_ref()?.1.picture(id)?;
+        Some(self.mark(Subject::Row { row: id.to_owned() }))
+    }
+
+    /// The marks of a text, in order and disjoint. `block` is given if the text is that block's.
+    pub(super) fn spans(&mut self, text: &str, block: Option<&Block>) -> Vec<Span> {
+        // Of overlapping candidates, the highest rank is shown: rows of the plan, then findings by severity.
+        let mut candidates: Vec<(u8, Range<usize>, Subject, bool)> = Vec::new();
+        if let Some((plan, replacer)) = &self.plan {
+            let is_whole = |range: &Range<usize>| block.is_none_or(|it| it.is_in_one_piece(range));
+            for (range, at) in replacer.occurrences(text, is_whole) {
+                let Row { value, action, kind, .. } = &plan.rows[at];
+                let is_certain = *action != Action::Keep && *kind != EntityKind::Person;
+                candidates.push((u8::MAX, range, Subject::Row { row: value.clone() }, is_certain));
+            }
+        }
+        let mut hits = self.scanner.hits(text);
+        match block {
+            Some(block) => crate::detect::columns::add_to(self.scanner, block, &mut hits),
+            None => {
+                crate::read::escapes::add(self.scanner, text, &(0..text.len()), false, &mut hits)
+            }
+        }
+        for hit in hits {
+            let What::Rule(at) = hit.what else { continue };
+            let (rule, range) = (&self.scanner.rules.rules[at], hit.start..hit.end);
+            let is_certain = rule.severity >= Severity::High;
+            // A plan has weighed the names already.
+            let is_weighed = self.plan.is_some() && rule.category == Category::PersonalData;
+            let is_function = block.is_some_and(|it| it.is_function_name(range.clone()));
+            let lexicon = crate::anonymize::Vocabulary(self.scanner.rules.detector.lexicon());
+            let is_stand_in = is_stand_in_rule(&rule.id)
+                || crate::anonymize::stand_in::covers(
+                    lexicon,
+                    rule,
+                    &text[range.clone()],
+                    0..range.len(),
+                );
+            if (is_certain || !is_weighed) && !is_function && !is_stand_in {
+                let subject =
+                    Subject::Finding { finding: rule.why.clone(), severity: rule.severity };
+                candidates.push((rule.severity as u8, range, subject, is_certain));
+            }
+        }
+        candidates.sort_by_key(|(rank, range, ..)| (Reverse(*rank), range.start));
+        let mut spans: BTreeMap<usize, Span> = BTreeMap::new();
+        for (_, range, subject, is_certain) in candidates {
+            let before = spans.range(..range.end).next_back();
+            if before.is_none_or(|(_, other)| other.range.end <= range.start) {
+                spans.insert(range.start, Span { range, mark: self.mark(subject), is_certain });
+            }
+        }
+        spans.into_values().collect()
+    }
+}
+
+/// The spans that overlap a range.
+pub(super) fn within<'s>(spans: &'s [Span], range: &Range<usize>) -> &'s [Span] {
+    let rest = &spans[spans.partition_point(|span| span.range.end <= range.start)..];
+    &rest[..rest.partition_point(|span| span.range.start < range.end)]
+}

@@ -1,0 +1,132 @@
+// The contractor's decisions about the plan, and their history.
+
+import { draft, save } from "./draft.js";
+import { isBlocking } from "./state.js";
+
+/** @typedef {import("./state.js").Row} Row */
+
+const NAMES = ["person", "organization", "term", "place"];
+const UNDO_MAX = 100;
+/** A plan file needs a reason for each kept row. This one is never signed: a blocking finding asks for the contractor's own. */
+const KEPT = "Kept by the contractor";
+
+/** @type {Row[][]} */
+export const history = [];
+
+/** @param {Row} row */
+export const isName = ({ kind }) => NAMES.includes(kind);
+/** @param {Row} row */
+export const isGraphic = ({ kind }) => kind === "image" || kind === "area";
+/** @param {Row} row */
+export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolean(row.is_suggestion || row.addedBy || row.kind === "image"));
+
+/**
+ * Rows that no longer occur stay in the plan, in case they come back.
+ * @returns {Row[][]} One list for each decision: a party's rows, its main one first, or a single row.
+ */
+export function parties() {
+  const isMain = (/** @type {Row} */ { party, value }) => Number(party === value);
+  const shown = draft.rows.filter((row) => row.count > 0 || (row.kind === "area" ? isBlocking(row) : row.addedBy === "contractor"));
+  return [...Map.groupBy(shown, ({ party, value }) => party || value).values()].map((rows) => rows.sort((one, other) => isMain(other) - isMain(one)));
+}
+
+/** @param {Row[]} rows */
+function publish(rows) {
+  draft.rows = rows;
+  save();
+  dispatchEvent(new Event("decided"));
+}
+
+/** @param {Row[]} rows */
+function commit(rows) {
+  if (history.push(draft.rows) > UNDO_MAX) history.shift();
+  publish(rows);
+}
+
+export function undo() {
+  const rows = history.pop();
+  if (rows) publish(rows);
+}
+
+/**
+ * @param {Row[]} rows
+ * @param {(row: Row) => Partial<Row>} change
+ */
+function edit(rows, change) {
+  const values = new Set(rows.map(({ value }) => value));
+  commit(draft.rows.map((row) => {
+    if (!values.has(row.value)) return row;
+    const changed = { ...row, ...change(row), isDecided: true, is_suggestion: false };
+    return isGraphic(row) ? changed : { ...changed, reason: changed.action === "keep" ? KEPT : "" };
+  }));
+}
+
+/**
+ * @param {Row[]} rows
+ * @param {string} action
+ */
+export const decide = (rows, action) => edit(rows, () => ({ action }));
+
+/**
+ * The party's other names, domains and addresses get new stand-ins that match.
+ * @param {Row[]} rows
+ * @param {string} standIn Empty to have one invented.
+ */
+export function rename(rows, standIn) {
+  const follows = (/** @type {Row} */ row) => isName(row) || row.kind === "domain" || row.kind === "email";
+  edit(rows, (row) => (row.value === rows[0].value ? { stand_in: standIn } : follows(row) ? { stand_in: "" } : {}));
+}
+
+/**
+ * @param {Row[]} rows
+ * @param {Row} main
+ */
+export const merge = (rows, { party, action }) => edit(rows, () => ({ party, action }));
+/** @param {Row} row */
+export const separate = (row) => edit([row], () => ({ party: isName(row) ? row.value : "" }));
+/** @param {Row} row */
+export const remove = (row) => commit(draft.rows.filter(({ value }) => value !== row.value));
+
+/**
+ * @param {string} text
+ * @returns {string} Its letters and digits, by which a plan matches it.
+ */
+export const folded = (text) => text.normalize("NFKD").toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
+
+/**
+ * @param {string} kind
+ * @param {string} value
+ * @param {string} action
+ * @returns {Row}
+ */
+export function newRow(kind, value, action) {
+  return { kind, value, action, count: 1, stand_in: "", reason: "", context: "", party: "", isDecided: true, addedBy: "contractor" };
+}
+
+/**
+ * Replaces or redacts texts everywhere.
+ * @param {string[]} texts
+ * @param {string} action
+ * @returns {string} The value of the first one's row.
+ */
+export function addTexts(texts, action) {
+  const wanted = new Map(texts.map((text) => [folded(text), text]));
+  const keys = [...wanted.keys()];
+  const rows = draft.rows.flatMap((row) => {
+    const key = isGraphic(row) ? "" : folded(row.value);
+    // A longer value that stays would shield the text inside it.
+    if (!keys.includes(key)) return row.action === "keep" && keys.some((it) => key.includes(it)) ? [] : row;
+    wanted.delete(key);
+    // A name that is also a word is replaced only in some places, but a term in all.
+    const kind = isName(row) && !/\s/.test(row.value) ? "term" : row.kind;
+    return { ...row, kind, action, reason: "", party: row.party === row.value || row.action === action ? row.party : "", isDecided: true, is_suggestion: false };
+  });
+  commit([...rows, ...[...wanted.values()].map((text) => newRow("term", text, action))]);
+  return draft.rows.find(({ value }) => folded(value) === keys[0])?.value ?? "";
+}
+
+/**
+ * @param {string} value
+ * @param {string} file The key of the original that it was drawn on.
+ */
+export const addBox = (value, file) => commit([...draft.rows.filter((row) => row.value !== value), { ...newRow("area", value, "redact"), context: file }]);

@@ -1,0 +1,113 @@
+// Whether the files to submit still match what was chosen and decided, and what they are waiting for.
+
+import { partyName } from "./answers.js";
+import { originals } from "./choose.js";
+import { draft, isOnDevice, start, stored } from "./draft.js";
+
+/**
+ * A row of the plan. Rows and their list are replaced, never changed, so that earlier lists can be restored.
+ * @typedef {object} Row
+ * @property {string} kind
+ * @property {string} value
+ * @property {number} count
+ * @property {string} action
+ * @property {string} stand_in
+ * @property {string} reason
+ * @property {string} context
+ * @property {string} [party]
+ * @property {boolean} [is_suggestion]
+ * @property {boolean} [isDecided] Whether the contractor has decided about it.
+ * @property {"contractor" | "reviewer" | "second-pass"} [addedBy]
+ */
+/** @typedef {import("./hash.js").Hashed & {original?: string, isUnchanged?: boolean, unread?: string[]}} Copy */
+/** @typedef {{part: string, name: string, reason: string, isFile: boolean, lang?: string}} Refused */
+/**
+ * @typedef {object} Prepared The files to submit, and what is known about them.
+ * @property {string} inputs What they were made from; see `inputs`.
+ * @property {string | null} decisions See `decisions`; null for files that the command-line tool scanned.
+ * @property {string} title
+ * @property {Copy[]} files
+ * @property {import("./hash.js").FileList[]} lists One for each role that has files.
+ * @property {string} report
+ * @property {import("./removals.js").Removals} removals
+ * @property {import("./draft.js").Draft["done"]} [done] The same for each file.
+ * @property {Record<string, string>} kept Blocking findings that the plan keeps by default, with its reasons.
+ * @property {string[]} settled
+ * @property {Record<string, string>} values What the report masks, by finding.
+ * @property {Refused[]} refused
+ * @property {{path: string[], message: string}[]} notes
+ * @property {Map<string, import("./findings.js").Place[]>} [places] By the value of a row.
+ * @property {Record<string, string>} [thumbnails] PNG files in base64, by the value of an image's row.
+ * @property {Blob} [plan] As a file for the command-line tool.
+ * @property {boolean} [hasOtherStandIns] Whether some files were anonymized with a plan that this browser lacks.
+ * @property {string} [coverage] How much the name model read.
+ */
+/**
+ * @typedef {object} SecondPass
+ * @property {{ocr: string | null, readings: object, names: object}} [found]
+ * @property {string} [coverage]
+ * @property {string} [inputs] For which the model has read the copies.
+ * @property {string} [skipped] Inputs for which the contractor went on without it.
+ * @property {string[]} [sent] Hashes of the copies that the service has read.
+ */
+
+export const ROLES = ["request", "deliverable"];
+
+/** @param {string} part */
+export const roleOf = (part) => (part === "deliverable" ? part : "request");
+/** @param {{part: string, name: string}} file */
+export const keyOf = ({ part, name }) => `${part}/${name}`;
+export const title = () => draft.replies.title?.[0] ?? "";
+
+/** @returns {string} Changes whenever the files have to be read again. */
+export function inputs() {
+  const files = originals().map((one) => [keyOf(one), one.file.size, one.file.lastModified]);
+  return JSON.stringify([files, draft.request, title(), partyName(draft.replies), draft.names.trim(), isOnDevice(), start.allowsOriginals]);
+}
+
+/** @type {WeakMap<Row[], string>} */
+const summaries = new WeakMap();
+
+/** @returns {string} Changes whenever the copies have to be made again. */
+export function decisions() {
+  const { rows, refused } = draft;
+  if (!summaries.has(rows)) summaries.set(rows, JSON.stringify(rows.map((row) => [row.value, row.action, row.stand_in, row.party])));
+  return summaries.get(rows) + JSON.stringify(Object.keys(refused).filter((key) => refused[key] === "unchanged"));
+}
+
+/** @returns {Prepared | null} The files to submit, unless something has changed since they were made. */
+export function current() {
+  const { prepared } = stored;
+  return prepared?.inputs === inputs() && (prepared.decisions === null || prepared.decisions === decisions()) ? prepared : null;
+}
+
+/**
+ * @param {Row} row
+ * @returns {boolean} Whether no copy may leave before it is settled: an image that stays only by default, or a box whose
+ *   file has been replaced by another version.
+ */
+export function isBlocking({ kind, action, count, context, is_suggestion: isSuggestion }) {
+  if (kind === "area") return count === 0 && Boolean(stored.prepared?.files.some(({ original }) => original === context));
+  return kind === "image" && action === "keep" && count > 0 && Boolean(isSuggestion);
+}
+
+/**
+ * @param {Prepared} prepared
+ * @returns {Copy[]} The copies that the second pass still has to read.
+ */
+export function unchecked(prepared) {
+  const { inputs: checked, skipped, sent = [] } = stored.secondPass ?? {};
+  if (!isOnDevice() || prepared.decisions === null || skipped === prepared.inputs) return [];
+  const needsModel = start.hasModel && checked !== prepared.inputs;
+  const needsOcr = (/** @type {Copy} */ { unread, digest }) => start.hasOcr && Boolean(unread?.length) && !sent.includes(digest);
+  return prepared.files.filter((copy) => !copy.isUnchanged && (needsModel || needsOcr(copy)));
+}
+
+/**
+ * @param {Prepared} prepared
+ * @returns {string | null} What the `redaction-check` says of the originals; null if this page cannot know.
+ */
+export function originalsOf(prepared) {
+  if (draft.hasUploaded || prepared.files.some(({ isUnchanged }) => isUnchanged)) return "uploaded";
+  return prepared.decisions === null ? null : "not-uploaded";
+}
