@@ -7,11 +7,15 @@
 export function serve(bindings) {
   /** @type {Anonymizer | undefined} */
   let anonymizer;
-  /** @param {MessageEvent<{module: Blob, rules: Blob, operation?: "copies" | "view", request: Blob}>} event */
-  const respond = async ({ data: { module, rules, operation, request } }) => {
+  /** @param {MessageEvent<{module: Blob, sha256: string, rules: Blob, operation?: "copies" | "view", request: Blob}>} event */
+  const respond = async ({ data: { module, sha256, rules, operation, request } }) => {
     try {
       if (anonymizer === undefined) {
-        await bindings({ module_or_path: await module.arrayBuffer() });
+        const bytes = await module.arrayBuffer();
+        // Subresource integrity would hash it on the page's thread.
+        const digest = Array.from(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)), (byte) => byte.toString(16).padStart(2, "0"));
+        if (digest.join("") !== sha256) throw new Error("the module does not match its hash");
+        await bindings({ module_or_path: bytes });
         anonymizer = bindings.Anonymizer.load(await rules.text());
       }
       const response = operation ? [anonymizer[operation](new Uint8Array(await request.arrayBuffer()))] : [];

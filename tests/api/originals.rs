@@ -127,3 +127,22 @@ async fn forbidding_originals_ends_scans_by_the_service_in_that_program_only() {
     let warns = page(&server, &admin, "/program").await.contains("need the command line");
     assert_eq!(warns, server.service.browser_module().is_none());
 }
+
+#[tokio::test]
+async fn forbidding_originals_leaves_the_submit_page_only_the_second_pass() {
+    let server = Server::start().await;
+    let owner = server.person(&["contractor"], OWNER).await;
+    let send = async |operation: &str| {
+        let body = format!("{}\nHi", json!({ "files": [{ "name": "a.txt", "size": 2 }] }));
+        server.post(format!("/submissions/new/{operation}")).body(body).by(&owner).send().await
+    };
+    for operation in ["copies", "view"] {
+        set_allowed(&server, true).await;
+        send(operation).await.status(200);
+        set_allowed(&server, false).await;
+        assert_forbidden(send(operation).await);
+    }
+    send("check").await.status(200);
+    let submit = page(&server, &owner, "/submissions/new").await;
+    assert!(submit.contains("forbids uploading originals") && !submit.contains("anonymize-go"));
+}

@@ -26,7 +26,7 @@ fn run(root: &Path, arguments: &[&str]) -> Run {
     finish(command)
 }
 
-fn install_script(root: &Path, script: &str) {
+pub fn install_script(root: &Path, script: &str) {
     let folder = root.join("names");
     fs::create_dir_all(&folder).expect("a folder");
     fs::write(folder.join("model.txt"), "test/model\n").expect("a marker");

@@ -30,6 +30,9 @@ pub enum Answer {
 
 type Answers = Arc<Mutex<HashMap<&'static str, Answer>>>;
 
+/// The URL, headers and body of each request, once recording has begun.
+type Recording = Arc<Mutex<Option<Vec<u8>>>>;
+
 /// What happens to the bodies of requests.
 #[derive(Clone, Copy, Default)]
 pub struct Line {
@@ -45,6 +48,7 @@ pub struct Proxy {
     to: String,
     answers: Answers,
     line: Arc<Mutex<Line>>,
+    recording: Recording,
 }
 
 impl Proxy {
@@ -60,23 +64,37 @@ impl Proxy {
         let (shared, behind) = (Arc::clone(&answers), format!("http://{to}"));
         let line = Arc::new(Mutex::new(Line::default()));
         let set = Arc::clone(&line);
+        let recording = Recording::default();
+        let recorder = Arc::clone(&recording);
         thread::spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
             runtime.unwrap().block_on(async move {
                 let near = tokio::net::TcpListener::from_std(near).unwrap();
-                let client = reqwest::Client::new();
+                let client = reqwest::Client::builder()
+                    .redirect(reqwest::redirect::Policy::none())
+                    .build()
+                    .unwrap();
                 let pass = move |request| {
                     pass(
                         client.clone(),
                         behind.clone(),
                         (shared.clone(), *set.lock().unwrap()),
+                        recorder.clone(),
                         request,
                     )
                 };
                 axum::serve(near, Router::new().fallback(pass)).await.unwrap();
             });
         });
-        Self { url, to: to.to_string(), answers, line }
+        Self { url, to: to.to_string(), answers, line, recording }
+    }
+
+    pub fn record(&self) {
+        *self.recording.lock().unwrap() = Some(Vec::new());
+    }
+
+    pub fn recorded(&self) -> Vec<u8> {
+        self.recording.lock().unwrap().clone().expect("a recording")
     }
 
     pub fn set(&self, line: Line) {
@@ -98,6 +116,7 @@ async fn pass(
     client: reqwest::Client,
     to: String,
     (answers, line): (Answers, Line),
+    recording: Recording,
     request: Request,
 ) -> Response {
     let (mut parts, body) = request.into_parts();
@@ -105,6 +124,9 @@ async fn pass(
     let ends = |end: &&str| parts.uri.path().ends_with(*end);
     let answer = answers.iter().find(|(end, _)| ends(end)).map_or(&Answer::Honest, |(_, a)| a);
     let mut body = to_bytes(body, BODY_BYTES_MAX).await.unwrap();
+    if let Some(recorded) = &mut *recording.lock().unwrap() {
+        recorded.extend(format!("{} {:?}\n", parts.uri, parts.headers).bytes().chain(body.clone()));
+    }
     let failing = |status: u16| Response::builder().status(status).body("<html>".into()).unwrap();
     if line.body_bytes_max.is_some_and(|most| body.len() > most) {
         return failing(413);

@@ -144,6 +144,13 @@ impl Service {
         }
         arguments.extend(["--job-interval", JOB_INTERVAL_MS]);
         arguments.extend(more);
+        // Whether a module happens to have been built must not change a test.
+        let module = std::env::var("TEST_BROWSER_MODULE");
+        match &module {
+            _ if more.contains(&"--browser-module") => {}
+            Ok(folder) => arguments.extend(["--browser-module", folder]),
+            Err(_) => arguments.push("--no-browser-module"),
+        }
         let mut command = program(&arguments);
         command.envs(variables.iter().cloned());
         Self::run(command, data)

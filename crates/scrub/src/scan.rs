@@ -556,6 +556,11 @@ impl<'s> Scan<'s> {
         }
     }
 
+    pub(crate) fn is_planning(&self) -> bool {
+        self.scanner.evidence.is_some()
+            || self.scanner.probe.as_ref().is_some_and(|it| it.is_counting())
+    }
+
     /// Searches the text of a part.
     pub(crate) fn block(&mut self, site: &Site, block: &Block) {
         if let Some(sources) = &mut self.sources {
@@ -564,9 +569,7 @@ impl<'s> Scan<'s> {
         if block.is_empty() {
             return;
         }
-        let is_planning = self.scanner.evidence.is_some()
-            || self.scanner.probe.as_ref().is_some_and(|it| it.is_counting());
-        let rejoined = is_planning.then(|| block.rejoined()).flatten();
+        let rejoined = self.is_planning().then(|| block.rejoined()).flatten();
         let block = rejoined.as_ref().unwrap_or(block);
         let mut hits = self.scanner.hits(block.text());
         if self.scanner.probe.is_none() {

@@ -40,3 +40,4 @@ mod spans;
 mod stream;
 mod support;
 mod surplus;
+mod view;

@@ -13,7 +13,7 @@ const PLAN: [&str; 1] = ["Quillmere=Larkfield"];
 
 /// Reads one word in each third of an image, unless the middle of that third is plain.
 #[derive(Debug)]
-struct Thirds;
+pub(crate) struct Thirds;
 
 impl Ocr for Thirds {
     fn name_and_version(&self) -> String {

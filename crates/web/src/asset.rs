@@ -282,7 +282,7 @@ pub(super) async fn serve(
 ) -> Result<Response, Problem> {
     let asked = |asset: &&Asset| asset.path.strip_prefix("/assets/") == Some(&name);
     let Some(asset) = ASSETS.iter().find(asked) else {
-        let file = module::serve(&app, name, &headers).await;
+        let file = module::serve(&app, &name, &headers);
         return file
             .ok_or_else(|| Problem::not_found("no such file; the pages name those there are"));
     };

@@ -22,10 +22,10 @@ pub(super) fn is_safe_for_page(headers: &HeaderMap) -> bool {
     is_accepted(headers, "gzip") && site.is_some_and(|site| site == "same-origin" || site == "none")
 }
 
-pub(super) fn gzip(bytes: &impl AsRef<[u8]>, level: Compression) -> Vec<u8> {
+pub(super) fn gzip(text: &str, level: Compression) -> Vec<u8> {
     let mut packer = GzEncoder::new(Vec::new(), level);
     // Writing into memory does not fail.
-    let _written = packer.write_all(bytes.as_ref());
+    let _written = packer.write_all(text.as_bytes());
     packer.finish().unwrap_or_default()
 }
 

@@ -1,6 +1,7 @@
 //! Compares what the service stores and says with the facts.
 
 use attestry::{store::outbox::Channel, vault::open_payload};
+use attestry_proof::payload::access::AccessPurpose;
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -8,6 +9,7 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
+use attestry_service::kernel::access::Stated;
 use uuid::Uuid;
 
 use super::{
@@ -78,6 +80,7 @@ impl World {
             same(&format!("file {file} is stored"), &is_stored, &it.stored().contains(&file))?;
         }
         same("erased", &record.erased, &it.is_erased)?;
+        self.compare_view(it).await?;
         self.compare_copies(it).await?;
         if it.is_erased {
             return Ok(());
@@ -93,6 +96,26 @@ impl World {
                 (record.cleared.contains(*purpose), facts.may_be_released(it, *purpose));
             if is_cleared || facts.is_unique(it) {
                 same(&format!("cleared for {purpose}"), &is_cleared, &may)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The document view shows a reviewer no erased or quarantined file.
+    async fn compare_view(&self, it: &Submission) -> Checked {
+        let service = &self.server.service;
+        let reviewer = self.offices[self.facts.seat_of(it).program].reviewer.thumbprint();
+        let reviewer = service.ledger().key(reviewer).await.unwrap().unwrap();
+        let stated = Stated {
+            purpose: Some(AccessPurpose::Review),
+            note: None,
+            session: attestry_http::purpose::session_method(None),
+        };
+        for file in it.files() {
+            if !it.stored().contains(&file) || self.facts.is_locked(it) {
+                let view =
+                    service.view_file(&reviewer, it.work.id, digest(file), Vec::new(), &stated);
+                same(&format!("file {file} can be viewed"), &view.await.is_ok(), &false)?;
             }
         }
         Ok(())

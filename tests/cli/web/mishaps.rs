@@ -16,6 +16,7 @@ use super::{
     office::change_to,
     proofs::judged,
     submit::{HOSTILE, NEW, SECRET, begins, is_anonymized, is_drafted, is_loaded, says},
+    view::{decide, open_file, shows_text},
 };
 use crate::cli::{
     folder::Folder,
@@ -83,7 +84,7 @@ pub fn go_to(site: &Site, step: &str) {
     site.browser.wait(&format!("return document.getElementById('{step}').checkVisibility()"));
 }
 
-fn choose(site: &Site, part: &str, file: &Path) {
+pub fn choose(site: &Site, part: &str, file: &Path) {
     site.browser.choose(&format!("#{part}-files"), file);
     let listed = format!("document.querySelector('[data-part={part}] .chosen').textContent");
     let name = json!(file.file_name().unwrap().to_str());
@@ -133,7 +134,7 @@ fn opened(site: &Site) -> String {
 }
 
 /// Reloads once the browser has written everything.
-fn reload_page(site: &Site) {
+pub fn reload_page(site: &Site) {
     site.browser.wait(
         "return new Promise(resolve => indexedDB.open('attestry').onsuccess = ({ target: { result } }) => {\
              result.transaction(['drafts', 'chosen'], 'readwrite').oncomplete = () => { result.close(); resolve(true) } })\
@@ -141,15 +142,6 @@ fn reload_page(site: &Site) {
     );
     site.browser.run("delete document.querySelector('form').dataset.ready; location.reload()");
     is_loaded(site);
-}
-
-/// The name of the radio buttons of the entity with this value.
-fn entity(site: &Site, value: &str) -> String {
-    site.browser.text(&format!(
-        "return [...document.querySelectorAll('#entities .entity')]\
-         .find(it => it.querySelector('bdi').textContent === {}).querySelector('input').name",
-        json!(value)
-    ))
 }
 
 #[test]
@@ -182,12 +174,15 @@ fn errors_clear_and_nothing_typed_is_lost_to_a_reload_an_expired_session_or_a_cu
     site.press("#describe > a.button", "Anonymize");
     answer(&site, "names=Quillmere\nZentrava");
 
-    site.end_session();
-    browser.click("#anonymize-go");
-    says(&site, "Your session has expired");
-    browser.wait("return document.getElementById('key-needed').checkVisibility()");
-    browser.choose("#key-file", scene.key("cara").as_ref());
-    browser.wait("return document.getElementById('key-needed').hidden");
+    // The module needs no session.
+    if std::env::var_os("TEST_BROWSER_MODULE").is_none() {
+        site.end_session();
+        browser.click("#anonymize-go");
+        says(&site, "Your session has expired");
+        browser.wait("return document.getElementById('key-needed').checkVisibility()");
+        browser.choose("#key-file", scene.key("cara").as_ref());
+        browser.wait("return document.getElementById('key-needed').hidden");
+    }
     browser.click("#anonymize-go");
     is_anonymized(&site);
     site.complaints()
@@ -223,12 +218,9 @@ fn errors_clear_and_nothing_typed_is_lost_to_a_reload_an_expired_session_or_a_cu
 /// One name is kept and one redacted; a file that cannot be read stays; and what still blocks gets a reason.
 fn decisions_are_applied(site: &Site) {
     let browser = &site.browser;
-    let (kept, redacted) = (entity(site, "Zentrava"), entity(site, "Quillmere"));
-    answer(site, &format!("{kept}=keep|{redacted}=redact|refused-0=unchanged"));
-    browser.click("#apply");
-    says(site, "Give a reason for keeping it");
-    answer(site, &format!("{kept}-reason=It is a public product."));
-    browser.click("#apply");
+    decide(site, "Zentrava", "keep");
+    decide(site, "Quillmere", "redact");
+    answer(site, "refused-0=unchanged");
     is_anonymized(site);
     browser.click("#anonymized");
     says(site, "Give a reason for keeping it");
@@ -237,8 +229,9 @@ fn decisions_are_applied(site: &Site) {
     {
         answer(site, &format!("reason-{number}={HOSTILE}"));
     }
-    browser.click("#compare > summary");
-    says(site, "Due: Friday\n\nWrite to [REDACTED].");
+    browser.click("#view-copy");
+    open_file(site, "request.txt");
+    shows_text(site, "Due: FridayWrite to [REDACTED].");
     says(site, "This could not be scanned");
     says(site, "memo.txt: Line 1 (Strictly confidential)");
     site.is_sound("submit-decisions");

@@ -4,6 +4,7 @@ mod admin;
 mod approvals;
 mod crowd;
 mod detours;
+mod device;
 mod flags;
 mod keyboard;
 mod matter;
@@ -21,6 +22,7 @@ mod releases;
 mod review;
 mod single_sign_on;
 mod submit;
+mod view;
 mod visits;
 
 use std::{
@@ -47,12 +49,12 @@ const AXE: &str =
 const NARROW: u32 = 360;
 /// Most bytes that a page takes on its way: its text, styles and scripts, compressed.
 const PAGE_BYTES_MAX: u64 = 60 << 10;
-/// Weighs the open page as it came, or without what it shows of files, and everything that it loaded.
+/// Weighs the open page as it came, or without what it shows of files, and everything that it loaded but the document view.
 const WEIGH: &str = "
     const page = document.documentElement.cloneNode(true);
     page.querySelectorAll('.shown').forEach(it => it.remove());
     const packed = new Blob([page.outerHTML]).stream().pipeThrough(new CompressionStream('gzip'));
-    const loaded = performance.getEntriesByType('resource').filter(it => /\\.(css|js)$/.test(it.name));
+    const loaded = performance.getEntriesByType('resource').filter(it => /\\.(css|js)$/.test(it.name) && !/assets.(view|anonymizer)-/.test(it.name));
     // Two workers have one script.
     const sizes = new Map(loaded.map(it => [it.name, it.encodedBodySize]));
     const files = [...sizes.values()].reduce((sum, size) => sum + size, 0);
@@ -65,7 +67,7 @@ const PROSE: &str = "
     const texts = [];
     while (walker.nextNode()) {
         const { parentElement: parent, data } = walker.currentNode;
-        const isQuoted = parent.closest('code, pre, textarea, .clause, .shown, #result') !== null;
+        const isQuoted = parent.closest('code, pre, textarea, .clause, .shown, .view-pane, #result') !== null;
         if (!isQuoted && parent.checkVisibility()) texts.push(data);
     }
     return texts.join(' ')";

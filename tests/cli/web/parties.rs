@@ -8,6 +8,7 @@ use super::{
     Site,
     mishaps::{answer_all, describe, finish, go_to},
     submit::{NEW, begins, is_anonymized, says},
+    view::{choose_party, decide, entry},
 };
 use crate::cli::review::reviewed_program;
 
@@ -16,19 +17,9 @@ const LETTER: &str = "Harwick Marine Limited, 14 Wharf Road, Felixstowe IP11 3TY
 
 const CLEANED: &str = "return document.getElementById('cleaned').textContent";
 
-/// A script's expression for the decision whose heading starts with this.
-fn decision(name: &str) -> String {
-    format!(
-        "[...document.querySelectorAll('.entity')].find(it => it.firstChild.textContent.startsWith({}))",
-        json!(name)
-    )
-}
-
 fn stand_in(site: &Site, name: &str) -> String {
-    site.browser.text(&format!(
-        "return {}.querySelector('.row').textContent.match(/“(.*)”/)[1]",
-        decision(name)
-    ))
+    choose_party(site, name);
+    site.browser.text("return document.getElementById('view-stand-in').value")
 }
 
 #[test]
@@ -45,24 +36,19 @@ fn parties_are_merged_and_keep_their_stand_ins_in_an_amendment() {
     describe(&site, &scene, ("letter.txt", LETTER));
     browser.click("#anonymize-go");
     is_anonymized(&site);
-    says(&site, "Suggestions, not applied");
-    browser.wait(&format!(
-        "return {}.querySelector('canvas').width > 0",
-        decision("A QR or bar code")
-    ));
+    says(&site, "Stays until you decide");
+    browser
+        .wait(&format!("return {}.querySelector('canvas').width > 0", entry("A QR or bar code")));
     let client = stand_in(&site, "Harwick Marine Limited");
     assert!(
         browser
-            .text(&format!("return {}.textContent", decision("Harwick")))
+            .text("return document.getElementById('view-card').textContent")
             .contains("14 Wharf Road")
     );
 
-    browser.run(&format!("{}.querySelector('[value=replace]').click()", decision("Zorvatrix")));
-    browser.run(&format!(
-        "const select = {}.querySelector('select'); select.value = 'Harwick Marine Limited'; select.dispatchEvent(new Event('input'))",
-        decision("Quarrow")
-    ));
-    browser.click("#apply");
+    decide(&site, "Zorvatrix", "replace");
+    choose_party(&site, "Quarrow");
+    browser.run("document.getElementById('view-party').value = 'Harwick Marine Limited'; document.getElementById('view-merge').click()");
     is_anonymized(&site);
     let word = client.split(' ').next().unwrap();
     says(&site, &format!("Quarrow Ltd → {word}"));
@@ -88,7 +74,7 @@ fn parties_are_merged_and_keep_their_stand_ins_in_an_amendment() {
     is_anonymized(&site);
     assert_eq!(stand_in(&site, "Harwick Marine Limited"), client);
     assert_eq!(stand_in(&site, "Zorvatrix"), product);
-    assert_eq!(browser.run(&format!("return {} === undefined", decision(word))), json!(true));
+    assert_eq!(browser.run(&format!("return {} === undefined", entry(word))), json!(true));
     // The earlier copies are clean now, but what was removed from them still counts.
     assert_eq!(browser.text(CLEANED), cleaned);
 

@@ -103,9 +103,13 @@ pub fn says(site: &Site, text: &str) {
     site.browser.wait(&format!("return document.body.innerText.includes({})", json!(text)));
 }
 
-/// Waits until the files to submit are ready.
+/// Waits until the files to submit are ready, and agrees to a second pass.
 pub fn is_anonymized(site: &Site) {
-    site.browser.wait("return !document.getElementById('anonymized').hidden");
+    site.browser.wait(
+        "const check = document.getElementById('check-go');
+         if (check.checkVisibility()) { window.count?.(); check.click(); }
+         return !document.getElementById('anonymized').hidden",
+    );
 }
 
 /// Waits until the statements can be signed.
@@ -144,6 +148,8 @@ fn anonymize(site: &Site, client: &str) {
     site.browser.run("return count()");
     site.keys("#anonymize-go", ENTER);
     is_anonymized(site);
+    super::view::is_shown(site);
+    super::view::choose_party(site, client);
     for shown in ["budget.xlsx: Sheet Costs, B4", "Comments", "Tracked changes", "Halvorix"] {
         says(site, shown);
     }

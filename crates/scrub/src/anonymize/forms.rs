@@ -56,9 +56,11 @@ pub(super) fn of(row: &Row, is_listed: bool, vocabulary: Vocabulary<'_>) -> Vec<
         Action::Redact => REDACTED,
         Action::Keep => row.value.as_str(),
     };
+    let is_figure = row.is_figure() && !is_listed;
     let is_listed = is_listed || row.kind == EntityKind::Term;
     let mut forms = Forms::new(row, with, vocabulary);
     match row.kind {
+        _ if is_figure => forms.figure(),
         EntityKind::Person | EntityKind::Organization | EntityKind::Place | EntityKind::Term => {
             forms.whole_name(is_listed);
         }
@@ -346,6 +348,23 @@ impl<'r> Forms<'r> {
                 None => {}
             }
             first += count;
+        }
+    }
+
+    /// Matches only as it is written, since `4.2%` is not `42`. An amount in thousands also matches as a cell stores it.
+    fn figure(&mut self) {
+        let (value, with) = (&self.row.value, self.with);
+        let bare = |text: &str| text.trim_matches(|c: char| !c.is_alphanumeric()).to_owned();
+        self.add(Pattern::Exact(value.clone(), with.to_owned()), Guard::Value);
+        let groups = split(value);
+        if groups.len() > 1 && groups[1..].iter().all(|group| group.len() == 3) {
+            let digits =
+                if with.contains(char::is_alphabetic) { with.to_owned() } else { folded(with) };
+            self.add(Pattern::Exact(bare(value), bare(with)), Guard::Value);
+            self.add(Pattern::Exact(groups.concat(), digits), Guard::Value);
+        }
+        if folded(value).len() > DISTINCT_FROM {
+            self.add(Pattern::Number(value.clone(), with.to_owned()), Guard::Value);
         }
     }
 

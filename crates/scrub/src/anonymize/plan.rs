@@ -91,6 +91,11 @@ impl Row {
         self.is_suggestion && self.action == Action::Keep
     }
 
+    /// Whether it is a term without letters, such as an amount.
+    pub(super) fn is_figure(&self) -> bool {
+        self.kind == EntityKind::Term && !self.value.contains(char::is_alphabetic)
+    }
+
     pub(super) fn is_main(&self) -> bool {
         self.value == self.party
     }

@@ -92,6 +92,8 @@ impl Probe {
             self.seen.is_none() && (location.field.is_some() || !part.ends_with(".xml"));
         let is_vendor = matched.to_lowercase().starts_with("microsoft");
         TECHNICAL_FIELDS.contains(&field)
+            // Sizes and positions are numbers too.
+            || location.field.is_some() && field != "descr" && self.replacer.rows[row].is_figure()
             || lists_fonts && matches!(field, "val" | "name")
             || is_setting
                 && self.replacer.rows[row].kind.is_name()

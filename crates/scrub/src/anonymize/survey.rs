@@ -31,7 +31,7 @@ use crate::scan::Scanner;
 pub struct Survey {
     /// The plan.
     pub plan: Plan,
-    /// A small PNG file of each picture that could be decoded, by the value of its row.
+    /// A small PNG file of each new picture that could be decoded, by the value of its row.
     pub thumbnails: BTreeMap<String, Vec<u8>>,
     /// Whether the files have stand-ins that the given plan does not know.
     pub has_other_stand_ins: bool,

@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::Serialize;
 
-use super::{Error, Listed, Part, Removal, Request, framed, is_stand_in, removals, with_stand_ins};
+use super::{
+    Error, Listed, Part, Removal, Request, Stage, framed, is_stand_in, removals, with_stand_ins,
+};
 use crate::anonymize::{PlanError, Row, Survey};
 use crate::report::Reason;
 use crate::{
@@ -31,7 +33,7 @@ const PARTS: [(Part, &str); 4] = [
 pub struct Anonymized {
     /// How much of the text the name model read, if it was asked.
     pub coverage: Option<serde_json::Value>,
-    /// Set in place of all else: the value of a row that cannot be carried out, and why.
+    /// Set in place of the copies: the value of a row that cannot be carried out, and why.
     #[serde(skip_serializing_if = "Option::is_none")]
     invalid: Option<(String, String)>,
     copies: Vec<CleanCopy>,
@@ -125,12 +127,20 @@ impl Request<'_> {
             files.push(File::of(TITLE, self.head.title.as_bytes()));
             files
         };
-        let Survey { plan, thumbnails, has_other_stand_ins, mut places } =
-            naming.survey(self.head.plan.clone(), files)?;
-        let mut done = match self.copy(&Scanner { recognizer: None, ..naming }, &plan) {
+        let Survey { plan, thumbnails, has_other_stand_ins, mut places } = match self.head.only {
+            Some(Stage::Copies) => Survey { plan: self.head.plan.clone(), ..Survey::default() },
+            _ => naming.survey(self.head.plan.clone(), files)?,
+        };
+        let copies = match self.head.only {
+            Some(Stage::Plan) => {
+                Ok(Anonymized { title: Some(String::new()), ..Anonymized::default() })
+            }
+            _ => self.copy(&Scanner { recognizer: None, ..naming }, &plan),
+        };
+        let mut done = match copies {
             Err(Error::Plan(PlanError::Row { row, problem })) if self.head.for_view => {
                 let invalid = Some(explained(&plan, row, &problem));
-                return Ok(Anonymized { invalid, ..Anonymized::default() });
+                Anonymized { invalid, title: Some(String::new()), ..Anonymized::default() }
             }
             done => done?,
         };

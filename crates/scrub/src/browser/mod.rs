@@ -54,6 +54,15 @@ enum Part {
     Deliverable,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Stage {
+    /// The view can be shown before there are copies.
+    Plan,
+    /// Many decisions add nothing to the plan.
+    Copies,
+}
+
 /// The first line of a request. It has no `Debug`, so that it cannot be logged.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -79,6 +88,9 @@ pub struct Head {
     /// Whether the document view asks. Other callers get text previews, and an invalid row as an error.
     #[serde(default)]
     for_view: bool,
+    /// Set to do only one half of anonymizing.
+    #[serde(default)]
+    only: Option<Stage>,
     /// Whether the file to view is a copy.
     #[serde(default)]
     is_copy: bool,

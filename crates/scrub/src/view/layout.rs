@@ -196,6 +196,8 @@ impl Layout<'_> {
                         && !piece.contains("!$")
                         && piece != "General"
                 }
+                // A notes page repeats the number of its slide.
+                SectionKind::Slide if place.channel == Channel::Notes => piece != key.1.to_string(),
                 SectionKind::Details if is_telling(block, place) => true,
                 SectionKind::Details if place.channel == Channel::OtherPart => {
                     spans.iter().any(|span| span.is_certain)

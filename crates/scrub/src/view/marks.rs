@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::anonymize::{Action, EntityKind, Plan, PlanError, Replacer, Row};
 use crate::block::Block;
 use crate::browser::is_stand_in_rule;
-use crate::finding::{Category, Channel, Severity};
+use crate::finding::{Channel, Severity};
 use crate::scan::Scanner;
 use crate::search::What;
 
@@ -117,8 +117,7 @@ impl<'s> Marker<'s> {
             let What::Rule(at) = hit.what else { continue };
             let (rule, range) = (&self.scanner.rules.rules[at], hit.start..hit.end);
             let is_certain = rule.severity >= Severity::High;
-            // A plan has weighed the names already.
-            let is_weighed = self.plan.is_some() && rule.category == Category::PersonalData;
+            let matters = self.plan.is_none() || rule.severity > Severity::Low;
             let is_function = block.is_some_and(|it| it.is_function_name(range.clone()));
             let lexicon = crate::anonymize::Vocabulary(self.scanner.rules.detector.lexicon());
             let is_stand_in = is_stand_in_rule(&rule.id)
@@ -128,7 +127,7 @@ impl<'s> Marker<'s> {
                     &text[range.clone()],
                     0..range.len(),
                 );
-            if (is_certain || !is_weighed) && !is_function && !is_stand_in {
+            if matters && !is_function && !is_stand_in {
                 let subject =
                     Subject::Finding { finding: rule.why.clone(), severity: rule.severity };
                 candidates.push((rule.severity as u8, range, subject, is_certain));

@@ -31,6 +31,8 @@ pub struct Document {
     marks: Vec<Mark>,
     /// Why the file, or a part of it, could not be read.
     unread: Option<Reason>,
+    /// The name of that part.
+    unread_part: String,
     /// Whether the file has more than the view shows.
     is_cut: bool,
     /// A JSON array of items for each chunk, in order.
@@ -146,7 +148,14 @@ impl Scanner {
             self.sources(name, bytes, matches!(highlights, Highlights::Original(_)))?;
         let is_cut = sources.is_cut();
         let (sections, marks) = layout::arrange(sources.list, marker);
-        Ok(Document { unread, is_cut, ..chunks::split(sections, marks) })
+        let names = unread.iter().flat_map(|it| it.path[1..].iter().chain(&it.part).cloned());
+        let unread_part = Vec::from_iter(names).join(" › ");
+        Ok(Document {
+            unread: unread.map(|it| it.reason),
+            unread_part,
+            is_cut,
+            ..chunks::split(sections, marks)
+        })
     }
 
     /// The images and PDF files with these IDs, among a file and those in it.
@@ -176,7 +185,7 @@ impl Scanner {
         name: &str,
         bytes: &[u8],
         is_original: bool,
-    ) -> Result<(Sources, Option<Reason>), PlanError> {
+    ) -> Result<(Sources, Option<NotRead>), PlanError> {
         let nothing = Arc::new(Replacer::new(Vec::new(), self)?);
         let reader = Self { ocr: None, ..self.probing(Probe::verifying(Arc::clone(&nothing))) };
         let mut scan = Scan::new(&reader);
@@ -186,7 +195,7 @@ impl Scanner {
             it.reason.hides_something()
                 && !matches!(it.reason, Reason::NoOcr | Reason::TooManyFindings)
         };
-        let unread = scan.missing().iter().find(is_missing).map(|it| it.reason);
+        let unread = scan.missing().iter().find(is_missing).cloned();
         let mut sources = scan.sources.unwrap_or_default();
         // A plan names an image as the copy has it, which is after cropping.
         if is_original && sources.has_images() {

@@ -3,7 +3,6 @@
 use std::{
     io,
     path::{Path, PathBuf},
-    sync::OnceLock,
 };
 
 use attestry_proof::hash::Hash;
@@ -27,8 +26,8 @@ pub struct ModuleFile {
     pub bytes: Bytes,
     /// The hash that it is served under.
     pub sha256: Hash,
-    /// Its compressed form, once a browser has asked for it.
-    pub gzip: OnceLock<Bytes>,
+    /// Its compressed form, if the folder has one.
+    pub brotli: Option<Bytes>,
 }
 
 /// Why a folder has no usable module.
@@ -58,9 +57,10 @@ impl BrowserModule {
     pub fn read(folder: &Path) -> Result<Self, ModuleError> {
         let read = |name: &str| {
             let path = folder.join(name);
+            let brotli = std::fs::read(path.with_added_extension("br")).ok().map(Bytes::from);
             let bytes =
                 std::fs::read(&path).map_err(|error| ModuleError::Unreadable(path, error))?;
-            Ok(ModuleFile { sha256: Hash::of(&bytes), bytes: bytes.into(), gzip: OnceLock::new() })
+            Ok(ModuleFile { sha256: Hash::of(&bytes), bytes: bytes.into(), brotli })
         };
         let wasm = read(WASM)?;
         if !wasm.bytes.starts_with(b"\0asm")

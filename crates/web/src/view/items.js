@@ -39,6 +39,13 @@ function textOf({ text, marks = [], start, mark }) {
   return span;
 }
 
+/** @param {Item} item A number. Its rounding error is not shown, so it can be selected only as a whole. */
+function numberOf(item) {
+  const span = textOf({ ...item, text: /\.\d{9}|E-/.test(item.text) ? `${Number(Number(item.text).toPrecision(10))}` : item.text });
+  span.dataset.length = `${item.text.length}`;
+  return span;
+}
+
 /**
  * @param {Item[]} items
  * @param {(last: Item, next: Item) => boolean} belongs
@@ -86,7 +93,7 @@ function rows(items, columns, figure, isSheet) {
       const isNumber = isSheet && cell.length === 1 && !cell[0].marks && NUMBER.test(cell[0].text);
       // As in a spreadsheet, text runs on into the empty cells beside it.
       const colSpan = isSheet && !isNumber ? position(cells[at + 1]) - position(cell) : 1;
-      const content = isNumber ? [textOf(cell[0])] : paragraphs(cell, figure);
+      const content = isNumber ? [numberOf(cell[0])] : paragraphs(cell, figure);
       row.append(element("td", isNumber ? { className: "figures", title: cell[0].text } : { colSpan }, ...content));
       next = position(cell) + colSpan;
     });

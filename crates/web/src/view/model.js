@@ -21,7 +21,7 @@
  * @typedef {{kind: string, path: string[], name: string, number: number, page?: [string, number, number],
  *   columns: [number, number][], chunks: Chunk[]}} Section
  */
-/** @typedef {{sections: Section[], marks: Mark[], unread: string | null, isCut: boolean}} Outline */
+/** @typedef {{sections: Section[], marks: Mark[], unread: string | null, unreadPart?: string, isCut: boolean}} Outline */
 
 const NEWLINE = 10;
 const STEP_BYTES = 1 << 20;

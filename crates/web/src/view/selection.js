@@ -18,6 +18,7 @@ function offsetOf(span, node, offset, step) {
   before.selectNodeContents(span);
   if (span.contains(node)) before.setEnd(node, offset);
   let at = span.contains(node) || step > 0 ? before.toString().length : 0;
+  if (span.dataset.length) return Number(span.dataset.start) + ((step > 0 ? at > 0 : at === text.length) ? Number(span.dataset.length) : 0);
   while (IN_WORD.test(text[at - 1] ?? "") && IN_WORD.test(text[at] ?? "")) at += step;
   return Number(span.dataset.start) + at;
 }

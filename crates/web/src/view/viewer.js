@@ -55,6 +55,7 @@ export class Viewer {
     for (const content of [this.pane.element, this.legend]) content.dataset.findings = "";
     this.#zoom.hidden = true;
     this.#parts.onchange = () => this.pane.scrollTo(this.pane.element.children[Number(this.#parts.value)], 0);
+    this.#parts.onblur = () => (this.#parts.selectedIndex = 0);
     this.text.oninput = () => (this.passage = null);
     this.text.onkeydown = (event) => {
       if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
@@ -113,14 +114,14 @@ export class Viewer {
   }
 
   #describe() {
-    const { sections, unread, isCut } = this.outline;
+    const { sections, unread, unreadPart, isCut } = this.outline;
     const isEmpty = sections.every(({ kind }) => kind === "details");
     const cause = unread ? say(`view-cause-${unread}`) || say("view-cause-other") : say("view-empty");
-    this.#notice.textContent = isEmpty ? cause : isCut ? say("view-cut") : unread ? say("view-partial") : "";
+    this.#notice.textContent = isEmpty ? cause : isCut ? say("view-cut") : unread ? say("view-partial", unreadPart ? `(${unreadPart})` : "") : "";
     const parts = sections.map((section, at) => new Option(titleOf(section), `${at}`)).filter(({ text }) => text !== "");
     this.#parts.replaceChildren(Object.assign(new Option(say("view-go-to"), "", true, true), { disabled: true }), ...parts);
     this.#parts.hidden = parts.length < 2;
-    this.#zoom.hidden = !sections.some(({ page, kind }) => page || kind === "images");
+    this.#zoom.hidden = true;
     const entries = [...Map.groupBy(this.findings(), nameOf)].map(([name, marks]) => {
       const [{ severity }] = marks;
       const entry = button("", () => this.reveal((mark) => marks.includes(mark), true), { className: "view-entry" });
@@ -151,6 +152,7 @@ export class Viewer {
       highlight.setAttribute("data-style", described?.style ?? mark.severity ?? "concealed");
       highlight.setAttribute("title", described?.title ?? nameOf(mark));
     }
+    this.#zoom.hidden &&= content.querySelector(".surface") === null;
     for (const surface of content.querySelectorAll(".surface")) this.options.onSurface?.(/** @type {HTMLElement} */ (surface));
   }
 

@@ -156,6 +156,7 @@ struct Pages {
     /// Set to collect the image files, in place of examining them.
     files: Option<Vec<ImageFile>>,
     file_bytes: usize,
+    described: BTreeSet<String>,
 }
 
 /// An image as a copy would have it.
@@ -184,6 +185,7 @@ impl Album {
         *count += 1;
         if *count == 1
             && pages.files.is_none()
+            && !pages.described.contains(id)
             && let Some(mut sighting) = describe()
         {
             sighting.thumbnail.take_if(|_| pages.sightings.len() >= THUMBNAILS_MAX);
@@ -206,7 +208,7 @@ impl Scanner {
         album.0.lock().unwrap_or_else(PoisonError::into_inner).files.take().unwrap_or_default()
     }
 
-    /// Adds and counts the pictures of the files that are, or lie in, one of `roots`. Returns their thumbnails.
+    /// Adds and counts the pictures of the files that are, or lie in, one of `roots`. Returns the new ones' thumbnails.
     pub(super) fn plan_pictures(
         &self,
         rows: &mut Vec<Row>,
@@ -224,7 +226,10 @@ impl Scanner {
             .map(|it| (it.name.clone(), it))
             .collect();
         let names: Vec<String> = files.keys().cloned().collect();
-        let album = Arc::new(Album::default());
+        // Examining a picture is slow, and changes nothing in a row that is described already.
+        let described = rows.iter().filter(|row| row.kind.is_graphic() && !row.context.is_empty());
+        let described = described.map(|row| row.value.clone()).collect();
+        let album = Arc::new(Album(Mutex::new(Pages { described, ..Pages::default() })));
         let read = |name: &str| {
             let loaded = files.remove(name).and_then(|file| self.load(file));
             Ok::<_, Infallible>((loaded.map(|(_, bytes)| bytes).unwrap_or_default(), false))

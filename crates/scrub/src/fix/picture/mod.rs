@@ -43,6 +43,10 @@ pub(super) fn fix<'b>(
             pictures::of_file(job, path, kind, bytes)
         })
     {
+        // A trial copy is discarded.
+        if job.album.is_some() {
+            return Ok(Cow::Owned(Vec::new()));
+        }
         return placeholder::of(kind, bytes).map(Cow::Owned).ok_or(Reason::Broken);
     }
     let mut stripped = strip(job, path, kind, bytes)?;

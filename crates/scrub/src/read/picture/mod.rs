@@ -177,7 +177,8 @@ impl Picture<'_, '_> {
         if !is_whole {
             self.scan.refuse(self.site, Some("structure"), self.kind, Reason::Broken);
         }
-        if self.scan.is_viewing() {
+        // Without OCR, pixels add nothing to the text.
+        if self.scan.is_viewing() || self.scan.is_planning() && self.scan.ocr().is_none() {
             return;
         }
         let previews = std::mem::take(&mut self.previews);

@@ -1,21 +1,22 @@
 // The anonymization step. It turns the originals into the files to submit, and shows what they are still waiting for.
 
-import { originals } from "./choose.js";
+import { fitting, originals } from "./choose.js";
 import { all, appendSome, at, messageOf, radios, say, toggle } from "./dom.js";
 import { draft, isOnDevice, save, saveFiles, start, stored } from "./draft.js";
 import { placeLines, showFindings } from "./findings.js";
 import { element, form } from "./service.js";
-import { ROLES, current, inputs, isBlocking, keyOf, unchecked } from "./state.js";
+import { ROLES, current, inputs, isBlocking, keyOf, lacksStandIn, unchecked } from "./state.js";
 
 /** @typedef {import("./state.js").Prepared} Prepared */
 
 /** Decisions are applied after this pause. Where that takes a slow upload, the contractor says when. */
 const APPLY_PAUSE_MS = 300;
 const SLOW_MS = 5000;
+const LARGE_BYTES = 256 << 10;
 
 /** @type {typeof import("./editor.js") | undefined} */
 let editor;
-let [isBusy, isSlow, timer] = [false, false, 0];
+let [isBusy, isPlanning, isSlow, timer] = [false, false, false, 0];
 
 /** @param {unknown} cause A browser does not repeat a failed import. */
 const notLoaded = (cause) => Promise.reject(new Error(say("anonymize-reload"), { cause }));
@@ -64,6 +65,7 @@ function showList(id, items, content) {
 function render(prepared) {
   const [{ removals: { cleaned }, notes, coverage }, waiting, focused] = [prepared, unchecked(prepared), document.activeElement];
   showFindings(prepared, waiting.length > 0);
+  if (prepared.decisions === null) at("minor").setAttribute("open", "");
   at("refused-files").replaceChildren(...prepared.refused.map(refusal));
   if (focused?.isConnected === false) at(focused.id)?.focus();
   at("names-note").textContent = [say(`names-${coverage}`), prepared.hasOtherStandIns ? say("anonymize-other-stand-ins") : ""].join(" ").trim();
@@ -79,13 +81,13 @@ export function update() {
   const [isViewed, now] = [hasView(), isBusy ? null : current()];
   const absent = ROLES.find((role) => now?.lists.every((list) => list.role !== role));
   const needsCheck = now !== null && unchecked(now).length > 0;
-  at("upload").hidden = isViewed;
+  at("upload").hidden = isViewed || isPlanning;
   // Once the contractor has chosen to upload, only the button with that consent remains.
   if (draft.usesService && !isOnDevice()) [at("on-device").hidden, at("on-service").hidden] = [true, false];
   for (const control of all(at("upload"), "button, input")) control.disabled = isBusy;
   at("names").readOnly = isBusy;
   at("anonymize-progress").hidden = !isBusy;
-  at("view").hidden = !isViewed;
+  at("view").hidden = !isViewed && !isPlanning;
   toggle(at("refused"), isViewed && Boolean(stored.prepared?.refused.length));
   toggle(at("outcome"), isViewed || now !== null);
   at("apply").hidden = !isViewed || now !== null || isBusy || timer !== 0;
@@ -123,7 +125,8 @@ async function run(task) {
   update();
   const began = performance.now();
   await loadEditor().then(task).catch(complain);
-  [isBusy, isSlow] = [false, !isOnDevice() && performance.now() - began > SLOW_MS];
+  const isLarge = [...fitting(originals())].reduce((sum, { size }) => sum + size, 0) > LARGE_BYTES;
+  [isBusy, isPlanning, isSlow] = [false, false, !isOnDevice() && isLarge && performance.now() - began > SLOW_MS];
   if (stored.prepared) render(stored.prepared);
   saveFiles();
   enter();
@@ -138,8 +141,7 @@ function apply() {
 
 function decided() {
   clearTimeout(timer);
-  const lacksStandIn = draft.rows.some((row) => row.action === "replace" && row.kind !== "image" && row.stand_in === "");
-  timer = isSlow && !lacksStandIn ? 0 : setTimeout(apply, APPLY_PAUSE_MS);
+  timer = isSlow && !draft.rows.some(lacksStandIn) ? 0 : setTimeout(apply, APPLY_PAUSE_MS);
   at("anonymize-problem").textContent = "";
   if (at("view-status")) at("view-status").textContent = "";
   enter();
@@ -153,10 +155,21 @@ async function readFiles(isUpload) {
   }
   if (isUpload) Object.assign(draft, { hasUploaded: true, usesService: start.module !== null });
   at("anonymize-state").focus();
-  await run((loaded) => save().then(loaded.readFiles));
-  if (!hasView()) return;
-  at("view").scrollIntoView();
-  at("view-file").focus({ preventScroll: true });
+  const focusView = () => {
+    at("view").scrollIntoView();
+    at("view-file").focus({ preventScroll: true });
+  };
+  await run(async (loaded) => {
+    // That the originals were uploaded is saved before it happens.
+    if (isUpload) await save();
+    isPlanning = !isUpload;
+    update();
+    if (isPlanning) focusView();
+    await loaded.readFiles();
+  });
+  if (!hasView()) at("anonymize-state").focus();
+  else if (isUpload) focusView();
+  else apply();
 }
 
 /**
@@ -206,7 +219,7 @@ at("names").addEventListener("input", () => {
 addEventListener("decided", decided);
 addEventListener("copies-wanted", apply);
 
-const preload = () => loadEditor().then((loaded) => loaded.warmUp(), () => {});
-if (stored.parts || start.earlier || start.handed) preload();
-else for (const type of ["focusin", "input", "drop"]) form.addEventListener(type, preload, { once: true });
+loadEditor().then((loaded) => loaded.warmUp(), () => {});
 if (stored.prepared) render(stored.prepared);
+// A reload may have come between a decision and its copies.
+if (location.hash === "#anonymize") apply();

@@ -11,6 +11,8 @@ const PASTED = "request.txt";
 const UNITS = ["byte", "kilobyte", "megabyte", "gigabyte"];
 const LEFT_OUT = ["macos", "windows", "linux", "office", "editor", "ignored"];
 
+const SIZES = UNITS.map((unit) => new Intl.NumberFormat(document.documentElement.lang, { style: "unit", unit, maximumFractionDigits: 1 }));
+
 /** @type {typeof import("./select.js") | undefined} Loaded with the first files. */
 let selection;
 
@@ -20,8 +22,7 @@ let selection;
  */
 function sizeText(bytes) {
   const unit = Math.min(Math.floor(Math.log10(Math.max(bytes, 1)) / 3), UNITS.length - 1);
-  const format = new Intl.NumberFormat(document.documentElement.lang, { style: "unit", unit: UNITS[unit], maximumFractionDigits: 1 });
-  return format.format(bytes / 1000 ** unit);
+  return SIZES[unit].format(bytes / 1000 ** unit);
 }
 
 /**

@@ -36,7 +36,7 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  *   earlier: {submission: string, replies: Replies, reasons: Record<string, string>, files: EarlierFile[]} | null,
  *   handed: {submission: string, revision: string, title: string | null, files: EarlierFile[]} | null,
  *   remembered: {profile: Replies, employers: Replies[]}, blocking: string[], harmless: string[],
- *   module: {wasm: string, integrity: string, script: string, rules: string} | null,
+ *   module: {wasm: string, sha256: string, script: string, rules: string} | null,
  *   signer: string | null, allowsOriginals: boolean, hasModel: boolean, hasOcr: boolean,
  * }}
  */

@@ -11,7 +11,7 @@ import { run } from "./engine.js";
 import { card, describe, list } from "./panel.js";
 import { addBox, addTexts, folded, history, isUndecided, newRow, parties, undo } from "./plan.js";
 import { makeCopies, names } from "./prepare.js";
-import { current, inputs, keyOf } from "./state.js";
+import { current, inputs, keyOf, searchKey } from "./state.js";
 
 export { Unavailable, warmUp } from "./engine.js";
 export { checkCopies, makeCopies } from "./prepare.js";
@@ -27,6 +27,8 @@ let rows = new Map();
 /** The value of a row of the party whose controls are shown. */
 let chosen = "";
 let showsCopy = false;
+/** On the device, the files can be read while their plan is being made. */
+let isPlanning = false;
 /** What the pane shows, and when it will have loaded. */
 let opened = { inputs: "", key: "", version: "", loaded: Promise.resolve() };
 /** While a button is held down, replacing it would swallow the click. */
@@ -52,11 +54,11 @@ const isChosen = (party) => party.some(({ value }) => value === chosen);
 /** Loads the chosen file, unless the pane has it with the current highlights. */
 function showFile() {
   const [original, { prepared }] = [openFile(), stored];
-  if (original === undefined || prepared?.inputs !== inputs()) return opened.loaded;
+  if (original === undefined || !(isPlanning || prepared?.inputs === inputs())) return opened.loaded;
   const key = keyOf(original);
-  const copy = prepared.files.find((it) => it.original === key);
+  const copy = prepared?.files.find((it) => it.original === key);
   const isStale = showsCopy && current() === null;
-  const version = showsCopy ? `${copy?.digest} ${isStale}` : JSON.stringify(draft.rows.map((row) => row.kind === "area" || [row.value, row.kind, row.action === "keep"]).filter(Array.isArray));
+  const version = showsCopy ? `${copy?.digest} ${isStale}` : searchKey(draft.rows);
   if (key === opened.key && version === opened.version) return opened.loaded;
   const file = showsCopy ? copy && { name: copy.path, file: copy.file } : original;
   const head = { ...names(), isCopy: showsCopy };
@@ -87,8 +89,8 @@ function showPanel() {
   const typing = at("view-stand-in");
   if (typing === null || typing.value === typing.defaultValue) refill(controls, party ? card(party, known, () => reveal(party)) : []);
   refill(entries, list(known, party, goTo));
-  nextButton.textContent = say("view-next", open);
-  [nextButton.disabled, undoButton.disabled] = [open === 0, history.length === 0];
+  nextButton.textContent = isPlanning ? say("view-planning") : say("view-next", open);
+  [nextButton.disabled, undoButton.disabled] = [open === 0 || isPlanning, history.length === 0];
   sides.forEach((side, number) => (side.ariaPressed = `${showsCopy === (number === 1)}`));
 }
 
@@ -213,7 +215,7 @@ const passages = Promise.all(all(at("describe"), "[data-comment]").map(async (co
   return lines.filter((line) => folded(line).length >= 2);
 }));
 
-/** Reads new files. Earlier decisions stay, but can no longer be undone. */
+/** Reads new files; on the device, the copies follow while the view is shown. Earlier decisions stay, but can no longer be undone. */
 export async function readFiles() {
   for (const value of (await passages).flat()) {
     const known = draft.rows.find((row) => folded(row.value) === folded(value));
@@ -222,7 +224,12 @@ export async function readFiles() {
     draft.rows = [...draft.rows.filter((row) => row !== known), { ...suggestion, addedBy: "reviewer" }];
   }
   history.length = 0;
-  await makeCopies(true);
+  isPlanning = viewer.panel.inert = isOnDevice();
+  // The pane may hold the error of an earlier attempt.
+  opened.version = "";
+  const planned = makeCopies(true, isPlanning).finally(() => (isPlanning = viewer.panel.inert = false));
+  if (isPlanning) show();
+  await planned;
 }
 
 const copyOfFile = () => current()?.files.find(({ original }) => original === opened.key);

@@ -13,6 +13,7 @@ export class Unavailable extends Error {}
 const BUSY = 429;
 const BUSY_PAUSE_MS = 1500;
 const BUSY_ATTEMPTS = 20;
+const SAMPLE = "Dear Ms Anna Berg, Quarrow Ltd of 14 Wharf Road will write to anna@quarrow.co.uk or call 020 7946 0123 on 1 March 2025.";
 const UNREADABLE = ["NotReadableError", "NotFoundError"];
 
 /** @returns {<T>(task: () => Promise<T>) => Promise<T>} Runs tasks one after the other. */
@@ -26,8 +27,8 @@ function queue() {
 let downloaded;
 
 function download() {
-  const { wasm = "", integrity, rules = "" } = start.module ?? {};
-  const module = fetch(wasm, { integrity }).then((it) => it.blob()).catch(() => Promise.reject(new Unavailable(say("view-no-module"))));
+  const { wasm = "", rules = "" } = start.module ?? {};
+  const module = fetch(wasm).then((it) => (it.ok ? it.blob() : Promise.reject())).catch(() => Promise.reject(new Unavailable(say("view-no-module"))));
   return Promise.all([module, ask(rules, { method: "GET" }).then((it) => it.blob())]);
 }
 
@@ -62,8 +63,8 @@ class Device {
   }
 
   /**
-   * @param {string} [operation] Without one, the worker only starts.
-   * @param {Blob} [request]
+   * @param {string} operation
+   * @param {Blob} request
    */
   run(operation, request) {
     return this.#enqueue(async () => {
@@ -72,7 +73,7 @@ class Device {
           downloaded = undefined;
           throw error;
         });
-        await this.#post({ module, rules }).catch(() => Promise.reject(new Unavailable(say("view-no-module"))));
+        await this.#post({ module, rules, sha256: start.module?.sha256 }).catch(() => Promise.reject(new Unavailable(say("view-no-module"))));
       }
       return this.#post({ operation, request });
     });
@@ -84,9 +85,10 @@ const workers = { copies: new Device(), view: new Device() };
 // The service works on one request of a person at a time.
 const inTurn = queue();
 
-/** Loads the module while the contractor is still typing. A failure is reported when the module is needed. */
+/** Loads the module, its dictionary and its common patterns while the contractor is still typing. A failure is reported when the module is needed. */
 export function warmUp() {
-  if (isOnDevice()) for (const worker of Object.values(workers)) worker.run().catch(() => {});
+  const request = frame({ only: "plan" }, [{ name: "sample.txt", file: new File([SAMPLE], "") }]);
+  if (isOnDevice()) for (const [operation, worker] of Object.entries(workers)) worker.run(operation, request).catch(() => {});
 }
 
 /**

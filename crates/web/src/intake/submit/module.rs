@@ -8,7 +8,6 @@ use axum::{
     http::{HeaderMap, HeaderValue, header},
     response::{IntoResponse as _, Response},
 };
-use base64::{Engine as _, engine::general_purpose::STANDARD};
 use flate2::Compression;
 use serde_json::{Value, json};
 
@@ -28,31 +27,28 @@ fn name(file: &ModuleFile, extension: &str) -> String {
 pub(super) fn locations(app: &AppState, module: &BrowserModule) -> Value {
     json!({
         "wasm": format!("/assets/{}", name(&module.wasm, WASM)),
-        "integrity": format!("sha256-{}", STANDARD.encode(module.wasm.sha256.0)),
+        "sha256": module.wasm.sha256.to_hex(),
         "script": format!("/assets/{}", name(&module.script, SCRIPT)),
         "rules": format!("/submissions/new/rules?policies={}", app.service.policies().digest().to_hex()),
     })
 }
 
 /// A file of the module, if `asked` is its name.
-pub(crate) async fn serve(app: &AppState, asked: String, headers: &HeaderMap) -> Option<Response> {
-    let (module, is_packed) = (app.service.browser_module()?, packed::is_accepted(headers, "gzip"));
-    let respond = move || {
-        let files = [
-            (&module.wasm, WASM, "application/wasm"),
-            (&module.script, SCRIPT, "text/javascript; charset=utf-8"),
-        ];
-        let (file, _, kind) = files.into_iter().find(|(file, end, _)| name(file, end) == asked)?;
-        let gzip = || packed::gzip(&file.bytes, Compression::default()).into();
-        let body = if is_packed { file.gzip.get_or_init(gzip) } else { &file.bytes };
-        let headers = [
-            (header::CONTENT_TYPE, kind),
-            (header::CACHE_CONTROL, "public, max-age=31536000, immutable"),
-            (header::CONTENT_SECURITY_POLICY, WORKER_POLICY),
-        ];
-        Some(encoded((headers, body.clone()).into_response(), is_packed))
-    };
-    tokio::task::spawn_blocking(respond).await.ok()?
+pub(crate) fn serve(app: &AppState, asked: &str, headers: &HeaderMap) -> Option<Response> {
+    let module = app.service.browser_module()?;
+    let files = [
+        (&module.wasm, WASM, "application/wasm"),
+        (&module.script, SCRIPT, "text/javascript; charset=utf-8"),
+    ];
+    let (file, _, kind) = files.into_iter().find(|(file, end, _)| name(file, end) == asked)?;
+    let brotli = file.brotli.as_ref().filter(|_| packed::is_accepted(headers, "br"));
+    let headers = [
+        (header::CONTENT_TYPE, kind),
+        (header::CACHE_CONTROL, "public, max-age=31536000, immutable"),
+        (header::CONTENT_SECURITY_POLICY, WORKER_POLICY),
+    ];
+    let response = (headers, brotli.unwrap_or(&file.bytes).clone()).into_response();
+    Some(encoded(response, brotli.map(|_| "br")))
 }
 
 /// `GET /submissions/new/rules`: the rule files in force, by name. The page's URL for them changes with the policies.
@@ -72,13 +68,13 @@ pub(crate) async fn rules(
         (header::CONTENT_TYPE, "application/json"),
         (header::CACHE_CONTROL, "private, max-age=86400"),
     ];
-    Ok(encoded((headers, body).into_response(), is_packed))
+    Ok(encoded((headers, body).into_response(), is_packed.then_some("gzip")))
 }
 
-fn encoded(mut response: Response, is_packed: bool) -> Response {
+fn encoded(mut response: Response, coding: Option<&'static str>) -> Response {
     response.headers_mut().insert(header::VARY, HeaderValue::from_static("accept-encoding"));
-    if is_packed {
-        response.headers_mut().insert(header::CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+    if let Some(coding) = coding {
+        response.headers_mut().insert(header::CONTENT_ENCODING, HeaderValue::from_static(coding));
     }
     response
 }

@@ -18,7 +18,7 @@ export const isName = ({ kind }) => NAMES.includes(kind);
 /** @param {Row} row */
 export const isGraphic = ({ kind }) => kind === "image" || kind === "area";
 /** @param {Row} row */
-export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolean(row.is_suggestion || row.addedBy || row.kind === "image"));
+export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolean(row.is_suggestion || row.addedBy || (row.kind === "image" && !row.party)));
 
 /**
  * Rows that no longer occur stay in the plan, in case they come back.
@@ -27,7 +27,8 @@ export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolea
 export function parties() {
   const isMain = (/** @type {Row} */ { party, value }) => Number(party === value);
   const shown = draft.rows.filter((row) => row.count > 0 || (row.kind === "area" ? isBlocking(row) : row.addedBy === "contractor"));
-  return [...Map.groupBy(shown, ({ party, value }) => party || value).values()].map((rows) => rows.sort((one, other) => isMain(other) - isMain(one)));
+  const groups = Map.groupBy(shown, (row) => (!isGraphic(row) && row.party) || row.value);
+  return [...groups.values()].map((rows) => rows.sort((one, other) => isMain(other) - isMain(one)));
 }
 
 /** @param {Row[]} rows */
@@ -57,7 +58,7 @@ function edit(rows, change) {
   commit(draft.rows.map((row) => {
     if (!values.has(row.value)) return row;
     const changed = { ...row, ...change(row), isDecided: true, is_suggestion: false };
-    return isGraphic(row) ? changed : { ...changed, reason: changed.action === "keep" ? KEPT : "" };
+    return isGraphic(row) ? { ...changed, party: "" } : { ...changed, reason: changed.action === "keep" ? KEPT : "" };
   }));
 }
 

@@ -8,13 +8,15 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
 import { Crash, run, upload } from "./engine.js";
 import { hashed, listsOf } from "./hash.js";
 import { sum } from "./removals.js";
-import { decisions, inputs, keyOf, roleOf, title, unchecked } from "./state.js";
+import { decisions, inputs, keyOf, lacksStandIn, roleOf, searchKey, title, unchecked } from "./state.js";
 
 /** @typedef {import("./choose.js").Original} Original */
 /** @typedef {import("./state.js").Row} Row */
 
 /** Bars change what OCR reads, so an image is read again after each round of them. */
 const ROUNDS_MAX = 4;
+/** Equals no key of state.js. */
+const STALE = "stale";
 
 /** @type {Map<File, string>} Files that end the worker, with the cause. */
 const failed = new Map();
@@ -61,14 +63,15 @@ function explained(file) {
 /**
  * @param {Row[]} rows
  * @param {boolean} findsNames
- * @returns {Promise<{rows: Row[], prepared: Omit<import("./state.js").Prepared, "decisions">}>}
+ * @param {"plan" | "copies" | undefined} only
+ * @returns {Promise<{rows: Row[], invalid?: string[], prepared: Omit<import("./state.js").Prepared, "decisions">}>}
  */
-async function anonymize(rows, findsNames) {
+async function anonymize(rows, findsNames, only) {
   const [chosen, sent] = [originals(), inputs()];
   const fits = fitting(chosen);
   const files = chosen.filter(({ file }) => fits.has(file));
   const secondPass = isOnDevice() ? stored.secondPass : undefined;
-  const head = { ...names(), title: title(), plan: { rows }, findsNames, forView: true, secondPass: secondPass?.found };
+  const head = { ...names(), title: title(), plan: { rows }, findsNames, only, forView: true, secondPass: secondPass?.found };
   const response = await copy(head, files).catch(async (error) => {
     if (!(error instanceof Crash)) throw error;
     // If it fails without any file too, no file is to blame.
@@ -77,7 +80,6 @@ async function anonymize(rows, findsNames) {
     return copy(head, files);
   });
   const { head: { copies, rows: planned, invalid, csv, ...result }, take } = await unframe(response);
-  if (invalid) throw Object.assign(new Error(`“${invalid[0]}”: ${invalid[1]}.`), { value: invalid[0] });
   if (result.title === null) throw new Error(say("view-title"));
   await pause();
   /** @type {{path: string[], reason: string}[]} */
@@ -107,25 +109,31 @@ async function anonymize(rows, findsNames) {
     kept: Object.fromEntries(kept), places: new Map(all.map(({ value }, at) => [value, result.places[at]])), plan: new Blob([csv], { type: "text/csv" }),
     coverage: start.hasModel ? result.coverage ?? secondPass?.coverage ?? stored.prepared?.coverage : "no-model",
   };
-  return { rows: all, prepared };
+  const thumbnails = { ...stored.prepared?.thumbnails, ...result.thumbnails };
+  const { places, hasOtherStandIns } = only === "copies" && stored.prepared ? stored.prepared : prepared;
+  return { rows: all, invalid, prepared: { ...prepared, places, thumbnails, hasOtherStandIns, surveyed: searchKey(all) } };
 }
 
 /**
  * Makes the copies, and again if a decision was made meanwhile.
  * @param {boolean} hasNewEvidence Whether what stays only by default is judged again.
+ * @param {boolean} [stopsAtPlan]
  */
-export async function makeCopies(hasNewEvidence) {
+export async function makeCopies(hasNewEvidence, stopsAtPlan = false) {
   if (hasNewEvidence) failed.clear();
   for (const consented = inputs(); consented === inputs(); ) {
     const [before, decided] = [draft.rows, decisions()];
     const isStale = () => before !== draft.rows || decided !== decisions();
     const isSettled = (/** @type {Row} */ row) => row.isDecided || row.action !== "keep" || row.addedBy === "reviewer";
-    const made = await anonymize(hasNewEvidence ? before.filter(isSettled) : before, hasNewEvidence).catch((error) => {
+    const isSurveyed = !hasNewEvidence && stored.prepared?.surveyed === searchKey(before) && !before.some(lacksStandIn);
+    const only = stopsAtPlan ? "plan" : isSurveyed ? "copies" : undefined;
+    const made = await anonymize(hasNewEvidence ? before.filter(isSettled) : before, hasNewEvidence, only).catch((error) => {
       if (!isStale()) throw error;
     });
     if (made === undefined || isStale()) continue;
     draft.rows = made.rows;
-    stored.prepared = { ...made.prepared, decisions: decisions() };
+    stored.prepared = { ...made.prepared, decisions: stopsAtPlan || made.invalid ? STALE : decisions() };
+    if (made.invalid) throw Object.assign(new Error(`“${made.invalid[0]}”: ${made.invalid[1]}.`), { value: made.invalid[0] });
     return;
   }
 }
@@ -145,7 +153,7 @@ export async function checkCopies() {
       inputs: prepared.inputs, coverage: findsNames ? coverage : before?.coverage, sent: [...(before?.sent ?? []), ...copies.map(({ digest }) => digest)],
     };
     // The copies are out of date until the results are in them.
-    prepared.decisions = "stale";
+    Object.assign(prepared, { decisions: STALE, surveyed: STALE });
     await makeCopies(true);
     const isNew = (/** @type {Row} */ row) => !known.has(state(row)) && !row.isDecided && (row.action !== "keep" || row.is_suggestion);
     draft.rows = draft.rows.map((row) => (isNew(row) ? { ...row, addedBy: "second-pass" } : row));

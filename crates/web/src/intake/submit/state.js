@@ -38,6 +38,7 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
  * @property {{path: string[], message: string}[]} notes
  * @property {Map<string, import("./findings.js").Place[]>} [places] By the value of a row.
  * @property {Record<string, string>} [thumbnails] PNG files in base64, by the value of an image's row.
+ * @property {string} [surveyed] What the plan was last counted for; see `searchKey`.
  * @property {Blob} [plan] As a file for the command-line tool.
  * @property {boolean} [hasOtherStandIns] Whether some files were anonymized with a plan that this browser lacks.
  * @property {string} [coverage] How much the name model read.
@@ -65,6 +66,9 @@ export function inputs() {
   return JSON.stringify([files, draft.request, title(), partyName(draft.replies), draft.names.trim(), isOnDevice(), start.allowsOriginals]);
 }
 
+/** @param {Row} row */
+export const lacksStandIn = (row) => row.action === "replace" && row.kind !== "image" && row.stand_in === "";
+
 /** @type {WeakMap<Row[], string>} */
 const summaries = new WeakMap();
 
@@ -73,6 +77,15 @@ export function decisions() {
   const { rows, refused } = draft;
   if (!summaries.has(rows)) summaries.set(rows, JSON.stringify(rows.map((row) => [row.value, row.action, row.stand_in, row.party])));
   return summaries.get(rows) + JSON.stringify(Object.keys(refused).filter((key) => refused[key] === "unchanged"));
+}
+
+/**
+ * @param {Row[]} rows
+ * @returns {string} Changes whenever the files have to be searched again, for counts and highlights.
+ */
+export function searchKey(rows) {
+  const key = (/** @type {Row} */ { kind, value, party, action }) => (kind === "image" ? value : [kind, value, party, action === "keep"]);
+  return JSON.stringify(rows.filter(({ kind }) => kind !== "area").map(key));
 }
 
 /** @returns {Prepared | null} The files to submit, unless something has changed since they were made. */
