@@ -61,7 +61,17 @@ const GROUPS: [(&str, &[&str]); 15] = [
     ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
     (
         "program",
-        &["open", "list", "members", "forget", "retention", "agreement", "work", "dual-control"],
+        &[
+            "open",
+            "list",
+            "members",
+            "forget",
+            "retention",
+            "originals",
+            "agreement",
+            "work",
+            "dual-control",
+        ],
     ),
     ("policy", &["check", "explain", "replay"]),
     (

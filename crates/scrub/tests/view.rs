@@ -237,10 +237,11 @@ fn a_box_overwrites_the_pixels_of_its_own_image_only() {
 fn the_second_pass_gives_the_copy_and_the_report_of_a_scanner_with_ocr() {
     let (original, service) = (stripes(ImageFormat::Png), scanner().with_ocr(Arc::new(Thirds)));
     let (_, items) = view("a.png", &original, Highlights::Findings);
-    let plan = plan(&format!("image,{},keep,Work", items[0]["image"].as_str().unwrap()));
+    let id = items[0]["image"].as_str().unwrap();
+    let plan = plan(&format!("image,{id},keep,Work\narea,{id} page 1 0 0 0.3 1,redact"));
     let mut head = json!({ "names": "Quillmere", "plan": plan });
     let (expected, barred) = anonymize(&service, "a.png", &original, head.clone());
-    assert_eq!(striped(&barred), [true, false, true]);
+    assert_eq!(striped(&barred), [false, false, true]);
     let (mut readings, mut readers) = (serde_json::Map::new(), Vec::new());
     for _ in 0..2 {
         let (response, copy) = anonymize(&scanner(), "a.png", &original, head.clone());
@@ -287,4 +288,34 @@ fn any_selected_text_goes_and_an_invalid_stand_in_is_named() {
         response["invalid"],
         json!(["Quillmere", "the stand-in contains “Zentrava”; choose another"])
     );
+}
+
+#[test]
+fn a_formula_does_not_calculate_a_redacted_figure_again() {
+    let mut parts = crate::anonymize::parts(&file("ooxml/plain.xlsx"));
+    let cells = r#"<c r="A1"><v>1150000</v></c><c r="B1"><f>A1*2</f><v>2300000</v></c><c r="C1"><f>A1*3</f><v>3450000</v></c>"#;
+    let name = "xl/worksheets/sheet1.xml";
+    parts.insert(
+        name.into(),
+        format!(r#"<worksheet><sheetData><row r="1">{cells}</row></sheetData></worksheet>"#).into(),
+    );
+    let head = json!({ "plan": plan("term,\"$2,300,000\",redact") });
+    let (response, copy) =
+        anonymize(&scanner(), "a.xlsx", &crate::anonymize::package(&parts), head);
+    let sheet = String::from_utf8(crate::anonymize::parts(&copy).remove(name).unwrap()).unwrap();
+    assert!(
+        !sheet.contains("A1*2") && !sheet.contains("2300000") && sheet.contains("A1*3"),
+        "{sheet}"
+    );
+    assert!(response["notes"].to_string().contains("results-replaced"), "{response}");
+}
+
+#[test]
+fn a_stand_in_that_a_page_cannot_show_is_reported() {
+    let original = pdf("BT /F 12 Tf 20 70 Td (Quillmere pays) Tj ET", "", "", &[]);
+    for (row, is_reported) in [("Quillmere=Łódź", true), ("Quillmere=Müller", false)] {
+        let (response, _) =
+            anonymize(&scanner(), "a.pdf", &original, json!({ "plan": plan_of(&[row]) }));
+        assert_eq!(response["notes"].to_string().contains("stand-in-not-drawn"), is_reported);
+    }
 }

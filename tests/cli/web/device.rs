@@ -184,7 +184,7 @@ fn only_copies_leave_the_device_and_the_second_pass_returns_to_the_view() {
         .to_vec();
     originals.iter().for_each(|file| choose(&site, "deliverable", file));
     let memo =
-        "Vexlund, as usual, has the lowest price.\n\nVexlund sells to Brinewell under Globodyne.\n";
+        "Vexlund, as usual, has the lowest price.\n\nIt sells to Brinewell under Globodyne.\n";
     describe(&site, &scene, ("Brinewell memo.txt", memo));
     originals.push(scene.path("Brinewell memo.txt"));
     answer(

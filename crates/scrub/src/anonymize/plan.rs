@@ -92,7 +92,7 @@ impl Row {
     }
 
     /// Whether it is a term without letters, such as an amount.
-    pub(super) fn is_figure(&self) -> bool {
+    pub(crate) fn is_figure(&self) -> bool {
         self.kind == EntityKind::Term && !self.value.contains(char::is_alphabetic)
     }
 

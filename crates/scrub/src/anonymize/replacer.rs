@@ -21,7 +21,7 @@ const GAP_BYTES_MAX: usize = 24;
 /// A plan, ready to be matched.
 #[derive(Debug)]
 pub(crate) struct Replacer {
-    pub(super) rows: Vec<Row>,
+    pub(crate) rows: Vec<Row>,
     /// Each form with its row. Of two that match the same text, the earlier one counts.
     forms: Vec<(usize, Form)>,
     folded: AhoCorasick,

@@ -6,7 +6,8 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::Serialize;
 
 use super::{
-    Error, Listed, Part, Removal, Request, Stage, framed, is_stand_in, removals, with_stand_ins,
+    Error, Listed, Part, Removal, Request, SecondPass, Stage, framed, is_stand_in, removals,
+    with_stand_ins,
 };
 use crate::anonymize::{PlanError, Row, Survey};
 use crate::report::Reason;
@@ -19,6 +20,8 @@ const PREVIEWS_MAX: usize = 20;
 const PREVIEW_BYTES_MAX: usize = 64 << 10;
 /// The title is anonymized like a file of this name, which no real file has.
 const TITLE: &str = "";
+/// The same for the text that the second pass has read in images.
+const IMAGE_TEXT: &str = "\\";
 /// Each part with its folder in a manifest.
 const PARTS: [(Part, &str); 4] = [
     (Part::Prompt, "prompt/"),
@@ -122,14 +125,18 @@ impl Request<'_> {
             None => scanner.clone(),
         };
         let naming = with_engines().with_deny_list(self.deny_list()?);
+        // Readings are of the copies' pixels, which a box or a crop has changed. So the plan is made from their text.
+        let planning = Scanner { ocr: scanner.ocr.clone(), ..naming.clone() };
+        let image_text = self.head.second_pass.as_ref().map(SecondPass::text);
         let files = || {
             let mut files = self.open_all();
             files.push(File::of(TITLE, self.head.title.as_bytes()));
+            files.extend(image_text.iter().map(|text| File::of(IMAGE_TEXT, text.as_bytes())));
             files
         };
         let Survey { plan, thumbnails, has_other_stand_ins, mut places } = match self.head.only {
             Some(Stage::Copies) => Survey { plan: self.head.plan.clone(), ..Survey::default() },
-            _ => naming.survey(self.head.plan.clone(), files)?,
+            _ => planning.survey(self.head.plan.clone(), files)?,
         };
         let copies = match self.head.only {
             Some(Stage::Plan) => {

@@ -1,7 +1,7 @@
 //! The second pass. The service reads the copies with its OCR engine and name model, and records their answers. The device
 //! replays those while it anonymizes the originals again, so the service needs neither the originals nor the plan.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -59,6 +59,13 @@ impl Request<'_> {
 }
 
 impl SecondPass {
+    /// The lines of all images. An image that was read again adds only those that changed.
+    pub(super) fn text(&self) -> String {
+        let mut seen = BTreeSet::new();
+        let lines = self.readings.values().flatten().map(|(text, ..)| text.as_str());
+        Vec::from_iter(lines.filter(|line| seen.insert(*line))).join("\n")
+    }
+
     /// The scanner with engines that repeat the recorded answers.
     pub(super) fn attach(&self, mut scanner: Scanner) -> Scanner {
         if let Some(name) = self.ocr.clone() {

@@ -134,6 +134,14 @@ impl Job {
         self.replacer.as_ref().map(|replacer| replacer.find(text)).unwrap_or_default()
     }
 
+    /// Whether a text has a figure that the plan names as a term. A formula would calculate it again, whereas one that shows
+    /// an account number reads another replaced cell.
+    pub(crate) fn has_figure(&self, text: &str) -> bool {
+        let is_figure =
+            |edit: &Edit| self.replacer.as_ref().is_some_and(|it| it.rows[edit.row].is_figure());
+        self.find(text).iter().any(is_figure)
+    }
+
     /// Counts replacements that were made.
     pub(crate) fn count(&mut self, edits: &[Edit]) {
         for edit in edits.iter().filter(|edit| !edit.is_continuation) {

@@ -31,7 +31,7 @@ fn case(name: &str) -> Vec<u8> {
 }
 
 /// The parts of an Office file, by name.
-fn parts(file: &[u8]) -> BTreeMap<String, Vec<u8>> {
+pub(crate) fn parts(file: &[u8]) -> BTreeMap<String, Vec<u8>> {
     unzipped(file).into_iter().collect()
 }
 
@@ -47,7 +47,7 @@ fn unzipped(file: &[u8]) -> Vec<(String, Vec<u8>)> {
     (0..count).map(part).collect()
 }
 
-fn package(parts: &BTreeMap<String, Vec<u8>>) -> Vec<u8> {
+pub(crate) fn package(parts: &BTreeMap<String, Vec<u8>>) -> Vec<u8> {
     let entries: Vec<_> = parts.iter().map(|(name, bytes)| (name.as_str(), &bytes[..])).collect();
     crate::support::zipped(&entries)
 }

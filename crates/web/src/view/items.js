@@ -39,9 +39,15 @@ function textOf({ text, marks = [], start, mark }) {
   return span;
 }
 
+/**
+ * @param {string} text
+ * @returns {string} A stored number as a cell shows it; other text as it is.
+ */
+export const rounded = (text) => (NUMBER.test(text) && /\.\d{9}|E-/.test(text) ? `${Number(Number(text).toPrecision(10))}` : text);
+
 /** @param {Item} item A number. Its rounding error is not shown, so it can be selected only as a whole. */
 function numberOf(item) {
-  const span = textOf({ ...item, text: /\.\d{9}|E-/.test(item.text) ? `${Number(Number(item.text).toPrecision(10))}` : item.text });
+  const span = textOf({ ...item, text: rounded(item.text) });
   span.dataset.length = `${item.text.length}`;
   return span;
 }
@@ -120,7 +126,7 @@ function grid({ columns }, content) {
 export const sheetWidth = ({ columns }) => `${columns.reduce((sum, [, width]) => sum + width + PADDING, GUTTER)}ch`;
 
 /** @type {(column: number) => string} */
-const letters = (column) => (column > 0 ? letters(Math.floor((column - 1) / 26)) + String.fromCharCode(65 + ((column - 1) % 26)) : "");
+export const letters = (column) => (column > 0 ? letters(Math.floor((column - 1) / 26)) + String.fromCharCode(65 + ((column - 1) % 26)) : "");
 
 /** @param {Section} section */
 export function columnHeadings(section) {

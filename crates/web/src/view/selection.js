@@ -48,7 +48,7 @@ export function rangeOf(root, start, end) {
     const walker = document.createTreeWalker(span, NodeFilter.SHOW_TEXT);
     for (let at = Number(span.dataset.start); at < end && walker.nextNode(); ) {
       const node = /** @type {Text} */ (walker.currentNode);
-      if (at <= start && start < at + node.length) range.setStart(node, start - at);
+      if (range.collapsed && start < at + node.length) range.setStart(node, Math.max(start - at, 0));
       if (start < at + node.length) range.setEnd(node, Math.min(end - at, node.length));
       at += node.length;
     }

@@ -34,6 +34,16 @@ export function reference({ role, path }, [start, end], place) {
 }
 
 /**
+ * @param {StoredFile} file
+ * @param {string} comment
+ * @returns {[number, number][]}
+ */
+export function referencesTo({ role, path }, comment) {
+  const found = comment.split(`[${role}/${path} #`).slice(1).map((rest) => /^(\d+)-(\d+)\]/.exec(rest));
+  return found.filter((it) => it !== null).map(([, start, end]) => [Number(start), Number(end)]);
+}
+
+/**
  * @param {string} submission
  * @param {StoredFile[]} files
  * @param {string} comment
@@ -41,12 +51,9 @@ export function reference({ role, path }, [start, end], place) {
  */
 export async function passagesIn(submission, files, comment) {
   const lines = [];
-  const references = comment.matchAll(/\[((?:request|deliverable)\/.+?) #(\d+)-(\d+)\]/g);
-  for (const [name, own] of Map.groupBy(references, (found) => found[1])) {
-    const file = files.find(({ role, path }) => `${role}/${path}` === name);
-    if (file === undefined) continue;
+  for (const file of files.filter((it) => referencesTo(it, comment).length > 0)) {
     const outline = await readOutline(await sourceOf(submission, file).ask([]));
-    lines.push(...own.flatMap(([, , start, end]) => linesBetween(outline, Number(start), Number(end))));
+    lines.push(...referencesTo(file, comment).flatMap((passage) => linesBetween(outline, ...passage)));
   }
   return lines;
 }

@@ -1,5 +1,6 @@
 // The document view: a toolbar, the document and a side panel. The contractor's editor and the review page add their own controls.
 
+import { letters, rounded } from "./items.js";
 import { itemsOf, linesBetween, readOutline } from "./model.js";
 import { Pane, titleOf } from "./pane.js";
 import { rangeOf, selected } from "./selection.js";
@@ -10,6 +11,7 @@ import { button, element, pause, say } from "./ui.js";
  * @typedef {object} Options
  * @property {(value: string) => {style: string, title: string}} [describeRow]
  * @property {(mark: Mark) => void} [onMark] A highlight was clicked.
+ * @property {(content: HTMLElement) => void} [onContent] A chunk or a page has been put on the page.
  * @property {(surface: HTMLElement) => void} [onSurface] An image or a page is shown, or needs a new look.
  */
 
@@ -152,6 +154,7 @@ export class Viewer {
       highlight.setAttribute("data-style", described?.style ?? mark.severity ?? "concealed");
       highlight.setAttribute("title", described?.title ?? nameOf(mark));
     }
+    this.options.onContent?.(content);
     this.#zoom.hidden &&= content.querySelector(".surface") === null;
     for (const surface of content.querySelectorAll(".surface")) this.options.onSurface?.(/** @type {HTMLElement} */ (surface));
   }
@@ -214,11 +217,26 @@ export class Viewer {
   }
 
   /**
+   * @param {string} text
+   * @returns {Promise<string[]>} The stored numbers that the open file's cells show as this text, or else the text.
+   */
+  async asStored(text) {
+    const found = new Set();
+    const sheets = this.outline.sections.filter(({ kind }) => kind === "sheet" && Number.isFinite(Number(text)));
+    for (const [number, chunk] of sheets.flatMap(({ chunks }) => chunks).entries()) {
+      if (number % CHUNKS_AT_ONCE === CHUNKS_AT_ONCE - 1) await pause();
+      for (const item of itemsOf(chunk)) if (rounded(item.text) === text) found.add(item.text);
+    }
+    return found.size > 0 ? [...found] : [text];
+  }
+
+  /**
    * Finds the typed text after the last passage. The browser's own search sees only the chunks that are on the page.
    * @returns {Promise<boolean>}
    */
   async find() {
-    const words = this.text.value.split(/\s+/).filter(Boolean).map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&"));
+    const [text] = await this.asStored(this.text.value.trim());
+    const words = text.split(/\s+/).filter(Boolean).map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&"));
     if (words.length === 0) return false;
     const [pattern, { slots }] = [new RegExp(words.join("\\s*"), "giu"), this.pane];
     for (const from of new Set([this.passage?.[1] ?? 0, 0])) {
@@ -244,10 +262,14 @@ export class Viewer {
 
   /**
    * @param {number} offset
-   * @returns {string} The page, slide or sheet that it is on.
+   * @returns {string} Its page, slide, cell or line. Names of sheets and entries are left out, because they are content.
    */
   placeOf(offset) {
     const section = this.outline.sections.findLast(({ chunks }) => chunks[0]?.start <= offset);
-    return section ? titleOf(section) : "";
+    const chunk = section?.chunks.findLast(({ start }) => start <= offset);
+    if (!section || !chunk) return "";
+    const [row, column] = itemsOf(chunk).findLast(({ start }) => start <= offset)?.cell ?? [0, 0];
+    if (section.kind === "sheet") return say("place-cell", letters(column) + row);
+    return section.kind === "code" ? say("place-line", row) : titleOf({ ...section, path: [] });
   }
 }

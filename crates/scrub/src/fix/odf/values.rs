@@ -57,6 +57,9 @@ impl Open {
         let stored =
             if day.is_some() { day_of(&stand_in).map(str::to_owned) } else { as_number(&stand_in) };
         edits.attribute(self.at, attribute, stored.as_deref().map(escaped_attribute).as_deref());
+        if job.has_figure(value) || job.has_figure(&self.text) {
+            edits.attribute(self.at, "table:formula", None);
+        }
         for name in self.types.iter().filter(|_| stored.is_none()) {
             edits.attribute(self.at, name, Some("string"));
         }

@@ -342,7 +342,13 @@ impl Workbook {
                 None => {
                     let reads_number =
                         |it: &Reference| meets(&changes.numbers, it, Reliance::Sorted);
-                    tally.lose(Loss::Numbers, u64::from(reads.references.iter().any(reads_number)));
+                    let own =
+                        origin.sheet.and_then(|sheet| changes.numbers.get(&sheet)).zip(origin.cell);
+                    if reads.references.iter().any(reads_number) {
+                        tally.lose(Loss::Numbers, 1);
+                    } else if own.is_some_and(|(cells, at)| cells.meets(Area::of(at))) {
+                        tally.lose(Loss::Results, 1);
+                    }
                 }
             }
         }

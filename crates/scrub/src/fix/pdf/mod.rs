@@ -79,6 +79,7 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
     let options =
         Options { is_redacted: changes.is_redacted(), keeps_attachments: job.is_anonymizing() };
     note_annotations(job, path, &pdf);
+    stand_in::note_undrawable(job, path);
     changes.apply(job, path, &mut pdf)?;
     let mut gone = BTreeMap::from([(Channel::Comment, comments::strip(&mut pdf))]);
     for channel in clean::clean(&mut pdf.doc, options) {

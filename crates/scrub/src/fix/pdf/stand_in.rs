@@ -6,8 +6,8 @@ use encoding_rs::WINDOWS_1252;
 use lopdf::Object;
 
 use super::fonts::{BAR_CODE, Face, Fonts};
-use crate::anonymize::Edit;
-use crate::fix::Job;
+use crate::anonymize::{Action, Edit};
+use crate::fix::{Effect, Job};
 use crate::read::pdf::canvas::{Canvas, Glyph, Show};
 use crate::read::pdf::page::{Gap, gap, is_column_gap};
 
@@ -182,4 +182,18 @@ fn drawn(canvas: &Canvas, edit: &Edit, glyphs: &[usize]) -> Vec<Found> {
         }
     };
     glyphs.chunk_by(|one, _| !is_vertical(*one)).map(found).collect()
+}
+
+/// Tells the user of the stand-ins that became bars.
+pub(super) fn note_undrawable(job: &mut Job, path: &[String]) {
+    let Some(replacer) = job.replacer.clone() else { return };
+    for row in Vec::from_iter(job.replaced.keys().map(|at| &replacer.rows[*at])) {
+        if row.action == Action::Replace && WINDOWS_1252.encode(&row.stand_in).2 {
+            let message = format!(
+                "The standard PDF fonts lack letters of “{}”, so bars stand in its place. Choose a stand-in in Western European letters.",
+                row.stand_in
+            );
+            job.note(path, Effect::Changed, "stand-in-not-drawn", message);
+        }
+    }
 }

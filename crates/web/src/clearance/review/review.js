@@ -1,6 +1,7 @@
 // The reviewer's document view: every file, its findings by severity, and passages to mark when sending the work back.
 
-import { reference, sourceOf } from "../../view/stored.js";
+import { rangeOf } from "../../view/selection.js";
+import { reference, referencesTo, sourceOf } from "../../view/stored.js";
 import { button, element, say } from "../../view/ui.js";
 import { Viewer } from "../../view/viewer.js";
 
@@ -8,7 +9,7 @@ const root = /** @type {HTMLElement} */ (document.getElementById("view"));
 /** @type {(import("../../view/stored.js").StoredFile & {severity: string | null})[]} */
 const files = JSON.parse(root.dataset.files ?? "[]");
 const comments = /** @type {HTMLTextAreaElement[]} */ ([...document.querySelectorAll("#send-back textarea")]);
-const viewer = new Viewer(root, { onMark: (mark) => (position = viewer.findings().indexOf(mark)) });
+const viewer = new Viewer(root, { onContent: showPassages, onMark: (mark) => (position = viewer.findings().indexOf(mark)) });
 const marked = element("ul", { id: "view-marked", className: "small" });
 /** The position of the open file, and of the kind of finding that is being gone through. */
 let [shown, position] = [-1, 0];
@@ -36,13 +37,16 @@ async function next() {
   else if (!(await nextInFile())) viewer.status.textContent = say("view-not-in-text");
 }
 
+/** Highlights the passages that the comments refer to. */
+function showPassages() {
+  const passages = shown < 0 ? [] : comments.flatMap(({ value }) => referencesTo(files[shown], value));
+  CSS.highlights?.set("marked", new Highlight(...passages.map((passage) => rangeOf(viewer.pane.element, ...passage))));
+}
+
 async function markPassage() {
   if (viewer.passage === null) await viewer.find();
   if (viewer.passage === null) return viewer.text.focus();
-  const section = viewer.outline.sections.findLast(({ chunks }) => chunks[0]?.start <= (viewer.passage?.[0] ?? 0));
-  // The names of sheets and archive entries are content too.
-  const place = section?.name === "" && section.path.length === 0 ? viewer.placeOf(viewer.passage[0]) : "";
-  const line = reference(files[shown], viewer.passage, place);
+  const line = reference(files[shown], viewer.passage, viewer.placeOf(viewer.passage[0]));
   const comment = comments.find(({ value, maxLength }) => value.length + line.length < maxLength);
   viewer.status.textContent = comment ? say("view-marked") : say("view-comments-full");
   if (comment === undefined || comments.some(({ value }) => value.includes(line))) return;
@@ -62,6 +66,7 @@ viewer.files.append(...files.map(({ role, path, severity }) => {
 viewer.files.onchange = () => open(viewer.files.selectedIndex).then(nextInFile);
 viewer.tools.append(button(say("view-next-finding"), next, { id: "view-next", className: "" }));
 if (comments.length > 0) viewer.actions.prepend(button(say("view-mark"), markPassage, { id: "view-mark" }));
+for (const comment of comments) comment.addEventListener("input", showPassages);
 viewer.panel.append(marked, viewer.legend);
 root.hidden = files.length === 0;
 

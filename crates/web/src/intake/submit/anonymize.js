@@ -82,6 +82,7 @@ export function update() {
   const absent = ROLES.find((role) => now?.lists.every((list) => list.role !== role));
   const needsCheck = now !== null && unchecked(now).length > 0;
   at("upload").hidden = isViewed || isPlanning;
+  at("device-hint")?.toggleAttribute("hidden", draft.hasUploaded === true);
   // Once the contractor has chosen to upload, only the button with that consent remains.
   if (draft.usesService && !isOnDevice()) [at("on-device").hidden, at("on-service").hidden] = [true, false];
   for (const control of all(at("upload"), "button, input")) control.disabled = isBusy;

@@ -168,6 +168,7 @@ class Part {
     };
     if (this.files.size > 0) this.lost = [];
     stored.parts = Object.fromEntries(parts.map(record));
+    stored.tooLarge = originals().filter(({ file, isPasted }) => !isPasted && !fits.has(file)).map(({ part, name, file }) => [part, name, file.size, file.lastModified]);
     this.show(problem);
     saveFiles();
   }

@@ -27,6 +27,7 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
 /**
  * @typedef {object} Stored The large part of a draft, which is written only when it changes.
  * @property {Record<string, [string, File | null][]>} [parts] Chosen files by part; null for one that is too large to keep.
+ * @property {(string | number)[][]} [tooLarge] Identifies the chosen files that a reload does not keep.
  * @property {import("./state.js").SecondPass} [secondPass]
  * @property {import("./state.js").Prepared | null} [prepared]
  */

@@ -15,7 +15,7 @@ use attestry_proof::{
         Payload,
         envelope::{ManifestCommitment, Tool},
         fields::{SubmissionId, Timestamp},
-        redaction_check::Originals,
+        redaction_check::{Originals, RedactionCategory},
         text::Passage,
     },
 };
@@ -131,7 +131,9 @@ fn rows(
     for payload in payloads {
         let Payload::RedactionCheck(check) = payload else { continue };
         let check = check.body();
-        let places: u64 = check.removed.iter().map(|it| u64::from(it.places)).sum();
+        // Hidden content counts glyphs and markup, which would dwarf the values.
+        let values = check.removed.iter().filter(|it| it.category != RedactionCategory::Metadata);
+        let places: u64 = values.map(|it| u64::from(it.places)).sum();
         rows.push(("anonymize", f.say("submit-removed"), places.to_string()));
         if let Some(originals) = payload.originals() {
             let value = match originals {

@@ -161,7 +161,7 @@ function nextSuggestion() {
 }
 
 /** @param {string} action */
-function applyToText(action) {
+async function applyToText(action) {
   const lines = viewer.text.value.split(/[\n\t]/).map((line) => line.trim().replace(/^[\s,;:.]+|[\s,;:]+$/g, "")).filter(folded);
   if (lines.length === 0 || lines.some((line) => folded(line).length < 2)) {
     viewer.status.textContent = say("view-too-short");
@@ -169,7 +169,7 @@ function applyToText(action) {
   }
   getSelection()?.removeAllRanges();
   viewer.text.value = "";
-  choose(addTexts(lines, action));
+  choose(addTexts(lines.length === 1 ? await viewer.asStored(lines[0]) : lines, action));
 }
 
 /** @param {HTMLElement} surface */

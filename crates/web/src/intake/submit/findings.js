@@ -29,11 +29,12 @@ function inFile({ channel = "visible", sheet, cell, slide, page, paragraph, line
 
 /**
  * @param {Place[]} places
- * @returns {string[]} A line for each file. The title is the file without a name.
+ * @returns {string[]} A line for each file. The title is the file without a name, and a backslash is what the second pass read.
  */
 export function placeLines(places) {
   return [...Map.groupBy(places, ({ path }) => path.join(" › "))].map(([file, own]) => {
     const within = [...new Set(own.map(inFile))].filter(Boolean).join(" · ");
+    if (file === "\\") return say("place-picture-text");
     return file === "" ? say("q-title") : [file, within].filter(Boolean).join(": ");
   });
 }
@@ -81,7 +82,7 @@ export function showFindings({ report, kept, settled, values }, awaitsOcr) {
     { id, rule: "", severity: "", location: { path }, excerpt: "", why: say("submit-unread"), what: say("submit-unread-hint") }
   ));
   groups = byRule([...findings.filter((finding) => isBlocking(finding) && !(finding.id in kept)), ...unread]).map((found) => {
-    const given = found.map((finding) => draft.reasons[keyOf(finding)] ?? start.earlier?.reasons[finding.id] ?? "");
+    const given = found.map((finding) => (draft.reasons[keyOf(finding)] ??= start.earlier?.reasons[finding.id] ?? ""));
     // A reason for some findings does not cover new ones.
     return { findings: found, reason: given.every(Boolean) ? given[0] : "" };
   });

@@ -19,7 +19,7 @@ let showsStaying = false;
 
 /** @param {Row} row */
 function nameOf({ kind, value, reason, context }) {
-  if (kind === "area") return `${context.slice(context.indexOf("/") + 1)}, ${say("place-page", value.split(" ")[3])}`;
+  if (kind === "area") return [context.slice(context.indexOf("/") + 1), say("place-page", value.split(" ")[3])].filter(Boolean).join(", ");
   return kind === "image" ? reason : value.length > NAME_CHARS ? `${value.slice(0, NAME_CHARS)}…` : value;
 }
 
@@ -29,6 +29,7 @@ function nameOf({ kind, value, reason, context }) {
  */
 export function describe(row) {
   const { action, kind, stand_in: standIn } = row;
+  if (row.count === 0 && row.addedBy === "contractor") return { style: "high", title: say("view-not-applicable") };
   if (action === "keep") return isUndecided(row) ? { style: "suggest", title: say("view-undecided") } : { style: action, title: say("view-kept") };
   if (kind === "image") return { style: "redact", title: say("view-removed") };
   return { style: action, title: action === "redact" ? say("view-redacted") : `→ ${standIn || "…"}` };

@@ -1,6 +1,6 @@
 // The contractor's decisions about the plan, and their history.
 
-import { draft, save } from "./draft.js";
+import { draft, save, stored } from "./draft.js";
 import { isBlocking } from "./state.js";
 
 /** @typedef {import("./state.js").Row} Row */
@@ -26,7 +26,9 @@ export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolea
  */
 export function parties() {
   const isMain = (/** @type {Row} */ { party, value }) => Number(party === value);
-  const shown = draft.rows.filter((row) => row.count > 0 || (row.kind === "area" ? isBlocking(row) : row.addedBy === "contractor"));
+  // A value that has a stand-in in it occurs in no original, but can be the reason why a copy is refused.
+  const refusals = stored.prepared?.refused.map(({ reason }) => reason).join() ?? "";
+  const shown = draft.rows.filter((row) => row.count > 0 || refusals.includes(`“${row.value}”`) || (row.kind === "area" ? isBlocking(row) : row.addedBy === "contractor"));
   const groups = Map.groupBy(shown, (row) => (!isGraphic(row) && row.party) || row.value);
   return [...groups.values()].map((rows) => rows.sort((one, other) => isMain(other) - isMain(one)));
 }
@@ -63,10 +65,16 @@ function edit(rows, change) {
 }
 
 /**
+ * An abbreviation that goes takes its undecided long form with it, and the other way round.
  * @param {Row[]} rows
  * @param {string} action
  */
-export const decide = (rows, action) => edit(rows, () => ({ action }));
+export function decide(rows, action) {
+  const initials = (/** @type {Row} */ { value }) => value.match(/(?<!\p{L})\p{Lu}/gu)?.join("");
+  const isOtherForm = (/** @type {Row} */ other) => rows.some((row) => initials(row) === other.value || initials(other) === row.value);
+  const others = draft.rows.filter((row) => action !== "keep" && row.action === "keep" && !row.isDecided && isName(row) && isOtherForm(row));
+  edit([...rows, ...others], () => ({ action }));
+}
 
 /**
  * The party's other names, domains and addresses get new stand-ins that match.
@@ -90,9 +98,11 @@ export const remove = (row) => commit(draft.rows.filter(({ value }) => value !==
 
 /**
  * @param {string} text
- * @returns {string} Its letters and digits, by which a plan matches it.
+ * @returns {string} Its letters and digits, by which a plan matches it. A figure matches only as it is written.
  */
-export const folded = (text) => text.normalize("NFKD").toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
+export const folded = (text) => (/\p{L}/u.test(text) || !/\d/.test(text) ? letters(text) : text);
+/** @param {string} text */
+const letters = (text) => text.normalize("NFKD").toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
 
 /**
  * @param {string} kind

@@ -1,7 +1,7 @@
 // Whether the files to submit still match what was chosen and decided, and what they are waiting for.
 
 import { partyName } from "./answers.js";
-import { originals } from "./choose.js";
+import { fitting, originals } from "./choose.js";
 import { draft, isOnDevice, start, stored } from "./draft.js";
 
 /**
@@ -62,8 +62,10 @@ export const title = () => draft.replies.title?.[0] ?? "";
 
 /** @returns {string} Changes whenever the files have to be read again. */
 export function inputs() {
-  const files = originals().map((one) => [keyOf(one), one.file.size, one.file.lastModified]);
-  return JSON.stringify([files, draft.request, title(), partyName(draft.replies), draft.names.trim(), isOnDevice(), start.allowsOriginals]);
+  const chosen = originals();
+  const fits = fitting(chosen);
+  const files = chosen.filter(({ file }) => fits.has(file)).map((one) => [keyOf(one), one.file.size, one.file.lastModified]);
+  return JSON.stringify([files, stored.tooLarge, draft.request, title(), partyName(draft.replies), draft.names.trim(), isOnDevice(), start.allowsOriginals]);
 }
 
 /** @param {Row} row */

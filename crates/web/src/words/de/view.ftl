@@ -63,6 +63,7 @@ view-remove = Entfernen
 view-delete = Verwerfen
 view-stand-in = Ersatz
 view-undecided = Bleibt, bis Sie entscheiden
+view-not-applicable = Nicht gefunden, daher nicht entfernt
 view-kept = Bleibt
 view-removed = Entfernt
 view-redacted = Geschwärzt

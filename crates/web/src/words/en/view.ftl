@@ -63,6 +63,7 @@ view-remove = Remove
 view-delete = Discard
 view-stand-in = Stand-in
 view-undecided = Stays until you decide
+view-not-applicable = Not found, so not removed
 view-kept = Kept
 view-removed = Removed
 view-redacted = Redacted

@@ -22,6 +22,8 @@ pub(super) struct Located {
     /// Its value and its inline string.
     pub(super) content: Vec<usize>,
     prefix: String,
+    /// Whether other cells share its formula.
+    is_shared: bool,
 }
 
 impl Located {
@@ -36,7 +38,11 @@ impl Located {
                         self.content.clear();
                         element.full_name().trim_end_matches('c').clone_into(&mut self.prefix);
                     }
-                    "f" => self.formula = Some(*at),
+                    "f" => {
+                        self.formula = Some(*at);
+                        self.is_shared =
+                            element.get("ref").is_some_and(|range| range.contains(':'));
+                    }
                     "v" | "is" => self.content.push(*at),
                     _ => {}
                 }
@@ -145,6 +151,11 @@ impl Book {
             (_, Some(_)) => serial(&stand_in, self.resources.is_1904).map(|days| days.to_string()),
             (_, None) => as_number(&stand_in),
         };
+        if let Some(formula) = cell.formula.filter(|_| !cell.is_shared && job.has_figure(shown)) {
+            // It stays a formula, because the calculation chain lists the cell.
+            let constant = stored.clone().unwrap_or_else(|| format!("\"{}\"", escaped(&stand_in)));
+            edits.replace(formula, format!("<{0}f>{constant}</{0}f>", cell.prefix));
+        }
         match stored {
             Some(stored) => edits.text(*cell.content.first()?, &stored),
             None => cell.set_text(edits, &stand_in),
