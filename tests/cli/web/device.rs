@@ -211,6 +211,7 @@ fn only_copies_leave_the_device_and_the_second_pass_returns_to_the_view() {
     says(&site, "screen.jpg: Text in an image was overwritten with bars");
     decide(&site, "Vexlund", "replace");
     is_anonymized(&site);
+    site.keys("#outcome [required]", "The white text is a label.");
     answer_all(&site);
     let id = finish(&site);
     let custody = until("the service's scan", || {

@@ -141,8 +141,10 @@ export async function makeCopies(hasNewEvidence, stopsAtPlan = false) {
 /** The second pass. Its requests hold the copies and their anonymized names, and nothing else. */
 export async function checkCopies() {
   const state = (/** @type {Row} */ { value, action, is_suggestion: isSuggestion }) => `${action} ${isSuggestion} ${value}`;
+  // Each round plans the undecided rows anew, which drops their marks.
+  const known = new Set(draft.rows.filter(({ addedBy }) => addedBy !== "second-pass").map(state));
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    const [{ prepared, secondPass: before }, known] = [stored, new Set(draft.rows.map(state))];
+    const { prepared, secondPass: before } = stored;
     if (!prepared || prepared.inputs !== inputs()) return;
     const [copies, findsNames] = [unchecked(prepared), before?.inputs !== prepared.inputs];
     if (copies.length === 0) return;
