@@ -35,10 +35,10 @@ const OBSERVE = `
     observed.shown = performance.now();
   })));
 `;
-// Previews are not counted, and the script of two workers once.
+// Previews, the document view and the browser module are not counted, and the script of two workers once.
 const READ = `
   const [page] = performance.getEntriesByType("navigation");
-  const parts = performance.getEntriesByType("resource").filter((it) => it.initiatorType !== "img");
+  const parts = performance.getEntriesByType("resource").filter((it) => it.initiatorType !== "img" && !/assets.(view|anonymizer)-|new.rules/.test(it.name));
   const sizes = new Map(parts.map((it) => [it.name, it.encodedBodySize]));
   return {
     is_page: page.responseStatus === 200 && document.contentType === "text/html",
