@@ -71,7 +71,7 @@ fn accept_and_next_takes_one_confirmation_for_each_submission() {
     site.press("a[href='/review/next']", "Review");
     for (id, next) in [(&first, "Review"), (&second, "Review queue")] {
         assert_eq!(site.path(), format!("/review/{id}"));
-        assert!(site.words().contains("Please write the memo."), "{}", site.words());
+        super::view::shows_text(&site, "Please write the memo.");
         site.keys("#accept [value=accept-next]", ENTER);
         site.browser.wait("return document.getElementById('sign')?.disabled === false");
         site.keys("#sign", ENTER);

@@ -117,6 +117,7 @@ fn a_review_is_of_what_was_read_and_by_somebody_else() {
     browser.click("#accept button");
     browser.wait("return document.querySelector('.summary') !== null");
     site.refused(409, &format!("/review/{id}"));
+    super::view::is_shown(&site);
     site.is_sound("review-overtaken");
     assert_eq!(state(&scene, &id), "attested");
     site.keys("#accept [value=accept]", ENTER);
