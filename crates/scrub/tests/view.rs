@@ -292,22 +292,45 @@ fn any_selected_text_goes_and_an_invalid_stand_in_is_named() {
 
 #[test]
 fn a_formula_does_not_calculate_a_redacted_figure_again() {
-    let mut parts = crate::anonymize::parts(&file("ooxml/plain.xlsx"));
-    let cells = r#"<c r="A1"><v>1150000</v></c><c r="B1"><f>A1*2</f><v>2300000</v></c><c r="C1"><f>A1*3</f><v>3450000</v></c>"#;
-    let name = "xl/worksheets/sheet1.xml";
-    parts.insert(
-        name.into(),
-        format!(r#"<worksheet><sheetData><row r="1">{cells}</row></sheetData></worksheet>"#).into(),
-    );
-    let head = json!({ "plan": plan("term,\"$2,300,000\",redact") });
-    let (response, copy) =
-        anonymize(&scanner(), "a.xlsx", &crate::anonymize::package(&parts), head);
-    let sheet = String::from_utf8(crate::anonymize::parts(&copy).remove(name).unwrap()).unwrap();
-    assert!(
-        !sheet.contains("A1*2") && !sheet.contains("2300000") && sheet.contains("A1*3"),
-        "{sheet}"
-    );
-    assert!(response["notes"].to_string().contains("results-replaced"), "{response}");
+    let (secret, other) = ("<v>2300000</v>", "<v>3450000</v>");
+    let first = r#"<f t="shared" ref="B1:C1" si="0">IF(A1&lt;$A$2,SUM(A:A,$A2:A$9),"A1")</f>"#;
+    let (next, array) = (r#"<f t="shared" si="0"/>"#, r#"<f t="array" ref="B1:C1">A2:B2*2</f>"#);
+    let redacted = r#"<f>"[REDACTED]"</f>"#;
+    for ([b, c], [in_b, in_c], expected) in [
+        (["<f>A1*2</f>", "<f>A1*3</f>"], [secret, other], vec![redacted, "<f>A1*3</f>"]),
+        (
+            [first, next],
+            [secret, other],
+            vec![redacted, r#"<f>IF(B1&lt;$A$2,SUM(B:B,$A2:B$9),"A1")</f>"#],
+        ),
+        ([first, next], [other, secret], vec![first, redacted]),
+        ([first, next], [secret, secret], vec![redacted, redacted]),
+        ([array, ""], [secret, other], vec![redacted]),
+        ([array, ""], [other, secret], vec!["<f>3450000</f>"]),
+    ] {
+        let mut parts = crate::anonymize::parts(&file("ooxml/plain.xlsx"));
+        let cells = format!(
+            r#"<c r="A1"><v>1150000</v></c><c r="B1">{b}{in_b}</c><c r="C1">{c}{in_c}</c>"#
+        );
+        let name = "xl/worksheets/sheet1.xml";
+        let sheet =
+            format!(r#"<worksheet><sheetData><row r="1">{cells}</row></sheetData></worksheet>"#);
+        parts.insert(name.into(), sheet.into());
+        let head = json!({ "plan": plan("term,\"$2,300,000\",redact") });
+        let (response, copy) =
+            anonymize(&scanner(), "a.xlsx", &crate::anonymize::package(&parts), head);
+        let sheet =
+            String::from_utf8(crate::anonymize::parts(&copy).remove(name).unwrap()).unwrap();
+        let sheet = sheet.replace("&quot;", "\"");
+        let formulas =
+            sheet.match_indices("<f").filter_map(|(at, _)| sheet[at..].split("<v").next());
+        assert_eq!(Vec::from_iter(formulas), expected, "{sheet}");
+        assert!(!sheet.contains("2300000"), "{sheet}");
+        assert!(
+            b != "<f>A1*2</f>" || response["notes"].to_string().contains("results-replaced"),
+            "{response}"
+        );
+    }
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use crate::read::office::address::{Extent, cell_of};
+use crate::read::office::address::{Cell, Extent, cell_of, moved_corner};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Dialect {
@@ -59,7 +59,25 @@ pub(crate) enum Token {
 
 /// The tokens of a formula with their bytes, in order. Operators and cell addresses have none.
 pub(crate) fn tokens(text: &str, dialect: Dialect) -> Vec<(Range<usize>, Token)> {
-    let mut lexer = Lexer { text, at: 0, dialect, tokens: Vec::new(), is_computed: false };
+    lex(text, dialect).tokens
+}
+
+/// An Excel formula as it reads after being copied from one cell to another.
+pub(crate) fn moved(text: &str, from: Cell, to: Cell) -> String {
+    let (mut copy, mut end) = (String::new(), 0);
+    for range in lex(text, Dialect::Excel).ranges {
+        copy.push_str(&text[end..range.start]);
+        end = range.end;
+        let corners: Option<Vec<String>> =
+            text[range].split(':').map(|it| moved_corner(it, from, to)).collect();
+        copy.push_str(&corners.map_or_else(|| "#REF!".to_owned(), |it| it.join(":")));
+    }
+    copy + &text[end..]
+}
+
+fn lex(text: &str, dialect: Dialect) -> Lexer<'_> {
+    let (tokens, ranges) = Default::default();
+    let mut lexer = Lexer { text, at: 0, dialect, tokens, ranges, is_computed: false };
     if dialect == Dialect::Open {
         let namespace = lexer.take(|c| c.is_ascii_lowercase());
         if !lexer.eat(':') {
@@ -89,7 +107,7 @@ pub(crate) fn tokens(text: &str, dialect: Dialect) -> Vec<(Range<usize>, Token)>
             lexer.refer(Reference::Anywhere);
         }
     }
-    lexer.tokens
+    lexer
 }
 
 /// A sheet's name as a formula spells it.
@@ -106,6 +124,8 @@ struct Lexer<'t> {
     at: usize,
     dialect: Dialect,
     tokens: Vec<(Range<usize>, Token)>,
+    /// The bytes of Excel's cell addresses and ranges.
+    ranges: Vec<Range<usize>>,
     /// Whether a range is computed, by `OFFSET` or by the range operator.
     is_computed: bool,
 }
@@ -265,6 +285,7 @@ impl<'t> Lexer<'t> {
             self.at = middle;
             Extent::parse(first, None)
         });
+        self.ranges.extend(extent.map(|_| start..self.at));
         match extent {
             Some(extent) => self.refer(Reference::Cells { sheets, extent }),
             None => self.at = start,

@@ -125,6 +125,24 @@ const fn whole(max: u32) -> [Edge; 2] {
     [Edge { index: 1, is_relative: false }, Edge { index: max, is_relative: false }]
 }
 
+/// `$A1`, `A` or `1` in a formula that is copied from one cell to another. `None` if it leaves the sheet.
+pub(crate) fn moved_corner(text: &str, from: Cell, to: Cell) -> Option<String> {
+    let spell = |edge: Option<Edge>, (from, to): (u32, u32), max: u32, name: fn(u32) -> String| {
+        match edge {
+            None => Some(String::new()),
+            Some(Edge { index, is_relative: false }) => Some(format!("${}", name(index))),
+            Some(Edge { index, .. }) => index
+                .checked_add(to)?
+                .checked_sub(from)
+                .filter(|it| (1..=max).contains(it))
+                .map(name),
+        }
+    };
+    let (row, column) = corner(text)?;
+    let column = spell(column, (from.1, to.1), COLUMN_MAX, crate::block::column_name)?;
+    Some(column + &spell(row, (from.0, to.0), ROW_MAX, |row| row.to_string())?)
+}
+
 /// The row and column of `$A$1`, `A` or `1`.
 fn corner(text: &str) -> Option<(Option<Edge>, Option<Edge>)> {
     let bare = text.strip_prefix('$').unwrap_or(text);

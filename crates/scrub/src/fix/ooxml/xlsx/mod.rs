@@ -1,6 +1,7 @@
 //! Workbooks. Hidden sheets, rows and columns are removed unless the work depends on them, and blacked-out cells are
 //! emptied. A formula whose source is removed becomes its stored result.
 
+mod groups;
 mod others;
 mod pivots;
 mod sheet;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Book;
+use super::groups::{Group, Groups, quoted};
 use crate::anonymize::Edit;
 use crate::fix::Job;
 use crate::fix::office::rename::{Renamer, as_number, whole};
@@ -21,9 +22,9 @@ pub(super) struct Located {
     pub(super) formula: Option<usize>,
     /// Its value and its inline string.
     pub(super) content: Vec<usize>,
-    prefix: String,
-    /// Whether other cells share its formula.
-    is_shared: bool,
+    pub(super) prefix: String,
+    /// Of its formula, if it has one.
+    pub(super) group: Group,
 }
 
 impl Located {
@@ -38,11 +39,7 @@ impl Located {
                         self.content.clear();
                         element.full_name().trim_end_matches('c').clone_into(&mut self.prefix);
                     }
-                    "f" => {
-                        self.formula = Some(*at);
-                        self.is_shared =
-                            element.get("ref").is_some_and(|range| range.contains(':'));
-                    }
+                    "f" => (self.formula, self.group) = (Some(*at), Group::of(element)),
                     "v" | "is" => self.content.push(*at),
                     _ => {}
                 }
@@ -98,14 +95,16 @@ impl Book {
             return Ok(text);
         };
         let (mut cell, mut edits) = (Located::default(), Edits::default());
+        let mut groups = Groups::default();
         steps(&text, |step| {
             if !cell.step(&step, &self.resources) {
                 return;
             }
+            groups.visit(&cell, &mut edits);
             let (cursor, shown) = (&cell.cursor, self.resources.shown(&cell.cursor));
             let is_number = matches!(cursor.value_type, ValueType::Number | ValueType::Date);
             if is_number && !cursor.value.is_empty() {
-                if self.replace_number(job, &cell, &shown, &mut edits).is_some() {
+                if self.replace_number(job, &cell, &shown, &mut groups, &mut edits).is_some() {
                     replaced.changes.numbers.entry(sheet).or_default().insert(cursor.at);
                 }
                 return;
@@ -131,6 +130,7 @@ impl Book {
                 cell.set_text(&mut edits, column);
             }
         })?;
+        groups.finish()?;
         Ok(if edits.is_empty() { text } else { apply(&text, &edits)?.0 })
     }
 
@@ -140,6 +140,7 @@ impl Book {
         job: &mut Job,
         cell: &Located,
         shown: &str,
+        groups: &mut Groups,
         edits: &mut Edits,
     ) -> Option<()> {
         let is_date = cell.cursor.value_type == ValueType::Date
@@ -151,10 +152,8 @@ impl Book {
             (_, Some(_)) => serial(&stand_in, self.resources.is_1904).map(|days| days.to_string()),
             (_, None) => as_number(&stand_in),
         };
-        if let Some(formula) = cell.formula.filter(|_| !cell.is_shared && job.has_figure(shown)) {
-            // It stays a formula, because the calculation chain lists the cell.
-            let constant = stored.clone().unwrap_or_else(|| format!("\"{}\"", escaped(&stand_in)));
-            edits.replace(formula, format!("<{0}f>{constant}</{0}f>", cell.prefix));
+        if job.has_figure(shown) {
+            groups.freeze(cell, &stored.clone().unwrap_or_else(|| quoted(&stand_in)), edits);
         }
         match stored {
             Some(stored) => edits.text(*cell.content.first()?, &stored),
