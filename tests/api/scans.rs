@@ -173,6 +173,20 @@ async fn the_same_report_is_recognised_and_what_was_accepted_is_some_risk() {
 }
 
 #[tokio::test]
+async fn files_without_images_give_the_same_report_without_an_ocr_engine() {
+    let scene = Scene::new().await;
+    assert!(scene.server.service.has_picture_reader());
+    let mut work = Work::stored(&scene.server, &scene.owner).await;
+    let mut report = scene.report(&work, "");
+    report.ocr = None;
+    let digest = Hash(report.digest());
+    work.searched = Searched::new(by_tool(&report, digest, report.version), Vec::new(), []);
+    scene.attest(&work).await;
+    let scan = scene.scanned(&work).await;
+    assert_eq!((scan.comparison, scan.report_sha256.0), (ReportComparison::Same, digest));
+}
+
+#[tokio::test]
 async fn a_report_of_something_else_is_flagged() {
     let scene = Scene::new().await;
     let mut work = Work::stored(&scene.server, &scene.owner).await;

@@ -304,10 +304,7 @@ fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
             events.iter().find(|it| it["kind"] == kind).map(|it| it["summary"].to_string())
         };
         let scan = until("the service's scan", || summary("scan"));
-        // These files need no second pass, so the module's report names no OCR engine, unlike the service's.
-        let has_module = std::env::var_os("TEST_BROWSER_MODULE").is_some();
-        let comparison = if has_module { "\"other-means\"" } else { "\"same\"" };
-        assert!(scan.contains(comparison), "the service compares the signed report: {scan}");
+        assert!(scan.contains("\"same\""), "the service compares the signed report: {scan}");
         let check = summary("redaction-check").unwrap();
         for fact in ["comments: removed", "tracked-changes: removed", "organisation-name"] {
             assert!(check.contains(fact), "{fact}: {check}");

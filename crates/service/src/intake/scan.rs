@@ -80,7 +80,7 @@ impl IntakeService {
             matter(&about).ok_or_else(|| malformed(&"the content to scan no longer exists"))?;
         let grouped = self.accepted_by_rule(submission, &matter.redaction).await?;
         let matter = Matter { grouped, ..matter };
-        let report = self.search(submission, &matter.sides).await?;
+        let report = as_signed(self.search(submission, &matter.sides).await?, &matter.redaction);
         let bytes = report.to_canonical_json();
         let digest = Hash::of(&bytes);
         self.store_report(submission, digest, bytes).await?;
@@ -246,6 +246,18 @@ impl IntakeService {
             _ => ReportComparison::Differs,
         })
     }
+}
+
+/// Leaves out the OCR engine's name if that gives the report that the contractor signed, as it does for files without images
+/// that were scanned without an engine.
+fn as_signed(mut report: Report, redaction: &RedactionCheck) -> Report {
+    if let redaction_check::Scan::Tool { report_sha256, .. } = &redaction.scan
+        && let Some(engine) = report.ocr.take()
+        && Hash(report.digest()) != report_sha256.0
+    {
+        report.ocr = Some(engine);
+    }
+    report
 }
 
 /// What a report was made with.
