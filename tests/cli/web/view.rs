@@ -254,6 +254,11 @@ fn edit_the_text(site: &Site) {
     browser.click("#view-copy");
     shows_text(site, "Harbor Works pays a [REDACTED].");
     is_anonymized(site);
+    // A passage of the copy may contain a stand-in, which the original does not.
+    browser.write("#view-text", "Harbor Works pays");
+    browser.click("#view-redact");
+    shows_text(site, "[REDACTED] a [REDACTED].");
+    is_anonymized(site);
 }
 
 /// The file with a finding opens first, at the finding. A marked passage is sent back without its text.

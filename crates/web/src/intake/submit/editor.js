@@ -49,7 +49,7 @@ const nextButton = button("", nextSuggestion, { id: "view-next", className: "" }
 
 const openFile = () => files[viewer.files.selectedIndex];
 /** @param {Row[]} party */
-const isChosen = (party) => party.some(({ value }) => value === chosen);
+const isChosen = (party) => party.some(({ value, originalOf }) => value === chosen || originalOf === chosen);
 
 /** Loads the chosen file, unless the pane has it with the current highlights. */
 function showFile() {

@@ -7,6 +7,7 @@ import { isBlocking } from "./state.js";
 
 const NAMES = ["person", "organization", "term", "place"];
 const UNDO_MAX = 100;
+const FORMS_MAX = 16;
 /** A plan file needs a reason for each kept row. This one is never signed: a blocking finding asks for the contractor's own. */
 const KEPT = "Kept by the contractor";
 
@@ -26,11 +27,45 @@ export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolea
  */
 export function parties() {
   const isMain = (/** @type {Row} */ { party, value }) => Number(party === value);
-  // A value that has a stand-in in it occurs in no original, but can be the reason why a copy is refused.
   const refusals = stored.prepared?.refused.map(({ reason }) => reason).join() ?? "";
-  const shown = draft.rows.filter((row) => row.count > 0 || refusals.includes(`“${row.value}”`) || (row.kind === "area" ? isBlocking(row) : row.addedBy === "contractor"));
+  const restored = new Set(draft.rows.filter(({ count }) => count > 0).map(({ originalOf }) => originalOf));
+  /** @param {Row} row */
+  const needsAttention = (row) => {
+    if (row.kind === "area") return isBlocking(row);
+    if (row.addedBy === "reviewer") return !row.isDecided && inOriginals(row.value).length > 0;
+    return row.addedBy === "contractor" && !row.originalOf && !restored.has(row.value);
+  };
+  const shown = draft.rows.filter((row) => row.count > 0 || refusals.includes(`“${row.value}”`) || needsAttention(row));
   const groups = Map.groupBy(shown, (row) => (!isGraphic(row) && row.party) || row.value);
   return [...groups.values()].map((rows) => rows.sort((one, other) => isMain(other) - isMain(one)));
+}
+
+/**
+ * @param {string} passage
+ * @returns {string[]} If it is from a copy and contains stand-ins, how it may read in the original.
+ */
+function inOriginals(passage) {
+  const replaced = draft.rows.filter(({ action, stand_in: standIn }) => action === "replace" && standIn !== "" && passage.includes(standIn));
+  let forms = [passage];
+  for (const [standIn, rows] of [...Map.groupBy(replaced, (row) => row.stand_in)].sort(([one], [other]) => other.length - one.length)) {
+    forms = [...new Set(forms.flatMap((form) => rows.map(({ value }) => form.split(standIn).join(value))))].slice(0, FORMS_MAX);
+  }
+  return forms.filter((form) => form !== passage);
+}
+
+/**
+ * @param {Row[]} rows
+ * @returns {Row[]} With rows for the original wording of each passage that is to go. A kept one would shield the names in it.
+ */
+function withOriginals(rows) {
+  const passages = rows.filter(({ kind, action, originalOf }) => kind === "term" && action !== "keep" && !originalOf);
+  const all = rows.filter(({ originalOf }) => !originalOf || passages.some(({ value }) => value === originalOf));
+  for (const { value, action } of passages.filter(({ addedBy }) => addedBy)) {
+    for (const form of inOriginals(value)) {
+      if (all.every((row) => folded(row.value) !== folded(form))) all.push({ ...newRow("term", form, action), originalOf: value });
+    }
+  }
+  return all;
 }
 
 /** @param {Row[]} rows */
@@ -43,7 +78,7 @@ function publish(rows) {
 /** @param {Row[]} rows */
 function commit(rows) {
   if (history.push(draft.rows) > UNDO_MAX) history.shift();
-  publish(rows);
+  publish(withOriginals(rows));
 }
 
 export function undo() {
@@ -94,7 +129,7 @@ export const merge = (rows, { party, action }) => edit(rows, () => ({ party, act
 /** @param {Row} row */
 export const separate = (row) => edit([row], () => ({ party: isName(row) ? row.value : "" }));
 /** @param {Row} row */
-export const remove = (row) => commit(draft.rows.filter(({ value }) => value !== row.value));
+export const remove = (row) => commit(draft.rows.filter(({ value }) => value !== (row.originalOf ?? row.value)));
 
 /**
  * @param {string} text

@@ -18,6 +18,7 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
  * @property {boolean} [is_suggestion]
  * @property {boolean} [isDecided] Whether the contractor has decided about it.
  * @property {"contractor" | "reviewer" | "second-pass"} [addedBy]
+ * @property {string} [originalOf] The passage of a copy whose original wording it is.
  */
 /** @typedef {import("./hash.js").Hashed & {original?: string, isUnchanged?: boolean, unread?: string[]}} Copy */
 /** @typedef {{part: string, name: string, reason: string, isFile: boolean, lang?: string}} Refused */
