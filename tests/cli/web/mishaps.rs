@@ -178,7 +178,7 @@ fn errors_clear_and_nothing_typed_is_lost_to_a_reload_an_expired_session_or_a_cu
     if std::env::var_os("TEST_BROWSER_MODULE").is_none() {
         site.end_session();
         browser.click("#anonymize-go");
-        says(&site, "Your session has expired");
+        says(&site, "Your session has ended");
         browser.wait("return document.getElementById('key-needed').checkVisibility()");
         browser.choose("#key-file", scene.key("cara").as_ref());
         browser.wait("return document.getElementById('key-needed').hidden");

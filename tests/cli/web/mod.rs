@@ -128,11 +128,12 @@ impl Site {
         self.browser.wait("return document.querySelector('.status')?.dataset.holds === 'yes'");
     }
 
-    /// Waits until a page or question has this title.
+    /// Waits until a page or question has this title, and a review page has its document view.
     pub fn shows(&self, title: &str) {
         let script = format!(
             "const shown = [...document.querySelectorAll('h1')].filter(it => it.offsetParent !== null);\
-             return document.readyState === 'complete' && shown.length === 1 && shown[0].textContent === {}",
+             const isLoading = document.querySelector('#view[data-files]:not(:has([aria-busy=false]))') !== null;\
+             return document.readyState === 'complete' && !isLoading && shown.length === 1 && shown[0].textContent === {}",
             json!(title)
         );
         self.browser.wait(&script);

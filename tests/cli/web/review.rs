@@ -269,12 +269,16 @@ fn whoever_looks_is_logged_with_the_purpose_of_their_office() {
     site.sign_in(&format!("/review/{id}"), &scene.key("ada"));
     site.shows("Review");
 
-    assert!(!site.words().contains("small/200.txt"), "{}", site.words());
+    let listed = "return document.querySelector('.sides').innerText.includes('small/200.txt')";
+    assert_eq!(site.browser.run(listed), json!(false));
     site.browser.click(".sides a[href*='from=']");
-    site.browser.wait("return document.body.innerText.includes('small/200.txt')");
+    site.browser.wait("return location.search !== ''");
+    site.shows("Review");
+    assert_eq!(site.browser.run(listed), json!(true));
     assert!(site.words().contains("src/main.rs"), "{}", site.words());
     site.press(".inset a", "Review");
     site.browser.wait("return location.search === ''");
+    site.shows("Review");
 
     // Pages of a report are drawn: the first at once, others when somebody comes near them.
     open(&site, "report.pdf");

@@ -68,7 +68,6 @@ viewer.tools.append(button(say("view-next-finding"), next, { id: "view-next", cl
 if (comments.length > 0) viewer.actions.prepend(button(say("view-mark"), markPassage, { id: "view-mark" }));
 for (const comment of comments) comment.addEventListener("input", showPassages);
 viewer.panel.append(marked, viewer.legend);
-root.hidden = files.length === 0;
 
 for (const finding of document.querySelectorAll("[data-finding]")) {
   const number = files.findIndex(({ path }) => path === finding.getAttribute("data-file"));

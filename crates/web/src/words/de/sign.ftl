@@ -16,7 +16,7 @@ sign-go = Signieren
 sign-busy = Signiert und prüft die Quittungen …
 sign-changed = Diese Seite wurde nach dem Laden verändert. Laden Sie sie neu.
 sign-done = Signiert
-sign-over = Ihre Sitzung ist abgelaufen. Entsperren Sie Ihren Schlüssel, um zu signieren.
+sign-over = Ihre Sitzung ist beendet. Entsperren Sie Ihren Schlüssel, um zu signieren.
 sign-done-hint = Ihr Browser hat jede Quittung bis zur Wurzel verfolgt, die das Log signiert hat.
 
 # Taking consent back

@@ -16,7 +16,7 @@ sign-go = Sign
 sign-busy = Signing and verifying receipts …
 sign-changed = This page was modified after it loaded. Reload it.
 sign-done = Signed
-sign-over = Your session has expired. Unlock your key to sign.
+sign-over = Your session has ended. Unlock your key to sign.
 sign-done-hint = Your browser verified each receipt against the log’s signed root.
 
 # Taking consent back
