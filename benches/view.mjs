@@ -90,15 +90,18 @@ async function open(browser, { url, doors }, files, pauseMs = TYPING_MS) {
   return browser.run("return timed");
 }
 
-// In the page: the first scan of a new instance, as the native program's is its first.
+// In the page: two scans, each with newly loaded rules. During the first, the browser also compiles the module.
 async function scanInPage(name) {
   const { bindings } = await import("/bindings.js");
   await bindings({ module_or_path: "/module.wasm" });
-  const anonymizer = bindings.Anonymizer.load(await (await fetch("/rules")).text());
+  const rules = await (await fetch("/rules")).text();
   const bytes = new Uint8Array(await (await fetch("/file")).arrayBuffer());
-  const began = performance.now();
-  anonymizer.scan(name, bytes);
-  return performance.now() - began;
+  return [0, 1].map(() => {
+    const anonymizer = bindings.Anonymizer.load(rules);
+    const began = performance.now();
+    anonymizer.scan(name, bytes);
+    return performance.now() - began;
+  });
 }
 
 async function compareScans(file, { native, rounds }) {
@@ -126,7 +129,8 @@ async function compareScans(file, { native, rounds }) {
     }));
   }
   server.close();
-  return { nativeMs: median(onCore), browserMs: median(inBrowser), ratio: median(inBrowser) / median(onCore) };
+  const [firstRatio, secondRatio] = [0, 1].map((scan) => median(inBrowser.map((times) => times[scan])) / median(onCore));
+  return { nativeMs: median(onCore), firstRatio, secondRatio };
 }
 
 const files = (usual) => ({ type: "string", multiple: true, default: usual });

@@ -10,6 +10,8 @@ const FONT_PIXELS = 100;
 /** The width of the row numbers, and what a cell's padding adds to its text, in characters. */
 const GUTTER = 7;
 const PADDING = 3;
+/** A longer number may not fit its column. */
+const NUMBER_CHARS = 13;
 const NUMBER = /^-?\d+(\.\d+)?(E-?\d+)?$/;
 
 const ruler = /** @type {CanvasRenderingContext2D} */ (element("canvas", {}).getContext("2d"));
@@ -46,10 +48,12 @@ function textOf({ text, marks = [], start, mark }) {
 export const rounded = (text) => (NUMBER.test(text) && /\.\d{9}|E-/.test(text) ? `${Number(Number(text).toPrecision(10))}` : text);
 
 /** @param {Item} item A number. Its rounding error is not shown, so it can be selected only as a whole. */
-function numberOf(item) {
-  const span = textOf({ ...item, text: rounded(item.text) });
-  span.dataset.length = `${item.text.length}`;
-  return span;
+function numberCell({ text, start, mark }) {
+  const shown = rounded(text);
+  const content = mark === undefined ? shown : marked(element("span", {}, shown), mark);
+  const cell = element("td", { className: shown.length > NUMBER_CHARS ? "figures long" : "figures", title: text }, content);
+  Object.assign(cell.dataset, { start, length: text.length });
+  return cell;
 }
 
 /**
@@ -99,8 +103,7 @@ function rows(items, columns, figure, isSheet) {
       const isNumber = isSheet && cell.length === 1 && !cell[0].marks && NUMBER.test(cell[0].text);
       // As in a spreadsheet, text runs on into the empty cells beside it.
       const colSpan = isSheet && !isNumber ? position(cells[at + 1]) - position(cell) : 1;
-      const content = isNumber ? [numberOf(cell[0])] : paragraphs(cell, figure);
-      row.append(element("td", isNumber ? { className: "figures", title: cell[0].text } : { colSpan }, ...content));
+      row.append(isNumber ? numberCell(cell[0]) : element("td", { colSpan }, ...paragraphs(cell, figure)));
       next = position(cell) + colSpan;
     });
     skipTo(columns.length);

@@ -40,7 +40,7 @@ export class Pane {
   #observer = new IntersectionObserver((entries) => {
     for (const { target, isIntersecting } of entries) Object.assign(this.#slotOf.get(target) ?? {}, { isNear: isIntersecting });
     this.#follow();
-  }, { root: this.element, rootMargin: "100% 10000%" });
+  }, { root: this.element, rootMargin: "50% 10000%" });
 
   /** @param {(content: HTMLElement) => void} decorate Called with each slot's new content. */
   constructor(decorate) {

@@ -1,7 +1,7 @@
 // Fetches and paints the images and pages that are near the visible part of the view.
 
 import { unframe } from "./model.js";
-import { say } from "./ui.js";
+import { pause, say } from "./ui.js";
 
 /** @typedef {[string, number]} Target The ID of an image or a PDF file, and the page. */
 /**
@@ -37,7 +37,7 @@ export class Painter {
     if (this.#isRunning) return;
     this.#isRunning = true;
     while (this.#waiting.size > 0) {
-      await new Promise(requestAnimationFrame);
+      await pause();
       await this.#next();
     }
     this.#isRunning = false;
