@@ -1,12 +1,12 @@
 //! Strict JSON: bounded, UTF-8, no unknown, repeated or respelled members.
 
-use std::{collections::BTreeSet, fmt};
+use std::fmt;
 
 use serde::{
     Deserialize, Deserializer, Serialize,
     de::{self, DeserializeOwned},
 };
-use serde_json::{Value, error::Category};
+use serde_json::{Map, Value, error::Category, map::Entry};
 
 use super::error::{JsonFault, MemberName, PayloadError};
 
@@ -21,57 +21,69 @@ pub(super) fn decode<T: DeserializeOwned>(text: &str) -> Result<T, PayloadError>
 
 /// Decodes any JSON in which no object repeats a member.
 pub(super) fn decode_value(text: &str) -> Result<Value, PayloadError> {
-    let Unrepeated = decode(text)?;
-    decode(text)
+    decode(text).map(|Unrepeated(value)| value)
 }
 
-/// JSON that was checked for repeated members; `Value` silently keeps the last one.
-struct Unrepeated;
+/// JSON that was checked for repeated members; `Value` by itself silently keeps the last one.
+struct Unrepeated(Value);
 
 impl<'de> Deserialize<'de> for Unrepeated {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Self)
+        deserializer.deserialize_any(UnrepeatedVisitor).map(Self)
     }
 }
 
+struct UnrepeatedVisitor;
+
 macro_rules! scalars {
-    ($($visit:ident($($value:ty)?)),+) => { $(
-        fn $visit<E: de::Error>(self $(, _: $value)?) -> Result<Self, E> {
-            Ok(self)
+    ($($visit:ident($value:ty)),+) => { $(
+        fn $visit<E: de::Error>(self, value: $value) -> Result<Value, E> {
+            Ok(value.into())
         }
     )+ };
 }
 
-impl<'de> de::Visitor<'de> for Unrepeated {
-    type Value = Self;
+impl<'de> de::Visitor<'de> for UnrepeatedVisitor {
+    type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("JSON")
     }
 
-    scalars!(
-        visit_unit(),
-        visit_bool(bool),
-        visit_i64(i64),
-        visit_u64(u64),
-        visit_f64(f64),
-        visit_str(&str)
-    );
+    scalars!(visit_bool(bool), visit_i64(i64), visit_u64(u64), visit_f64(f64), visit_str(&str));
 
-    fn visit_seq<A: de::SeqAccess<'de>>(self, mut elements: A) -> Result<Self, A::Error> {
-        while elements.next_element::<Self>()?.is_some() {}
-        Ok(self)
+    fn visit_unit<E: de::Error>(self) -> Result<Value, E> {
+        Ok(Value::Null)
     }
 
-    fn visit_map<A: de::MapAccess<'de>>(self, mut members: A) -> Result<Self, A::Error> {
-        let mut names = BTreeSet::new();
-        while let Some((name, Self)) = members.next_entry::<String, Self>()? {
-            if let Some(name) = names.replace(name) {
-                return Err(de::Error::custom(format_args!("duplicate field `{name}`")));
-            }
+    fn visit_seq<A: de::SeqAccess<'de>>(self, mut elements: A) -> Result<Value, A::Error> {
+        let mut array = Vec::new();
+        while let Some(Unrepeated(element)) = elements.next_element()? {
+            array.push(element);
         }
-        Ok(self)
+        Ok(array.into())
     }
+
+    fn visit_map<A: de::MapAccess<'de>>(self, mut members: A) -> Result<Value, A::Error> {
+        let mut object = Map::new();
+        while let Some((name, Unrepeated(value))) = members.next_entry::<String, _>()? {
+            match object.entry(name) {
+                Entry::Vacant(entry) => entry.insert(value),
+                Entry::Occupied(entry) => {
+                    return Err(de::Error::custom(format_args!(
+                        "duplicate field `{}`",
+                        entry.key()
+                    )));
+                }
+            };
+        }
+        Ok(object.into())
+    }
+}
+
+/// Decodes parsed JSON into `T`. Only text can say where a fault is, so a failure is repeated on that.
+pub(super) fn decode_parsed<T: DeserializeOwned>(value: &Value) -> Result<T, PayloadError> {
+    T::deserialize(value).or_else(|_| decode(&value.to_string()))
 }
 
 /// Compact JSON with members in the order of the declaration: the same value, the same bytes.

@@ -94,6 +94,16 @@ impl Payload {
         statement::within_limit(bytes.len())?;
         let text = std::str::from_utf8(bytes)
             .map_err(|error| PayloadError::NotUtf8 { valid_up_to: error.valid_up_to() })?;
+        // Our encoders write the type second, which saves a pass. A failure is diagnosed below.
+        if let Some(rest) = [r#"{"schema":1,"type":""#, r#"{"schema":2,"type":""#]
+            .iter()
+            .find_map(|it| text.strip_prefix(it))
+            && let Some(kind) = rest.split('"').next().and_then(StatementKind::parse)
+            && kind.is_sealed() == sealed
+            && let Ok(payload) = Self::parse_kind(kind, text)
+        {
+            return Ok(payload);
+        }
         let head: Head = json::decode(text)?;
         let kind = StatementKind::parse(&head.kind).ok_or(PayloadError::UnknownKind)?;
         if kind.is_sealed() != sealed {

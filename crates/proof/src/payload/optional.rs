@@ -141,7 +141,7 @@ pub(super) struct Omitted(u32);
 
 impl Omitted {
     /// Reads a payload of schema 2, and returns it with placeholders for what it omits.
-    pub(super) fn complete(kind: Kind, text: &str) -> Result<(String, Self), PayloadError> {
+    pub(super) fn complete(kind: Kind, text: &str) -> Result<(Value, Self), PayloadError> {
         let mut payload = json::decode_value(text)?;
         let mut omitted = Self::default();
         for (bit, optional) in Optional::of(kind) {
@@ -163,7 +163,7 @@ impl Omitted {
             }
             omitted.0 |= u32::from(absent) << bit;
         }
-        Ok((payload.to_string(), omitted))
+        Ok((payload, omitted))
     }
 
     fn members(self) -> impl Iterator<Item = &'static Optional> {
@@ -213,8 +213,9 @@ pub(super) fn is_schema_2(text: &str) -> bool {
     struct Head {
         schema: u32,
     }
-    !text.starts_with("{\"schema\":1,")
-        && json::decode(text).is_ok_and(|head: Head| head.schema == OPTIONAL_SCHEMA_VERSION)
+    text.starts_with("{\"schema\":2,")
+        || !text.starts_with("{\"schema\":1,")
+            && json::decode(text).is_ok_and(|head: Head| head.schema == OPTIONAL_SCHEMA_VERSION)
 }
 
 /// The period that other dates are checked against when the period of the work is omitted.

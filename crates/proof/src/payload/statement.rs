@@ -316,7 +316,7 @@ impl<B: AttestationBody> Attestation<B> {
             return json::decode(text).map(Self);
         }
         let (completed, omitted) = Omitted::complete(B::KIND, text)?;
-        Ok(Self(AttestationJson { omitted, ..json::decode(&completed)? }))
+        Ok(Self(AttestationJson { omitted, ..json::decode_parsed(&completed)? }))
     }
 
     pub(super) fn omitted(&self) -> Option<Omitted> {
