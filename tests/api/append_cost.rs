@@ -5,7 +5,7 @@ use std::process::Command;
 
 use futures_util::future::join_all;
 
-use crate::api::support::{Server, engine, new_id};
+use crate::api::support::{Server, Work, engine, new_id};
 
 const NAME: &str = "api::append_cost::statements_and_syncs_grow_with_batches_and_not_with_entries";
 /// Set in the process that runs this test alone. The counters are those of a whole process.
@@ -64,6 +64,12 @@ async fn statements_and_syncs_grow_with_batches_and_not_with_entries() {
     assert_eq!(first, Cost { statements, commits: 2, guard_writes: 1 });
     let next = cost_of(server.register(&statement(id))).await;
     assert_eq!(next, Cost { statements: LEDGER_STATEMENTS, commits: 1, guard_writes: 1 });
+
+    // A whole submission costs no more, apart from reading its two manifests.
+    let drafts = Work::stored(&server, &member).await.statements(&server, &member);
+    let signed = Vec::from_iter(drafts.iter().map(|draft| draft.signed(&member).encode()));
+    let whole = cost_of(async { server.attest(&signed).await.status(201) }).await;
+    assert_eq!(whole, Cost { statements: LEDGER_STATEMENTS + 2, ..next });
 
     let many: Vec<_> = (0..64).map(|_| statement(new_id())).collect();
     let registered =

@@ -8,6 +8,7 @@ mod accounts;
 mod administration;
 mod agreements;
 mod append_cost;
+mod attestations;
 mod bulk;
 mod certificates;
 mod clearance;

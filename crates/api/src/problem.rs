@@ -23,6 +23,9 @@ pub struct Problem {
     /// The deciding rules, if the policy denied the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) policy: Option<Box<DecidedBy>>,
+    /// The position of the statement at fault in a request with several, from 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) statement: Option<u16>,
     /// Whether the detail names the dependency that failed.
     #[serde(skip)]
     #[schema(ignore)]

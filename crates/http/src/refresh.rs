@@ -8,7 +8,7 @@ use super::AppState;
 /// Routes that report on this node, and must answer during an outage.
 const ABOUT_THIS_NODE: [&str; 3] = ["/health", "/metrics", "/assets/"];
 /// Routes that append. The append checks the ledger in its own transaction, so a single node can save the query.
-const APPENDING: [&str; 2] = ["/api/v1/statements", "/entries"];
+const APPENDING: [&str; 3] = ["/api/v1/attestations", "/api/v1/statements", "/entries"];
 /// Routes that a single node answers from memory.
 const FROM_MEMORY: [&str; 2] = ["/checkpoint", "/.well-known/scitt-keys"];
 

@@ -51,7 +51,7 @@ pub use self::{
     publisher::Published,
 };
 
-/// Candidates that may wait for a batch; beyond it callers wait for room.
+/// Appends that may wait for a batch; beyond it callers wait for room.
 const QUEUE_ENTRIES: usize = 4096;
 
 /// A running log.
@@ -171,10 +171,37 @@ impl Log {
     /// [`LogError::Stale`] if a precondition failed, [`LogError::NotCommitted`],
     /// [`LogError::Stopped`].
     pub async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
+        Ok(self.append_all(vec![candidate]).await?.pop().ok_or(Stopped::Sequencer)?)
+    }
+
+    /// Appends all of the candidates that are not logged yet, side by side, or none. Each gets the preconditions of all, so
+    /// no effect of theirs may invalidate one.
+    ///
+    /// # Errors
+    /// As [`Self::append`].
+    #[doc(hidden)]
+    pub async fn append_all(
+        &self,
+        mut candidates: Vec<Candidate>,
+    ) -> Result<Vec<Logged>, LogError> {
+        let Some((first, others)) = candidates.split_first_mut() else { return Ok(Vec::new()) };
+        for precondition in others.iter().flat_map(|other| &other.preconditions) {
+            if !first.preconditions.contains(precondition) {
+                first.preconditions.push(precondition.clone());
+            }
+        }
+        others.iter_mut().for_each(|other| other.preconditions.clone_from(&first.preconditions));
         self.shared.refuse_if_stopped()?;
-        let (waiting, answer) = sequencer::Waiting::new(candidate);
+        let mut logged = Vec::with_capacity(candidates.len());
+        let (waiting, answer) = sequencer::Waiting::new(candidates);
         self.queue.send(waiting).await.map_err(|_| self.shared.stop_reason())?;
-        let placed = answer.await.map_err(|_| self.shared.stop_reason())??;
+        for placed in answer.await.map_err(|_| self.shared.stop_reason())?? {
+            logged.push(self.with_receipt(placed).await?);
+        }
+        Ok(logged)
+    }
+
+    async fn with_receipt(&self, placed: sequencer::Placed) -> Result<Logged, LogError> {
         match placed {
             sequencer::Placed::New { index, growth, signature } => {
                 let path = growth

@@ -17,10 +17,12 @@ const RETRY_AFTER: Duration = Duration::from_millis(200);
 
 type Queue = mpsc::Receiver<Waiting>;
 
-/// A candidate and whoever waits for it.
+type Answer = Result<Vec<Placed>, LogError>;
+
+/// Candidates that go into one batch side by side, and whoever waits for them.
 pub(super) struct Waiting {
-    candidate: Candidate,
-    answer: oneshot::Sender<Result<Placed, LogError>>,
+    candidates: Vec<Candidate>,
+    answer: oneshot::Sender<Answer>,
 }
 
 /// Where a candidate ended up.
@@ -32,17 +34,17 @@ pub(super) enum Placed {
 }
 
 impl Waiting {
-    pub(super) fn new(candidate: Candidate) -> (Self, oneshot::Receiver<Result<Placed, LogError>>) {
+    pub(super) fn new(candidates: Vec<Candidate>) -> (Self, oneshot::Receiver<Answer>) {
         let (answer, receiver) = oneshot::channel();
-        (Self { candidate, answer }, receiver)
+        (Self { candidates, answer }, receiver)
     }
 }
 
 /// Runs until every sender is gone or the log stops.
 pub(super) async fn run(shared: Arc<Shared>, mut queue: Queue) {
     let _ending = Ending(Arc::clone(&shared));
-    let mut waiting = Vec::with_capacity(BATCH_ENTRIES_MAX);
-    while queue.recv_many(&mut waiting, BATCH_ENTRIES_MAX).await > 0 {
+    let mut left_over = None;
+    while let Some(mut waiting) = next_batch(&mut queue, &mut left_over).await {
         if shared.guard.is_shared() {
             // A job that lost its lease must not write later. Another node does its work.
             waiting.retain(|one| !one.answer.is_closed());
@@ -50,8 +52,11 @@ pub(super) async fn run(shared: Arc<Shared>, mut queue: Queue) {
                 continue;
             }
         }
-        let (candidates, answers): (Vec<_>, Vec<_>) =
-            waiting.drain(..).map(|one| (one.candidate, one.answer)).unzip();
+        let (mut candidates, mut answers) = (Vec::new(), Vec::new());
+        for group in waiting {
+            answers.push((group.candidates.len(), group.answer));
+            candidates.extend(group.candidates);
+        }
         metrics::gauge!("attestry_batch_pending_entries").set(candidates.len() as f64);
         let results = commit(&shared, &queue, &candidates).await;
         metrics::gauge!("attestry_batch_pending_entries").set(0.0);
@@ -65,6 +70,24 @@ pub(super) async fn run(shared: Arc<Shared>, mut queue: Queue) {
             return;
         }
     }
+}
+
+/// Waits for one group, and adds those that are queued and fit. The first that does not is left over for the next batch.
+async fn next_batch(queue: &mut Queue, left_over: &mut Option<Waiting>) -> Option<Vec<Waiting>> {
+    let first = match left_over.take() {
+        Some(group) => group,
+        None => queue.recv().await?,
+    };
+    let (mut entries, mut batch) = (first.candidates.len(), vec![first]);
+    while let Ok(group) = queue.try_recv() {
+        entries += group.candidates.len();
+        if entries > BATCH_ENTRIES_MAX {
+            *left_over = Some(group);
+            break;
+        }
+        batch.push(group);
+    }
+    Some(batch)
 }
 
 /// However the sequencer ends, the log says that it stopped.
@@ -187,16 +210,19 @@ fn place(
     }
 }
 
-fn deliver(results: BatchResult, answers: Vec<oneshot::Sender<Result<Placed, LogError>>>) {
+fn deliver(results: BatchResult, answers: Vec<(usize, oneshot::Sender<Answer>)>) {
     match results {
         Ok(results) => {
-            for (result, answer) in results.into_iter().zip(answers) {
+            let mut results = results.into_iter();
+            for (count, answer) in answers {
+                // Taken in full first, since collecting a `Result` stops at the first error.
+                let own = Vec::from_iter(results.by_ref().take(count));
                 // A client that went away does not mind; its statement is logged all the same.
-                let _gone = answer.send(result);
+                let _gone = answer.send(own.into_iter().collect());
             }
         }
         Err(error) => {
-            for answer in answers {
+            for (_, answer) in answers {
                 let _gone = answer.send(Err(error.for_everybody()));
             }
         }
@@ -210,5 +236,38 @@ impl LogError {
             Self::NotCommitted(reason) => Self::NotCommitted(reason.clone()),
             other => Self::NotCommitted(other.to_string()),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use attestry_proof::{cose::Subject, hash::Hash, key::Thumbprint};
+    use attestry_store::ledger::StoredPayload;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_full_batch_splits_no_group_and_loses_none() {
+        let hash = Hash::of(b"");
+        let candidate = Candidate {
+            entry: Vec::new(),
+            leaf_hash: hash,
+            issued_at: 0,
+            subject: Subject::Submission(Uuid::nil()),
+            issuer: Thumbprint(hash),
+            content_type: "",
+            payload_digest: hash,
+            payload: StoredPayload::Public(Vec::new()),
+            preconditions: Vec::new(),
+            effects: Vec::new(),
+        };
+        let (sender, mut queue) = mpsc::channel(293);
+        while sender.try_send(Waiting::new(vec![candidate.clone(); 7]).0).is_ok() {}
+        drop(sender);
+        let (mut sizes, mut left_over) = (Vec::<usize>::new(), None);
+        while let Some(batch) = next_batch(&mut queue, &mut left_over).await {
+            sizes.push(batch.iter().map(|group| group.candidates.len()).sum());
+        }
+        assert_eq!(sizes, [1022, 1022, 7]);
     }
 }

@@ -50,11 +50,17 @@ impl World {
         let (server, it) = (&self.server, &mut self.facts.submissions[at]);
         let owner = &self.facts.seats[it.seat].key;
         it.leaves.clear();
+        let mut statements = Vec::new();
         for draft in it.work.statements(server, owner) {
             let signed = draft.signed(owner);
-            server.register(&signed.encode()).await;
+            statements.push(signed.encode());
             it.leaves.push(signed.leaf());
         }
+        // A client of an earlier release may have logged some or all of them.
+        for statement in &statements[..[0, 3, 7][at % 3]] {
+            server.register(statement).await;
+        }
+        server.attest(&statements).await.status(201);
         (it.is_accepted, it.is_adverse_waived) = (false, false);
         it.withdrawn_purposes.clear();
     }

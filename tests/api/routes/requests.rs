@@ -48,6 +48,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /.well-known/scitt-keys/{kid}", LOG),
     ("GET /entries/{id}", LOG),
     ("POST /entries", STATEMENTS),
+    ("POST /api/v1/attestations", &["effort, new", "effort, another's", "withdrawal, new"]),
     ("POST /api/v1/statements", STATEMENTS),
     ("GET /api/v1/entries/{index}", &["public", "sealed"]),
     ("GET /api/v1/entries/{index}/proof", LOG),
@@ -320,7 +321,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         _ if super::accounts::has(path) => {
             super::accounts::request(world, route, target, caller).await
         }
-        "/entries" | "/api/v1/statements" => statement(world, path, target, caller).await,
+        "/entries" | "/api/v1/statements" | "/api/v1/attestations" => {
+            statement(world, path, target, caller).await
+        }
         _ if path.starts_with("/api/v1/keys") || path.starts_with("/api/v1/invitations") => {
             about_keys(world, route, target, caller).await
         }

@@ -88,6 +88,9 @@ pub async fn statement(world: &World, path: &str, target: &str, caller: &Caller)
             approve(server, caller, &signer, &lost, World::program(about))
         }
     };
+    if path == "/api/v1/attestations" {
+        return Some(server.attest(&[draft.signed(&signer).encode()]).await);
+    }
     Some(server.post(path).cose(&draft.signed(&signer).encode()).send().await)
 }
 

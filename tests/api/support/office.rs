@@ -140,6 +140,12 @@ pub fn approval(
 }
 
 impl Server {
+    /// Sends the attestations of a submission in one request.
+    pub async fn attest(&self, statements: &[Vec<u8>]) -> HttpAnswer {
+        let call = self.post("/api/v1/attestations").header("content-type", "application/cose-seq");
+        call.body(statements.concat()).send().await
+    }
+
     /// Sends a statement.
     pub async fn send(&self, draft: &Draft, signer: &Member) -> HttpAnswer {
         self.post("/api/v1/statements").cose(&draft.signed(signer).encode()).send().await

@@ -2,8 +2,8 @@
 
 use attestry_log::LogError;
 use attestry_proof::cose::{StatementError, message::MessageError, transparent::AttachmentError};
-use attestry_service::kernel::quotas;
 use attestry_service::{ServiceError, kernel::health::Dependency};
+use attestry_service::{kernel::quotas, registration::attestations::AttestationsRefused};
 use attestry_vault::{KeysError, UploadError, VaultError};
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -44,6 +44,7 @@ impl Problem {
             status,
             detail: detail.into(),
             policy: None,
+            statement: None,
             names_dependency: false,
             retry_after_s: RETRY_AFTER_S,
             mend: None,
@@ -220,6 +221,21 @@ impl From<ServiceError> for Problem {
             return Self::new(status, kind, title, detail);
         }
         Self { policy, ..Self::new(status, kind, title, error.to_string()) }
+    }
+}
+
+impl From<AttestationsRefused> for Problem {
+    fn from(AttestationsRefused { position, error }: AttestationsRefused) -> Self {
+        let problem = Self::from(error);
+        let Some(position) = position.filter(|_| problem.status.is_client_error()) else {
+            return problem;
+        };
+        let detail = format!(
+            "{} (statement {} of the request; it logged nothing)",
+            problem.detail,
+            position + 1
+        );
+        Self { detail, statement: position.try_into().ok(), ..problem }
     }
 }
 

@@ -55,6 +55,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(releases::agreements::routes())
         .merge(releases::links::routes())
         .merge(registration::statements::routes())
+        .merge(registration::attestations::routes())
         .merge(transparency::entries::routes())
         .merge(registration::scrapi::routes())
         .merge(policies::routes())

@@ -21,7 +21,7 @@ use attestry_store::{
 use attestry_vault::{KeysError, SubmissionKey, open_payload};
 use uuid::Uuid;
 
-use super::{IntakeService, scan::malformed, words::words};
+use super::{IntakeService, recent::RecentPayloads, scan::malformed, words::words};
 use crate::{ServiceError, kernel::own_ids::own_id};
 
 /// Entries of one round.
@@ -44,15 +44,23 @@ pub(super) struct Index {
     changing: tokio::sync::Mutex<()>,
     /// The first entry that was not read, as last seen.
     next: AtomicU64,
+    recent: RecentPayloads,
 }
 
 /// What was said about a submission, under its own key.
 struct Sealed {
     submission: Uuid,
     index: LeafIndex,
-    digest: Hash,
-    body: Vec<u8>,
+    content: Content,
+    bytes: usize,
     key: SubmissionKey,
+}
+
+enum Content {
+    /// As this process registered it.
+    Parsed(Box<Payload>),
+    /// The digest and the ciphertext.
+    Stored(Hash, Vec<u8>),
 }
 
 /// The file list that a manifest statement commits to.
@@ -71,6 +79,11 @@ struct Collected {
 }
 
 impl IntakeService {
+    /// Saves the index from reading back an attestation that has just been logged.
+    pub(crate) fn offer_to_index(&self, index: LeafIndex, payload: Box<Payload>, bytes: usize) {
+        self.index.recent.offer(index, payload, bytes);
+    }
+
     /// Reads the next page of the log; answers whether there is more.
     ///
     /// # Errors
@@ -88,11 +101,11 @@ impl IntakeService {
         let more = entries.len() == PAGE as usize;
         let mut collected =
             Collected { key: key.clone(), terms: Vec::new(), known: HashMap::new() };
-        let mut said = self.searchable(&entries).await?;
+        let mut said = self.searchable(&entries, next).await?;
         while !said.is_empty() {
             let mut bytes = 0;
             let fits = |it: &&Sealed| {
-                bytes += it.body.len();
+                bytes += it.bytes;
                 bytes <= BYTES_AT_ONCE
             };
             let count = said.iter().take_while(fits).count().max(1);
@@ -131,23 +144,41 @@ impl IntakeService {
     }
 
     /// What of these entries is searched. Reviews, decisions, accesses and cases are the record of others, and are not.
-    async fn searchable(&self, entries: &[EntryRecord]) -> Result<Vec<Sealed>, ServiceError> {
+    async fn searchable(
+        &self,
+        entries: &[EntryRecord],
+        next: LeafIndex,
+    ) -> Result<Vec<Sealed>, ServiceError> {
         let sealed = entries.iter().filter(|it| it.content_type == ContentType::Sealed.as_str());
-        let indices: Vec<LeafIndex> = sealed.clone().map(|entry| entry.index).collect();
+        let mut recent = self.index.recent.take_before(next);
+        let (parsed, sealed): (Vec<_>, Vec<_>) =
+            sealed.partition(|it| recent.contains_key(&it.index));
+        let indices: Vec<LeafIndex> = sealed.iter().map(|entry| entry.index).collect();
         let stored = self.kernel.ledger.payloads(&indices).await?;
-        let said = sealed.zip(stored).filter_map(|(entry, stored)| {
+        let said = sealed.into_iter().zip(stored).filter_map(|(entry, stored)| {
             let (digest, StoredPayload::Sealed { under, body }) = stored? else { return None };
             let submission = Uuid::from_slice(&entry.subject).ok()?;
             let is_own =
                 under.is_none_or(|under| under == submission) && submission.get_version_num() != 8;
-            is_own.then_some((submission, entry.index, digest, body))
+            is_own.then_some((submission, entry.index, body.len(), Content::Stored(digest, body)))
         });
-        let said: Vec<_> = said.collect();
+        let parsed = parsed.into_iter().filter_map(|entry| {
+            let (payload, bytes) = recent.remove(&entry.index)?;
+            Some((
+                Uuid::from_slice(&entry.subject).ok()?,
+                entry.index,
+                bytes,
+                Content::Parsed(payload),
+            ))
+        });
+        let mut said: Vec<_> = said.chain(parsed).collect();
+        said.sort_by_key(|it| it.1);
+        // A parsed payload needs its key too, since an erasure destroys that.
         self.kernel.vault.remember_keys(&said.iter().map(|it| it.0).collect()).await?;
         let mut searchable = Vec::with_capacity(said.len());
-        for (submission, index, digest, body) in said {
+        for (submission, index, bytes, content) in said {
             match self.kernel.vault.existing_key(submission).await {
-                Ok(key) => searchable.push(Sealed { submission, index, digest, body, key }),
+                Ok(key) => searchable.push(Sealed { submission, index, content, bytes, key }),
                 // Erased meanwhile.
                 Err(KeysError::Destroyed { .. } | KeysError::Unknown { .. }) => {}
                 Err(error) => skip_damaged(submission, index, Err(error.into()))?,
@@ -242,6 +273,7 @@ impl IntakeService {
     /// Makes sure that submissions are not found any more.
     pub(crate) async fn forget_terms(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
         self.workers.forget(submissions);
+        self.index.recent.forget(submissions);
         let _alone = self.index.changing.lock().await;
         Ok(self.kernel.ledger.search().forget(submissions).await?)
     }
@@ -276,13 +308,17 @@ impl Collected {
     }
 
     fn add_statement(&mut self, said: &Sealed) -> Result<Option<Hash>, ServiceError> {
-        let bytes = open_payload(&said.key, said.submission, &said.digest, &said.body)?;
-        let payload = Payload::parse(&bytes, true)?;
+        let payload = match &said.content {
+            Content::Parsed(payload) => &**payload,
+            Content::Stored(digest, body) => {
+                &Payload::parse(&open_payload(&said.key, said.submission, digest, body)?, true)?
+            }
+        };
         for (_, text) in payload.summary().into_iter().filter(|(label, _)| !RANDOM.contains(label))
         {
             self.add_words(said.submission, text);
         }
-        Ok(match &payload {
+        Ok(match payload {
             Payload::Manifest(manifest) => Some(manifest.body().commitment.0),
             _ => None,
         })

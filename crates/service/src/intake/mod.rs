@@ -18,6 +18,7 @@ pub(crate) mod index;
 pub mod manifests;
 pub mod names;
 mod reads;
+mod recent;
 #[doc(hidden)]
 pub mod removals;
 pub mod scan;

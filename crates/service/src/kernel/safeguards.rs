@@ -99,59 +99,76 @@ const fn is_restated(effect: &Effect) -> bool {
 impl Kernel {
     /// Appends to the log, after journaling the entry if a restore must not undo it.
     pub(crate) async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
-        self.append_amending(candidate, None).await
+        Ok(self
+            .append_all(vec![(candidate, None)])
+            .await?
+            .pop()
+            .ok_or(attestry_log::Stopped::Sequencer)?)
     }
 
-    /// As [`Self::append`], for a statement that may supersede an earlier one about the `amended` submission.
-    pub(crate) async fn append_amending(
+    /// As [`Self::append`], atomically. Each candidate comes with the submission that it amends, if any.
+    pub(crate) async fn append_all(
         &self,
-        candidate: Candidate,
-        amended: Option<Uuid>,
-    ) -> Result<Logged, LogError> {
-        if amended.is_none()
-            && !is_event(&candidate)
-            && !candidate.effects.iter().any(is_safeguarded)
-        {
-            return self.log.append(candidate).await;
+        entries: Vec<(Candidate, Option<Uuid>)>,
+    ) -> Result<Vec<Logged>, LogError> {
+        let needs_journal = |(candidate, amended): &&(Candidate, Option<Uuid>)| {
+            amended.is_some() || is_event(candidate) || candidate.effects.iter().any(is_safeguarded)
+        };
+        let safeguarded = Vec::from_iter(entries.iter().filter(needs_journal));
+        let mut refusals = Vec::new();
+        if !safeguarded.is_empty() {
+            // Boxed, so that the many other statements have a small future.
+            refusals = Box::pin(self.journal(&safeguarded)).await.map_err(|error| {
+                tracing::error!(%error, "a statement was refused because it could not be journaled");
+                LogError::NotCommitted(error.to_string())
+            })?;
         }
-        // Boxed, so that the many other statements have a small future.
-        let journaled = Box::pin(self.journal(&candidate, amended)).await.map_err(|error| {
-            tracing::error!(%error, "a statement was refused because it could not be journaled");
-            LogError::NotCommitted(error.to_string())
-        })?;
-        let leaf = Digest(candidate.leaf_hash);
-        let logged = self.log.append(candidate).await;
-        if journaled && matches!(logged, Err(LogError::Stale(_))) {
-            let noted = Safeguard::append_to(self.log.journal(), &[Safeguard::Refused { leaf }]);
-            if let Err(error) = noted {
-                tracing::warn!(%error, "a refusal could not be journaled");
-            }
+        let candidates = entries.into_iter().map(|(candidate, _)| candidate).collect();
+        let logged = self.log.append_all(candidates).await;
+        if !refusals.is_empty()
+            && matches!(logged, Err(LogError::Stale(_)))
+            && let Err(error) = Safeguard::append_to(self.log.journal(), &refusals)
+        {
+            tracing::warn!(%error, "a refusal could not be journaled");
         }
         logged
     }
 
-    /// Returns whether anything was written.
+    /// Journals the entries in one write. Returns the records that cancel it if the log refuses them.
     async fn journal(
+        &self,
+        entries: &[&(Candidate, Option<Uuid>)],
+    ) -> Result<Vec<Safeguard>, ServiceError> {
+        let (mut records, mut refusals) = (Vec::new(), Vec::new());
+        for (candidate, amended) in entries {
+            let own = self.journal_records(candidate, *amended).await?;
+            if !own.is_empty() {
+                refusals.push(Safeguard::Refused { leaf: Digest(candidate.leaf_hash) });
+            }
+            records.extend(own);
+        }
+        if !records.is_empty() {
+            Safeguard::append_to(self.log.journal(), &records)?;
+        }
+        Ok(refusals)
+    }
+
+    async fn journal_records(
         &self,
         candidate: &Candidate,
         amended: Option<Uuid>,
-    ) -> Result<bool, ServiceError> {
+    ) -> Result<Vec<Safeguard>, ServiceError> {
         // Anyone who has a logged statement can send it again.
         if self.ledger.find_statement(candidate.issued_at, candidate.leaf_hash).await?.is_some() {
-            return Ok(false);
+            return Ok(Vec::new());
         }
-        let records = if is_event(candidate) || candidate.effects.iter().any(is_restated) {
+        Ok(if is_event(candidate) || candidate.effects.iter().any(is_restated) {
             vec![self.statement_record(candidate).await?]
         } else if let Some(submission) = amended.or(self.no_longer_accepted(candidate).await?) {
             vec![Safeguard::quarantine(candidate, submission, &[submission])]
         } else {
             self.quarantine_records(candidate).await?
-        };
-        if records.is_empty() {
-            return Ok(false);
-        }
-        Safeguard::append_to(self.log.journal(), &records)?;
-        Ok(true)
+        })
     }
 
     /// The accepted submission that this review sends back, if it does.

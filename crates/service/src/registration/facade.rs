@@ -10,6 +10,7 @@ use attestry_proof::{
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::Uuid;
 
+use super::attestations::AttestationsRefused;
 use super::interview::{
     earlier::{Before, Newest},
     questions::Interview,
@@ -66,6 +67,10 @@ delegate! {
         payload: &'a Payload,
     ) -> Result<(), ServiceError>;
     async fn register(&'a self, bytes: &'a [u8]) -> Result<Logged, ServiceError>;
+    async fn register_attestations(
+        &'a self,
+        statements: &'a [&'a [u8]],
+    ) -> Result<Vec<Logged>, AttestationsRefused>;
     async fn stage_payload(
         &'a self,
         caller: &'a KeyRecord,

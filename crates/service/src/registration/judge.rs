@@ -1,6 +1,8 @@
 //! Judging a statement: who says it, what it says, and whether the rules allow it. What the
 //! judgement rests on becomes preconditions, which the transaction checks again.
 
+use std::{borrow::Cow, sync::Arc};
+
 use attestry_proof::{
     cose::{
         content_type::ContentType,
@@ -15,11 +17,12 @@ use attestry_proof::{
         review::{Review, ReviewVerdict},
         withdrawal::Scope,
     },
+    release::SignedFacts,
 };
 use attestry_store::ledger::{
     AttestationSet, Candidate, Effect, KeyRecord, Precondition, StoredPayload,
 };
-use attestry_vault::open_payload;
+use attestry_vault::{open_payload, seal_signed_payload};
 use uuid::Uuid;
 
 use super::RegistrationService;
@@ -33,15 +36,50 @@ use crate::{
         sealing::{sealed_under, sealing_id},
         statements::attestation_kind,
     },
+    releases::facts::verify_facts,
 };
 
+/// A statement as it was sent.
+pub(super) struct Received {
+    pub(super) statement: SignedStatement,
+    payload: Option<Vec<u8>>,
+    facts: Option<SignedFacts>,
+}
+
+impl Received {
+    pub(super) fn parse(bytes: &[u8]) -> Result<Self, ServiceError> {
+        let (statement, attachments) = SignedStatement::parse(bytes)?;
+        Ok(Self {
+            statement,
+            payload: attachments.payload,
+            facts: SignedFacts::attached_to(bytes)?,
+        })
+    }
+}
+
+/// The signer and the payload of a statement whose signature is valid.
+pub(super) struct Verified<'a> {
+    pub(super) payload: Box<Payload>,
+    bytes: Cow<'a, [u8]>,
+    key: Arc<KeyRecord>,
+    policy: Precondition,
+}
+
+/// An entry to append.
+pub(super) struct Judged {
+    pub(super) candidate: Candidate,
+    /// The submission that it amends.
+    pub(super) amended: Option<Uuid>,
+    /// An attestation's payload and encoded size, for the search index.
+    pub(super) indexed: Option<(Box<Payload>, usize)>,
+}
+
 impl RegistrationService {
-    /// Returns the entry to append, and the submission that it amends, if any.
-    pub(super) async fn judge(
+    /// Checks the header and the signature, and parses the payload.
+    pub(super) async fn verify<'a>(
         &self,
-        statement: &SignedStatement,
-        payload: Option<Vec<u8>>,
-    ) -> Result<(Candidate, Option<Uuid>), ServiceError> {
+        Received { statement, payload, .. }: &'a Received,
+    ) -> Result<Verified<'a>, ServiceError> {
         let header = statement.header();
         if header.audience != self.kernel.log.origin() {
             let (found, required) = (header.audience.clone(), self.kernel.log.origin().to_owned());
@@ -55,27 +93,57 @@ impl RegistrationService {
         statement.verify(&key.key)?;
         self.refuse_stale(header.issued_at)?;
 
-        let vault_subject = sealed_under(header.subject);
-        let digest = statement.payload_digest();
-        let (bytes, staged) = self.payload_bytes(vault_subject, digest, payload).await?;
-        let payload = Payload::parse(&bytes, true)?;
+        // The digest of an attached payload was checked while parsing.
+        let bytes = match payload {
+            Some(attached) => Cow::Borrowed(attached.as_slice()),
+            None => self
+                .staged_payload(sealed_under(header.subject), statement.payload_digest())
+                .await?
+                .into(),
+        };
+        let payload = Box::new(Payload::parse(&bytes, true)?);
         payload.check(header)?;
+        Ok(Verified { payload, bytes, key, policy })
+    }
+
+    /// Applies the rules, and encrypts the payload.
+    pub(super) async fn judge(
+        &self,
+        received: &Received,
+        Verified { payload, bytes, key, policy }: Verified<'_>,
+    ) -> Result<Judged, ServiceError> {
+        let statement = &received.statement;
+        let (header, digest, leaf_hash) =
+            (statement.header(), statement.payload_digest(), statement.leaf_hash());
         let (mut preconditions, mut effects) =
             self.judge_content(&key, header.subject, &payload).await?;
         self.kernel.check_clauses(&payload)?;
-        if let Payload::Hold(said) = &payload {
+        let facts = received
+            .facts
+            .as_ref()
+            .map(|it| verify_facts(it, &payload, leaf_hash, &key.key))
+            .transpose()?;
+        if let Payload::Hold(said) = &*payload {
             effects.extend(Box::pin(self.legal.name_custodians(&key, said.body())).await?);
-            Box::pin(self.legal.note_effect_of_hold(&payload, statement.leaf_hash())).await?;
+            Box::pin(self.legal.note_effect_of_hold(&payload, leaf_hash)).await?;
         }
 
         let valid = Precondition::Key { thumbprint: header.issuer, version: key.version };
         preconditions.splice(0..0, [valid, policy]);
-        if staged {
-            effects.push(Effect::Unstage { submission: vault_subject, digest });
+        if received.payload.is_none() {
+            effects.push(Effect::Unstage { submission: sealed_under(header.subject), digest });
         }
         let under = sealing_id(header.subject, &payload);
         let seal_key = self.kernel.vault.submission_key(under).await?;
-        let body = self.kernel.vault.seal_payload(&seal_key, under, &digest, &bytes)?;
+        let body = match facts {
+            Some(signature) => seal_signed_payload(
+                &seal_key,
+                &*self.kernel.entropy,
+                (under, &digest),
+                (&bytes, &signature),
+            )?,
+            None => self.kernel.vault.seal_payload(&seal_key, under, &digest, &bytes)?,
+        };
         let supersedes = payload.envelope().is_some_and(|envelope| envelope.supersedes.is_some());
         let amended = match (payload.kind().speaker(), header.subject) {
             (Speaker::Contractor, Subject::Submission(submission)) if supersedes => {
@@ -85,7 +153,7 @@ impl RegistrationService {
         };
         let candidate = Candidate {
             entry: statement.entry_bytes(),
-            leaf_hash: statement.leaf_hash(),
+            leaf_hash,
             issued_at: header.issued_at,
             subject: header.subject,
             issuer: header.issuer,
@@ -95,7 +163,8 @@ impl RegistrationService {
             preconditions,
             effects,
         };
-        Ok((candidate, amended))
+        let indexed = attestation_kind(&payload).map(|_| (payload, bytes.len()));
+        Ok(Judged { candidate, amended, indexed })
     }
 
     /// Whether what somebody is about to sign would be taken if it came now, so that a page can say so
@@ -340,21 +409,11 @@ impl RegistrationService {
         Ok((vec![unchanged], vec![effect]))
     }
 
-    /// The attached payload (its digest was checked while parsing) or the staged one; and whether
-    /// it was staged.
-    async fn payload_bytes(
-        &self,
-        subject: Uuid,
-        digest: Hash,
-        attached: Option<Vec<u8>>,
-    ) -> Result<(Vec<u8>, bool), ServiceError> {
-        if let Some(bytes) = attached {
-            return Ok((bytes, false));
-        }
+    async fn staged_payload(&self, subject: Uuid, digest: Hash) -> Result<Vec<u8>, ServiceError> {
         let missing = ServiceError::PayloadMissing { digest };
         let sealed = self.kernel.ledger.staged_payload(subject, digest).await?.ok_or(missing)?;
         let key = self.kernel.vault.existing_key(subject).await?;
-        Ok((open_payload(&key, subject, &digest, &sealed)?.to_vec(), true))
+        Ok(open_payload(&key, subject, &digest, &sealed)?.to_vec())
     }
 }
 

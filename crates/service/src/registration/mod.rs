@@ -1,5 +1,6 @@
 //! Preparing, validating and logging signed statements.
 
+pub mod attestations;
 pub mod envelopes;
 mod facade;
 pub mod interview;

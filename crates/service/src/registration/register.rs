@@ -3,21 +3,24 @@
 
 use std::{ops::RangeInclusive, time::Duration};
 
-use attestry_log::{LogError, Logged};
+use attestry_log::{LogError, Logged, Stopped};
 use attestry_platform::limits::ISSUED_AT_AHEAD_MAX_S;
 use attestry_proof::{
     cose::statement::{SignedStatement, Subject},
     hash::Hash,
+    key::Thumbprint,
     payload::{Payload, PayloadError, case::CaseState},
-    release::SignedFacts,
 };
 use attestry_store::{
-    ledger::{Candidate, Effect, KeyRecord, Precondition},
+    ledger::{Effect, KeyRecord, Precondition},
     legal::parties::PartyChange,
 };
 use uuid::Uuid;
 
-use super::RegistrationService;
+use super::{
+    RegistrationService,
+    judge::{Judged, Received},
+};
 use crate::{
     ServiceError,
     clearance::status::left_for_later,
@@ -30,9 +33,6 @@ pub const ISSUED_AT_AGE_MAX_S: i64 = 24 * 3600;
 /// How long it takes from logging new rules to deciding by them.
 const POLICY_CHANGE: Duration = Duration::from_millis(200);
 
-/// The payload and the facts that came with a statement.
-type Attached<'a> = (Option<Vec<u8>>, Option<&'a SignedFacts>);
-
 impl RegistrationService {
     /// Registers one statement, given as `application/cose` with its payload attached or staged
     /// before.
@@ -41,40 +41,36 @@ impl RegistrationService {
     /// A [`ServiceError`] for whatever is wrong with it. A statement that is logged already is
     /// never refused: it gets a receipt again, whatever became of its key or the policy since.
     pub(super) async fn register(&self, bytes: &[u8]) -> Result<Logged, ServiceError> {
-        let (statement, attachments) = SignedStatement::parse(bytes)?;
-        let facts = SignedFacts::attached_to(bytes)?;
-        let refusal = match self.admit(&statement, (attachments.payload, facts.as_ref())).await {
-            Ok(logged) => return Ok(logged),
-            Err(refusal) => refusal,
-        };
-        let issued_at = statement.header().issued_at;
-        match self.kernel.ledger.find_statement(issued_at, statement.leaf_hash()).await? {
-            Some(index) => Ok(Logged {
-                index,
-                receipt: Box::pin(self.kernel.log.receipt(index)).await?,
-                appended: false,
-            }),
-            None => Err(refusal),
+        let received = Received::parse(bytes)?;
+        match self.admit(&received).await {
+            Err(refusal) => self.logged_before(&received.statement).await?.ok_or(refusal),
+            logged => logged,
         }
     }
 
-    async fn admit(
+    /// A new receipt, if the log has the statement.
+    pub(super) async fn logged_before(
         &self,
         statement: &SignedStatement,
-        (payload, facts): Attached<'_>,
-    ) -> Result<Logged, ServiceError> {
-        let (candidate, amended) = self.judge(statement, payload.clone()).await?;
+    ) -> Result<Option<Logged>, ServiceError> {
+        let found =
+            self.kernel.ledger.find_statement(statement.header().issued_at, statement.leaf_hash());
+        let Some(index) = found.await? else { return Ok(None) };
+        let receipt = Box::pin(self.kernel.log.receipt(index)).await?;
+        Ok(Some(Logged { index, receipt, appended: false }))
+    }
+
+    async fn admit(&self, received: &Received) -> Result<Logged, ServiceError> {
+        let judged = self.judge(received, self.verify(received).await?).await?;
+        let candidate = &judged.candidate;
         let is_never_refused = |effect: &Effect| {
             matches!(
                 effect,
                 Effect::Withdraw { .. } | Effect::PlaceHold { .. } | Effect::ReleaseHold(_)
             )
         };
-        if !candidate.effects.iter().any(is_never_refused)
-            && self.kernel.quotas().requests_per_second.is_some()
-        {
-            let signer = self.kernel.key(candidate.issuer).await?;
-            Box::pin(self.clearance.identity.admit_statement(&signer)).await?;
+        if !candidate.effects.iter().any(is_never_refused) {
+            self.count_against_quota(candidate.issuer).await?;
         }
         let is_waiver = |fact: &Precondition| match fact {
             // Only a waiver rests on what was said last and changes nothing itself.
@@ -83,7 +79,11 @@ impl RegistrationService {
         };
         let follows = candidate.effects.iter().find_map(needs_follow_up);
         let follows = follows.or_else(|| candidate.preconditions.iter().find_map(is_waiver));
-        let logged = self.append_judged((candidate, amended), statement, (payload, facts)).await?;
+        let mut logged = match self.append(vec![judged]).await {
+            Err(LogError::Stale(changed)) => Box::pin(self.judge_again(changed, received)).await?,
+            result => result?,
+        };
+        let logged = logged.pop().ok_or(LogError::Stopped(Stopped::Sequencer))?;
         // A statement that was logged before had its consequences; whoever has its bytes may send it.
         if let Some(follow_up) = follows.filter(|_| logged.appended) {
             Box::pin(self.follow_up(follow_up)).await;
@@ -91,41 +91,54 @@ impl RegistrationService {
         Ok(logged)
     }
 
-    async fn append_judged(
-        &self,
-        (candidate, amended): (Candidate, Option<Uuid>),
-        statement: &SignedStatement,
-        (payload, facts): Attached<'_>,
-    ) -> Result<Logged, ServiceError> {
-        let candidate = self.releases.keep_signed_facts(candidate, facts).await?;
-        match self.kernel.append_amending(candidate, amended).await {
-            Err(LogError::Stale(changed)) => {
-                Box::pin(self.judge_again(changed, statement, (payload, facts))).await
-            }
-            result => Ok(result?),
+    pub(super) async fn count_against_quota(&self, issuer: Thumbprint) -> Result<(), ServiceError> {
+        if self.kernel.quotas().requests_per_second.is_some() {
+            let signer = self.kernel.key(issuer).await?;
+            Box::pin(self.clearance.identity.admit_statement(&signer)).await?;
         }
+        Ok(())
+    }
+
+    /// Appends all entries or none, and hands their payloads to the search index.
+    pub(super) async fn append(&self, judged: Vec<Judged>) -> Result<Vec<Logged>, LogError> {
+        let (entries, indexed): (_, Vec<_>) =
+            judged.into_iter().map(|it| ((it.candidate, it.amended), it.indexed)).unzip();
+        let logged = self.kernel.append_all(entries).await?;
+        for (entry, indexed) in logged.iter().zip(indexed) {
+            if let Some((payload, bytes)) = indexed.filter(|_| entry.appended) {
+                self.intake.offer_to_index(entry.index, payload, bytes);
+            }
+        }
+        Ok(logged)
     }
 
     /// Something changed between judgement and transaction: judges once more, on what holds now.
     async fn judge_again(
         &self,
-        precondition: Precondition,
-        statement: &SignedStatement,
-        (payload, facts): Attached<'_>,
-    ) -> Result<Logged, ServiceError> {
-        self.kernel.forget_key(statement.header().issuer);
+        changed: Precondition,
+        received: &Received,
+    ) -> Result<Vec<Logged>, ServiceError> {
+        self.reload_after(&changed, received.statement.header().issuer).await?;
+        let judged = self.judge(received, self.verify(received).await?).await?;
+        match self.append(vec![judged]).await {
+            Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),
+            result => Ok(result?),
+        }
+    }
+
+    /// Reloads the cached key and policies after a precondition has failed.
+    pub(super) async fn reload_after(
+        &self,
+        precondition: &Precondition,
+        issuer: Thumbprint,
+    ) -> Result<(), ServiceError> {
+        self.kernel.forget_key(issuer);
         if let Precondition::Policy { .. } = precondition {
             // The new rules are logged, and in force in a moment.
             tokio::time::sleep(POLICY_CHANGE).await;
         }
-        self.kernel.refresh().await?;
         tracing::debug!(?precondition, "a precondition changed; evaluating again");
-        let (candidate, amended) = self.judge(statement, payload).await?;
-        let candidate = self.releases.keep_signed_facts(candidate, facts).await?;
-        match self.kernel.append_amending(candidate, amended).await {
-            Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),
-            result => Ok(result?),
-        }
+        self.kernel.refresh().await
     }
 
     pub(super) fn refuse_stale(&self, issued_at: i64) -> Result<(), ServiceError> {
@@ -194,7 +207,7 @@ impl RegistrationService {
     }
 
     /// Why a precondition failed twice in a row.
-    async fn explain(&self, failed: Precondition) -> Result<ServiceError, ServiceError> {
+    pub(super) async fn explain(&self, failed: Precondition) -> Result<ServiceError, ServiceError> {
         Ok(match failed {
             Precondition::SubmissionOf { submission, owner, .. } => {
                 match self.kernel.ledger.submission(submission).await? {

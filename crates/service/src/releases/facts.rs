@@ -7,12 +7,13 @@ use attestry_log::Snapshot;
 use attestry_policy::clearance::AttestationKind;
 use attestry_proof::{
     cose::SignedStatement,
-    key::Thumbprint,
+    hash::Hash,
+    key::{PublicKey, SIGNATURE_BYTES, Thumbprint},
     payload::Payload,
     release::{Facts, FactsMalformed, SignedFacts},
 };
-use attestry_store::ledger::{Candidate, StoredPayload};
-use attestry_vault::{open_payload, open_signed_payload, seal_signed_payload};
+use attestry_store::ledger::StoredPayload;
+use attestry_vault::open_signed_payload;
 use uuid::Uuid;
 
 use super::ReleasesService;
@@ -36,41 +37,22 @@ fn malformed(reason: &str) -> ServiceError {
     ServiceError::Malformed { what: "facts", reason: reason.to_owned() }
 }
 
-impl ReleasesService {
-    /// Seals the contractor's signature over the facts with the payload of a judged statement, if one came with it.
-    pub(crate) async fn keep_signed_facts(
-        &self,
-        mut candidate: Candidate,
-        signed: Option<&SignedFacts>,
-    ) -> Result<Candidate, ServiceError> {
-        let (Some(signed), StoredPayload::Sealed { under: Some(under), body }) =
-            (signed, &mut candidate.payload)
-        else {
-            return Ok(candidate);
-        };
-        let (key, digest) =
-            (self.kernel.vault.existing_key(*under).await?, candidate.payload_digest);
-        let payload = open_payload(&key, *under, &digest, body)?;
-        if Facts::of(&Payload::parse(&payload, true)?).as_ref() != Some(&signed.facts) {
-            return Err(malformed("they are not those of the payload"));
-        }
-        let (issuer, message) = (
-            self.kernel.key(candidate.issuer).await?.key,
-            signed.facts.to_be_signed(candidate.leaf_hash),
-        );
-        let signature =
-            signed.by_contractor.filter(|signature| issuer.verify(&message, signature).is_ok());
-        let signature = signature
-            .ok_or_else(|| malformed("they are not signed by the issuer of the statement"))?;
-        *body = seal_signed_payload(
-            &key,
-            &*self.kernel.entropy,
-            (*under, &digest),
-            (&payload, &signature),
-        )?;
-        Ok(candidate)
+/// Returns the contractor's signature over the facts, if they are those of the payload and the statement's issuer signed them.
+pub(crate) fn verify_facts(
+    signed: &SignedFacts,
+    payload: &Payload,
+    leaf_hash: Hash,
+    issuer: &PublicKey,
+) -> Result<[u8; SIGNATURE_BYTES], ServiceError> {
+    if Facts::of(payload).as_ref() != Some(&signed.facts) {
+        return Err(malformed("they are not those of the payload"));
     }
+    let message = signed.facts.to_be_signed(leaf_hash);
+    let signature = signed.by_contractor.filter(|it| issuer.verify(&message, it).is_ok());
+    signature.ok_or_else(|| malformed("they are not signed by the issuer of the statement"))
+}
 
+impl ReleasesService {
     /// What consumers get of the attestations about a member, one after the other: each signed envelope with its
     /// receipt and facts, and never its payload. Also answers with the keys that signed them.
     pub(super) async fn released_attestations(

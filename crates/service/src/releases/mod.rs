@@ -4,7 +4,7 @@ pub mod agreements;
 mod create;
 mod evidence;
 mod facade;
-mod facts;
+pub(crate) mod facts;
 mod links;
 mod narrowed;
 mod notify;

@@ -25,7 +25,7 @@ use crate::{App, AppState, backlog::Backlog};
 pub const BULK_STATEMENTS_MAX: usize = 256;
 /// Largest body of a bulk request.
 pub const BULK_BYTES_MAX: usize = 16 << 20;
-const COSE_SEQUENCE: &str = "application/cose-seq";
+pub(super) const COSE_SEQUENCE: &str = "application/cose-seq";
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
