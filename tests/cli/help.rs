@@ -237,6 +237,13 @@ fn a_measurement_is_one_object() {
     for name in ["entries_per_second", "latency_ms_p50", "latency_ms_p99", "bytes_per_entry"] {
         assert!(report[name].as_f64().is_some_and(|number| number > 0.0), "{name}: {report}");
     }
+    let run =
+        attestry(&["--json", "bench", "submissions", "--submissions", "3", "--connections", "2"]);
+    let report = run.exits(DONE).json();
+    assert!(
+        report["entries"] == 21 && report["searchable_share_of_bound"].as_f64() > Some(0.0),
+        "{report}"
+    );
     let run = attestry(&["--json", "bench", "intake", "--submissions", "2", "--memo-every", "0"]);
     assert_eq!(run.exits(DONE).json()["cleared"], 2);
     let run = attestry(&["--json", "bench", "content", "--documents", "3", "--queries", "2"]);

@@ -36,7 +36,7 @@ use crate::cli::{
 /// Contractors who sign in turn.
 const CONTRACTORS: usize = 8;
 /// Time for which strict verification is measured.
-const STRICT_TIME: Duration = Duration::from_millis(700);
+pub(super) const STRICT_TIME: Duration = Duration::from_millis(700);
 const KEY_SET_PATH: &str = "/.well-known/scitt-keys";
 
 /// How much to send.

@@ -33,9 +33,18 @@ impl Subject {
     /// # Errors
     /// See [`ServiceProcess::start`].
     pub fn start(&self, data: &Path) -> Result<ServiceProcess, Failure> {
+        self.start_with(data, &[])
+    }
+
+    /// The same, with further flags of `serve`.
+    pub(super) fn start_with(
+        &self,
+        data: &Path,
+        flags: &[&str],
+    ) -> Result<ServiceProcess, Failure> {
         match &self.service {
-            Some(program) => ServiceProcess::run(program, data, self.database.as_deref(), &[]),
-            None => ServiceProcess::start_on(data, self.database.as_deref()),
+            Some(program) => ServiceProcess::run(program, data, self.database.as_deref(), flags),
+            None => ServiceProcess::start_with(data, self.database.as_deref(), flags),
         }
     }
 }

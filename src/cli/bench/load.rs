@@ -10,7 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use attestry_api::registration::statements::BulkResult;
+use attestry_api::registration::statements::{BulkResult, Registered};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use bytes::{Bytes, BytesMut};
 use http::{Request, StatusCode, header};
@@ -29,13 +29,19 @@ pub enum Shape {
     Single,
     /// So many in each request to `/api/v1/statements`, answered with as many results.
     Bulk(usize),
+    /// A submission of so many in each request to `/api/v1/attestations`.
+    Atomic(usize),
+    /// A submission of so many in consecutive requests to `/api/v1/statements`.
+    Serial(usize),
 }
 
 impl Shape {
     const fn statements(self) -> usize {
         match self {
             Self::Single => 1,
-            Self::Bulk(statements) => statements,
+            Self::Bulk(statements) | Self::Atomic(statements) | Self::Serial(statements) => {
+                statements
+            }
         }
     }
 }
@@ -58,7 +64,7 @@ pub struct Load {
 pub struct Taken {
     /// From the first request to the last verified receipt.
     pub elapsed: Duration,
-    /// One per request: until the whole answer was there.
+    /// One per request or submission: until the whole answer was there.
     pub latencies: Latencies,
 }
 
@@ -100,22 +106,34 @@ impl Load {
             let Some(sent) = self.statements.get(from..to).filter(|sent| !sent.is_empty()) else {
                 return Ok(latencies);
             };
-            let request = self.request(sent)?;
-            let started = Instant::now();
-            let body = exchange(&mut sender, request).await?;
-            latencies.add(started.elapsed());
-            self.check(sent, &body)?;
+            let mut waited = Duration::ZERO;
+            for sent in sent.chunks(if matches!(self.shape, Shape::Serial(_)) { 1 } else { step }) {
+                let request = self.request(sent)?;
+                let started = Instant::now();
+                let body = exchange(&mut sender, request).await?;
+                waited += started.elapsed();
+                self.check(sent, &body)?;
+            }
+            latencies.add(waited);
         }
     }
 
     fn request(&self, sent: &[Prepared]) -> Result<Request<Full<Bytes>>, Failure> {
         let (path, content_type, body) = match (self.shape, sent) {
             (Shape::Single, [only]) => ("/entries", "application/cose", only.bytes.clone()),
-            _ => {
+            (Shape::Serial(_), [only]) => {
+                ("/api/v1/statements", "application/cose", only.bytes.clone())
+            }
+            (shape, _) => {
                 let mut body =
                     BytesMut::with_capacity(sent.iter().map(|one| one.bytes.len()).sum());
                 sent.iter().for_each(|one| body.extend_from_slice(&one.bytes));
-                ("/api/v1/statements", "application/cose-seq", body.freeze())
+                let path = if matches!(shape, Shape::Atomic(_)) {
+                    "/api/v1/attestations"
+                } else {
+                    "/api/v1/statements"
+                };
+                (path, "application/cose-seq", body.freeze())
             }
         };
         Request::post(path)
@@ -129,7 +147,15 @@ impl Load {
         if let (Shape::Single, [only]) = (self.shape, sent) {
             return self.receipts.check(body, &only.leaf);
         }
-        let results: Vec<BulkResult> = serde_json::from_slice(body).map_err(Failure::service)?;
+        let results: Vec<BulkResult> = match self.shape {
+            Shape::Serial(_) => {
+                serde_json::from_slice(body).map(|one| vec![BulkResult::Registered(one)])
+            }
+            Shape::Atomic(_) => serde_json::from_slice(body)
+                .map(|all: Vec<Registered>| all.into_iter().map(BulkResult::Registered).collect()),
+            Shape::Single | Shape::Bulk(_) => serde_json::from_slice(body),
+        }
+        .map_err(Failure::service)?;
         if results.len() != sent.len() {
             let (found, required) = (results.len(), sent.len());
             return Err(Failure::refused(format!(

@@ -7,6 +7,7 @@ mod append;
 mod child;
 mod combined;
 mod content;
+mod declaration;
 mod drafts;
 mod erase;
 mod fill;
@@ -27,6 +28,7 @@ mod search;
 mod similar;
 mod soak;
 mod statements;
+mod submissions;
 mod takedown;
 mod verify;
 
@@ -39,6 +41,8 @@ use super::output::{Failure, Output};
 pub enum Command {
     /// Register statements over HTTP with a temporary service, and verify every receipt.
     Append(append::Arguments),
+    /// Register whole submissions as the browser signs them, until they are searchable.
+    Submissions(submissions::Arguments),
     /// Take whole submissions of Office files through upload, scan, indexing, review and clearance.
     Intake(intake::Arguments),
     /// Run a mixed load for a long time, then overload the service; fails on errors or growing memory.
@@ -73,6 +77,7 @@ pub enum Command {
 pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Append(arguments) => append::run(&arguments, output),
+        Command::Submissions(arguments) => submissions::run(&arguments, output),
         Command::Intake(arguments) => intake::run(&arguments, output),
         Command::Soak(arguments) => soak::run(&arguments, output),
         Command::Monitor(arguments) => monitor::run(&arguments, output),
