@@ -18,7 +18,7 @@ use crate::cli::{
 };
 
 /// How a registration begins on the wire.
-const REGISTRATION: &[u8] = b"POST /api/v1/statements ";
+const REGISTRATION: &[u8] = b"POST /api/v1/attestations ";
 const LOOPBACK: &str = "127.0.0.1:0";
 
 /// Hands on connections until it is cut in the middle of so many registrations.
@@ -79,10 +79,10 @@ fn a_submission_continues_where_the_service_died() {
     let cable = Cable::lay();
     let scene = Scene::with(&["--listen", &cable.to, "--public-url", &cable.url]);
     let before = scene.entries();
-    cable.cut_after(3);
+    cable.cut_after(0);
     let broken = scene.submit(&scene.url(), "out", &["--yes"]).exits(SERVICE);
     assert!(broken.stderr.contains("cannot be reached"), "{broken:?}");
-    assert_eq!(scene.entries(), before + 3, "some of it is logged");
+    assert_eq!(scene.entries(), before, "none of it is logged");
     let signed = names(&scene.path("out/signed"));
     assert_eq!(signed.len(), 7, "all of it is signed");
     assert!(names(&scene.path("out")).iter().all(|name| !name.starts_with("statements/")));

@@ -3,6 +3,7 @@
 #![forbid(unsafe_code)]
 
 mod approvals;
+mod attestations;
 mod audit;
 mod clearance;
 pub mod failure;

@@ -14,8 +14,9 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
     let body = response.bytes().await.unwrap_or_default();
     let problem: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
     let text = |member: &str| problem.get(member).and_then(|value| value.as_str());
+    let statement = problem["statement"].as_u64().and_then(|it| it.try_into().ok());
     if let Some(denial) = text("detail").and_then(Denial::parse) {
-        return Failure::refused(denied(denial)).with_status(status);
+        return Failure::refused(denied(denial)).with_status(status).with_statement(statement);
     }
     let kind = text("type").and_then(|kind| kind.strip_prefix(PROBLEM));
     let detail = match (kind.and_then(|kind| reworded(kind, clock_ahead_s)), text("detail")) {
@@ -34,7 +35,7 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
     } else {
         Failure::refused(message)
     };
-    failure.with_status(status)
+    failure.with_status(status).with_statement(statement)
 }
 
 /// A denial in plain words, then the identifiers that `attestry policy explain` uses.

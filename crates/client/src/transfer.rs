@@ -77,7 +77,9 @@ fn is_safe_to_repeat(request: &Request) -> bool {
 }
 
 fn is_registration(request: &Request) -> bool {
-    request.url().path().ends_with("/api/v1/statements")
+    ["/api/v1/attestations", "/api/v1/statements"]
+        .iter()
+        .any(|path| request.url().path().ends_with(path))
 }
 
 async fn attempt(
@@ -175,6 +177,7 @@ mod tests {
             (post("/api/v1/invitations").bearer_auth("token"), vec![502, 401], 502),
             (post("/api/v1/statements"), vec![502, 502, 502], 502),
             (post("/api/v1/statements"), vec![503], 503),
+            (post("/api/v1/attestations"), vec![502, 201], 201),
             (post("/api/v1/notices"), vec![502], 502),
             (post("/api/v1/statements"), vec![429, 201], 201),
             (post("/api/v1/invitations").bearer_auth("token"), vec![429], 429),

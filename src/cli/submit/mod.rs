@@ -332,12 +332,11 @@ pub(super) async fn deliver(
     for (commitment, openings) in &prepared.manifests {
         client.put_manifest(prepared.id, *commitment, *openings).await?;
     }
-    let mut places = Vec::with_capacity(prepared.statements.len());
+    let mut statements = Vec::with_capacity(prepared.statements.len());
     for (statement, payload) in &prepared.statements {
-        let bytes = super::facts::for_registration(client.signer()?, statement, payload)?;
-        places.push(client.register(bytes).await?.index);
+        statements.push(super::facts::for_registration(client.signer()?, statement, payload)?);
     }
-    Ok(places)
+    Ok(client.register_attestations(&statements).await?.iter().map(|it| it.index).collect())
 }
 
 async fn send(

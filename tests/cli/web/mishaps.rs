@@ -45,12 +45,16 @@ const OTHER_FILES: &str = r#"
         made.statements[3].bytes = made.statements[3].bytes.replace(/"commitment":"\w+"/, `"commitment":"${'0'.repeat(64)}"`);
         return Response.json(made);
     }"#;
-/// One statement arrives, and the line is cut once.
-const CUT_AFTER_ONE: &str = "
+/// The statements arrive, but their receipts do not.
+const LOSE_RECEIPTS: &str = "
     const asIs = window.fetch;
-    let sent = 0;
     window.fetch = (path, request) =>
-        path === '/api/v1/statements' && ++sent === 2 ? Promise.reject(new TypeError('cut')) : asIs(path, request)";
+        asIs(path, request).then(it => path === '/api/v1/attestations' ? Promise.reject(new TypeError('cut')) : it)";
+/// Notes the last word in the path of each request.
+const NOTE_REQUESTS: &str = "
+    const asIs = window.fetch;
+    window.requests = [];
+    window.fetch = (path, request) => (requests.push(path.split('/').findLast(it => it.length < 20)), asIs(path, request))";
 
 /// Drops a folder with another one in it, as browsers hand them to a page: they tell a part at a time.
 const DROP_FOLDER: &str = "
@@ -341,22 +345,42 @@ fn nothing_is_signed_but_what_was_answered_last() {
     // Counsel adds a question: the service refuses an attestation without its answer, and the page then asks it.
     policies.edit("questions.toml", "ask = []", r#"ask = ["role"]"#);
     reload(&scene, "in-force");
+    let entries = scene.entries();
+    browser.run(NOTE_REQUESTS);
     browser.click("#sign");
     says(&site, "this program requires an answer for");
-    site.complaints().retain(|it| !it.contains("/api/v1/statements "));
-    // The log has a part of it, so it is no longer new work.
+    site.refused(400, "/api/v1/attestations");
+    assert_eq!(
+        browser.run("return requests"),
+        json!(["files", "manifests", "manifests", "attestations"])
+    );
+    assert_eq!(scene.entries(), entries);
+    site.go(NEW);
+    begins(&site);
+    site.complaints().retain(|it| !it.contains("a status of 404"));
+    go_to(&site, "employer");
+    answer(&site, "role=Analyst");
+    drafts(&site, "Analyst");
+
+    // Without a session, nothing is logged until the key is unlocked again.
+    site.end_session();
+    browser.click("#sign");
+    says(&site, "Your session has ended");
+    assert_eq!(scene.entries(), entries);
+    browser.wait("return document.getElementById('key-needed').checkVisibility()");
+    browser.choose("#key-file", scene.key("cara").as_ref());
+    browser.wait("return document.getElementById('key-needed').hidden");
+    site.complaints()
+        .retain(|it| !it.contains("a status of 401") && !it.contains("a status of 403"));
+    browser.run(LOSE_RECEIPTS);
+    browser.click("#sign");
+    says(&site, "cannot be reached");
+    // The log has it, so it is no longer new work.
     site.go(NEW);
     begins(&site);
     browser.click("#unfinished a");
     site.browser.wait("return location.pathname.endsWith('/amend')");
     begins(&site);
-    site.press("#describe > a.button", "About this job");
-    answer(&site, "role=Analyst");
-    drafts(&site, "Analyst");
-
-    browser.run(CUT_AFTER_ONE);
-    browser.click("#sign");
-    says(&site, "cannot be reached");
     go_to(&site, "work");
     answer(&site, "consent-training=refused");
     drafts(&site, r#""training":"refused""#);

@@ -6,10 +6,8 @@ const { audience, receiptKey, thumbprint, offline } = toSign.dataset;
 let key;
 // Whether it was unlocked on this page. One that was kept is good as long as the session.
 let isKeyChosen = false;
-// What some pages do once everything is signed, and before the log gets it.
-let beforeLog = async () => {};
-// And once all of it is in the log, by receipts that were checked.
-let afterLog = async () => {};
+// Set by the submit page: `upload` runs between signing and logging, and `finish` after the last receipt.
+let submitting;
 
 // Loads the code that unlocks a key, which most visits do not need.
 let unlocking;
@@ -69,39 +67,44 @@ async function signed(shown) {
 const TOO_OLD = "urn:attestry:problem:stale-iat";
 
 // What was signed too long ago is not in the log, or it would have been found there: it is signed anew.
-async function registered(shown) {
-  const place = { audience, receiptKey, offline };
+async function registered(group) {
+  const send = () => register(group.map((shown) => statements.get(shown)), { audience, receiptKey, offline });
   try {
-    return await register(statements.get(shown), place);
+    return await send();
   } catch (error) {
     if (error.type !== TOO_OLD) throw error;
   }
-  statements.set(shown, await signed(shown));
-  return register(statements.get(shown), place);
+  for (const shown of group) statements.set(shown, await signed(shown));
+  return send();
+}
+
+/** @type {(shown: HTMLElement, index: number) => void} */
+function showEntry(shown, index) {
+  shown.dataset.entry = index;
+  const item = document.createElement("li");
+  const link = document.createElement("a");
+  link.href = `/log/${index}`;
+  link.textContent = `${shown.querySelector("h2").textContent} (${index})`;
+  item.append(link);
+  at("entries").append(item);
 }
 
 async function signAll() {
-  // The service leads whoever is signed in away from there.
-  if (!isKeyChosen && (await fetch("/sign-in", { redirect: "manual" }).catch(() => null))?.ok) key = undefined;
+  // The service leads whoever is signed in away from there. An upload checks the session by itself.
+  if (!isKeyChosen && !submitting && (await fetch("/sign-in", { redirect: "manual" }).catch(() => null))?.ok) key = undefined;
   require(key !== undefined, toSign.dataset.over);
   const all = [...toSign.querySelectorAll(".statement")];
   for (const shown of all) {
     if (!statements.has(shown) && shown.dataset.follows === undefined) statements.set(shown, await signed(shown));
   }
-  await beforeLog();
-  for (const shown of all) {
-    if (shown.dataset.entry !== undefined) continue;
-    if (!statements.has(shown)) statements.set(shown, await signed(shown));
-    const index = await registered(shown);
-    shown.dataset.entry = index;
-    const item = document.createElement("li");
-    const link = document.createElement("a");
-    link.href = `/log/${index}`;
-    link.textContent = `${shown.querySelector("h2").textContent} (${index})`;
-    item.append(link);
-    at("entries").append(item);
+  await submitting?.upload();
+  for (const group of submitting ? [all] : all.map((shown) => [shown])) {
+    const [first] = group;
+    if (first.dataset.entry !== undefined) continue;
+    if (!statements.has(first)) statements.set(first, await signed(first));
+    (await registered(group)).forEach((index, position) => showEntry(group[position], index));
   }
-  await afterLog();
+  await submitting?.finish();
   // What the form had (typed.js) is said.
   sessionStorage.removeItem("typed");
   if (document.querySelector("[data-advance]")) return location.replace(at("next").href);

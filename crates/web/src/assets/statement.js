@@ -51,16 +51,25 @@ async function signStatement(key, { subject, audience, payload, facts }) {
   return attaching(...attached, [cborText("attestry-payload"), cborBytes(payload)]);
 }
 
-// Sends a signed statement and follows its receipt to the root that the log signed. Sent again, it has the same place.
-async function register(statement, { audience, receiptKey, offline }) {
-  const headers = { accept: "application/json", "content-type": "application/cose" };
-  const answer = await fetch("/api/v1/statements", { method: "POST", headers, body: statement }).catch(() => null);
+/**
+ * Registers one statement, or a submission's attestations atomically, and verifies the receipts. It is safe to repeat.
+ * @param {Uint8Array[]} sent
+ * @param {{audience: string, receiptKey: string, offline: string}} log
+ * @returns {Promise<number[]>} Their positions in the log.
+ */
+async function register(sent, { audience, receiptKey, offline }) {
+  const [route, type] = sent.length > 1 ? ["attestations", "cose-seq"] : ["statements", "cose"];
+  const headers = { accept: "application/json", "content-type": `application/${type}` };
+  const answer = await fetch(`/api/v1/${route}`, { method: "POST", headers, body: concat(...sent) }).catch(() => null);
   require(answer !== null, offline);
   const said = await answer.json().catch(() => ({}));
   if (!answer.ok) throw Object.assign(new Fault(problemText(said) ?? `${answer.status}`), { type: said.type });
-  const parsed = await parseStatement(statement, "the statement");
   const key = await keyOf(hashOfBase64url(receiptKey), "the receipt key");
-  const place = await verifyReceipt(bytesOfBase64(said.receipt), parsed, key, audience);
-  require(place.index === said.index, "the receipt is for another entry");
-  return said.index;
+  return Promise.all(sent.map(async (statement, position) => {
+    const { receipt, index } = [said].flat()[position] ?? {};
+    require(receipt !== undefined, offline);
+    const place = await verifyReceipt(bytesOfBase64(receipt), await parseStatement(statement, "the statement"), key, audience);
+    require(place.index === index, "the receipt is for another entry");
+    return index;
+  }));
 }

@@ -185,8 +185,8 @@ async function upload() {
   let sent = 0;
   await sendFiles(blobs, (/** @type {number} */ bytes) => {
     at("sign-status").textContent = say("submit-sending", Math.floor((100 * (sent += bytes)) / total));
-  });
-  for (const list of lists) await askJson(place(`manifests/${list.commitment}`), { openings: list.sha256 }, "PUT");
+  }, !draft.isSent && !start.earlier && !start.handed);
+  await Promise.all(lists.map((list) => askJson(place(`manifests/${list.commitment}`), { openings: list.sha256 }, "PUT")));
   draft.isSent = true;
   await save();
   at("sign-status").textContent = at("to-sign").dataset.busy ?? "";

@@ -12,7 +12,7 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  * @property {string} page
  * @property {string} submission
  * @property {number} changed
- * @property {boolean} isSent Whether the log may have some of its statements.
+ * @property {boolean} isSent Whether the log may have its statements.
  * @property {Replies} replies
  * @property {string} request The pasted task request.
  * @property {string} names Client names, as typed.

@@ -108,9 +108,11 @@ function sendPack(pack) {
 }
 
 // Sends these files, by digest; `told` hears of bytes that are there.
-async function sendFiles(files, told) {
+async function sendFiles(files, told, isNew = false) {
   const { packBytes, packedBytes, packedFiles } = form.dataset;
-  const absent = await missing([...files.keys()]);
+  // Small files of a new submission are sent without asking, which saves a round trip.
+  const isSmall = [...files.values()].reduce((sum, { size }) => sum + size + FRAME_BYTES, 0) <= FIRST_BYTES;
+  const absent = isNew && isSmall ? files : await missing([...files.keys()]);
   const small = [];
   for (const [digest, file] of files) {
     if (!absent.has(digest)) told(file.size);

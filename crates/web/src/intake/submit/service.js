@@ -81,8 +81,8 @@ function place(rest) {
 }
 
 // Sets what happens between signing and logging, and after the last receipt (sign.js).
-function whenSigning(before, after) {
-  [beforeLog, afterLog] = [before, after];
+function whenSigning(upload, finish) {
+  submitting = { upload, finish };
 }
 
 export {
