@@ -11,6 +11,7 @@ use std::{
 use attestry_proof::{
     cose::ContentType,
     hash::Hash,
+    manifest::Manifest,
     payload::Payload,
     size::{LeafIndex, TreeSize},
 };
@@ -18,7 +19,8 @@ use attestry_store::{
     ledger::{EntryRecord, StoredPayload},
     legal::search::{Progress, Term},
 };
-use attestry_vault::{KeysError, SubmissionKey, open_payload};
+use attestry_vault::{KeysError, SubmissionKey, VaultError, open_payload};
+use futures_util::future::join_all;
 use uuid::Uuid;
 
 use super::{IntakeService, recent::RecentPayloads, scan::malformed, words::words};
@@ -32,6 +34,9 @@ const NEWEST_WITHIN: Duration = Duration::from_secs(2);
 const TERMS_AT_ONCE: usize = 32_768;
 /// Payloads are read in groups of about this many bytes.
 const BYTES_AT_ONCE: usize = 512 << 10;
+/// Short file lists are fetched concurrently, since each takes several round trips.
+const LISTS_AT_ONCE: usize = 8;
+const SHORT_LIST_BYTES_MAX: u64 = 16 << 10;
 /// Lines of a summary that are random numbers: their parts are no words, and each would be a row of its own.
 const RANDOM: [&str; 2] = ["Submission", "Salt"];
 /// Whose key the terms are made with: that of an id nobody has.
@@ -68,6 +73,13 @@ struct Listed {
     submission: Uuid,
     index: LeafIndex,
     commitment: Hash,
+}
+
+enum Fetched {
+    Absent,
+    Short(Manifest),
+    /// The hash of its openings. Only one long list is in memory at a time.
+    Long(Hash),
 }
 
 /// Terms of submissions, as they are collected.
@@ -115,10 +127,7 @@ impl IntakeService {
             let lists;
             (lists, collected) =
                 tokio::task::spawn_blocking(read).await.map_err(|error| malformed(&error))?;
-            for Listed { submission, index, commitment } in lists {
-                let added = self.collect_files(submission, commitment, &mut collected).await;
-                skip_damaged(submission, index, added)?;
-            }
+            self.collect_lists(&lists, &mut collected).await?;
             if collected.terms.len() >= TERMS_AT_ONCE {
                 self.keep_terms(&mut collected).await?;
             }
@@ -238,19 +247,54 @@ impl IntakeService {
         Ok(size.0.saturating_sub(next))
     }
 
+    /// Adds the names and hashes of the listed files, and queues their contents for indexing.
+    async fn collect_lists(
+        &self,
+        lists: &[Listed],
+        collected: &mut Collected,
+    ) -> Result<(), ServiceError> {
+        let mut submissions = Vec::from_iter(lists.iter().map(|it| it.submission));
+        submissions.dedup();
+        if let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) {
+            texts.note_all_due(&submissions).await?;
+        }
+        for some in lists.chunks(LISTS_AT_ONCE) {
+            let fetched = join_all(some.iter().map(|list| self.fetch_list(list))).await;
+            for (&Listed { submission, index, .. }, list) in some.iter().zip(fetched) {
+                let added = async { self.collect_files(submission, list?, collected).await };
+                skip_damaged(submission, index, added.await)?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn fetch_list(&self, list: &Listed) -> Result<Fetched, ServiceError> {
+        let Some(record) = self.kernel.ledger.manifest(list.submission, list.commitment).await?
+        else {
+            return Ok(Fetched::Absent);
+        };
+        let file = self.kernel.vault.open_file(list.submission, record.openings, None).await?;
+        if file.size > SHORT_LIST_BYTES_MAX {
+            return Ok(Fetched::Long(record.openings));
+        }
+        let manifest =
+            Manifest::parse_openings(&file.into_bytes().await.map_err(VaultError::from)?);
+        manifest
+            .map(Fetched::Short)
+            .map_err(|error| ServiceError::Openings { reason: error.to_string() })
+    }
+
     async fn collect_files(
         &self,
         submission: Uuid,
-        commitment: Hash,
+        list: Fetched,
         collected: &mut Collected,
     ) -> Result<(), ServiceError> {
-        let Some(record) = self.kernel.ledger.manifest(submission, commitment).await? else {
-            return Ok(());
+        let manifest = match list {
+            Fetched::Absent => return Ok(()),
+            Fetched::Short(manifest) => manifest,
+            Fetched::Long(openings) => self.stored_manifest(submission, openings).await?,
         };
-        if let Some(texts) = self.texts() {
-            texts.note_due(submission).await?;
-        }
-        let manifest = self.stored_manifest(submission, record.openings).await?;
         for file in manifest.files() {
             collected.add_words(submission, file.path.clone());
             collected.terms.push((file_term(&collected.key, &file.sha256), submission));

@@ -120,6 +120,19 @@ pub trait Texts: Send + Sync {
     /// Notes that a submission has new files.
     fn note_due(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>>;
 
+    /// As [`Self::note_due`], for many submissions.
+    fn note_all_due<'a>(
+        &'a self,
+        submissions: &'a [Uuid],
+    ) -> BoxFuture<'a, Result<(), StoreError>> {
+        Box::pin(async move {
+            for submission in submissions {
+                self.note_due(*submission).await?;
+            }
+            Ok(())
+        })
+    }
+
     /// The newest submissions whose files are still to be read.
     fn due(&self, limit: u32) -> BoxFuture<'_, Result<Vec<DueText>, StoreError>>;
 

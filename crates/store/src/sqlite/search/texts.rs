@@ -94,15 +94,23 @@ impl SearchTerms {
 
 impl Texts for SearchTerms {
     fn note_due(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>> {
+        async move { self.note_all_due(&[submission]).await }.boxed()
+    }
+
+    fn note_all_due<'a>(
+        &'a self,
+        submissions: &'a [Uuid],
+    ) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin().await?;
             for sql in [
-                "INSERT INTO submissions (id) VALUES (?) ON CONFLICT DO NOTHING",
-                "INSERT INTO texts (number) SELECT number FROM submissions WHERE id = ?
-                 ON CONFLICT DO UPDATE SET version = version + 1, is_due = 1",
+                ("INSERT INTO submissions (id) VALUES ", " ON CONFLICT DO NOTHING"),
+                (
+                    "INSERT INTO texts (number) SELECT number FROM submissions WHERE id IN (VALUES ",
+                    ") ON CONFLICT DO UPDATE SET version = version + 1, is_due = 1",
+                ),
             ] {
-                let query = db::query(sql).bind(submission.as_bytes().as_slice());
-                query.execute(&mut *transaction).await?;
+                upsert_rows(&mut transaction, sql, 1, submissions, |query, id| query.bind(id.as_bytes().as_slice())).await?;
             }
             Ok(transaction.commit().await?)
         }
