@@ -262,6 +262,33 @@ fn the_second_pass_gives_the_copy_and_the_report_of_a_scanner_with_ocr() {
 }
 
 #[test]
+fn the_second_pass_gives_the_copy_of_a_scanner_with_the_name_model() {
+    use attestry_scrub::recognize::{Label, Name, Recognizer, RecognizerError};
+
+    const PEOPLE: [&str; 3] = ["Nkechi Obianuju", "Siddhanth Raghunathan", "Fenella Marchbanks"];
+    #[derive(Debug)]
+    struct Model;
+    impl Recognizer for Model {
+        fn names(&self, text: &str) -> Result<Vec<Name>, RecognizerError> {
+            let found = PEOPLE.iter().flat_map(|name| text.match_indices(name));
+            Ok(found
+                .map(|(at, name)| Name { range: at..at + name.len(), label: Label::Person })
+                .collect())
+        }
+    }
+    let original =
+        format!("We sent the report on the warehouse to {} last week.", PEOPLE.join(" and to "));
+    let service = scanner().with_recognizer(Arc::new(Model));
+    let (_, expected) = anonymize(&service, "a.txt", original.as_bytes(), json!({}));
+    let (_, first) = anonymize(&scanner(), "a.txt", original.as_bytes(), json!({}));
+    let found = Request::parse(&request("a.txt", &first, json!({}))).unwrap().second_pass(&service);
+    let (_, second) =
+        anonymize(&scanner(), "a.txt", original.as_bytes(), json!({ "secondPass": found }));
+    assert!(first != expected && second == expected, "{}", String::from_utf8_lossy(&second));
+    assert!(PEOPLE.iter().all(|name| !String::from_utf8_lossy(&second).contains(name)));
+}
+
+#[test]
 fn any_selected_text_goes_and_an_invalid_stand_in_is_named() {
     let sentence =
         "The margin fell to 4.2% (from $1,250,000), as we told the board; see \"annex 7\".";

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 use super::Request;
+use crate::Scanner;
 use crate::ocr::{Gray, Line, LineWithWords, Ocr, OcrError};
 use crate::recognize::{Label, Name, Recognizer, RecognizerError};
-use crate::{Plan, Scanner};
 
 /// Most words that are recorded. Images beyond them count as not read.
 const WORDS_MAX: usize = 200_000;
@@ -39,18 +39,27 @@ fn digest(image: &Gray) -> String {
 }
 
 impl Request<'_> {
-    /// Reads the files with the scanner's engines.
+    /// Reads the files and the title with the scanner's engines.
     #[must_use]
     pub fn second_pass(&self, scanner: &Scanner) -> SecondPass {
         let recorder = scanner.ocr.clone().map(|engine| {
             Arc::new(Recorder { engine, readings: Mutex::default(), words: AtomicUsize::new(0) })
         });
-        let scanner =
-            Scanner { ocr: recorder.clone().map(|it| it as Arc<dyn Ocr>), ..scanner.clone() };
-        let (report, _, values) = scanner.scan_unmasked(self.open_all(), &Plan::default());
-        let names = report.model_findings();
-        let names =
-            names.filter_map(|it| Some((values.get(&it.id)?.clone(), it.rule.clone()))).collect();
+        let model = scanner
+            .recognizer
+            .clone()
+            .map(|model| Arc::new(NameRecorder { model, names: Mutex::default() }));
+        let scanner = Scanner {
+            ocr: recorder.clone().map(|it| it as Arc<dyn Ocr>),
+            recognizer: model.clone().map(|it| it as Arc<dyn Recognizer>),
+            ..scanner.clone()
+        };
+        let mut files = self.open_all();
+        files.push(self.open("", self.head.title.as_bytes()));
+        let report = scanner.scan_files(files);
+        let names = model
+            .map(|it| std::mem::take(&mut *it.names.lock().unwrap_or_else(PoisonError::into_inner)))
+            .unwrap_or_default();
         let take = |it: Arc<Recorder>| {
             std::mem::take(&mut *it.readings.lock().unwrap_or_else(PoisonError::into_inner))
         };
@@ -139,6 +148,35 @@ impl Ocr for Replay {
             words,
         };
         Ok(readings.ok_or(OcrError::Unavailable)?.iter().cloned().map(line).collect())
+    }
+}
+
+/// A report omits the model's names that a rule found too, but the plan needs them as confirmation.
+#[derive(Debug)]
+struct NameRecorder {
+    model: Arc<dyn Recognizer>,
+    names: Mutex<BTreeMap<String, String>>,
+}
+
+impl Recognizer for NameRecorder {
+    fn names(&self, text: &str) -> Result<Vec<Name>, RecognizerError> {
+        let found = self.model.names(text)?;
+        let as_whole_words = |Name { range, label }: &Name| {
+            let start = text.get(..range.start)?.trim_end_matches(char::is_alphanumeric).len();
+            let end =
+                text.len() - text.get(range.end..)?.trim_start_matches(char::is_alphanumeric).len();
+            let name = text.get(start..end).filter(|name| name.len() > 1)?;
+            Some((name.to_owned(), label.wording().0.to_owned()))
+        };
+        self.names
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .extend(found.iter().filter_map(as_whole_words));
+        Ok(found)
+    }
+
+    fn skipped(&self, language: &'static str) {
+        self.model.skipped(language);
     }
 }
 
