@@ -3,7 +3,10 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use attestry_proof::{hash::Hash, key::Thumbprint};
-use attestry_store::ledger::{KeyRecord, ManifestRecord};
+use attestry_store::{
+    ledger::{KeyRecord, ManifestRecord},
+    legal::ConcernedSubmission,
+};
 use bytes::Bytes;
 use uuid::Uuid;
 
@@ -20,6 +23,11 @@ use crate::{Service, ServiceError, kernel::authorize::Action};
 delegate! {
     to intake;
 
+    #[doc(hidden)]
+    async fn other_versions(
+        &'a self,
+        concerned: &'a [ConcernedSubmission],
+    ) -> Result<Vec<(Uuid, Hash)>, ServiceError>;
     #[doc(hidden)]
     async fn path_in(&'a self, submission: Uuid, openings: Hash, file: Hash) -> Option<String>;
     #[doc(hidden)]

@@ -27,6 +27,7 @@ mod similar;
 pub mod sketch;
 pub(crate) mod texts;
 mod unscanned;
+mod versions;
 pub(crate) mod words;
 mod workers;
 

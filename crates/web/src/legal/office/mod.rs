@@ -305,6 +305,7 @@ struct CasePage<'a> {
     missing: Vec<String>,
     /// Those whose contractor cannot be e-mailed.
     without_address: Vec<Uuid>,
+    other_versions: Vec<(Uuid, attestry_proof::hash::Hash)>,
     /// Keys of contractors, each with the message that says what the case does to their name and address.
     contractors: Vec<(String, &'static str)>,
     copies: Copies,
@@ -431,6 +432,7 @@ async fn show_matter(
         copies: Copies::of(app, f, key, &told).await?,
         typed: refused.map_or_else(Typed::default, |refused| refused.typed),
         trouble,
+        other_versions: app.service.other_versions(&told.concerned).await?,
         without_address: app.service.without_address(&told.concerned).await?,
         contractors: contractors
             .iter()

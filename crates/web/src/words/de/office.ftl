@@ -42,6 +42,7 @@ step-arrived-hint = Die Fristen dieser Gegendarstellung laufen ab diesem Datum.
 step-reasons = Begründung
 step-note = Hinweis an die Beteiligten
 step-text-hint = Alle, die über diesen Schritt benachrichtigt werden, können den Text lesen.
+office-other-versions = Dies sind andere Versionen der betroffenen Dateien; dieser Fall löscht sie nicht. Um sie zu löschen, nennen Sie sie in diesem oder einem neuen Fall als betroffene Inhalte.
 step-concerned = Betroffene Inhalte
 step-concerned-hint = Geben Sie pro Zeile eine Einreichungs-ID ein. Für eine einzelne Datei ergänzen Sie dahinter ihren SHA-256-Hash.
 step-evidence = Belege

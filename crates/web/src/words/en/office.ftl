@@ -42,6 +42,7 @@ step-arrived-hint = The deadlines of this counter-notice run from this date.
 step-reasons = Statement of reasons
 step-note = Note to the parties
 step-text-hint = Everyone who is notified of this step can read this text.
+office-other-versions = These are other versions of the affected files, and this case does not erase them. To erase them, list them as affected content, in this case or a new one.
 step-concerned = Affected content
 step-concerned-hint = Enter one submission ID per line. To specify a single file, add its SHA-256 hash after the ID.
 step-evidence = Supporting documents
