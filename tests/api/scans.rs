@@ -263,10 +263,10 @@ async fn the_name_model_informs_contractor_and_reviewer_but_changes_no_report() 
     scene.attest(&work).await;
     let logged = scene.scanned(&work).await.report_sha256.0;
     assert_eq!(logged, Hash(scene.report(&work, TEXT).digest()));
-    let excerpt = found["findings"][0]["excerpt"].as_str().unwrap();
+    assert!(!found.to_string().contains("Vexlund"), "{found}");
     let plain = page("").await;
-    assert!(plain.contains("?names=true") && !plain.contains(excerpt));
-    assert!(page("?names=true").await.contains(excerpt));
+    assert!(plain.contains("?names=true") && !plain.contains("Vexlund"));
+    assert!(page("?names=true").await.contains(">Vexlund</code>"));
 
     server.service.set_name_model(None);
     assert!(page("?names=true").await.contains("No name model is installed"));

@@ -158,4 +158,56 @@ async fn an_example_finds_its_edited_copy_until_that_is_erased() {
     assert!(ids(&search(&scene, &scene.first, like).await).is_empty());
     assert!(ids(&by_words(&scene, "word123").await).is_empty());
     assert_eq!(ids(&by_words(&scene, "heronsgate").await), [copy.id], "the other file stays");
+
+    let page = async |by: &Member, path: String| {
+        let cookie = crate::api::sessions::sign_in(&scene.server, by).await.cookie();
+        String::from_utf8(
+            scene.server.get(path).header("cookie", cookie).send().await.status(200).body,
+        )
+        .unwrap()
+    };
+    let amend = page(&scene.owner, format!("/submissions/{}/amend", copy.id)).await;
+    assert!(
+        amend.contains("erased and are left out: <bdi>copy.html</bdi>")
+            && amend.contains("notes.txt"),
+        "{amend}"
+    );
+    assert_eq!(amend.matches("copy.html").count(), 1);
+    let review = page(&scene.first, format!("/review/{}", copy.id)).await;
+    assert!(
+        review.contains("copy.html</bdi> <span class=\"tag erased\">")
+            && review.contains("notes.txt</a>"),
+        "{review}"
+    );
+}
+
+#[tokio::test]
+async fn a_case_names_the_other_versions_of_a_file_until_they_are_erased() {
+    let scene = Scene::new().await;
+    let (server, id) = (&scene.server, crate::api::support::new_id());
+    for text in ["first", "second"] {
+        let notes = text.to_uppercase();
+        let sides = [
+            &[("request.txt", &b"Please do it."[..])][..],
+            &[("memo.txt", text.as_bytes()), ("notes.txt", notes.as_bytes())],
+        ];
+        let Ok(work) = Work::under(id, server, &scene.owner, sides).await else {
+            panic!("the files were refused")
+        };
+        work.attest(server, &scene.owner).await;
+    }
+    let line = |text: &str| format!("{id} {}", Hash::of(text.as_bytes()));
+    let cookie = crate::api::sessions::sign_in(server, &scene.first).await.cookie();
+    for (erased, left) in [("second", vec!["first"]), ("first", vec![])] {
+        let case = scene.objected_to(&[line(erased)]).await;
+        scene.reaches(case, "closed").await;
+        let page =
+            server.get(format!("/cases/{case}")).header("cookie", &cookie).send().await.status(200);
+        let page = String::from_utf8(page.body).unwrap();
+        let is_named = |text: &&str| page.contains(&format!("<li><code>{}</code>", line(text)));
+        assert_eq!(
+            Vec::from_iter(["first", "second", "FIRST", "SECOND"].into_iter().filter(is_named)),
+            left
+        );
+    }
 }

@@ -46,7 +46,7 @@ const OTHER_FILES: &str = r#"
         return Response.json(made);
     }"#;
 /// The statements arrive, but their receipts do not.
-const LOSE_RECEIPTS: &str = "
+pub const LOSE_RECEIPTS: &str = "
     const asIs = window.fetch;
     window.fetch = (path, request) =>
         asIs(path, request).then(it => path === '/api/v1/attestations' ? Promise.reject(new TypeError('cut')) : it)";
@@ -327,7 +327,8 @@ fn nothing_is_signed_but_what_was_answered_last() {
     let browser = &site.browser;
     site.sign_in(NEW, &scene.key("cara"));
     begins(&site);
-    describe(&site, &scene, ("memo.txt", "A memo.\n"));
+    describe(&site, &scene, ("Brinewell memo.txt", "A memo.\n"));
+    answer(&site, "names=Brinewell");
     browser.click("#anonymize-go");
     is_anonymized(&site);
     answer(&site, &format!("{ANSWERS}|{CONSENT}"));
@@ -378,9 +379,22 @@ fn nothing_is_signed_but_what_was_answered_last() {
     // The log has it, so it is no longer new work.
     site.go(NEW);
     begins(&site);
-    browser.click("#unfinished a");
-    site.browser.wait("return location.pathname.endsWith('/amend')");
+    says(&site, "you need not sign it again");
+    site.press("#received a", "Your submission");
+    site.go(&format!("{}/amend", site.path()));
     begins(&site);
+    says(&site, "memo.txt");
+    choose(&site, "deliverable", &scene.path("Brinewell memo.txt"));
+    says(&site, "Replaced by its original");
+    assert_eq!(
+        browser
+            .run("return document.querySelectorAll('[data-part=deliverable] .chosen li').length"),
+        json!(1)
+    );
+    go_to(&site, "anonymize");
+    browser.click("#anonymize-go");
+    is_anonymized(&site);
+    answer(&site, CONSENT);
     go_to(&site, "work");
     answer(&site, "consent-training=refused");
     drafts(&site, r#""training":"refused""#);

@@ -78,7 +78,30 @@ fn parties_are_merged_and_keep_their_stand_ins_in_an_amendment() {
     // The earlier copies are clean now, but what was removed from them still counts.
     assert_eq!(browser.text(CLEANED), cleaned);
 
-    site.end_session();
+    // An amendment whose receipts were lost is not restored as a draft.
+    answer_all(&site);
+    browser.run(super::mishaps::LOSE_RECEIPTS);
+    browser.click("#sign");
+    says(&site, "cannot be reached");
+    site.go(&format!("/submissions/{id}/amend"));
+    begins(&site);
+    says(&site, "later.txt");
+    assert_eq!(
+        browser.run("return document.querySelector('[name^=consent]:checked')"),
+        json!(null)
+    );
+
+    // Revoking a key ends its session, and unlocking it again would not help.
+    go_to(&site, "anonymize");
+    browser.click("#anonymize-go");
+    is_anonymized(&site);
+    answer_all(&site);
+    scene
+        .run("admin", &["key", "revoke", &scene.thumbprint("cara"), "--reason", "lost"])
+        .exits(crate::cli::support::DONE);
+    browser.click("#sign");
+    says(&site, "This key has been revoked");
+    site.complaints().retain(|it| !it.contains("a status of 401"));
     site.go("/sign-in");
     browser.wait("return !document.getElementById('left-here').hidden");
     site.is_sound("sign-in-left-here");

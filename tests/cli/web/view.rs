@@ -293,6 +293,55 @@ fn review(site: &Site, scene: &Scene, id: &str) {
 }
 
 #[test]
+fn no_possible_name_is_shown_as_decided() {
+    let scene = reviewed_program();
+    let site = Site::of(&scene);
+    site.sign_in(NEW, &scene.key("cara"));
+    begins(&site);
+    let memo = |names: &[&str], times| {
+        names
+            .iter()
+            .map(|name| format!("{name} was dismissed last week.\n").repeat(times))
+            .collect::<String>()
+    };
+    let first = memo(
+        &["Fenella Marchbanks", "Ishbel Urquhart", "Zbyszek Pawlikowski", "Xiadani Quetzalli"],
+        3,
+    ) + &memo(&["Nkechi Obianuju", "Siddhanth Raghunathan"], 1);
+    describe(&site, &scene, ("memo.txt", &first));
+    answer(&site, "title=Advice on Nkechi Obianuju");
+    let group_of = |name: &str| {
+        site.browser.text(&format!("return {}.parentElement.firstChild.textContent", entry(name)))
+    };
+    site.browser.click("#anonymize-go");
+    is_anonymized(&site);
+    let suggested = group_of("Fenella Marchbanks");
+    assert_eq!(
+        [group_of("Nkechi Obianuju"), group_of("Siddhanth Raghunathan")],
+        [suggested.as_str(), "More possible names"]
+    );
+
+    // More telling guesses do not displace the open ones.
+    go_to(&site, "describe");
+    fs::write(scene.path("annex.txt"), memo(&["Siddhanth Raghunathan"], 5)).unwrap();
+    choose(&site, "deliverable", &scene.path("annex.txt"));
+    go_to(&site, "anonymize");
+    site.browser.click("#anonymize-go");
+    is_anonymized(&site);
+    assert_eq!(
+        [
+            "Siddhanth Raghunathan",
+            "Fenella Marchbanks",
+            "Ishbel Urquhart",
+            "Zbyszek Pawlikowski",
+            "Xiadani Quetzalli"
+        ]
+        .map(group_of),
+        [suggested.as_str(); 5]
+    );
+}
+
+#[test]
 fn the_page_and_the_command_give_identical_copies() {
     let scene = reviewed_program();
     let site = Site::of(&scene);

@@ -15,14 +15,14 @@ use std::{
 
 use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_scrub::{
-    Finding, Report, Scanner,
+    Finding, Plan, Report, Scanner,
     recognize::{Name, Recognizer, RecognizerError},
 };
 use serde::Serialize;
 use uuid::Uuid;
 
 use super::{IntakeService, beforehand::Turn};
-use crate::{ServiceError, kernel::policies::Policies};
+use crate::ServiceError;
 
 /// The model's time in a pre-submission scan.
 pub(super) const CONTRACTOR_TIME: Duration = Duration::from_secs(45);
@@ -49,7 +49,7 @@ pub enum Coverage {
 pub struct Names {
     /// How much it read.
     pub coverage: Coverage,
-    /// What it found, masked like any finding.
+    /// What it found, masked like any finding. For a reviewer, who can read the files, each excerpt is the name.
     pub findings: Vec<Finding>,
 }
 
@@ -132,12 +132,23 @@ impl IntakeService {
             }
             chosen.insert((name, sha256));
         }
+        // A listed file may have been erased.
+        let hashes = Vec::from_iter(chosen.iter().map(|(_, sha256)| *sha256));
+        let stored = BTreeSet::from_iter(self.kernel.vault.stored(submission, &hashes).await?);
+        chosen.retain(|(_, sha256)| stored.contains(sha256));
         let attached = Arc::clone(&limited);
-        let scanner = move |policies: &Policies| {
-            Ok(attached.attach(Scanner::new(policies.scan_rules()?.clone())))
-        };
-        let report = self.search_files_with(submission, chosen, None, scanner).await?;
-        Ok(limited.names_in(&report))
+        let scanned = self.scan_stored(submission, chosen, move |policies, files| {
+            let scanner = attached.attach(Scanner::new(policies.scan_rules()?.clone()));
+            Ok(scanner.scan_unmasked(files, &Plan::default()))
+        });
+        let (report, _, values) = scanned.await?;
+        let mut names = limited.names_in(&report);
+        for finding in &mut names.findings {
+            if let Some(name) = values.get(&finding.id) {
+                finding.excerpt.clone_from(name);
+            }
+        }
+        Ok(names)
     }
 }
 

@@ -134,13 +134,26 @@ impl IntakeService {
     }
 
     /// As [`Self::search_files`], with this OCR engine.
-    pub(super) async fn search_files_with(
+    async fn search_files_with(
         &self,
         submission: Uuid,
         files: BTreeSet<(String, Hash)>,
         pictures: Option<Arc<dyn Ocr>>,
         scanner: impl FnOnce(&Policies) -> Result<Scanner, PoliciesError> + Send + 'static,
     ) -> Result<Report, ServiceError> {
+        self.scan_stored(submission, files, move |policies, files| {
+            Ok(search(scanner(policies)?, pictures, files))
+        })
+        .await
+    }
+
+    /// Runs a scan of stored files on a worker.
+    pub(super) async fn scan_stored<T: Send + 'static>(
+        &self,
+        submission: Uuid,
+        files: BTreeSet<(String, Hash)>,
+        scan: impl FnOnce(&Policies, Vec<File<'_>>) -> Result<T, PoliciesError> + Send + 'static,
+    ) -> Result<T, ServiceError> {
         let watch = Watch::default();
         let sealed = Sealed {
             vault: self.kernel.vault.clone(),
@@ -154,11 +167,10 @@ impl IntakeService {
         let searched = self
             .workers
             .run(move || {
-                let scanner = scanner(&policies).map_err(|error| malformed(&error))?;
                 let sealed = &sealed;
                 let file = |(name, sha256)| File::opened_by(name, move || sealed.open(sha256));
                 let files = files.into_iter().map(file).collect();
-                Ok::<_, ServiceError>(search(scanner, pictures, files))
+                scan(&policies, files).map_err(|error| malformed(&error))
             })
             .await;
         drop(stop);

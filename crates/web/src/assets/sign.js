@@ -89,10 +89,16 @@ function showEntry(shown, index) {
   at("entries").append(item);
 }
 
+/** @param {string} message Why the session has ended, unless the key was revoked. */
+async function failWithoutSession(message) {
+  const known = await fetch(`/api/v1/keys/${thumbprint}`).then((it) => it.json()).catch(() => null);
+  fail((known?.revoked_index && problemText({ type: "revoked-key" })) || message);
+}
+
 async function signAll() {
   // The service leads whoever is signed in away from there. An upload checks the session by itself.
   if (!isKeyChosen && !submitting && (await fetch("/sign-in", { redirect: "manual" }).catch(() => null))?.ok) key = undefined;
-  require(key !== undefined, toSign.dataset.over);
+  if (key === undefined) await failWithoutSession(toSign.dataset.over);
   const all = [...toSign.querySelectorAll(".statement")];
   for (const shown of all) {
     if (!statements.has(shown) && shown.dataset.follows === undefined) statements.set(shown, await signed(shown));

@@ -1,5 +1,7 @@
 //! What a contractor handed in: where it stands, what proves it, and all that happened to it.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_export::{names, timeline::is_waiver};
@@ -395,6 +397,19 @@ fn outcome(language: Language, kind: StatementKind, note: &str) -> Option<String
         }),
         _ => None,
     }
+}
+
+/// Those of a submission's listed files that have been erased, all by their hashes in hex. The caller has checked access.
+pub(crate) async fn erased_among(
+    app: &AppState,
+    submission: Uuid,
+    mut listed: BTreeSet<String>,
+) -> Result<BTreeSet<String>, Problem> {
+    let hashes = Vec::from_iter(listed.iter().filter_map(|hex| Hash::from_hex(hex)));
+    for stored in app.service.vault().stored(submission, &hashes).await? {
+        listed.remove(&stored.to_hex());
+    }
+    Ok(listed)
 }
 
 /// Bytes in the largest unit of which there is one.

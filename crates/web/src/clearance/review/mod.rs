@@ -46,7 +46,7 @@ use self::{
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
-    intake::submission::{size, status},
+    intake::submission::{erased_among, size, status},
     registration::sign,
     titles::SubmissionNames,
     typed::{Typed, mend},
@@ -100,6 +100,8 @@ struct ReviewPage<'a> {
     shared: Lines,
     statements: Vec<Said>,
     scan: Option<Scanned>,
+    /// The hashes of listed files that have been erased.
+    erased: std::collections::BTreeSet<String>,
     has_model: bool,
     /// What the model found, if the reviewer asked.
     names: Option<NameList>,
@@ -253,9 +255,12 @@ async fn page<'a>(
     // Long file lists are in memory for one call at a time, so flags come before them.
     let obstacles = service.obstacles(key, id).await?;
     let (told, kinds) = service.open_review(key, id, &stated(caller)).await?;
-    let sides = told.sides.iter().map(|manifest| side(manifest, from)).collect();
+    let sides: Vec<Side> = told.sides.iter().map(|manifest| side(manifest, from)).collect();
     let viewed = view::files(&told.sides, told.scan.as_ref(), &kinds, from);
     drop(told.sides);
+    let listed =
+        sides.iter().flat_map(|side| &side.files).map(|file| file.sha256.clone()).collect();
+    let erased = erased_among(app, id, listed).await?;
 
     let claimed_until = claim(app, caller, id).await?;
     let is_free = claimed_until.is_none();
@@ -280,6 +285,7 @@ async fn page<'a>(
         from,
         sides,
         viewed,
+        erased,
         originals: match told.attested.iter().find_map(|it| it.payload.originals()) {
             Some(Originals::Uploaded) => "review-originals-uploaded",
             Some(Originals::NotUploaded) => "review-originals-not-uploaded",

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use attestry_service::intake::names::{Coverage, Names};
 use serde::Deserialize;
 
-use super::LISTED;
+use super::{LISTED, findings::readable};
 
 /// Whether the reviewer asked for the model's names.
 #[derive(Deserialize)]
@@ -24,6 +24,8 @@ pub(super) struct NameList {
 
 pub(super) struct FoundName {
     pub(super) file: String,
+    /// The submitted file that it is in.
+    pub(super) outermost: String,
     pub(super) place: String,
     pub(super) excerpt: String,
     pub(super) why: String,
@@ -36,7 +38,8 @@ impl From<Names> for NameList {
         let more = findings.len().saturating_sub(LISTED);
         let found = findings.into_iter().take(LISTED).map(|finding| FoundName {
             file: finding.location.path.join(" › "),
-            place: finding.location.in_file(),
+            outermost: finding.location.path.first().cloned().unwrap_or_default(),
+            place: readable(&finding.location.in_file()),
             excerpt: finding.excerpt,
             why: finding.why,
         });

@@ -69,12 +69,14 @@ if (comments.length > 0) viewer.actions.prepend(button(say("view-mark"), markPas
 for (const comment of comments) comment.addEventListener("input", showPassages);
 viewer.panel.append(marked, viewer.legend);
 
-for (const finding of document.querySelectorAll("[data-finding]")) {
+for (const finding of document.querySelectorAll("[data-finding], [data-file][data-name]")) {
   const number = files.findIndex(({ path }) => path === finding.getAttribute("data-file"));
   const show = async () => {
     viewer.pane.element.focus();
     if (number !== shown) await open(number);
-    const isShown = await viewer.reveal((mark) => mark.finding === finding.getAttribute("data-finding"), true);
+    const name = finding.getAttribute("data-name");
+    if (name) viewer.text.value = name;
+    const isShown = await (name ? viewer.find() : viewer.reveal((mark) => mark.finding === finding.getAttribute("data-finding"), true));
     if (!isShown) viewer.status.textContent = say("view-not-in-text");
   };
   if (number >= 0) finding.append(" ", button(say("view-show"), show, { className: "link" }));

@@ -187,7 +187,7 @@ async function upload() {
     at("sign-status").textContent = say("submit-sending", Math.floor((100 * (sent += bytes)) / total));
   }, !draft.isSent && !start.earlier && !start.handed);
   await Promise.all(lists.map((list) => askJson(place(`manifests/${list.commitment}`), { openings: list.sha256 }, "PUT")));
-  draft.isSent = true;
+  Object.assign(draft, { isSent: true, amends: start.earlier?.version });
   await save();
   at("sign-status").textContent = at("to-sign").dataset.busy ?? "";
   if (at("next").dataset.advance === undefined) at("next").setAttribute("href", `/submissions/${draft.submission}`);

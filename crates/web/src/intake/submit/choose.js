@@ -120,12 +120,15 @@ class Part {
       const { taken, left } = isSifted && selection ? await selection.select(chosen, form.dataset.ignore) : { taken: chosen, left: [] };
       const removed = isSifted ? this.forgetFolders(chosen, taken) : [];
       const replaced = taken.filter(([path, file]) => (this.files.get(path) ?? file).lastModified !== file.lastModified);
+      // In an amendment, an original also replaces its copy if that has an anonymized name.
+      const copies = taken.map(([path]) => draft.renamed?.[`${this.name}/${path}`]?.slice(this.name === "deliverable" ? 0 : this.name.length + 1) ?? path);
+      const superseded = copies.filter((copy, number) => isSifted && copy !== taken[number][0] && this.files.delete(copy));
       for (const [path, file] of taken) {
         this.left.delete(path);
         this.files.set(path, file);
       }
       for (const one of left) this.left.set(one.chosen[0], one);
-      this.notes = [naming("submit-replaced", replaced.map(([path]) => path)), naming("submit-no-longer-there", removed)];
+      this.notes = [naming("submit-replaced", replaced.map(([path]) => path)), naming("submit-superseded", superseded), naming("submit-no-longer-there", removed)];
     } catch (error) {
       problem = messageOf(error);
     }

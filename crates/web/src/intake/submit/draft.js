@@ -13,6 +13,8 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  * @property {string} submission
  * @property {number} changed
  * @property {boolean} isSent Whether the log may have its statements.
+ * @property {number | null} [amends] The version that it was last sent to replace.
+ * @property {Record<string, string>} [renamed] The paths of submitted copies, by the keys of their originals.
  * @property {Replies} replies
  * @property {string} request The pasted task request.
  * @property {string} names Client names, as typed.
@@ -34,7 +36,7 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
 
 /**
  * @type {{
- *   earlier: {submission: string, replies: Replies, reasons: Record<string, string>, files: EarlierFile[]} | null,
+ *   earlier: {submission: string, version: number | null, replies: Replies, reasons: Record<string, string>, files: EarlierFile[]} | null,
  *   handed: {submission: string, revision: string, title: string | null, files: EarlierFile[]} | null,
  *   remembered: {profile: Replies, employers: Replies[]}, blocking: string[], harmless: string[],
  *   module: {wasm: string, sha256: string, script: string, rules: string} | null,
@@ -74,17 +76,37 @@ async function remove(id) {
 }
 
 /**
- * A draft that is partly in the log is finished as an amendment, where new files cannot replace it by accident.
+ * A draft whose receipts were lost is done. One that is partly in the log is finished as an amendment, where new files cannot replace it by accident.
  * @param {Draft} found
  * @returns {Promise<boolean>}
  */
-async function belongsHere({ page, submission, isSent }) {
-  if (start.earlier !== null) return submission === start.earlier.submission;
+async function belongsHere(found) {
+  const { page, submission, isSent } = found;
+  if (start.earlier !== null) {
+    const { submission: amended, version } = start.earlier;
+    return submission === amended && !(isSent && version !== null && version !== found.amends && (await retire(found)));
+  }
   if (page !== here) return false;
-  if (!isSent || (await fetch(`/api/v1/submissions/${submission}`).catch(() => null))?.status === 404) return true;
-  at("unfinished").hidden = false;
-  at("unfinished").querySelector("a")?.setAttribute("href", `/submissions/${submission}/amend`);
+  if (!isSent) return true;
+  const response = await fetch(`/api/v1/submissions/${submission}`).catch(() => null);
+  if (response?.status === 404) return true;
+  const isWhole = (await response?.json().catch(() => null))?.missing?.length === 0;
+  const notice = at(isWhole ? "received" : "unfinished");
+  notice.hidden = false;
+  notice.querySelector("a")?.setAttribute("href", `/submissions/${submission}${isWhole ? "" : "/amend"}`);
+  if (isWhole) await retire(found);
   return false;
+}
+
+/**
+ * @param {Draft} logged Only its plan is kept.
+ * @returns {Promise<boolean>} False if another tab has it open.
+ */
+async function retire(logged) {
+  if (!(await claim(logged.id))) return false;
+  await keepPlan(logged, await access("chosen", (records) => records.get(logged.id)));
+  await remove(logged.id);
+  return true;
 }
 
 /** @returns {Promise<Draft | undefined>} */
@@ -106,8 +128,7 @@ export const draft = restored ?? {
   changed: 0, isSent: false, replies: { ...start.remembered.profile, ...start.earlier?.replies }, request: "", names: "",
   rows: [], reasons: {}, refused: {}, visited: start.earlier ? ["check"] : [],
 };
-const planId = `plan ${draft.submission}`;
-if (!restored && start.earlier) Object.assign(draft, (await access("chosen", (records) => records.get(planId)))?.plan);
+if (!restored && start.earlier) Object.assign(draft, (await access("chosen", (records) => records.get(`plan ${draft.submission}`)))?.plan);
 if (!restored && start.handed?.title) draft.replies.title = [start.handed.title];
 if (!restored) await claim(draft.id);
 /** @type {Stored} */
@@ -166,11 +187,20 @@ export async function saveFiles() {
   await put({ parts: Object.fromEntries(names) });
 }
 
-/** Keeps the plan until sign-out, so that an amendment gets the same stand-ins, and deletes the rest of the draft. */
+/**
+ * Keeps the plan until sign-out, so that an amendment gets the same stand-ins.
+ * @param {Draft} submitted
+ * @param {Stored} [files]
+ */
+async function keepPlan({ rows: all, names, submission, renamed: earlier }, files) {
+  const renamed = { ...earlier, ...Object.fromEntries(files?.prepared?.files.map(({ original, path }) => [original, path]) ?? []) };
+  const rows = all.filter((row) => row.isDecided || row.action !== "keep").map((row) => ({ ...row, context: "", addedBy: undefined }));
+  await access("chosen", (records) => records.put({ id: `plan ${submission}`, plan: { rows, names, renamed, done: files?.prepared?.done } }));
+}
+
+/** Deletes all of the draft but its plan. */
 export async function finishSubmitted() {
-  const rows = draft.rows.filter((row) => row.isDecided || row.action !== "keep").map((row) => ({ ...row, context: "", addedBy: undefined }));
-  const plan = { rows, names: draft.names, done: stored.prepared?.done };
-  if (!isEmptied) await access("chosen", (records) => records.put({ id: planId, plan }));
+  if (!isEmptied) await keepPlan(draft, stored);
   await finish();
 }
 

@@ -10,7 +10,7 @@ use crate::{frame::Frame, words::Language};
 #[rustfmt::skip]
 const MESSAGES: &[&str] = &[
     "submit-step", "question-of", "submit-remove", "submit-fault-files", "submit-fault-request",
-    "submit-fault-busy", "submit-fault-gone", "submit-fault-names", "submit-replaced",
+    "submit-fault-busy", "submit-fault-gone", "submit-fault-names", "submit-replaced", "submit-superseded",
     "submit-no-longer-there", "submit-before", "submit-left-macos", "submit-left-windows",
     "submit-left-linux", "submit-left-office", "submit-left-editor", "submit-left-ignored",
     "submit-changed", "submit-drafting", "submit-sending", "submit-more", "submit-reason",

@@ -51,6 +51,7 @@ use self::{fields::Fields, portal::Handed};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
+    intake::submission::erased_among,
     registration::sign,
 };
 
@@ -70,6 +71,8 @@ struct SubmitPage<'a> {
     is_prepared: bool,
     /// Whether the page can anonymize on the device, and whether it may on the service.
     has_module: bool,
+    /// The earlier version's erased files.
+    erased: String,
     allows_originals: bool,
     /// Where the contractor goes after signing, if the portal said.
     return_url: Option<String>,
@@ -101,6 +104,11 @@ struct Earlier {
     reasons: BTreeMap<String, String>,
     /// Empty if there are too many.
     files: Vec<Value>,
+    /// The position of its last attestation; `None` while some are missing.
+    version: Option<u64>,
+    /// The paths of listed files that have been erased.
+    #[serde(skip)]
+    erased: Vec<String>,
     #[serde(skip)]
     comments: Vec<SendBackReason>,
 }
@@ -126,7 +134,15 @@ impl Earlier {
         if files.len() > EARLIER_FILES_MAX {
             files.clear();
         }
-        Self { submission, replies, reasons, files, comments: before.reasons }
+        Self {
+            submission,
+            replies,
+            reasons,
+            files,
+            version: None,
+            erased: Vec::new(),
+            comments: before.reasons,
+        }
     }
 }
 
@@ -186,7 +202,16 @@ pub(crate) async fn again(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let earlier = Earlier::of(id, app.service.said_before(&member.caller.key, id).await?);
+    let record = app.service.amendable(&member.caller.key, id).await?;
+    let mut earlier = Earlier::of(id, app.service.said_before(&member.caller.key, id).await?);
+    earlier.version =
+        record.last_attested.filter(|_| record.attested.missing().next().is_none()).map(|it| it.0);
+    let text = |file: &Value, name: &str| file[name].as_str().unwrap_or_default().to_owned();
+    let erased =
+        erased_among(&app, id, earlier.files.iter().map(|file| text(file, "sha256")).collect())
+            .await?;
+    let gone = earlier.files.extract_if(.., |file| erased.contains(&text(file, "sha256")));
+    earlier.erased = gone.map(|file| text(&file, "path")).collect();
     show(&app, &f, &member.caller, Some(earlier), None).await
 }
 
@@ -220,6 +245,7 @@ async fn show(
         has_module: module.is_some(),
         allows_originals,
         return_url: handed.and_then(|it| it.return_url),
+        erased: earlier.as_ref().map(|it| it.erased.join(", ")).unwrap_or_default(),
         comments: earlier.map(|it| it.comments).unwrap_or_default(),
         start: start.to_string(),
         messages: messages::for_scripts(f),

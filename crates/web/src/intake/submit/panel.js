@@ -4,7 +4,7 @@ import { button, element, say } from "../../view/ui.js";
 import { SHOWN, appendSome } from "./dom.js";
 import { stored } from "./draft.js";
 import { placeLines } from "./findings.js";
-import { decide, isGraphic, isName, isUndecided, merge, remove, rename, separate } from "./plan.js";
+import { decide, isGraphic, isName, isUndecided, isWeakGuess, merge, remove, rename, separate } from "./plan.js";
 
 /** @typedef {import("./state.js").Row} Row */
 
@@ -30,7 +30,7 @@ function nameOf({ kind, value, reason, context }) {
 export function describe(row) {
   const { action, kind, stand_in: standIn } = row;
   if (row.count === 0 && row.addedBy === "contractor") return { style: "high", title: say("view-not-applicable") };
-  if (action === "keep") return isUndecided(row) ? { style: "suggest", title: say("view-undecided") } : { style: action, title: say("view-kept") };
+  if (action === "keep") return isUndecided(row) || isWeakGuess(row) ? { style: "suggest", title: say("view-undecided") } : { style: action, title: say("view-kept") };
   if (kind === "image") return { style: "redact", title: say("view-removed") };
   return { style: action, title: action === "redact" ? say("view-redacted") : `→ ${standIn || "…"}` };
 }
@@ -54,7 +54,8 @@ function thumbnail({ value, kind }) {
 /** @param {Row[]} rows */
 function groupOf([row]) {
   if (isGraphic(row)) return row.kind;
-  return isUndecided(row) ? "suggested" : row.isDecided || row.action !== "keep" ? row.kind : "staying";
+  if (isUndecided(row)) return "suggested";
+  return isWeakGuess(row) ? "possible" : row.isDecided || row.action !== "keep" ? row.kind : "staying";
 }
 
 /**
@@ -64,7 +65,7 @@ function groupOf([row]) {
  * @returns {HTMLElement[]}
  */
 export function list(parties, chosen, choose) {
-  const rank = (/** @type {string} */ heading) => ({ suggested: -2, organization: -1, staying: 1 })[heading] ?? 0;
+  const rank = (/** @type {string} */ heading) => ({ suggested: -2, organization: -1, possible: 1, staying: 2 })[heading] ?? 0;
   return [...Map.groupBy(parties, groupOf)].sort(([one], [other]) => rank(one) - rank(other)).map(([heading, own]) => {
     const title = say(`entity-${heading}`);
     const details = element("details", { open: showsStaying, ontoggle: () => (showsStaying = details.open) }, element("summary", { id: "view-staying" }, title));
@@ -125,7 +126,7 @@ export function card(rows, parties, showNext) {
   const forText = { replace: say("view-replace"), redact: say("view-redact"), ...(isOwn ? {} : { keep: say("view-keep") }) };
   const labels = row.kind === "area" ? {} : row.kind === "image" ? { replace: say("view-remove"), keep: say("view-keep") } : forText;
   const actions = Object.entries(labels).map(([action, label]) => {
-    const isPressed = row.action === action && !(action === "keep" && isUndecided(row));
+    const isPressed = row.action === action && !(action === "keep" && (isUndecided(row) || isWeakGuess(row)));
     return button(label, () => decide(rows, action), { id: `view-do-${action}`, ariaPressed: `${isPressed}` });
   });
   if (isOwn) actions.push(button(say("view-delete"), () => remove(row), { id: "view-delete" }));

@@ -18,6 +18,8 @@ export const history = [];
 export const isName = ({ kind }) => NAMES.includes(kind);
 /** @param {Row} row */
 export const isGraphic = ({ kind }) => kind === "image" || kind === "area";
+/** @param {Row} row A possible name beyond the few that are suggested. A plan marks it only by this reason. */
+export const isWeakGuess = ({ action, reason }) => action === "keep" && reason === "A weak guess";
 /** @param {Row} row */
 export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolean(row.is_suggestion || row.addedBy || (row.kind === "image" && !row.party)));
 

@@ -7,6 +7,7 @@ import { fitting, originals } from "./choose.js";
 import { draft, isOnDevice, start, stored } from "./draft.js";
 import { Crash, run, upload } from "./engine.js";
 import { hashed, listsOf } from "./hash.js";
+import { isWeakGuess } from "./plan.js";
 import { sum } from "./removals.js";
 import { decisions, inputs, keyOf, lacksStandIn, roleOf, searchKey, title, unchecked } from "./state.js";
 
@@ -131,14 +132,17 @@ export async function makeCopies(hasNewEvidence, stopsAtPlan = false) {
       if (!isStale()) throw error;
     });
     if (made === undefined || isStale()) continue;
-    draft.rows = made.rows;
+    // A suggestion stays one until it is decided. The view does not show the title, so each name in it is one too.
+    const suggested = new Set(before.filter((row) => row.is_suggestion).map(({ value }) => value));
+    const isSuggested = (/** @type {Row} */ row) => row.action === "keep" && (suggested.has(row.value) || (isWeakGuess(row) && title().includes(row.value)));
+    draft.rows = made.rows.map((row) => (isSuggested(row) ? { ...row, is_suggestion: true } : row));
     stored.prepared = { ...made.prepared, decisions: stopsAtPlan || made.invalid ? STALE : decisions() };
     if (made.invalid) throw Object.assign(new Error(`“${made.invalid[0]}”: ${made.invalid[1]}.`), { value: made.invalid[0] });
     return;
   }
 }
 
-/** The second pass. Its requests hold the copies and their anonymized names, and nothing else. */
+/** The second pass. Its requests hold the copies and their anonymized names and title, and nothing else. */
 export async function checkCopies() {
   const state = (/** @type {Row} */ { value, action, is_suggestion: isSuggestion }) => `${action} ${isSuggestion} ${value}`;
   // Each round plans the undecided rows anew, which drops their marks.
@@ -148,7 +152,8 @@ export async function checkCopies() {
     if (!prepared || prepared.inputs !== inputs()) return;
     const [copies, findsNames] = [unchecked(prepared), before?.inputs !== prepared.inputs];
     if (copies.length === 0) return;
-    const response = await upload("check", { findsNames }, copies.map(({ path, file }) => ({ name: path, file })));
+    const files = copies.map(({ path, file }) => ({ name: path, file }));
+    const response = await upload("check", { findsNames, title: findsNames ? prepared.title : "" }, files);
     const { head: { found, coverage } } = await unframe(response);
     stored.secondPass = {
       found: { ocr: found.ocr, readings: { ...before?.found?.readings, ...found.readings }, names: { ...before?.found?.names, ...found.names } },

@@ -13,7 +13,7 @@ async function takeUpSession() {
   const wasEmptied = isEmptied;
   const answer = await fetch("/api/v1/sessions/current", { headers: { accept: "application/json" } });
   const { session, csrf_token: token } = await answer.json().catch(() => ({}));
-  require(session?.thumbprint === thumbprint, form.dataset.over);
+  if (session?.thumbprint !== thumbprint) await failWithoutSession(form.dataset.over);
   csrfToken = token;
   if (!wasEmptied) return;
   isEmptied = false;

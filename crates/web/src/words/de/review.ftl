@@ -117,6 +117,7 @@ change-changed = Geändert
 change-moved = Umbenannt
 change-added = Neu
 change-removed = Entfernt
+review-erased-files = Einige Dateien wurden gelöscht. Diese Arbeit kann erst freigegeben werden, wenn die Einreichung geändert wurde.
 review-names = Weitere Namen, die das Namensmodell gefunden hat
 review-names-find = Weitere Namen mit dem Namensmodell suchen (dauert bis zu 20 Sekunden)
 review-names-none = Das Namensmodell hat keine weiteren Namen gefunden.

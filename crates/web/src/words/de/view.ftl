@@ -92,6 +92,7 @@ entity-birth-date = Geburtsdaten
 entity-secret = Passwörter und Schlüssel
 entity-place = Orte
 entity-image = Bilder
+entity-possible = Weitere mögliche Namen
 entity-staying = Namen, die bleiben
 entity-area = Rahmen
 entity-suggested = Vorschläge

@@ -117,6 +117,7 @@ change-changed = Changed
 change-moved = Renamed
 change-added = Added
 change-removed = Removed
+review-erased-files = Some files were erased. This work cannot be cleared until its contractor amends it.
 review-names = More names, found by the name model
 review-names-find = Find more names with the name model (takes up to 20 seconds)
 review-names-none = The name model found no more names.

@@ -92,6 +92,7 @@ entity-birth-date = Dates of birth
 entity-secret = Passwords and keys
 entity-place = Places
 entity-image = Images
+entity-possible = More possible names
 entity-staying = Names that stay
 entity-area = Boxes
 entity-suggested = Suggestions
