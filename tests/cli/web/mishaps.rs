@@ -116,6 +116,13 @@ pub fn answer_all(site: &Site) {
     is_drafted(site);
 }
 
+/// An amendment asks only for the consent again.
+pub fn consent_again(site: &Site) {
+    answer(site, CONSENT);
+    go_to(site, "check");
+    is_drafted(site);
+}
+
 /// Goes back to the summary, until the statements hold this.
 fn drafts(site: &Site, said: &str) {
     go_to(site, "check");
@@ -380,8 +387,7 @@ fn nothing_is_signed_but_what_was_answered_last() {
     site.go(NEW);
     begins(&site);
     says(&site, "you need not sign it again");
-    site.press("#received a", "Your submission");
-    site.go(&format!("{}/amend", site.path()));
+    site.go(&browser.text("return document.querySelector('#received a').pathname + '/amend'"));
     begins(&site);
     says(&site, "memo.txt");
     choose(&site, "deliverable", &scene.path("Brinewell memo.txt"));

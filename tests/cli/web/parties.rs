@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::{
     Site,
-    mishaps::{answer_all, describe, finish, go_to},
+    mishaps::{LOSE_RECEIPTS, answer_all, consent_again, describe, finish, go_to},
     submit::{NEW, begins, is_anonymized, says},
     view::{choose_party, decide, entry},
 };
@@ -79,8 +79,8 @@ fn parties_are_merged_and_keep_their_stand_ins_in_an_amendment() {
     assert_eq!(browser.text(CLEANED), cleaned);
 
     // An amendment whose receipts were lost is not restored as a draft.
-    answer_all(&site);
-    browser.run(super::mishaps::LOSE_RECEIPTS);
+    consent_again(&site);
+    browser.run(LOSE_RECEIPTS);
     browser.click("#sign");
     says(&site, "cannot be reached");
     site.go(&format!("/submissions/{id}/amend"));
@@ -95,7 +95,7 @@ fn parties_are_merged_and_keep_their_stand_ins_in_an_amendment() {
     go_to(&site, "anonymize");
     browser.click("#anonymize-go");
     is_anonymized(&site);
-    answer_all(&site);
+    consent_again(&site);
     scene
         .run("admin", &["key", "revoke", &scene.thumbprint("cara"), "--reason", "lost"])
         .exits(crate::cli::support::DONE);

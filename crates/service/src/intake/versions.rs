@@ -11,14 +11,15 @@ use crate::ServiceError;
 
 /// Most submissions of a case that are compared.
 const SUBMISSIONS_MAX: usize = 100;
+const FILES_AT_ONCE: usize = 8192;
 
 impl IntakeService {
-    /// Stored files that are not named, but have the path of a named file in another version of its submission.
+    /// Stored files that are not named, but have the path of a named or erased file in another version of its submission.
     pub(super) async fn other_versions(
         &self,
         concerned: &[ConcernedSubmission],
     ) -> Result<Vec<(Uuid, Hash)>, ServiceError> {
-        let mut found = Vec::new();
+        let mut found = BTreeSet::new();
         let named = concerned.iter().filter_map(|it| Some((it.submission, it.files.as_deref()?)));
         for (submission, files) in named.take(SUBMISSIONS_MAX) {
             let record = self.kernel.ledger.submission(submission).await?;
@@ -26,25 +27,29 @@ impl IntakeService {
             if manifests.len() <= 2 || record.is_none_or(|it| it.ordered) {
                 continue;
             }
-            let (mut paths, mut others) = (BTreeSet::new(), BTreeSet::new());
+            let mut paths = BTreeSet::new();
             // The first round collects the paths, so that only one list is in memory at a time.
             for stored in manifests.iter().chain(&manifests) {
                 // Counsel must reach the case even if a list cannot be read.
                 let Ok(manifest) = self.manifest_in_turn(submission, stored.openings).await else {
                     continue;
                 };
-                for file in manifest.files() {
-                    if files.binary_search(&file.sha256).is_ok() {
-                        paths.insert(file.path.clone());
-                    } else if paths.contains(&file.path) {
-                        others.insert(file.sha256);
+                for listed in manifest.files().chunks(FILES_AT_ONCE) {
+                    let hashes = Vec::from_iter(listed.iter().map(|it| it.sha256));
+                    let kept =
+                        BTreeSet::from_iter(self.kernel.vault.stored(submission, &hashes).await?);
+                    for file in listed {
+                        // A case forgets the hashes of the files that it has erased.
+                        if files.binary_search(&file.sha256).is_ok() || !kept.contains(&file.sha256)
+                        {
+                            paths.insert(file.path.clone());
+                        } else if paths.contains(&file.path) {
+                            found.insert((submission, file.sha256));
+                        }
                     }
                 }
             }
-            let stored = self.kernel.vault.stored(submission, &Vec::from_iter(others)).await?;
-            found.extend(stored.into_iter().map(|file| (submission, file)));
         }
-        found.sort_unstable();
-        Ok(found)
+        Ok(found.into_iter().collect())
     }
 }
