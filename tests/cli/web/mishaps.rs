@@ -430,7 +430,7 @@ fn their_own_proof_holds(site: &Site, scene: &Scene, id: &str) {
     browser.click("#own-key");
     judged(site, &statements, "unconfirmed");
     judged(site, &list, "unconfirmed");
-    judged(site, &scene.path("memo.txt"), "verified");
+    judged(site, &scene.path("Brinewell memo.txt"), "verified");
 }
 
 #[test]

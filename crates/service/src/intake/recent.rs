@@ -55,3 +55,29 @@ impl RecentPayloads {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::registration::interview::tests::{attested, commitments, samples};
+
+    #[test]
+    fn nothing_waits_beyond_the_limit_the_index_or_an_erasure() {
+        let answers = toml::from_str(&samples()[0].1).unwrap();
+        let payload = attested(&answers, &commitments()).unwrap().remove(0);
+        let recent = RecentPayloads::default();
+        let offer = |indices: [u64; 3]| {
+            indices.map(|it| recent.offer(LeafIndex(it), Box::new(payload.clone()), BYTES_MAX / 2))
+        };
+        let take = |next| Vec::from_iter(recent.take_before(LeafIndex(next)).keys().map(|it| it.0));
+        offer([1, 5, 2]);
+        assert_eq!(take(4), [1]);
+        offer([3, 6, 7]);
+        recent.forget(&[Uuid::nil()]);
+        assert_eq!(take(8), [5, 6]);
+        offer([8, 9, 10]);
+        recent.forget(&[payload.envelope().unwrap().subject.0]);
+        offer([11, 12, 13]);
+        assert_eq!(take(14), [11, 12]);
+    }
+}

@@ -427,7 +427,7 @@ fn unanswered(section: String, key: impl ToString) -> AnswersError {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use attestry_policy::clauses::CATALOGUE_PATH;
     use attestry_proof::{hash::Hash, payload::envelope::ClauseReference};
 
