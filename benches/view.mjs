@@ -1,6 +1,6 @@
 // The document view and the browser module in Chromium, against a demo that this starts and stops. docs/BENCHMARKS.md has the method.
 //
-// node benches/view.mjs [--program FILE] [--native FILE] [--rounds N] [--open FILE]... [--scroll FILE]... [--scan FILE]...
+// node benches/view.mjs [--program FILE] [--native FILE] [--rounds N] [--open FILE]... [--scroll FILE]... [--scan FILE]... [--sign FILE]...
 
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
@@ -17,6 +17,12 @@ const ENGAGEMENT = ["Halvorsen Freight - WC memo (PR final).docx", "Halvorsen_WC
 const MODULE = "target/browser";
 // How long the page has been open when the files are chosen. Title and task request come before them.
 const TYPING_MS = 5000;
+const ROUND_TRIP_MS = 100;
+const ANSWERS = {
+  country: "DE", occupation: "Lawyers", seniority: "senior", "report-errors": "agreed", agreements: "none", permission: "not-needed",
+  owner: "signer", hire: "no", "request-right": "author", circumstances: "none",
+  "consent-evaluation": "granted", "consent-training": "granted", "consent-redistribution": "refused",
+};
 const RULES = "policies/scrub";
 
 const median = (values) => values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)];
@@ -67,6 +73,28 @@ async function scroll() {
   }
   frames.sort((one, other) => one - other);
   return { medianFrameMs: frames[300], p95FrameMs: frames[570], longestFrameMs: frames[599], longestTaskMs: Math.max(...window.frozen) };
+}
+
+// In the page: answers the questions, and times "Agree and sign" until the last receipt is verified.
+async function sign(answers) {
+  const at = (id) => document.getElementById(id);
+  const until = async (condition) => {
+    while (!condition()) {
+      if (at("sign-problem").textContent) throw new Error(at("sign-problem").textContent);
+      await new Promise((next) => setTimeout(next, 5));
+    }
+  };
+  for (const [name, value] of answers) {
+    const [first, ...others] = [...document.getElementsByName(name)].filter((it) => it.matches(":enabled"));
+    const option = [first, ...others].find((it) => it?.matches("[type=radio], [type=checkbox]") && it.value === value);
+    if (first) Object.assign(option ?? first, option ? { checked: true } : { value }).dispatchEvent(new Event("input", { bubbles: true }));
+  }
+  location.hash = "#check";
+  await until(() => at("sign").matches(":enabled") && at("summary").checkVisibility());
+  const began = performance.now();
+  at("sign").click();
+  await until(() => !at("done").hidden);
+  return { signMs: performance.now() - began };
 }
 
 async function withBrowser(action) {
@@ -142,6 +170,7 @@ const { values: options } = parseArgs({
     open: files(ENGAGEMENT.map((name) => join(CASES, name))),
     scroll: files([]),
     scan: files([]),
+    sign: files([]),
   },
 });
 const directory = mkdtempSync(join(tmpdir(), "attestry-view-"));
@@ -157,6 +186,14 @@ try {
     await withBrowser(async (browser) => {
       print(`open ${basename(file)}`, await open(browser, site, [file]));
       print(`scroll ${basename(file)}`, await call(browser, scroll));
+    });
+  }
+  for (const file of options.sign) {
+    await withBrowser(async (browser) => {
+      await open(browser, site, [file], 0);
+      await browser.devtools("Network.enable", {});
+      await browser.devtools("Network.emulateNetworkConditions", { offline: false, latency: ROUND_TRIP_MS, downloadThroughput: -1, uploadThroughput: -1 });
+      print(`sign ${basename(file)}`, await call(browser, sign, Object.entries(ANSWERS)));
     });
   }
 } finally {
