@@ -78,6 +78,7 @@ const GROUPS: [(&str, &[&str]); 15] = [
         "bench",
         &[
             "append",
+            "submissions",
             "intake",
             "soak",
             "monitor",

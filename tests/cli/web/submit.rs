@@ -93,6 +93,8 @@ const COUNT: &str = "
 pub fn begins(site: &Site) {
     site.shows("Describe the work");
     is_loaded(site);
+    // An amendment downloads its earlier files first.
+    site.browser.wait("return ![...document.querySelectorAll('[type=file]')].some(it => it.validationMessage.includes('still being read'))");
 }
 
 pub fn is_loaded(site: &Site) {
