@@ -378,11 +378,12 @@ fn nothing_is_signed_but_what_was_answered_last() {
     browser.wait("return document.getElementById('key-needed').checkVisibility()");
     browser.choose("#key-file", scene.key("cara").as_ref());
     browser.wait("return document.getElementById('key-needed').hidden");
-    site.complaints()
-        .retain(|it| !it.contains("a status of 401") && !it.contains("a status of 403"));
     browser.run(LOSE_RECEIPTS);
     browser.click("#sign");
     says(&site, "cannot be reached");
+    // The first request of the new session still had the old CSRF token.
+    site.complaints()
+        .retain(|it| !it.contains("a status of 401") && !it.contains("a status of 403"));
     // The log has it, so it is no longer new work.
     site.go(NEW);
     begins(&site);
