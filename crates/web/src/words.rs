@@ -462,7 +462,7 @@ mod tests {
                 "entity",
                 "person organization term address domain email phone identifier birth-date secret",
             ),
-            ("entity", "place image area suggested staying"),
+            ("entity", "place image area suggested possible staying"),
             ("view-section", "header footer charts images details"),
             ("view-hidden", "tracked-deletion tracked-insertion white-text tiny-text thumbnail"),
             ("view-cause", "encrypted broken too-large crashed"),
