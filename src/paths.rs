@@ -1,11 +1,29 @@
 //! The public `attestry::` paths of the workspace crates. They stay put when code moves between crates or domains;
 //! `tests/compat` compiles a program against them.
 
+pub use attestry_app::config;
+pub use attestry_assets as assets;
 pub use attestry_connectors::{mail, ocr, raster, timestamp, webhook, witness};
 pub use attestry_export as export;
 pub use attestry_platform::{clock, disk, entropy, keys, settings};
 pub use attestry_vault as vault;
 pub use attestry_web as web;
+
+pub mod app {
+    pub use attestry_app::{Application, Listening, StartError, reload, start};
+
+    pub mod backends {
+        pub use attestry_app::backends::Backends;
+    }
+
+    pub mod database {
+        pub use attestry_app::database::{DatabaseError, Migrated, connect, migrate};
+    }
+
+    pub mod fsck {
+        pub use attestry_app::fsck::{FsckError, Report, fsck, fsck_on};
+    }
+}
 
 pub mod http {
     pub use attestry_http::*;

@@ -7,11 +7,7 @@
 
 mod api;
 mod cli;
-#[macro_use]
-#[path = "compat/main.rs"]
 mod compat;
-#[path = "compat/second/mod.rs"]
-mod compat_second;
 mod faults;
 mod fuzz;
 mod processes;

@@ -9,14 +9,8 @@ use std::{
 
 use attestry_api::releases::agreements::AgreementInfo;
 use attestry_client::write;
-use attestry_proof::{
-    hash::Hash,
-    payload::{
-        agreement::AgreementAccepted,
-        fields::{Digest, SubmissionId},
-        text::is_shown_as_written,
-    },
-};
+use attestry_proof::{hash::Hash, payload::text::is_shown_as_written};
+use attestry_sdk::statements::agreement_acceptance;
 
 use super::{
     block_on,
@@ -24,7 +18,7 @@ use super::{
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
-    takedown::{read, state},
+    takedown::state,
 };
 
 /// Which program, and what has to be accepted there.
@@ -117,8 +111,8 @@ pub fn accept(arguments: &AcceptArguments, output: &Output) -> Result<ExitCode, 
         } else if !(signing.yes && kept.is_some()) {
             let _shown = std::io::stderr().lock().write_all(text.as_bytes());
         }
-        let body = accepted(&agreement)?;
-        let mut object = state(&client, (agreement.number, body), signing, output).await?;
+        let body = agreement_acceptance(&agreement)?;
+        let mut object = state(&client, body, signing, output).await?;
         if let Some(kept) = kept {
             object["agreement"] = serde_json::json!(kept);
         }
@@ -152,14 +146,4 @@ fn keep(agreement: &AgreementInfo, out: &Path) -> Result<PathBuf, Failure> {
     let path = out.join("texts").join(format!("agreement-{}.txt", agreement.sha256));
     write(&path, agreement.text.as_bytes())?;
     Ok(path)
-}
-
-/// What whoever accepts an agreement signs.
-pub(super) fn accepted(agreement: &AgreementInfo) -> Result<AgreementAccepted, Failure> {
-    Ok(AgreementAccepted {
-        subject: SubmissionId(agreement.number),
-        program: read("the program", &agreement.program)?,
-        version: agreement.version,
-        text: Digest(Hash::of(agreement.text.as_bytes())),
-    })
 }

@@ -4,7 +4,6 @@ use std::process::ExitCode;
 
 use attestry_api::identity::approvals::{ApprovalRequestInfo, HolderInfo, PersonInfo};
 use attestry_client::Client;
-use attestry_platform::keys::Signer as _;
 use attestry_proof::{hash::Hash, payload::governance::ApprovedAct};
 
 use super::{
@@ -106,21 +105,6 @@ pub fn dual_control(
     }
     output.json(&serde_json::json!({ "since": since, "request": request }));
     Ok(ExitCode::SUCCESS)
-}
-
-/// Signs the caller's own requests that `is_meant` picks. Someone who is not an officer of the program has none.
-pub(super) async fn sign_own(
-    client: &Client,
-    is_meant: impl Fn(&ApprovalRequestInfo) -> bool,
-) -> Result<Vec<ApprovalRequestInfo>, Failure> {
-    let own = client.signer()?.public_key().thumbprint().to_string();
-    let mut signed = Vec::new();
-    for request in client.approval_requests().await? {
-        if request.requested_by.as_ref().is_some_and(|by| by.key == own) && is_meant(&request) {
-            signed.push(client.approve(&request).await?);
-        }
-    }
-    Ok(signed)
 }
 
 async fn find(client: &Client, id: &str) -> Result<ApprovalRequestInfo, Failure> {

@@ -2,12 +2,13 @@
 
 use std::process::ExitCode;
 
+use attestry_app::backup::{Source, backup};
+
 use super::{
     block_on,
     output::{Failure, Output, REFUSED},
     storage::StorageArguments,
 };
-use crate::app::backup::{Source, backup};
 
 /// What to back up, and where.
 #[derive(clap::Args)]

@@ -1,10 +1,9 @@
-//! Runs a command inside another program, which gets its JSON result in place of printed output. The Python client
-//! is built on this, so that it signs, verifies and resumes exactly as the command line does.
+//! Runs a command inside another program, which gets its JSON result in place of printed output. It is kept for programs
+//! that were written against it; new ones use `attestry-sdk`.
 
-use std::{cell::RefCell, ffi::OsString, process::ExitCode};
+use std::{ffi::OsString, process::ExitCode};
 
-use serde::Serialize;
-use serde_json::Value;
+use attestry_terminal::{Outcome, captured};
 
 use super::{
     Arguments, Command, configuration, enroll, invite, key,
@@ -12,30 +11,10 @@ use super::{
     purge, release, scrub, status, submit, sync, uses,
 };
 
-thread_local! {
-    /// The outcome of the command that this thread runs for [`call`].
-    static CAPTURED: RefCell<Option<Outcome>> = const { RefCell::new(None) };
-}
-
-/// What a command did.
-#[derive(Debug, Default, Serialize)]
-pub struct Outcome {
-    /// Its exit code.
-    pub exit_code: u8,
-    /// What it prints with `--json`, if it got that far.
-    pub result: Option<Value>,
-    /// Why it failed.
-    pub error: Option<String>,
-    /// Its warnings.
-    pub warnings: Vec<String>,
-}
-
 /// Runs a client command, given its arguments without the program's name. It blocks, so call it outside an async runtime.
 #[must_use]
 pub fn call(arguments: Vec<OsString>) -> Outcome {
-    CAPTURED.set(Some(Outcome::default()));
-    let ended = dispatch(arguments);
-    let outcome = CAPTURED.take().unwrap_or_default();
+    let (ended, outcome) = captured(|| dispatch(arguments));
     match ended {
         Ok(code) => {
             let known =
@@ -67,9 +46,4 @@ fn dispatch(arguments: Vec<OsString>) -> Result<ExitCode, Failure> {
         Command::Use(arguments) => uses::run(&arguments, output),
         _ => Err(Failure::usage("this command is available only in the attestry program")),
     }
-}
-
-/// Applies `keep` if this thread runs a command for [`call`], and says whether it does.
-pub(super) fn capture(keep: impl FnOnce(&mut Outcome)) -> bool {
-    CAPTURED.with_borrow_mut(|captured| captured.as_mut().map(keep).is_some())
 }

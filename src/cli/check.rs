@@ -12,6 +12,10 @@ use std::{
 };
 
 use attestry_proof::{hash::Hash, payload::recall::Disposition};
+use attestry_sdk::{
+    scan::files::sha256_of,
+    sync::follow::{follow_log, read_state, save_state},
+};
 use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, prove};
 use serde::Serialize;
 use uuid::Uuid;
@@ -20,8 +24,7 @@ use super::{
     block_on,
     output::{Failure, Output},
     pin::Caller,
-    release::{prove::write as write_proof, sha256_of},
-    sync,
+    release::prove::write as write_proof,
 };
 
 /// Which files, and where to look.
@@ -149,9 +152,9 @@ fn releases_in(directories: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
 /// Updates the state file; returns the trust policy and the size of the log.
 async fn follow(caller: &Caller, state: &Path) -> Result<(PathBuf, u64), Failure> {
     let client = caller.connect().await?;
-    let before = sync::read(state, &client)?;
-    let (known, _) = sync::follow(&client, before).await?;
-    sync::keep(state, &known)?;
+    let before = read_state(state, &client)?;
+    let (known, _) = follow_log(&client, before).await?;
+    save_state(state, &known)?;
     Ok((client.pin()?.path().to_owned(), known.size().0))
 }
 

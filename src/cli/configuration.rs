@@ -14,8 +14,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_app::backends::BucketRole;
 use attestry_connectors::names;
 use attestry_platform::settings;
+use attestry_sdk::login::Login;
 use clap::{
     Arg, ArgMatches, Args as _, Command, Parser,
     builder::StyledStr,
@@ -23,8 +25,7 @@ use clap::{
     parser::ValueSource,
 };
 
-use super::{login::Login, output::Output, serve};
-use crate::app::backends::BucketRole;
+use super::{output::Output, serve};
 
 const PREFIX: &str = "ATTESTRY_";
 /// ID and long name of the option that names the file.

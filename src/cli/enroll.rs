@@ -3,13 +3,13 @@
 use std::{path::PathBuf, process::ExitCode};
 
 use attestry_api::identity::keys::EnrollAnswer;
-use attestry_client::Client;
+use attestry_sdk::members::{Enrollment, enroll, parse_link};
 
 use super::{
     block_on,
     output::{Failure, Output},
     passphrase::Unlocking,
-    pin::{Pin, path_beside},
+    pin::path_beside,
     trust::fingerprint,
 };
 
@@ -38,24 +38,17 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let signer = arguments.unlocking.read(&arguments.key)?;
     let (server, code) = match (&arguments.link, arguments.server, arguments.code) {
         (Some(link), ..) => {
-            let (server, code) = link.split_once("/enroll#").ok_or_else(|| {
-                Failure::usage("the link must look like https://log.example.com/enroll#CODE; quote it in a shell")
-            })?;
+            let (server, code) = parse_link(link)?;
             (server.to_owned(), code.to_owned())
         }
         (None, Some(server), Some(code)) => (server, code),
         _ => return Err(Failure::usage("pass an invitation link, or --server and --code")),
     };
     let key = &arguments.key;
-    let (pin, answer, pinned) = block_on(async {
-        let (pin, new) = Pin::for_enrolment(&server, key, arguments.trust.as_deref()).await?;
-        let client = Client::pinned(&server, signer, pin).await?;
-        let answer = client.enroll(&code).await?;
-        Ok((client.pin()?.clone(), answer, new))
-    })?;
-    if pinned {
-        pin.write_beside(key, &server)?;
-    }
+    let trust = arguments.trust.as_deref();
+    let Enrollment { client, answer, is_new_pin: pinned, .. } =
+        block_on(async { Ok(enroll(&server, &code, signer, key, trust).await?) })?;
+    let pin = client.pin()?;
     let path = path_beside(key);
     let fingerprint = pin.log_key().map(fingerprint).unwrap_or_default();
     output.good(format_args!(

@@ -7,6 +7,8 @@ use std::{
 
 use attestry_api::legal::packs::{CombinedPackRequest, PackSubject};
 use attestry_proof::{cose::Subject, pack::Reader, size::TreeSize};
+use attestry_sdk::statements::pack_path;
+use attestry_terminal::show_progress;
 use indicatif::{ProgressBar, ProgressStyle};
 use tempfile::NamedTempFile;
 use uuid::Uuid;
@@ -15,7 +17,6 @@ use super::{
     block_on,
     output::{Failure, Output},
     pin::{Caller, Pin},
-    verify::judge_showing,
 };
 
 /// What to export, and for whom.
@@ -146,7 +147,7 @@ fn require_asked(
     output: &Output,
 ) -> Result<usize, Failure> {
     let verified = attestry_verify::Arguments::of(vec![pack.to_owned()], pin.path().to_owned());
-    let report = judge_showing(&verified, output)?;
+    let report = attestry_sdk::verify::verify(&verified, false, &show_progress(output))?;
     let refused = |what: &str| {
         Failure::refused(format!("the service's response is {what}\n{}", report.to_text(false)))
     };
@@ -171,17 +172,4 @@ fn require_asked(
         true => Ok(count),
         false => Err(refused("not the requested audit pack")),
     }
-}
-
-/// The path that a pack is fetched by, but for the purpose.
-pub fn pack_path(subject: Uuid, natives: bool, reader: Option<&str>, at: Option<u64>) -> String {
-    let mut path = format!("/api/v1/submissions/{subject}/pack?natives={natives}");
-    if let Some(reader) = reader {
-        path.push_str("&redact_for=");
-        path.extend(reader.chars().filter(char::is_ascii_alphanumeric));
-    }
-    if let Some(size) = at {
-        path.push_str(&format!("&at={size}"));
-    }
-    path
 }

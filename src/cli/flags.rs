@@ -1,6 +1,6 @@
 //! Flags on a submission: the warning to its contractor, what reviewers are shown, and `attestry waive`.
 
-use std::{collections::BTreeSet, process::ExitCode};
+use std::process::ExitCode;
 
 use attestry_api::clearance::flags::{DuplicateInfo, FlagsInfo};
 use attestry_client::Client;
@@ -16,17 +16,16 @@ use attestry_proof::{
         text::{Line, Passage},
     },
 };
+use attestry_sdk::{signing::preview::catalogue, submit::newest_about};
+use attestry_terminal::plain;
 use uuid::Uuid;
 
 use super::{
     block_on,
-    newest::newest_about,
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
-    register::say,
-    submit,
-    takedown::case::plain,
+    register::{prompting, report_saved},
 };
 
 /// Which flags to waive.
@@ -58,8 +57,9 @@ pub fn waive(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
             });
             return Ok(serde_json::json!(flags));
         }
-        let catalogue = submit::catalogue(&client).await?;
-        let envelope = signing.envelope(&catalogue, WAIVER_CLAUSES, MemberRole::Legal)?;
+        let catalogue = catalogue(&client).await?;
+        let envelope =
+            signing.options(output)?.envelope(&catalogue, WAIVER_CLAUSES, MemberRole::Legal)?;
         let body = Review {
             subject: SubmissionId(subject),
             verdict: ReviewVerdict::Accepted,
@@ -71,9 +71,11 @@ pub fn waive(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
         let payload = Official::new(Salt(random_bytes(&OsEntropy)), envelope, body);
         let payload: Payload = payload.map_err(Failure::usage)?.into();
         let (out, about) = (signing.out.as_deref(), Subject::Submission(subject));
-        let said = say(&client, about, &payload, &catalogue, (out, signing.yes), output).await?;
+        let said = prompting(out, signing.yes, output)
+            .sign_payload(&client, about, &payload, &catalogue)
+            .await?;
         output.good(format_args!("waiver logged: entry {}", said.registered.index));
-        let mut object = said.tell(&payload, out, output);
+        let mut object = report_saved(&said, output);
         tell_outcome(&client, subject, &mut object, output).await?;
         Ok(object)
     })?;
@@ -93,27 +95,6 @@ fn waived(text: &str) -> Result<ReviewedFinding, Failure> {
         reason: Passage::new(reason.trim())
             .map_err(|error| unusable(&format!("the reason: {error}")))?,
     })
-}
-
-/// Warns a contractor of answers that will block clearance.
-pub(super) fn warn_of<'a>(
-    payloads: impl Iterator<Item = &'a Payload>,
-    clearance_policy: &str,
-    output: &Output,
-) {
-    let flags: BTreeSet<Flag> = payloads.flat_map(Payload::flags).collect();
-    let blocking =
-        flags.into_iter().filter(|flag| flag.blocks() && flag.applies_under(clearance_policy));
-    let lines: Vec<String> =
-        blocking.map(|flag| format!("  - {} ({flag})", flag.meaning())).collect();
-    if !lines.is_empty() {
-        output.caution(format_args!(
-            "your answers say that\n{}\nThis work will not be cleared unless you correct a mistaken answer or a legal \
-             officer waives the flag. If the answers are true, uploading may itself breach your obligations. Nothing \
-             has been uploaded yet.",
-            lines.join("\n")
-        ));
-    }
 }
 
 /// Lists the flags on a submission.

@@ -4,6 +4,10 @@
 
 use std::{io::IsTerminal as _, process::ExitCode};
 
+use attestry_app::{
+    config::Storage,
+    fsck::{Report, fsck_on},
+};
 use attestry_log::fsck::Finding;
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
@@ -17,10 +21,6 @@ use super::{
     block_on,
     output::{Failure, Output, REFUSED},
     storage::{StorageArguments, database_failure},
-};
-use crate::{
-    app::fsck::{Report, fsck_on},
-    config::Storage,
 };
 
 /// What to check.

@@ -8,13 +8,11 @@ use std::{
 };
 
 use attestry_api::identity::{
-    invitations::{
-        BATCH_MAX, BatchAnswer, BatchMode, BatchPerson, BatchRequest, BatchResult,
-        InvitationCreated,
-    },
+    invitations::{BATCH_MAX, BatchAnswer, BatchMode, BatchPerson, BatchRequest, BatchResult},
     keys::{InviteRequest, PersonRequest},
 };
 use attestry_client::Client;
+use attestry_sdk::members::sign_grants;
 use attestry_service::{
     identity::{
         invitee::Invitee,
@@ -25,8 +23,6 @@ use attestry_service::{
 };
 use reqwest::Method;
 use serde::Serialize;
-
-use attestry_api::identity::approvals::ApprovalRequestInfo;
 
 use super::{
     approval, block_on,
@@ -110,7 +106,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             |line: &&Line| line.result.invitation.as_ref().is_some_and(|it| it.awaits_approval);
         let waiting: Vec<&str> =
             lines.iter().filter(waits).map(|line| line.invitee.email.as_str()).collect();
-        sign_grants(&client, arguments, &waiting).await.map(drop)
+        let roles = (!arguments.resend).then_some(&arguments.roles[..]);
+        sign_grants(&client, &arguments.program, roles, &waiting).await.map(drop)
     });
     lines.sort_by_key(|line| line.row);
     match sent {
@@ -142,16 +139,10 @@ fn invite_one(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failur
     };
     let (answer, signed) = block_on(async {
         let client = arguments.caller.connect().await?;
-        let answer: InvitationCreated =
-            client.send_json(Method::POST, "/api/v1/invitations", &request).await?;
-        let waiting = arguments.email.iter().filter(|_| answer.awaits_approval);
-        let signed =
-            sign_grants(&client, arguments, &waiting.map(String::as_str).collect::<Vec<_>>())
-                .await?;
-        Ok((answer, signed))
+        Ok(attestry_sdk::members::invite(&client, &request).await?)
     })?;
     if answer.link.is_empty() {
-        match signed.first() {
+        match &signed {
             Some(request) => approval::report(request, output),
             None if answer.awaits_approval => output.caution(AWAITS_APPROVAL),
             None => output.good(
@@ -172,27 +163,6 @@ fn invite_one(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failur
     }
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
-}
-
-/// Gives the inviter's signature to the requests that these invitations made under dual control.
-async fn sign_grants(
-    client: &Client,
-    arguments: &Arguments,
-    addresses: &[&str],
-) -> Result<Vec<ApprovalRequestInfo>, Failure> {
-    if addresses.is_empty() {
-        return Ok(Vec::new());
-    }
-    let mut roles = arguments.roles.clone();
-    roles.sort_unstable();
-    roles.dedup();
-    let is_listed = |email: &str| addresses.iter().any(|it| it.trim().eq_ignore_ascii_case(email));
-    approval::sign_own(client, |request| {
-        request.program == arguments.program
-            && (arguments.resend || request.subject == roles.join(" "))
-            && request.person.as_ref().is_some_and(|person| is_listed(&person.email))
-    })
-    .await
 }
 
 fn read(path: &Path, sheet: Option<&str>) -> Result<Vec<Row>, Failure> {

@@ -12,6 +12,7 @@ use attestry_platform::{
     keys::{LocalSigner, Signer as _, file},
 };
 use attestry_proof::key::Thumbprint;
+use attestry_sdk::login::create_key;
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 
 use super::{
@@ -108,8 +109,7 @@ fn make(
     output: &Output,
 ) -> Result<ExitCode, Failure> {
     let passphrase = is_protected.then(|| passphrase::choose(passphrase)).transpose()?;
-    let signer = file::generate(&OsEntropy).map_err(Failure::usage)?;
-    file::write(out, &signer, passphrase.as_ref(), &OsEntropy).map_err(Failure::usage)?;
+    let signer = create_key(out, passphrase.as_ref())?;
     output.good(format_args!(
         "wrote {}; keep a backup in a safe place, because there is no way to recover the key{}",
         out.display(),

@@ -19,6 +19,7 @@ use attestry_proof::{
         text::{Line, Name},
     },
 };
+use attestry_sdk::signing::preview::catalogue;
 
 use super::{
     block_on, login,
@@ -26,8 +27,7 @@ use super::{
     output::{Failure, Output},
     passphrase::{Unlocking, read_next},
     pin::{Caller, Pin, path_beside},
-    register::say,
-    submit,
+    register::{prompting, report_saved},
 };
 
 /// The key that takes over.
@@ -94,7 +94,7 @@ pub fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode
     let signing = &arguments.signing;
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
-        let catalogue = submit::catalogue(&client).await?;
+        let catalogue = catalogue(&client).await?;
         let keys = client.keys().await?;
         let find = |wanted: Thumbprint| {
             let wanted = wanted.to_string();
@@ -113,17 +113,19 @@ pub fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode
             identity_proof: identity_proof(arguments)?,
             officer_is_another_person: true,
         };
-        let envelope = signing.envelope(&catalogue, "key-approval", capacity)?;
+        let envelope = signing.options(output)?.envelope(&catalogue, "key-approval", capacity)?;
         let salt = Salt(random_bytes(&OsEntropy));
         let payload: Payload = Official::new(salt, envelope, body).map_err(Failure::usage)?.into();
         let (about, out) = (Subject::Key(lost), signing.out.as_deref());
-        let said = say(&client, about, &payload, &catalogue, (out, signing.yes), output).await?;
+        let said = prompting(out, signing.yes, output)
+            .sign_payload(&client, about, &payload, &catalogue)
+            .await?;
         output.good(format_args!("approved: entry {}", said.registered.index));
         output.line(
             "  once there are enough approvals, a request made in a browser takes effect by itself; \
              otherwise the holder runs: attestry key replace",
         );
-        Ok(said.tell(&payload, out, output))
+        Ok(report_saved(&said, output))
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)

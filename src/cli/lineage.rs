@@ -5,13 +5,13 @@ use std::{path::PathBuf, process::ExitCode};
 use attestry_api::releases::uses::{LineageInfo, ReleaseLineage, ReleaseName, UseInfo};
 use attestry_client::{Client, write};
 use attestry_export::lineage::{Lineage, Place, TITLES, lineage_file};
+use attestry_terminal::{describe_release, describe_use, plain, print_lineage};
 use uuid::Uuid;
 
 use super::{
     block_on,
     output::{Failure, Output},
     pin::Caller,
-    takedown::case::plain,
 };
 
 /// Submissions shown of each release.
@@ -51,7 +51,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         }
         (None, Some(id)) => {
             let found = block_on(async { arguments.caller.connect().await?.lineage(id).await })?;
-            tell(&found, output);
+            print_lineage(&found, output);
             output.json(&found);
             Drawn::submission(&found)
         }
@@ -64,30 +64,16 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-/// A submission with its releases and runs, in lines.
-pub(super) fn tell(lineage: &LineageInfo, output: &Output) {
-    output.heading(format_args!("submission {}", lineage.submission));
-    if lineage.releases.is_empty() {
-        output.line("  it is not in any release");
-    }
-    for ReleaseLineage { release, arrivals } in &lineage.releases {
-        output.line(format_args!("  → {}", named(release)));
-        for arrival in arrivals {
-            let (key, index) = (&arrival.key, arrival.index);
-            output.line(format_args!("      received and verified by {key}, entry {index}"));
-        }
-        for used in lineage.uses.iter().filter(|used| used.release == *release) {
-            output.line(format_args!("      → {}", used_in_words(used)));
-        }
-    }
-}
-
 fn tell_run(run: &str, found: &[Touched], output: &Output) {
     output.heading(format_args!("run {}", plain(run)));
     for Touched { used, submissions } in found {
-        output.line(format_args!("  {}", used_in_words(used)));
+        output.line(format_args!("  {}", describe_use(used)));
         let which = if used.only.is_some() { "of its submissions" } else { "submissions (all)" };
-        output.line(format_args!("  ← {}: {} {which}", named(&used.release), submissions.len()));
+        output.line(format_args!(
+            "  ← {}: {} {which}",
+            describe_release(&used.release),
+            submissions.len()
+        ));
         for submission in submissions.iter().take(SHOWN_MAX) {
             output.line(format_args!("      ← {submission}"));
         }
@@ -96,17 +82,6 @@ fn tell_run(run: &str, found: &[Touched], output: &Output) {
             output.line(format_args!("      … {more} more; --json lists them"));
         }
     }
-}
-
-fn named(release: &ReleaseName) -> String {
-    let ReleaseName { program, version, purpose, .. } = release;
-    format!("release {version} of {program}, for {purpose}")
-}
-
-/// A use, in a line.
-pub(super) fn used_in_words(used: &UseInfo) -> String {
-    let UseInfo { run, kind, model, used_at, key, index, .. } = used;
-    format!("run {}: {kind} of {}, {used_at}, by {key}, entry {index}", plain(run), plain(model))
 }
 
 /// What becomes of it as a drawing.

@@ -1,14 +1,15 @@
 //! `attestry login` and `logout`: the service and key file that commands use when `--server` and `--key` are omitted.
 
 use std::{
-    env, fs, io,
+    fs, io,
     path::{Path, PathBuf},
     process::ExitCode,
 };
 
-use attestry_client::{Client, write};
+use attestry_client::Client;
 use attestry_platform::keys::Signer as _;
-use serde::{Deserialize, Serialize};
+use attestry_sdk::login::{Login, login_file};
+use attestry_terminal::capture;
 
 use super::{
     block_on,
@@ -18,50 +19,9 @@ use super::{
     trust::fingerprint,
 };
 
-/// A saved login. It names the key file, and holds no secret.
-#[derive(Serialize, Deserialize)]
-pub(super) struct Login {
-    pub(super) server: String,
-    pub(super) key: PathBuf,
-}
-
-fn file() -> Option<PathBuf> {
-    let named = env::var_os("XDG_STATE_HOME").map(PathBuf::from).filter(|it| it.is_absolute());
-    let state = named.or_else(|| Some(env::home_dir()?.join(".local/state")))?;
-    Some(state.join("attestry/login.json"))
-}
-
-impl Login {
-    /// The saved login, if there is one.
-    pub(super) fn read() -> Result<Option<Self>, String> {
-        let Some(file) = file() else { return Ok(None) };
-        let read = match fs::read(&file) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-            Err(error) => Err(error.to_string()),
-            Ok(bytes) => serde_json::from_slice(&bytes).map_err(|error| error.to_string()),
-        };
-        read.map(Some).map_err(|reason| {
-            format!(
-                "the saved login {} cannot be read ({reason}); remove it with: attestry logout",
-                file.display()
-            )
-        })
-    }
-
-    fn save(server: &str, key: &Path) -> Result<Self, Failure> {
-        let file = file().ok_or_else(|| {
-            Failure::usage("there is no home directory to save the login in; set XDG_STATE_HOME")
-        })?;
-        let key = std::path::absolute(key).map_err(Failure::usage)?;
-        let login = Self { server: server.trim_end_matches('/').to_owned(), key };
-        write(&file, &serde_json::to_vec_pretty(&login).map_err(Failure::usage)?)?;
-        Ok(login)
-    }
-}
-
 /// Saves a login for a key that was just enrolled, unless one exists whose key file is still there.
 pub(super) fn save_first(server: &str, key: &Path, output: &Output) {
-    let is_library = super::call::capture(|_| {});
+    let is_library = capture(|_| {});
     if !is_library && Login::read().is_ok_and(|saved| saved.is_none_or(|saved| !saved.key.exists()))
     {
         save_or_warn(server, key, output);
@@ -138,7 +98,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 }
 
 pub fn logout(output: &Output) -> Result<ExitCode, Failure> {
-    let removed = match file().map(fs::remove_file) {
+    let removed = match login_file().map(fs::remove_file) {
         Some(Ok(())) => true,
         Some(Err(error)) if error.kind() != io::ErrorKind::NotFound => {
             return Err(Failure::usage(format!("the saved login cannot be removed: {error}")));

@@ -2,6 +2,11 @@
 
 use std::{io::IsTerminal as _, path::PathBuf, process::ExitCode};
 
+use attestry_app::{
+    config::Storage,
+    database::Migrated,
+    relocate::{Moved, migrate},
+};
 use attestry_store::postgres::Address;
 use indicatif::ProgressBar;
 use serde_json::json;
@@ -10,13 +15,6 @@ use super::{
     block_on,
     output::{Failure, Output},
     storage::{StorageArguments, database_failure},
-};
-use crate::{
-    app::{
-        database::Migrated,
-        relocate::{Moved, migrate},
-    },
-    config::Storage,
 };
 
 /// What to move, and where.

@@ -4,24 +4,19 @@
 //! be reached or failed.
 
 mod agreement;
-pub mod answers;
 mod approval;
 mod backup;
 mod ban;
-mod bench;
 mod call;
 mod check;
 mod completions;
 mod configuration;
 mod custody;
-mod demo;
 mod draw;
 mod enroll;
 mod export;
-mod facts;
 mod flags;
 mod fsck;
-mod held;
 mod invite;
 mod key;
 mod key_changes;
@@ -30,9 +25,7 @@ mod login;
 mod migrate;
 mod model;
 mod monitor;
-mod newest;
 mod office;
-pub mod output;
 mod passphrase;
 pub mod pin;
 mod policy;
@@ -59,17 +52,29 @@ mod webhook;
 mod withdraw;
 mod witness;
 
+/// The answers file.
+pub mod answers {
+    pub use attestry_sdk::answers::{Answers, FileError, MAX_ANSWERS_BYTES, parse};
+}
+
+/// What commands print, and their exit codes.
+pub mod output {
+    pub use attestry_client::failure::{Failure, REFUSED, SERVICE, USAGE};
+    pub use attestry_terminal::Output;
+}
+
 /// The client of the HTTP API.
 pub use attestry_client as client;
 
 use std::process::ExitCode;
 
+use attestry_terminal::block_on;
 use clap::{CommandFactory as _, Parser, Subcommand};
-use futures_util::future::LocalBoxFuture;
+
+use self::output::{Failure, Output};
 
 #[doc(hidden)]
-pub use self::call::{Outcome, call};
-use self::output::{Failure, Output};
+pub use {self::call::call, attestry_terminal::Outcome};
 
 const EXIT_CODES: &str = "Exit codes: 0 success, 1 refused or not verified, 2 invalid input or usage, 3 service \
      unreachable or failed";
@@ -173,7 +178,7 @@ enum Command {
     /// the deletion (consumers).
     Purge(purge::Arguments),
     /// Run an end-to-end demo on built-in samples.
-    Demo(demo::Arguments),
+    Demo(attestry_demo::Arguments),
     /// Create and manage programs, and list their members and submissions.
     #[command(subcommand)]
     Program(program::Command),
@@ -192,7 +197,7 @@ enum Command {
     Policy(policy::Command),
     /// Run benchmarks on this machine.
     #[command(subcommand)]
-    Bench(bench::Command),
+    Bench(attestry_bench::Command),
     /// Print a completion script for a shell.
     Completions(completions::Arguments),
     /// Render a PDF page for the service.
@@ -245,14 +250,14 @@ pub fn run() -> ExitCode {
         Command::Check(arguments) => check::run(&arguments, &output),
         Command::Sync(arguments) => sync::run(&arguments, &output),
         Command::Purge(arguments) => purge::run(&arguments, &output),
-        Command::Demo(arguments) => demo::run(arguments, &output),
+        Command::Demo(arguments) => attestry_demo::run(arguments, &output),
         Command::Program(command) => program::run(command, &output),
         Command::Fsck(arguments) => fsck::run(arguments, &output),
         Command::Migrate(arguments) => migrate::run(&arguments, &output),
         Command::Backup(arguments) => backup::run(&arguments, &output),
         Command::Restore(arguments) => restore::run(&arguments, &output),
         Command::Policy(command) => policy::run(command, &output),
-        Command::Bench(command) => bench::run(command, &output),
+        Command::Bench(command) => attestry_bench::run(command, &output),
         Command::Completions(shell) => Ok(completions::run(&shell, Arguments::command(), &output)),
         Command::DrawPage(arguments) => draw::run(&arguments),
     };
@@ -273,22 +278,4 @@ fn unusable(error: &clap::Error) -> ExitCode {
     }
     let _printed = error.print();
     ExitCode::from(output::USAGE)
-}
-
-/// Runs a future on a runtime of its own, with a thread for each core.
-fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
-    let mut output = None;
-    run_boxed(Box::pin(async {
-        output = Some(future.await?);
-        Ok(())
-    }))?;
-    output.ok_or_else(|| Failure::service("the command ended without a result"))
-}
-
-/// Not generic, so that the runtime's code is compiled once and not for every command.
-fn run_boxed(future: LocalBoxFuture<'_, Result<(), Failure>>) -> Result<(), Failure> {
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime
-        .map_err(|error| Failure::service(format!("cannot start the async runtime: {error}")))?
-        .block_on(future)
 }

@@ -1,13 +1,12 @@
 //! What reviewers and officers sign besides what they have to say: role, clause text, answers.
 
-use attestry_platform::clock::{Clock as _, SystemClock};
-use attestry_policy::clauses::ClauseCatalogue;
-use attestry_proof::payload::{
-    fields::Timestamp, key_event::MemberRole, office::OfficialEnvelope, text::Passage,
-};
-use attestry_service::registration::envelopes::{EnvelopeError, Office};
+use attestry_proof::payload::text::Passage;
+use attestry_sdk::signing::SigningOptions;
 
-use super::{output::Failure, submit};
+use super::{
+    output::{Failure, Output},
+    register::prompting,
+};
 
 /// How whoever speaks in an office signs.
 #[derive(clap::Args)]
@@ -28,29 +27,12 @@ pub struct Signing {
 }
 
 impl Signing {
-    /// For the demonstration: nothing is asked, everything is kept.
-    pub(super) fn unasked(out: std::path::PathBuf) -> Self {
-        Self { locale: "en".into(), exceptions: Vec::new(), out: Some(out), yes: true }
-    }
-
-    /// The envelope under the current text of a clause set.
-    ///
-    /// # Errors
-    /// A [`Failure`] if there is no text in this language, or an exception names no clause of it.
-    pub fn envelope(
-        &self,
-        catalogue: &ClauseCatalogue,
-        set: &str,
-        capacity: MemberRole,
-    ) -> Result<OfficialEnvelope, Failure> {
-        let stated_at = Timestamp::new(SystemClock.now())
-            .ok_or_else(|| Failure::usage("the clock is outside the years 1 to 9999"))?;
-        let (locale, exceptions) = (&self.locale, &self.exceptions()?);
-        let office = Office { catalogue, locale, capacity, exceptions, stated_at };
-        office.envelope(set, submit::tool()?).map_err(|error| match error {
-            EnvelopeError::UnknownClause { .. } => Failure::usage(format!("--except {error}")),
-            _ => unusable(error),
-        })
+    /// The flags as options of the library.
+    pub(super) fn options(&self, output: &Output) -> Result<SigningOptions, Failure> {
+        let mut options = prompting(self.out.as_deref(), self.yes, output);
+        options.locale = Some(self.locale.clone());
+        options.exceptions = self.exceptions()?;
+        Ok(options)
     }
 
     fn exceptions(&self) -> Result<Vec<(String, Passage)>, Failure> {
@@ -64,8 +46,4 @@ impl Signing {
         };
         self.exceptions.iter().map(read).collect()
     }
-}
-
-fn unusable(error: EnvelopeError) -> Failure {
-    Failure::service(format!("the service's clause texts cannot be signed: {error}"))
 }

@@ -50,7 +50,7 @@ impl Caller {
         let pin = Pin::of_key(&self.server, &self.key, self.trust.as_deref())?;
         let client = Client::pinned(&self.server, signer, pin).await?;
         report_successions(client.pin()?);
-        Ok(client)
+        Ok(client.on_witness_wait(report_wait))
     }
 }
 
@@ -65,5 +65,12 @@ fn report_successions(pin: &Pin) {
              --trust {}",
             pin.path().display()
         );
+    }
+}
+
+fn report_wait() {
+    let mut stderr = std::io::stderr();
+    if std::io::IsTerminal::is_terminal(&stderr) {
+        let _closed = writeln!(stderr, "waiting for the witnesses that your trust policy requires");
     }
 }

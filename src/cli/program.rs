@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use attestry_api::identity::programs::{MemberInfo, OpenRequest};
 use attestry_proof::key::Thumbprint;
+use attestry_sdk::members::sign_own;
 use reqwest::Method;
 
 use super::{
@@ -212,9 +213,7 @@ fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Fail
         let Err(refusal) = client.send_signed(Method::DELETE, &path).await else { return Ok(None) };
         // Under dual control, the refusal leaves a request for this key's holder.
         let subject = key.to_string();
-        let signed = super::approval::sign_own(&client, |it| {
-            it.act == "erase-identity" && it.subject == subject
-        });
+        let signed = sign_own(&client, |it| it.act == "erase-identity" && it.subject == subject);
         signed.await.unwrap_or_default().pop().map(Some).ok_or(refusal)
     })?;
     if let Some(request) = requested {

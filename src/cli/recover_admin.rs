@@ -2,6 +2,7 @@
 
 use std::{net::SocketAddr, process::ExitCode};
 
+use attestry_app::admin_recovery::recover_admin;
 use attestry_http::routes::identity::keys::enrolment_link;
 use attestry_proof::key::Thumbprint;
 use attestry_service::{
@@ -14,7 +15,6 @@ use super::{
     output::{Failure, Output},
     storage::StorageArguments,
 };
-use crate::app::admin_recovery::recover_admin;
 
 /// Which service, and for whom.
 #[derive(clap::Args)]

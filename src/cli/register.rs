@@ -1,115 +1,74 @@
-//! One statement: shown, signed, registered, kept with what proves it, and verified.
+//! Shows what will be signed, asks for consent, and reports the logged statement.
 
-use std::path::{Path, PathBuf};
-
-use attestry_api::registration::statements::Registered;
-use attestry_client::{Client, write};
-use attestry_platform::clock::{Clock as _, SystemClock};
-use attestry_policy::clauses::ClauseCatalogue;
-use attestry_proof::{
-    cose::{Attachments, Subject},
-    hash::Hash,
-    payload::Payload,
-    size::LeafIndex,
+use std::{
+    io::{BufRead as _, IsTerminal as _, Write as _},
+    path::Path,
 };
 
-use super::{
-    held::require_verified,
-    output::{Failure, Output, REFUSED},
-    submit::{self, Reading},
-};
+use attestry_sdk::signing::{Logged, SigningOptions, preview::Preview};
 
-/// Where a payload is kept.
-pub fn payload_path(out: &Path, payload: &Payload) -> PathBuf {
-    out.join("payloads").join(format!("{}.json", Hash::of(&payload.to_bytes())))
-}
+use super::output::{Failure, Output};
 
-/// A statement that was shown, signed and registered.
-pub struct Said {
-    /// Its place.
-    pub registered: Registered,
-    /// The transparent statement.
-    file: PathBuf,
-}
-
-/// Shows a payload with the texts it names, asks, signs and registers it.
-///
-/// # Errors
-/// A [`Failure`] if the answer is no, or the service refuses.
-pub async fn say(
-    client: &Client,
-    subject: Subject,
-    payload: &Payload,
-    catalogue: &ClauseCatalogue,
-    (out, yes): (Option<&Path>, bool),
-    output: &Output,
-) -> Result<Said, Failure> {
-    // Without a directory the proofs are verified all the same, and then forgotten.
-    let passing = tempfile::tempdir()
-        .map_err(|error| Failure::usage(format!("cannot create a temporary directory: {error}")))?;
-    let kept = out.unwrap_or(passing.path());
-    client.require_clock()?;
-    let reading =
-        Reading::new(std::slice::from_ref(payload), catalogue)?.in_program_of(client).await;
-    reading.show(yes && out.is_some(), output);
-    submit::confirm(yes)?;
-    reading.keep_texts(kept)?;
-    let (registered, file) = register(client, subject, payload, kept).await?;
-    Ok(Said { registered, file })
-}
-
-impl Said {
-    /// Says where it is, and adds what was kept to the object.
-    pub fn tell(
-        &self,
-        payload: &Payload,
-        out: Option<&Path>,
-        output: &Output,
-    ) -> serde_json::Value {
-        let mut object = serde_json::json!({
-            "kind": payload.kind().as_str(), "registered": self.registered
-        });
-        if let Some(out) = out {
-            output.line(format_args!(
-                "  verified and saved with its receipt and proof in {}",
-                out.display()
-            ));
-            object["file"] = serde_json::json!(self.file);
-            object["payload_file"] = serde_json::json!(payload_path(out, payload));
-            object["texts"] = serde_json::json!(submit::kept_texts([payload], out));
-        }
-        object
+/// Prints statements and clause texts. In JSON mode they go to standard error, unless they are `saved` in files that the
+/// result names.
+pub(super) fn show_preview(preview: &Preview<'_>, saved: bool, output: &Output) {
+    if !output.is_json() {
+        output.line(preview.render(|title| output.paint(title, 1)));
+    } else if !saved {
+        let _shown = std::io::stderr().lock().write_all(preview.render(str::to_owned).as_bytes());
+    }
+    if let Some(warning) = preview.warning() {
+        output.caution(warning);
     }
 }
 
-/// Signs and registers it, keeps what proves it below `out`, and verifies that it does. Answers with
-/// its place and the file of the transparent statement.
+/// Asks whether to sign what was shown.
 ///
 /// # Errors
-/// A [`Failure`] if the service refuses, or what it answers does not verify.
-pub async fn register(
-    client: &Client,
-    subject: Subject,
-    payload: &Payload,
-    out: &Path,
-) -> Result<(Registered, PathBuf), Failure> {
-    let issued_at = SystemClock.now().timestamp();
-    let statement = submit::sign(client.signer()?, client.origin(), subject, issued_at, payload)?;
-    let payload_file = payload_path(out, payload);
-    write(&payload_file, &payload.to_bytes())?;
-    let attachments = Attachments { payload: Some(payload.to_bytes()), ..Attachments::default() };
-    let whole = attachments.encode(&statement).map_err(Failure::usage)?;
-    let registered = client.register(whole).await.inspect_err(|failure| {
-        // What was refused is in no log, and beside evidence it would be in the way. Without an
-        // answer it may be in the log, and then only this file opens it.
-        if failure.code() == REFUSED {
-            let _left = std::fs::remove_file(&payload_file);
-        }
-    })?;
-    let (index, kind) = (LeafIndex(registered.index), payload.kind().as_str());
-    let file = submit::keep_statement(client, index, kind, &statement, out).await?;
-    let mut held = submit::write_context(client, out).await?;
-    held.extend([file.clone(), payload_file]);
-    require_verified(held, client.pin()?)?;
-    Ok((registered, file))
+/// A [`Failure`] if the answer is no, or nobody is there to ask.
+pub fn confirm(yes: bool) -> Result<(), Failure> {
+    if yes {
+        return Ok(());
+    }
+    let stdin = std::io::stdin();
+    if !stdin.is_terminal() {
+        return Err(Failure::usage(
+            "cannot prompt without a terminal: read the clause texts and statements above, then \
+             run again with --yes",
+        ));
+    }
+    let mut stderr = std::io::stderr().lock();
+    let _shown = write!(
+        stderr,
+        "\nThese are the exact statements that your key will sign, and the clause texts they \
+         refer to. Sign them? [y/N] "
+    );
+    let _flushed = stderr.flush();
+    let mut answer = String::new();
+    let _read = stdin.lock().read_line(&mut answer);
+    if matches!(answer.trim(), "y" | "Y" | "yes") {
+        Ok(())
+    } else {
+        Err(Failure::refused("nothing was signed or sent"))
+    }
+}
+
+/// Options that show each statement and, without `yes`, ask before signing it.
+pub(super) fn prompting(out: Option<&Path>, yes: bool, output: &Output) -> SigningOptions {
+    let (mut options, saved, output) = (SigningOptions::default(), yes && out.is_some(), *output);
+    options.out = out.map(Path::to_owned);
+    options.approver = Some(Box::new(move |preview| {
+        show_preview(preview, saved, &output);
+        confirm(yes)
+    }));
+    options
+}
+
+/// Says where a statement was saved, and returns the command's JSON result.
+pub(super) fn report_saved(logged: &Logged, output: &Output) -> serde_json::Value {
+    if let Some(saved) = &logged.saved {
+        let out = saved.out.display();
+        output.line(format_args!("  verified and saved with its receipt and proof in {out}"));
+    }
+    serde_json::json!(logged)
 }

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use attestry_app::restore::{Request, Store, drill, restore};
 use attestry_service::recovery::Recovered;
 
 use super::{
@@ -9,7 +10,6 @@ use super::{
     output::{Failure, Output, REFUSED},
     storage::StorageArguments,
 };
-use crate::app::restore::{Request, Store, drill, restore};
 
 /// The successor with which backups were tested before there was `--drill`. It never ends a real log.
 const DRILL_SUCCESSOR: &str = "drill.invalid";
@@ -148,7 +148,7 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
     }
     let drilled = block_on(async {
         // Dropping the drill deletes its directory, which holds the log's secret keys.
-        let interrupted = super::serve::stop_signal()?;
+        let interrupted = attestry_terminal::stop_signal()?;
         tokio::select! {
             drilled = drill(source, arguments.storage.allows_instance_credentials()) => drilled,
             () = interrupted => Err(Failure::service("the drill was interrupted")),

@@ -2,32 +2,26 @@
 
 use std::process::ExitCode;
 
-use attestry_api::clearance::ClearAnswer;
-use attestry_client::Client;
-use attestry_platform::entropy::{OsEntropy, random_bytes};
-use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::Subject,
     payload::{
-        Official, Payload,
-        fields::{Salt, SubmissionId},
-        key_event::MemberRole,
-        review::{
-            Review, ReviewTopic, ReviewVerdict, ReviewedFinding, SendBackCode, SendBackReason,
-        },
+        review::{ReviewTopic, ReviewedFinding, SendBackCode, SendBackReason},
         text::{Line, Passage},
     },
 };
+use attestry_sdk::{
+    signing::preview::catalogue,
+    statements::{ReviewDecision, draft_review},
+};
+use attestry_terminal::print_decision;
 use uuid::Uuid;
 
 use super::{
     block_on, flags,
-    newest::newest_about,
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
-    register::say,
-    submit,
+    register::{prompting, report_saved},
 };
 
 /// What to review, and what it came to.
@@ -52,23 +46,16 @@ pub struct Arguments {
     signing: Signing,
 }
 
-/// What a review says, besides what it rests on.
-pub(super) struct Verdict {
-    /// Why it is sent back; accepted if there is none.
-    pub reasons: Vec<SendBackReason>,
-    /// Findings that may stay.
-    pub findings: Vec<ReviewedFinding>,
-}
-
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let reasons = arguments.reasons.iter().map(|text| reason(text)).collect::<Result<_, _>>()?;
     let findings = arguments.findings.iter().map(|text| finding(text)).collect::<Result<_, _>>()?;
-    let verdict = Verdict { reasons, findings };
+    let verdict = ReviewDecision { reasons, findings };
     let (subject, signing) = (arguments.subject, &arguments.signing);
     let object = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose("review");
-        let catalogue = submit::catalogue(&client).await?;
-        let payload = draft(&client, &catalogue, subject, signing, verdict).await?;
+        let catalogue = catalogue(&client).await?;
+        let payload =
+            draft_review(&client, &catalogue, subject, &signing.options(output)?, verdict).await?;
         // Locked content has no flags to show; the service then says why it refuses the review.
         let raised = client.flags(subject).await.unwrap_or_else(|failure| {
             output.caution(format_args!("the flags cannot be shown: {failure}"));
@@ -77,38 +64,17 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         flags::tell(&raised, output);
         let out = signing.out.as_deref();
         let about = Subject::Submission(subject);
-        let said = say(&client, about, &payload, &catalogue, (out, signing.yes), output).await?;
+        let said = prompting(out, signing.yes, output)
+            .sign_payload(&client, about, &payload, &catalogue)
+            .await?;
         output.good(format_args!("reviewed: entry {}", said.registered.index));
-        let mut object = said.tell(&payload, out, output);
+        let mut object = report_saved(&said, output);
         object["flags"] = serde_json::json!(raised.flags);
         flags::tell_outcome(&client, subject, &mut object, output).await?;
         Ok(object)
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)
-}
-
-/// Fills in a review that rests on everything that counts now.
-pub(super) async fn draft(
-    client: &Client,
-    catalogue: &ClauseCatalogue,
-    subject: Uuid,
-    signing: &Signing,
-    verdict: Verdict,
-) -> Result<Payload, Failure> {
-    let rests_on = newest_about(client, subject).await?.leaves();
-    let accepted = verdict.reasons.is_empty();
-    let envelope = signing.envelope(catalogue, "review", MemberRole::Reviewer)?;
-    let body = Review {
-        subject: SubmissionId(subject),
-        verdict: if accepted { ReviewVerdict::Accepted } else { ReviewVerdict::SentBack },
-        rests_on,
-        redaction_countersigned: accepted,
-        accepted_findings: verdict.findings,
-        reasons: verdict.reasons,
-    };
-    let salt = Salt(random_bytes(&OsEntropy));
-    Ok(Official::new(salt, envelope, body).map_err(Failure::usage)?.into())
 }
 
 fn reason(text: &str) -> Result<SendBackReason, Failure> {
@@ -161,7 +127,7 @@ pub fn clear(arguments: &ClearArguments, output: &Output) -> Result<ExitCode, Fa
             .line("the contractor has not consented to any purpose, so there is nothing to decide");
     }
     for decision in &decided {
-        tell(decision, output);
+        print_decision(decision, output);
     }
     flags::tell(&raised, output);
     output.json(&serde_json::json!({
@@ -169,19 +135,4 @@ pub fn clear(arguments: &ClearArguments, output: &Output) -> Result<ExitCode, Fa
     }));
     let granted = !decided.is_empty() && decided.iter().all(|decision| decision.granted);
     Ok(ExitCode::from(if granted { 0 } else { super::output::REFUSED }))
-}
-
-/// One decision, in lines.
-pub(super) fn tell(decision: &ClearAnswer, output: &Output) {
-    let rules = decision.deciding.join(", ");
-    let (purpose, index) = (&decision.purpose, decision.registered.index);
-    if decision.granted {
-        output.good(format_args!("cleared for {purpose}: entry {index} (rule: {rules})"));
-    } else {
-        output.line(format_args!("✗ not cleared for {purpose}: entry {index} (rule: {rules})"));
-        // The code `other` adds nothing to the rule's name.
-        if decision.missing.iter().any(|reason| reason != "other") {
-            output.line(format_args!("  reason codes: {}", decision.missing.join(", ")));
-        }
-    }
 }

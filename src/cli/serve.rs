@@ -9,29 +9,28 @@ use std::{
     time::Duration,
 };
 
+use attestry_app as app;
+use attestry_app::{
+    Listening, StartError,
+    backends::Backends,
+    config::{Identity, Listen, Storage},
+    reload::Reloader,
+    start_failure,
+};
 use attestry_connectors::{
     mail::settings::MailSettings, timestamp::settings::TimestampSettings, webhook::Reach,
     witness::settings::WitnessSettings,
 };
-use attestry_http::{
-    EntriesAccess,
-    oidc::settings::OidcSettings,
-    server::{ListenError, TlsFiles},
+use attestry_http::{EntriesAccess, oidc::settings::OidcSettings, server::TlsFiles};
+use attestry_service::{
+    Service, intake::browser_module::BrowserModule, jobs::Tick, kernel::quotas::Quotas,
 };
-use attestry_log::OpenError;
-use attestry_service::intake::browser_module::BrowserModule;
-use attestry_service::{Service, ServiceError, jobs::Tick};
-
-use attestry_service::kernel::quotas::Quotas;
+use attestry_terminal::stop_signal;
 
 use super::{
     block_on,
     output::{Failure, Output},
     storage::StorageArguments,
-};
-use crate::{
-    app::{self, Listening, StartError, backends::Backends, reload::Reloader},
-    config::{Identity, Listen, Storage},
 };
 
 /// Settings of the service.
@@ -255,48 +254,6 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     Ok(())
 }
 
-/// Settings that can be given otherwise are the caller's to change; everything else is a failing service.
-pub(super) fn start_failure(error: StartError) -> Failure {
-    match error {
-        StartError::Listen(
-            ListenError::PlainBeyondLoopback { .. }
-            | ListenError::NoPublicUrl { .. }
-            | ListenError::Tls { .. },
-        )
-        | StartError::Open(OpenError::Origin { .. })
-        | StartError::OtherOrigin { .. }
-        | StartError::Service(ServiceError::Malformed { .. })
-        | StartError::Policies { .. }
-        | StartError::OidcSettings(_)
-        | StartError::Oidc(_)
-        | StartError::MailSettings(_)
-        | StartError::Mail(_)
-        | StartError::TimestampSettings(_)
-        | StartError::Timestamp(_)
-        | StartError::WitnessSettings(_)
-        | StartError::Witnesses(_)
-        | StartError::Office(_)
-        | StartError::Directory { .. } => Failure::usage(error),
-        _ => Failure::service(error),
-    }
-}
-
-/// SIGINT or SIGTERM. They are caught from this call on, not only once the future is polled: whoever reads the
-/// announcement may ask to stop at once.
-#[cfg(unix)]
-pub(super) fn stop_signal() -> Result<impl Future<Output = ()> + Send, Failure> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let catch = |kind| signal(kind).map_err(|error| Failure::service(format!("signals: {error}")));
-    let (mut interrupted, mut terminated) =
-        (catch(SignalKind::interrupt())?, catch(SignalKind::terminate())?);
-    Ok(async move {
-        tokio::select! {
-            _ = interrupted.recv() => {}
-            _ = terminated.recv() => {}
-        }
-    })
-}
-
 /// Reads the policies again at each SIGHUP, for ever. Like the others, the signal is caught from
 /// this call on.
 #[cfg(unix)]
@@ -326,14 +283,6 @@ fn reloads(reloader: Reloader) -> Result<impl Future<Output = ()> + Send, Failur
 #[cfg(not(unix))]
 fn reloads(_: Reloader) -> Result<impl Future<Output = ()> + Send, Failure> {
     Ok(std::future::pending())
-}
-
-/// Ctrl-C.
-#[cfg(not(unix))]
-pub(super) fn stop_signal() -> Result<impl Future<Output = ()> + Send, Failure> {
-    Ok(async {
-        let _interrupted = tokio::signal::ctrl_c().await;
-    })
 }
 
 /// Raises the soft limit on open files, often 1,024, toward the hard one: each connection takes one.
@@ -366,7 +315,8 @@ fn trace() {
 
 /// Lets a log filter name a module by its public path (`attestry::http`), although the code lives in another crate.
 fn with_crate_targets(filter: &str) -> String {
-    const CRATES: [(&str, &str); 9] = [
+    const CRATES: [(&str, &str); 10] = [
+        ("app", "app"),
         ("export", "export"),
         ("http", "http"),
         ("log", "log"),
@@ -400,7 +350,7 @@ mod tests {
             super::with_crate_targets(
                 "warn,attestry::webhook=debug,attestry::web=trace,attestry::app=info,attestry=info"
             ),
-            "warn,attestry_connectors::webhook=debug,attestry_web=trace,attestry::app=info,attestry=info"
+            "warn,attestry_connectors::webhook=debug,attestry_web=trace,attestry_app=info,attestry=info"
         );
     }
 }

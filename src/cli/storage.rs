@@ -6,6 +6,11 @@ use std::{
     sync::Arc,
 };
 
+use attestry_app::{
+    backends::{Backends, Kek},
+    config::Storage,
+    database::{self, DatabaseError, Purpose},
+};
 use attestry_log::guard::GuardError;
 use attestry_platform::{clock::SystemClock, settings};
 use attestry_remote::{RemoteError, Token, Transit, TransitSettings};
@@ -13,13 +18,6 @@ use attestry_store::postgres::{Address, PostgresError};
 use zeroize::Zeroizing;
 
 use super::output::Failure;
-use crate::{
-    app::{
-        backends::{Backends, Kek},
-        database::{self, DatabaseError, Purpose},
-    },
-    config::Storage,
-};
 
 /// A password has no flag, because other users can read a command line.
 pub(super) const PASSWORD_VARIABLE: &str = "ATTESTRY_DATABASE_PASSWORD";

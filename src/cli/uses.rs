@@ -5,28 +5,17 @@ use std::{
     process::ExitCode,
 };
 
-use attestry_api::releases::{ReleaseInfo, uses::UseInfo};
-use attestry_client::Client;
-use attestry_platform::{
-    clock::{Clock as _, SystemClock},
-    keys::Signer as _,
-};
-use attestry_proof::{
-    hash::Hash,
-    payload::{
-        consumer::{RunKind, Use, UsedMembers},
-        fields::{Digest, SubmissionId, Timestamp},
-    },
-};
+use attestry_proof::payload::consumer::{RunKind, UsedMembers};
+use attestry_sdk::uses::{RecordedUse, Run, record_use};
 use attestry_service::releases::uses::named_members;
+use attestry_terminal::show_progress;
 
 use super::{
     block_on,
     office::Signing,
     output::{Failure, Output},
     pin::Caller,
-    release::sha256_of,
-    takedown::{read, state},
+    takedown::read,
 };
 
 /// Which run.
@@ -66,62 +55,22 @@ fn kind(text: &str) -> Result<RunKind, String> {
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let results = arguments.results.as_deref().map(|file| {
-        sha256_of(file).map_err(|error| Failure::usage(format!("{}: {error}", file.display())))
-    });
-    let run = Run {
-        run: &arguments.run,
-        kind: arguments.kind,
-        model: &arguments.model,
-        results: results.transpose()?,
-        members: arguments.only.as_deref().map_or(Ok(UsedMembers::All), only)?,
-        used_at: match &arguments.at {
-            Some(at) => read("--at", at)?,
-            None => Timestamp::new(SystemClock.now())
-                .ok_or_else(|| Failure::usage("the clock is outside the years 1 to 9999"))?,
-        },
-    };
-    let object = block_on(async {
-        let client = arguments.caller.connect().await?;
-        let release = client.release(&arguments.program, &arguments.version).await?;
-        let body = run.with(&release)?;
-        if let Some(before) = already_stated(&client, &body).await? {
+    let Arguments { program, version, caller, signing, .. } = arguments;
+    let mut run = Run::new(&arguments.run, arguments.kind, &arguments.model);
+    run.results = arguments.results.as_deref();
+    run.members = arguments.only.as_deref().map_or(Ok(UsedMembers::All), only)?;
+    run.used_at = arguments.at.as_deref().map(|at| read("--at", at)).transpose()?;
+    let (signing, progress) = (signing.options(output)?, show_progress(output));
+    match block_on(async {
+        Ok(record_use(&caller.connect().await?, program, version, run, &signing, &progress).await?)
+    })? {
+        RecordedUse::New(logged) => output.json(&logged),
+        RecordedUse::Existing(before) => {
             output.good(format_args!("already recorded: entry {}", before.index));
-            return Ok(serde_json::json!({ "kind": "use", "stated_before": before }));
+            output.json(&serde_json::json!({ "kind": "use", "stated_before": before }));
         }
-        state(&client, (release.id, body), &arguments.signing, output).await
-    })?;
-    output.json(&object);
-    Ok(ExitCode::SUCCESS)
-}
-
-/// What is said of a run, but for the release.
-pub(super) struct Run<'a> {
-    pub run: &'a str,
-    pub kind: RunKind,
-    pub model: &'a str,
-    pub results: Option<Hash>,
-    pub members: UsedMembers,
-    pub used_at: Timestamp,
-}
-
-impl Run<'_> {
-    /// What is signed.
-    ///
-    /// # Errors
-    /// A [`Failure`] if a name holds what cannot be shown.
-    pub(super) fn with(self, release: &ReleaseInfo) -> Result<Use, Failure> {
-        Ok(Use {
-            release: SubmissionId(release.id),
-            stated: read("the release", &release.leaf)?,
-            run: read("--run", self.run)?,
-            kind: self.kind,
-            model: read("--model", self.model)?,
-            used_at: self.used_at,
-            results: self.results.map(Digest),
-            members: self.members,
-        })
     }
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Reads ids, a line each.
@@ -130,20 +79,4 @@ fn only(file: &Path) -> Result<UsedMembers, Failure> {
         |reason: &dyn std::fmt::Display| Failure::usage(format!("{}: {reason}", file.display()));
     let text = super::release::read_ids(file).map_err(|error| unusable(&error))?;
     named_members(&text).map_err(|error| unusable(&error))
-}
-
-/// The same use by this key, if it was stated before.
-async fn already_stated(client: &Client, body: &Use) -> Result<Option<UseInfo>, Failure> {
-    let own = client.signer()?.public_key().thumbprint().to_string();
-    let named = body.members.named();
-    let only = (!named.is_empty()).then(|| named.iter().map(|id| id.0).collect::<Vec<_>>());
-    let results = body.results.map(|digest| digest.to_string());
-    let same = |used: &UseInfo| {
-        used.key == own
-            && used.release.id == body.release.0
-            && used.kind == body.kind.as_str()
-            && used.model == body.model.as_str()
-            && (&used.results, &used.only) == (&results, &only)
-    };
-    Ok(client.uses(body.run.as_str()).await?.into_iter().find(same))
 }

@@ -1,33 +1,22 @@
 //! `attestry verify`: the same offline verifier as the small `attestry-verify` program. Decisions in
 //! packs are made again as well, which takes the engine that the small one does without.
 
-use std::{
-    path::Path,
-    process::ExitCode,
-    sync::atomic::{AtomicBool, Ordering},
-    thread,
-    time::Duration,
-};
+use std::{path::Path, process::ExitCode};
 
 use attestry_proof::log::trust::TrustPolicy;
-use attestry_verify::{
-    PackReport, ReplayOutcome, Report, Verdict,
-    monitor::conflict::{CONFLICT_BYTES_MAX, Conflict},
-    release::Progress,
-};
-use indicatif::{ProgressBar, ProgressStyle};
+use attestry_sdk::verify::verify;
+use attestry_terminal::show_progress;
+use attestry_verify::monitor::conflict::{CONFLICT_BYTES_MAX, Conflict};
 
-use super::{
-    output::{Failure, Output},
-    policy::Replayer,
-};
+use super::output::{Failure, Output};
 
 /// What to verify, and how strictly.
 #[derive(clap::Args)]
 pub struct Command {
     #[command(flatten)]
     arguments: attestry_verify::Arguments,
-    /// For releases: also fail on links, desktop litter and the files of git.
+    /// For releases: also fail on links, desktop litter and the files of git, and check redundant
+    /// signatures.
     #[arg(long)]
     strict: bool,
 }
@@ -73,96 +62,9 @@ pub(super) fn report(
     is_strict: bool,
     output: &Output,
 ) -> Result<ExitCode, Failure> {
-    let report = judge_with_bar(arguments, is_strict, output)?;
+    let report = verify(arguments, is_strict, &show_progress(output))?;
     arguments.write_junit(&report).map_err(Failure::usage)?;
     output.line(report.to_text(output.has_color()).trim_end());
     output.json(&report);
     Ok(ExitCode::from(report.exit_code()))
-}
-
-/// Time between two looks at how far it is.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
-
-/// As [`judge`], with a bar where a person waits: none is drawn but on a terminal.
-///
-/// # Errors
-/// Those of [`judge`].
-pub fn judge_showing(
-    arguments: &attestry_verify::Arguments,
-    output: &Output,
-) -> Result<Report, Failure> {
-    judge_with_bar(arguments, false, output)
-}
-
-fn judge_with_bar(
-    arguments: &attestry_verify::Arguments,
-    is_strict: bool,
-    output: &Output,
-) -> Result<Report, Failure> {
-    if output.is_json() {
-        return judge_with(arguments, is_strict, &Progress::default());
-    }
-    let (progress, is_done) = (Progress::default(), AtomicBool::new(false));
-    thread::scope(|scope| {
-        scope.spawn(|| show(&progress, &is_done));
-        let report = judge_with(arguments, is_strict, &progress);
-        is_done.store(true, Ordering::Release);
-        report
-    })
-}
-
-fn show(progress: &Progress, is_done: &AtomicBool) {
-    const LOOK: &str = "{wide_bar} {msg}, {per_sec} members, {eta} left";
-    let style = ProgressStyle::with_template(LOOK);
-    let bar =
-        ProgressBar::new(0).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-    while !is_done.load(Ordering::Acquire) {
-        thread::sleep(LOOK_EVERY);
-        let (members, total) = progress.members();
-        if total > 0 {
-            let megabytes = progress.bytes() / 1_000_000;
-            bar.set_length(total);
-            bar.set_position(members);
-            bar.set_message(format!("{} files, {megabytes} MB", progress.files()));
-        }
-    }
-    bar.finish_and_clear();
-}
-
-/// Verifies everything, and makes the decisions of packs again.
-///
-/// # Errors
-/// A [`Failure`] if the input is unusable.
-pub fn judge(arguments: &attestry_verify::Arguments) -> Result<Report, Failure> {
-    judge_with(arguments, false, &Progress::default())
-}
-
-fn judge_with(
-    arguments: &attestry_verify::Arguments,
-    is_strict: bool,
-    progress: &Progress,
-) -> Result<Report, Failure> {
-    let replayer = Replayer::default();
-    let replay = |pack: &mut PackReport| decide_again(pack, &replayer);
-    let report = match is_strict {
-        true => attestry_verify::run_strictly(arguments, progress, &replay),
-        false => attestry_verify::run_replaying(arguments, progress, &replay),
-    };
-    report.map_err(Failure::usage)
-}
-
-fn decide_again(pack: &mut PackReport, replayer: &Replayer) {
-    pack.replay = replayer.replay(&pack.given);
-    let shown_all = pack.withheld == 0 && pack.erased == 0;
-    if pack.replay == ReplayOutcome::Unreadable && shown_all {
-        pack.verdict = Verdict::Failed;
-        pack.code = Some("pack-replay");
-        pack.fault = Some("the decisions cannot be replayed, although nothing was withheld".into());
-    }
-    if pack.replay == ReplayOutcome::Differs {
-        pack.verdict = Verdict::Failed;
-        pack.code = Some("pack-replay");
-        pack.fault =
-            Some("the rules in the audit pack do not reproduce the logged decisions".into());
-    }
 }

@@ -2,32 +2,21 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
-use attestry_api::intake::submissions::UNANSWERED_HEADER;
-use attestry_client::Client;
-use attestry_platform::{
-    clock::{Clock as _, SystemClock},
-    entropy::{OsEntropy, random_bytes},
-};
-use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::Subject,
-    hash::Hash,
     payload::{
-        Attestation, Payload,
-        envelope::{Answer, ClauseAnswer, ClauseReference, Envelope},
-        fields::{Digest, Salt, Timestamp},
-        text::{Name, Passage},
-        withdrawal::{Erasure, Purpose, Scope, Withdrawal, WithdrawalReason},
+        text::Passage,
+        withdrawal::{Purpose, Scope, WithdrawalReason},
     },
 };
+use attestry_sdk::{signing::preview::catalogue, statements::draft_withdrawal};
 use uuid::Uuid;
 
 use super::{
     block_on,
     output::{Failure, Output},
     pin::Caller,
-    register::say,
-    submit,
+    register::{prompting, report_saved},
 };
 
 /// What to withdraw.
@@ -77,61 +66,17 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let out = arguments.out.as_deref();
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
-        let catalogue = submit::catalogue(&client).await?;
+        let catalogue = catalogue(&client).await?;
         let details = (reason, arguments.erase);
-        let payload = draft(&client, &catalogue, arguments.subject, scope, details, note).await?;
+        let payload =
+            draft_withdrawal(&client, &catalogue, arguments.subject, scope, details, note).await?;
         let about = Subject::Submission(arguments.subject);
-        let said = say(&client, about, &payload, &catalogue, (out, arguments.yes), output).await?;
+        let said = prompting(out, arguments.yes, output)
+            .sign_payload(&client, about, &payload, &catalogue)
+            .await?;
         output.good(format_args!("withdrawn: entry {}", said.registered.index));
-        Ok(said.tell(&payload, out, output))
+        Ok(report_saved(&said, output))
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)
-}
-
-/// Fills in a withdrawal: who the signer is comes from what was attested before.
-pub(super) async fn draft(
-    client: &Client,
-    catalogue: &ClauseCatalogue,
-    subject: Uuid,
-    scope: Scope,
-    (reason, erase): (WithdrawalReason, bool),
-    note: Option<Passage>,
-) -> Result<Payload, Failure> {
-    let answer =
-        client.get_signed_answer(&format!("/api/v1/submissions/{subject}/envelope")).await?;
-    let unanswered = answer.headers().get(UNANSWERED_HEADER).and_then(|it| it.to_str().ok());
-    let unanswered = unanswered.unwrap_or_default().to_owned();
-    let earlier = answer.bytes().await.map_err(Failure::service)?;
-    let earlier: Envelope = serde_json::from_slice(&earlier).map_err(Failure::service)?;
-    let locale = earlier.clauses.locale.as_str();
-    let text = catalogue.current("withdrawal", locale).ok_or_else(|| {
-        Failure::service(format!("the service has no withdrawal clause text in {locale:?}"))
-    })?;
-    let name =
-        |text: &str| Name::new(text).map_err(|error| Failure::service(format!("{text}: {error}")));
-    let mut answers = Vec::new();
-    for clause in text.clauses() {
-        answers.push(ClauseAnswer { clause: name(clause)?, answer: Answer::Yes, text: None });
-    }
-    let stated_at = Timestamp::new(SystemClock.now())
-        .ok_or_else(|| Failure::usage("the clock is outside the years 1 to 9999"))?;
-    let envelope = Envelope {
-        stated_at,
-        clauses: ClauseReference {
-            set: name(text.set())?,
-            version: name(text.version())?,
-            locale: name(text.locale())?,
-            text_sha256: Digest(Hash(*text.sha256())),
-        },
-        answers,
-        supersedes: None,
-        tool: submit::tool()?,
-        ..earlier
-    };
-    let erasure = if erase { Erasure::Requested } else { Erasure::NotRequested };
-    let body = Withdrawal { scope, reason, note, erasure };
-    let salt = Salt(random_bytes(&OsEntropy));
-    let payload = Payload::from(Attestation::new(salt, envelope, body).map_err(Failure::usage)?);
-    payload.without_answers(&unanswered.split(' ').collect::<Vec<_>>()).map_err(Failure::usage)
 }

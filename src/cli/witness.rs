@@ -10,7 +10,6 @@ use attestry_proof::log::trust::TrustPolicy;
 use super::{
     block_on,
     output::{Failure, Output},
-    serve,
 };
 
 /// Which logs to witness, and where.
@@ -52,7 +51,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let _already_set =
         tracing_subscriber::fmt().with_writer(std::io::stderr).with_ansi(false).try_init();
     block_on(async {
-        let stop = serve::stop_signal()?;
+        let stop = attestry_terminal::stop_signal()?;
         let listener = Listener::bind(arguments.listen, tls.as_ref(), arguments.trusted_proxy);
         let listener = listener.await.map_err(Failure::usage)?;
         let (name, keys) = (arguments.name.as_deref(), policy.log_keys().cloned());

@@ -81,6 +81,7 @@ async fn a_request_can_be_repeated_after_an_earlier_client_a_restart_and_a_revoc
         assert_eq!(column(&again, "appended"), [false; 7]);
     }
     let problem = server.attest(&unfinished).await.status(403).json();
+    assert_eq!(problem["cause"]["code"], "key-revoked");
     assert_eq!(
         [&problem["type"], &problem["statement"]],
         [&json!("urn:attestry:problem:revoked-key"), &json!(2)]

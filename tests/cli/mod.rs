@@ -1,9 +1,5 @@
 //! The program as people run it: what it prints, how it exits, and what it leaves on disk.
 
-// The same authorities as in the tests of tokens; here fewer kinds of them are made.
-#[allow(dead_code)]
-#[path = "../../crates/timestamp/tests/tokens/authority.rs"]
-mod authority;
 mod browser;
 mod folder;
 mod prepared;
@@ -76,3 +72,4 @@ mod witness_server;
 mod witnesses;
 
 use crate::support::{kept, postgres as cluster, s3, transit, witness};
+use attestry_testing::authority;

@@ -2,9 +2,9 @@
 //! of rounds. `ATTESTRY_FUZZ_ITERATIONS` sets the rounds per parser.
 
 mod corpus;
-mod mutate;
 mod targets;
 
+use attestry_testing::mutate;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 use corpus::Corpus;

@@ -1,6 +1,6 @@
 //! Error responses (RFC 9457).
 
-use attestry_policy::access::Action;
+pub use attestry_platform::cause::Cause;
 use http::StatusCode;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -20,6 +20,10 @@ pub struct Problem {
     pub(crate) status: StatusCode,
     /// What went wrong, and what to do next.
     pub(crate) detail: String,
+    /// The cause, as a stable `code` with its parameters. Clients should ignore codes that they do not know.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    pub(crate) cause: Option<Box<Cause>>,
     /// The deciding rules, if the policy denied the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) policy: Option<Box<DecidedBy>>,
@@ -64,25 +68,4 @@ pub struct ConciseProblem(pub Problem);
 
 fn as_number<S: serde::Serializer>(status: &StatusCode, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_u16(status.as_u16())
-}
-
-/// The parts of the detail of a request that the access policy denied.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug)]
-pub struct Denial<'a> {
-    pub action: Action,
-    /// IDs of the deciding rules, separated by commas.
-    pub rule_ids: &'a str,
-    /// What those rules say or, if no rule allowed the request, what the relevant ones say.
-    pub says: &'a str,
-}
-
-impl<'a> Denial<'a> {
-    /// `None` for any other detail.
-    pub fn parse(detail: &'a str) -> Option<Self> {
-        let (action, rest) = detail.split_once(" is not allowed (")?;
-        let (rule_ids, says) = rest.split_once("): ")?;
-        let says = says.split_once("relevant rules: ").map_or(says, |(_, rules)| rules);
-        Some(Self { action: Action::parse(action)?, rule_ids, says })
-    }
 }

@@ -1,6 +1,12 @@
 //! Registering a whole submission.
 
 use attestry_api::registration::statements::Registered;
+use attestry_platform::keys::Signer as _;
+use attestry_proof::{
+    cose::SignedStatement,
+    payload::Payload,
+    release::{Facts, FactsAttachments, SignedFacts},
+};
 use reqwest::StatusCode;
 
 use crate::{Client, Failure, json};
@@ -33,13 +39,27 @@ impl Client {
             .ok_or_else(|| Failure::service("the service returned the wrong number of receipts"))
     }
 
+    /// Replaces this key's joint signature, which earlier services ignore, with one over this statement's facts alone.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_separate_facts(&self, bytes: &[u8]) -> Option<Vec<u8>> {
+        FactsAttachments::of(bytes).ok()?.joint?;
+        let (statement, attachments) = SignedStatement::parse(bytes).ok()?;
+        let signer = self.signer().ok().filter(|it| statement.verify(&it.public_key()).is_ok())?;
+        let facts = Facts::of(&Payload::parse(&attachments.payload?, true).ok()?)?;
+        let by_contractor = Some(signer.sign(&facts.to_be_signed(statement.leaf_hash())).ok()?);
+        SignedFacts { facts, by_contractor, by_service: None }.attach_to(bytes).ok()
+    }
+
     async fn register_one_by_one(
         &self,
         statements: &[Vec<u8>],
     ) -> Result<Vec<Registered>, Failure> {
         let mut registered = Vec::with_capacity(statements.len());
         for (position, statement) in statements.iter().enumerate() {
-            let result = self.register(statement.clone()).await;
+            let statement =
+                self.with_separate_facts(statement).unwrap_or_else(|| statement.clone());
+            let result = self.register(statement).await;
             registered.push(result.map_err(|failure| failure.with_statement(Some(position)))?);
         }
         Ok(registered)

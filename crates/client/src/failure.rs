@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 
+pub use attestry_platform::cause::Cause;
 use reqwest::StatusCode;
 
 /// Refused, or not verified.
@@ -22,22 +23,35 @@ pub struct Failure {
     /// The HTTP status, if this is the answer to a request.
     status: Option<StatusCode>,
     statement: Option<usize>,
+    problem_type: Option<Box<str>>,
+    problem_cause: Option<Box<Cause>>,
 }
 
 impl Failure {
+    fn new(code: u8, message: &dyn Display) -> Self {
+        Self {
+            code,
+            message: message.to_string(),
+            status: None,
+            statement: None,
+            problem_type: None,
+            problem_cause: None,
+        }
+    }
+
     /// Something was refused or did not verify.
     pub fn refused(message: impl Display) -> Self {
-        Self { code: REFUSED, message: message.to_string(), status: None, statement: None }
+        Self::new(REFUSED, &message)
     }
 
     /// The input cannot be used.
     pub fn usage(message: impl Display) -> Self {
-        Self { code: USAGE, message: message.to_string(), status: None, statement: None }
+        Self::new(USAGE, &message)
     }
 
     /// The service cannot be reached or failed.
     pub fn service(message: impl Display) -> Self {
-        Self { code: SERVICE, message: message.to_string(), status: None, statement: None }
+        Self::new(SERVICE, &message)
     }
 
     /// The exit code.
@@ -50,6 +64,22 @@ impl Failure {
     #[must_use]
     pub const fn statement(&self) -> Option<usize> {
         self.statement
+    }
+
+    /// The service's problem type without its prefix, such as `revoked-key`.
+    #[must_use]
+    pub fn problem_type(&self) -> Option<&str> {
+        self.problem_type.as_deref()
+    }
+
+    /// The cause that the service gave, unless this version does not know it.
+    #[must_use]
+    pub fn problem_cause(&self) -> Option<&Cause> {
+        self.problem_cause.as_deref()
+    }
+
+    pub(crate) fn with_problem(self, kind: Option<&str>, cause: Option<Cause>) -> Self {
+        Self { problem_type: kind.map(Box::from), problem_cause: cause.map(Box::new), ..self }
     }
 
     pub(crate) fn with_statement(self, statement: Option<usize>) -> Self {

@@ -80,6 +80,7 @@ pub struct Client {
     purpose: Option<String>,
     /// Seconds by which this machine's clock is ahead of the `Date` of the latest answer.
     clock_ahead_s: AtomicI64,
+    witness_listener: Option<fn()>,
 }
 
 struct Identity {
@@ -115,6 +116,7 @@ impl Client {
             pin: None,
             purpose: None,
             clock_ahead_s: AtomicI64::new(0),
+            witness_listener: None,
         })
     }
 

@@ -1,6 +1,6 @@
 //! A refusal of the service or of a proxy before it, in the terms of the command line.
 
-use attestry_api::problem::Denial;
+use attestry_api::problem::Cause;
 use attestry_platform::clock::difference;
 use reqwest::{Response, StatusCode};
 
@@ -15,9 +15,7 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
     let problem: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
     let text = |member: &str| problem.get(member).and_then(|value| value.as_str());
     let statement = problem["statement"].as_u64().and_then(|it| it.try_into().ok());
-    if let Some(denial) = text("detail").and_then(Denial::parse) {
-        return Failure::refused(denied(denial)).with_status(status).with_statement(statement);
-    }
+    let cause = serde_json::from_value(problem["cause"].clone()).ok();
     let kind = text("type").and_then(|kind| kind.strip_prefix(PROBLEM));
     let detail = match (kind.and_then(|kind| reworded(kind, clock_ahead_s)), text("detail")) {
         (Some(detail), _) => detail,
@@ -29,21 +27,21 @@ pub(super) async fn refusal(response: Response, clock_ahead_s: i64) -> Failure {
         (None, None) => format!("the service answered {status}"),
     };
     let title = text("title").map_or_else(String::new, |title| format!("{title}: "));
-    let message = format!("{title}{detail}");
+    let message = match &cause {
+        // The identifiers are those that `attestry policy explain` uses.
+        Some(Cause::Denied { action, rules, explanation }) => format!(
+            "you are not allowed to do this. Access policy: {explanation} (action: {action}; rule \
+             IDs: {})",
+            rules.join(", ")
+        ),
+        _ => format!("{title}{detail}"),
+    };
     let failure = if status.is_server_error() {
         Failure::service(message)
     } else {
         Failure::refused(message)
     };
-    failure.with_status(status).with_statement(statement)
-}
-
-/// A denial in plain words, then the identifiers that `attestry policy explain` uses.
-fn denied(Denial { action, rule_ids, says }: Denial<'_>) -> String {
-    format!(
-        "you are not allowed to do this. Access policy: {says} (action: {action}; rule IDs: \
-         {rule_ids})"
-    )
+    failure.with_status(status).with_statement(statement).with_problem(kind, cause)
 }
 
 /// Problems whose own text tells a program what to send.
@@ -77,15 +75,28 @@ pub(super) fn wrong_clock(ahead_s: i64) -> String {
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_denial_ends_with_its_identifiers() {
-        let detail = "createRelease is not allowed (default-deny): no rule allows it in this case; \
-                      relevant rules: administrators may create releases";
+    async fn forbidden(cause: serde_json::Value) -> Failure {
+        let problem = serde_json::json!({ "type": format!("{PROBLEM}forbidden"), "detail": "no", "cause": cause });
+        refusal(http::Response::builder().status(403).body(problem.to_string()).unwrap().into(), 0)
+            .await
+    }
+
+    #[tokio::test]
+    async fn a_known_cause_is_typed_and_an_unknown_one_keeps_its_detail() {
+        let cause = Cause::Denied {
+            action: "createRelease".into(),
+            rules: vec!["default-deny".into()],
+            explanation: "administrators may create releases".into(),
+        };
+        let denied = forbidden(serde_json::json!(cause)).await;
+        assert_eq!(denied.problem_cause(), Some(&cause));
         assert_eq!(
-            denied(Denial::parse(detail).unwrap()),
+            denied.to_string(),
             "you are not allowed to do this. Access policy: administrators may create releases \
              (action: createRelease; rule IDs: default-deny)"
         );
-        assert!(Denial::parse("the URL is not allowed (private): use another").is_none());
+        let later = forbidden(serde_json::json!({ "code": "of-a-later-release" })).await;
+        assert_eq!((later.problem_type(), later.problem_cause()), (Some("forbidden"), None));
+        assert_eq!(later.to_string(), "no");
     }
 }

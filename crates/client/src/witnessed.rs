@@ -7,7 +7,6 @@ use attestry_proof::{
     log::trust::{TrustError, TrustPolicy},
     size::TreeSize,
 };
-use indicatif::ProgressBar;
 
 use crate::{Client, failure::Failure, pin::Pin};
 
@@ -18,6 +17,12 @@ const PATIENCE: Duration = Duration::from_secs(180);
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 impl Client {
+    /// Calls `listener` whenever a request starts to wait for witnesses, which can take minutes.
+    #[must_use]
+    pub fn on_witness_wait(self, listener: fn()) -> Self {
+        Self { witness_listener: Some(listener), ..self }
+    }
+
     /// The newest checkpoint of at least `size` entries that meets a policy: the witnesses that one demands may
     /// not have signed the newest yet. If none does, the newest, for whoever judges it to say why.
     ///
@@ -52,7 +57,7 @@ impl Client {
     pub async fn witnessed(&self, size: TreeSize) -> Result<Option<TreeSize>, Failure> {
         let policy = self.pin().ok().map(Pin::policy).filter(|it| it.asks_for_witnesses());
         let Some(policy) = policy else { return Ok(None) };
-        let (end, waiting) = (Instant::now() + PATIENCE, ProgressBar::new_spinner());
+        let (end, mut listener) = (Instant::now() + PATIENCE, self.witness_listener);
         while Instant::now() < end {
             let judged = policy.evaluate(&self.checkpoint_for(policy, size).await?);
             match judged.map(|trusted| trusted.checkpoint().size()) {
@@ -60,7 +65,9 @@ impl Client {
                 Ok(_) | Err(TrustError::QuorumNotMet { .. }) => {}
                 Err(error) => return Err(Failure::refused(format!("the checkpoint: {error}"))),
             }
-            waiting.set_message("waiting for the witnesses that your trust policy requires");
+            if let Some(listener) = listener.take() {
+                listener();
+            }
             tokio::time::sleep(LOOK_EVERY).await;
         }
         Err(Failure::service(format!(

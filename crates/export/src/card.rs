@@ -10,7 +10,7 @@ use attestry_proof::{
     payload::{
         Payload, effort::Effort, release::Release, status::SubmissionStatus, withdrawal::Purpose,
     },
-    release::{Facts, MemberOpenings, SignedFacts},
+    release::{Facts, FactsAttachments, MemberOpenings},
 };
 use uuid::Uuid;
 
@@ -86,8 +86,11 @@ impl Card {
     }
 
     fn add_facts(&mut self, submission: Uuid, statement: &[u8]) {
-        let Ok(Some(signed)) = SignedFacts::attached_to(statement) else { return };
-        if signed.by_contractor.is_none() {
+        let Ok(FactsAttachments { facts: Some(signed), joint }) = FactsAttachments::of(statement)
+        else {
+            return;
+        };
+        if signed.by_contractor.is_none() && joint.is_none() {
             self.vouched.insert(submission);
         }
         if let Facts::Effort { occupation, minutes, .. } = signed.facts {

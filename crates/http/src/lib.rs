@@ -28,7 +28,7 @@ pub mod witness;
 
 use std::{sync::Arc, time::Duration};
 
-use attestry_api::problem::Problem;
+use attestry_api::problem::{Cause, Problem};
 use attestry_connectors::webhook::Reach;
 use attestry_service::Service;
 use axum::{
@@ -123,7 +123,7 @@ pub fn router_beside(
         .layer(as_kind(RouteKind::Quick))
         .merge(patient.layer(as_kind(RouteKind::Patient)))
         .merge(files.layer(as_kind(RouteKind::Streaming)))
-        .fallback(|| async { Problem::not_found(NO_ROUTE) })
+        .fallback(|| async { Problem::not_found(NO_ROUTE).because(Cause::NoRoute) })
         .method_not_allowed_fallback(method_not_allowed)
         .layer((
             SetRequestIdLayer::new(request_id.clone(), MakeRequestUuid),

@@ -9,13 +9,12 @@
 mod catalog;
 mod encoder;
 mod install;
-#[path = "../../connectors/src/names/layout.rs"]
-mod layout;
 mod serve;
 mod source;
 mod tagger;
 mod weights;
 
+use attestry_model_layout as layout;
 use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};

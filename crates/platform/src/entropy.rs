@@ -33,13 +33,9 @@ pub fn random_uuid(entropy: &dyn Entropy) -> uuid::Uuid {
     uuid::Builder::from_random_bytes(random_bytes(entropy)).into_uuid()
 }
 
-/// Repeatable bytes for tests; never compiled into the service.
-#[cfg(test)]
-pub mod seeded;
-
 #[cfg(test)]
 mod tests {
-    use super::{seeded::SeededEntropy, *};
+    use super::*;
 
     #[test]
     fn the_system_does_not_repeat_itself() {
@@ -47,13 +43,6 @@ mod tests {
             (random_bytes(&OsEntropy), random_bytes(&OsEntropy));
         assert_ne!(first, second);
         assert_ne!(first, [0; 32]);
-    }
-
-    #[test]
-    fn a_seed_repeats_itself_and_differs_from_others() {
-        let draw = |seed| random_bytes::<40>(&SeededEntropy::new(seed));
-        assert_eq!(draw(1), draw(1));
-        assert_ne!(draw(1), draw(2));
     }
 
     #[test]

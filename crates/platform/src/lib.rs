@@ -3,6 +3,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod cause;
 pub mod clock;
 pub mod disk;
 pub mod entropy;

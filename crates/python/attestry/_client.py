@@ -1,12 +1,13 @@
-"""The client and the scanner. Each call runs the same code as the command of the `attestry` program."""
+"""The client and the scanner. They call the same library as the `attestry` program."""
 
 from __future__ import annotations
 
+import getpass
 import json
 import os
-import tempfile
+import sys
 import warnings
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable
 from typing import Any, Literal, Union, cast
 
 from . import _native
@@ -33,9 +34,9 @@ def scan(
     threshold: Literal["low", "medium", "high", "critical"] = "high",
 ) -> Scan:
     """Scans files and folders for sensitive information, offline. Findings do not raise: check `["clean"]`."""
-    code, result = _call(["scrub"], {"deny-list": deny_list, "threshold": threshold}, _each(paths))
+    result = _call(lambda: _native.scan(_each(paths), deny_list, threshold))
     report = result["report"]
-    return {"clean": code == 0, "findings": report["findings"], "not_read": report["notRead"], "report": report}
+    return {"clean": result["clean"], "findings": report["findings"], "not_read": report["notRead"], "report": report}
 
 
 class Client:
@@ -54,23 +55,26 @@ class Client:
         trust: _Path | None = None,
         passphrase_file: _Path | None = None,
     ) -> None:
-        files = {"key": key, "trust": trust, "passphrase-file": passphrase_file}
-        self._options: dict[str, str | None] = {"server": server}
-        self._options.update({name: os.path.abspath(path) for name, path in files.items() if path is not None})
+        self._server = server
+        self._key, self._trust, self._passphrase_file = (
+            None if path is None else os.path.abspath(path) for path in (key, trust, passphrase_file)
+        )
 
     @classmethod
     def enroll(
         cls, link: str, key: _Path, *, trust: _Path | None = None, passphrase_file: _Path | None = None
     ) -> Client:
         """Accepts an invitation with the key file `key`, which is created if it does not exist."""
-        if not os.path.exists(key):
-            _call(["key", "new"], {"out": key, "new-passphrase-file": passphrase_file})
-        _call(["enroll"], {"key": key, "trust": trust, "passphrase-file": passphrase_file}, [link])
-        return cls(link.partition("/enroll#")[0], key, passphrase_file=passphrase_file)
+        server = link.partition("/enroll#")[0]
+        cls(server, key, trust=trust, passphrase_file=passphrase_file)._run(lambda member: member.enroll(link))
+        return cls(server, key, passphrase_file=passphrase_file)
 
     def invite(self, name: str, email: str, *, role: str = "contractor", program: str = "main") -> Invitation:
         """Invites a person (administrators). Send them `["link"]` yourself unless `["emailed"]`."""
-        return cast(Invitation, self._run(["invite"], {"name": name, "email": email, "role": role, "program": program}))
+        invitation = self._run(lambda member: member.invite(name, email, _each(role), program))
+        if invitation.get("awaits_approval"):
+            warnings.warn("under dual control, two officers must sign it; see: attestry approval list", stacklevel=2)
+        return cast(Invitation, invitation)
 
     def submit(
         self,
@@ -94,7 +98,7 @@ class Client:
         `unread_because` keeps content that could not be scanned.
         """
         _require_signature(sign)
-        options = {
+        work = {
             "request": _each(request),
             "deliverable": _each(deliverable),
             "reference": _each(reference),
@@ -102,26 +106,26 @@ class Client:
             "answers": answers,
             "out": out,
             "amend": amend,
-            "deny-list": deny_list,
+            "deny_list": deny_list,
             "accept": accept,
-            "unread-because": unread_because,
+            "unread_because": unread_because,
         }
-        return cast(Submitted, self._run(["submit", "--yes"], options))
+        return cast(Submitted, self._run(lambda member: member.submit(work)))
 
     def status(self, submission: str) -> SubmissionStatus:
         """Where a submission stands."""
-        return cast(SubmissionStatus, self._run(["status"], {}, [submission]))
+        return cast(SubmissionStatus, self._run(lambda member: member.status(submission)))
 
     def download(self, program: str, version: str, directory: _Path) -> Download:
         """Downloads a release and verifies it (consumers). The same call resumes. Raises `NotVerified` if it fails."""
-        result = self._run(["release", "export"], {}, [program, version, directory])
+        result = self._run(lambda member: member.download(program, version, directory))
         if not result["verified"]:
             raise refusal(result["report"])
         return cast(Download, result)
 
     def sync(self, state: _Path, *, purpose: Literal["training", "evaluation", "redistribution"] | None = None) -> Sync:
         """Reads what is new in the log into the file `state`, which `pairs` and `verify_dir` take as `status`."""
-        return cast(Sync, self._run(["sync"], {"state": state, "purpose": purpose}))
+        return cast(Sync, self._run(lambda member: member.sync(state, purpose)))
 
     def purge(
         self,
@@ -137,8 +141,7 @@ class Client:
         With `copies`, `backups` and `derived`, it also signs a confirmation of the deletion. Each says what is left
         elsewhere: `"none"`, `"gone"` or `"WHAT: WHY"`.
         """
-        options = {"state": state, "copies": copies, "backups": backups, "derived": derived}
-        return cast(Purge, self._run(["purge", "--yes"], options, [directory]))
+        return cast(Purge, self._run(lambda member: member.purge(directory, state, [copies, backups, derived])))
 
     def record_use(
         self,
@@ -155,19 +158,28 @@ class Client:
 
         Only the hash of the file `results` is sent.
         """
-        with tempfile.TemporaryDirectory() as folder:
-            only = None
-            if submissions is not None:
-                only = os.path.join(folder, "submissions")
-                with open(only, "w", encoding="utf-8") as file:
-                    file.writelines(f"{submission}\n" for submission in _each(submissions))
-            options = {"run": run, "model": model, "kind": kind, "only": only, "results": results}
-            result = self._run(["use", "--yes"], options, [program, version])
-        before = result.get("stated_before")
-        return {"index": (before or result["registered"])["index"], "is_new": before is None}
+        only = None if submissions is None else _each(submissions)
+        usage = {"run": run, "model": model, "kind": kind, "submissions": only, "results": results}
+        return cast(Use, self._run(lambda member: member.record_use(program, version, usage)))
 
-    def _run(self, command: list[str], options: Mapping[str, Any], operands: Iterable[_Path] = ()) -> dict[str, Any]:
-        return _call(command, {**self._options, **options}, operands)[1]
+    def _run(self, work: Callable[[_native.Member], str]) -> dict[str, Any]:
+        """Runs a workflow. At a terminal, it asks for the key's passphrase if that is needed."""
+        try:
+            return _call(lambda: work(self._member(None)))
+        except UnusableInput as error:
+            if error.cause != {"code": "passphrase-required"} or not (sys.stderr and sys.stderr.isatty()):
+                raise
+        return _call(lambda: work(self._member(getpass.getpass("Passphrase for your key: "))))
+
+    def _member(self, typed_passphrase: str | None) -> _native.Member:
+        server = os.environ.get("ATTESTRY_SERVER") if self._server is None else self._server
+        key: _Path | None = self._key or os.environ.get("ATTESTRY_KEY")
+        if server is None or key is None:
+            login = _native.saved_login()
+            if login is None:
+                raise UnusableInput("pass server and key, set ATTESTRY_SERVER and ATTESTRY_KEY, or run: attestry login")
+            server, key = login[0] if server is None else server, login[1] if key is None else key
+        return _native.Member(server, key, self._trust, self._passphrase_file, typed_passphrase)
 
 
 def _require_signature(sign: bool) -> None:
@@ -183,18 +195,14 @@ def _each(paths: _Paths) -> list[str]:
     return [os.fspath(path) for path in paths]
 
 
-def _call(command: list[str], options: Mapping[str, Any], operands: Iterable[_Path] = ()) -> tuple[int, dict[str, Any]]:
-    """Runs a command and returns its exit code and result. No value can be mistaken for an option."""
-    if not hasattr(_native, "call"):
+def _call(work: Callable[[], str]) -> dict[str, Any]:
+    """Returns the result of a native call, or raises the exception for its failure."""
+    if not hasattr(_native, "Member"):
         raise AttestryError("this package was built without the client; install it with its default features")
-    arguments = list(command)
-    for name, value in options.items():
-        if value is not None:
-            arguments += [f"--{name}={each}" for each in _each(value)]
-    outcome = json.loads(_native.call([*arguments, "--", *_each(operands)]))
-    for warning in outcome["warnings"]:
-        warnings.warn(warning, stacklevel=4)
-    if outcome["error"] is not None:
-        kind = {_REFUSED: Refused, _USAGE: UnusableInput}.get(outcome["exit_code"], ServiceError)
-        raise kind(outcome["error"])
-    return outcome["exit_code"], outcome["result"]
+    try:
+        return cast("dict[str, Any]", json.loads(work()))
+    except _native.Rejected as rejected:
+        failure = json.loads(rejected.args[0])
+    error = {_REFUSED: Refused, _USAGE: UnusableInput}.get(failure["exit_code"], ServiceError)(failure["message"])
+    error.problem, error.cause = failure["problem"], failure["cause"]
+    raise error

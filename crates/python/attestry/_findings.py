@@ -34,6 +34,11 @@ class Finding:
 class AttestryError(Exception):
     """Everything that this package raises."""
 
+    problem: Optional[str] = None
+    """The service's problem type, such as `revoked-key`."""
+    cause: Optional[dict[str, Any]] = None
+    """A stable `code` with its parameters, such as `{"code": "on-hold", "submission": ...}`."""
+
 
 class UnusableInput(AttestryError, ValueError):
     """Nothing can be said about the input."""

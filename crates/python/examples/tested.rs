@@ -1,5 +1,3 @@
-//! The library once more, as an example: those are built with the tests, so that `tests/run` can install it
-//! without building all it depends on anew.
+//! Links the extension as an example. Examples are built with the tests, so `tests/run` can install it without a second build.
 
-#[path = "../src/lib.rs"]
-mod library;
+extern crate attestry_native;

@@ -5,22 +5,20 @@
 
 #![forbid(unsafe_code)]
 
+#[cfg(feature = "client")]
+mod client;
+mod interrupt;
+
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
-use std::sync::Mutex;
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread;
-use std::time::Duration;
+use std::sync::Arc;
 
 use attestry_verify::release::{self, PairsError};
-use attestry_verify::{Arguments, run, run_strictly};
+use attestry_verify::{Arguments, run_showing, run_strictly};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
 
-/// Time between two looks at whether somebody pressed Ctrl-C.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// As much stack as the main thread of a program has.
-const STACK_BYTES: usize = 8 << 20;
+use self::interrupt::interruptible;
 
 #[pymodule]
 mod _native {
@@ -29,14 +27,7 @@ mod _native {
 
     #[cfg(feature = "client")]
     #[pymodule_export]
-    use super::call;
-}
-
-/// Runs a command of the client, and returns its outcome.
-#[cfg(feature = "client")]
-#[pyfunction]
-fn call(py: Python<'_>, arguments: Vec<std::ffi::OsString>) -> PyResult<String> {
-    to_json(&heeding_signals(py, move || attestry::cli::call(arguments))?)
+    use super::client::{Member, Rejected, saved_login, scan};
 }
 
 /// The report on everything that the paths hold. `status` is the file with what was kept of the log, and the size
@@ -55,10 +46,16 @@ fn verify(
     let (status, as_of, strict) = status;
     let arguments = Arguments::of(paths, trust);
     let arguments = Arguments { status, as_of, sample, jobs, cache, ..arguments };
-    let report = heeding_signals(py, move || match strict {
-        true => run_strictly(&arguments, &release::Progress::default(), &|_| {}),
-        false => run(&arguments),
-    })?;
+    let progress = Arc::new(release::Progress::default());
+    let shared = Arc::clone(&progress);
+    let work = move || {
+        if strict {
+            run_strictly(&arguments, &shared, &|_| {})
+        } else {
+            run_showing(&arguments, &shared)
+        }
+    };
+    let report = interruptible(py, work, || progress.cancel())?;
     report.map(|report| report.to_json()).map_err(unusable)
 }
 
@@ -83,7 +80,8 @@ fn open_pairs(
         true => release::Pairs::open_strictly(&path, &trust, status.as_deref(), jobs),
         false => release::Pairs::open(&path, &trust, status.as_deref(), jobs),
     };
-    match heeding_signals(py, open)? {
+    // Opening only reads the statements and lists.
+    match interruptible(py, open, || ())? {
         Ok(pairs) => Ok(Opened::Pairs(Pairs(Box::new(pairs)))),
         Err(PairsError::NotVerified(report)) => Ok(Opened::Refused(report.to_json())),
         Err(PairsError::Input(error)) => Err(unusable(error)),
@@ -118,30 +116,4 @@ fn to_json(value: &impl serde::Serialize) -> PyResult<String> {
 
 fn unusable(error: impl std::fmt::Display) -> PyErr {
     PyValueError::new_err(error.to_string())
-}
-
-/// Works on a thread of its own, so that Ctrl-C ends the call at once; the thread ends with its work or
-/// with the process.
-fn heeding_signals<T: Send + 'static>(
-    py: Python<'_>,
-    work: impl FnOnce() -> T + Send + 'static,
-) -> PyResult<T> {
-    let (sender, receiver) = mpsc::channel();
-    // Nobody receives it once the caller was interrupted.
-    thread::Builder::new().stack_size(STACK_BYTES).spawn(move || drop(sender.send(work())))?;
-    // A receiver is for one thread at a time, which the lock shows to the compiler.
-    let receiver = Mutex::new(receiver);
-    loop {
-        let received = py.detach(|| match receiver.lock() {
-            Ok(receiver) => receiver.recv_timeout(LOOK_EVERY),
-            Err(_) => Err(RecvTimeoutError::Disconnected),
-        });
-        match received {
-            Ok(outcome) => return Ok(outcome),
-            Err(RecvTimeoutError::Timeout) => py.check_signals()?,
-            Err(RecvTimeoutError::Disconnected) => {
-                return Err(PyRuntimeError::new_err("the call failed; see standard error"));
-            }
-        }
-    }
 }

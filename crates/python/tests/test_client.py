@@ -1,9 +1,13 @@
 """The client and the examples of docs/PYTHON.md, against a real service."""
 
 import json
+import os
 import re
 import shutil
+import signal
+import socket
 import subprocess
+import threading
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -44,6 +48,14 @@ def command(*arguments: str) -> None:
     subprocess.run([str(PROGRAM), *arguments], check=True, timeout=60, stdout=subprocess.DEVNULL)
 
 
+def example(name: str, *arguments: str) -> str:
+    """Runs an example of the Rust library, which docs/RUST.md must show as it is."""
+    source = (REPOSITORY / "crates/sdk/examples" / f"{name}.rs").read_text()
+    assert source in (REPOSITORY / "docs/RUST.md").read_text() and len(source.splitlines()) <= 20
+    program = [PROGRAM.parent / "examples" / name, os.environ["ATTESTRY_SERVER"], *arguments]
+    return subprocess.run(program, check=True, timeout=60, stdout=subprocess.PIPE, text=True).stdout
+
+
 def wait_until(condition: Callable[[], bool]) -> None:
     deadline = time.monotonic() + 60
     while not condition():
@@ -64,6 +76,7 @@ def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd
     assert capfd.readouterr().out == "clean\nattested []\n"
     again = names["ana"].submit("request.txt", "work", answers="answers.toml", out="receipts", sign=True)
     assert again["statements"] == names["sent"]["statements"]
+    assert example("submit", "ana.pem") == f"submitted {submission}\n"
 
     attestry.Client.enroll(admin.invite("Eve", "eve@example.org", role="admin")["link"], "eve.pem")
     lab = attestry.Client.enroll(admin.invite("Lab", "lab@example.org", role="consumer")["link"], "lab.pem")
@@ -73,6 +86,7 @@ def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd
     command("release", "create", "main", "--purpose", "evaluation", "--version", "1.0", "--key", "eve.pem")
     exec(download, names)
     assert names["used"] == [submission]
+    assert example("verify_release", "lab.pem", "main", "1.0", "copy") == "verified: 1 submissions, 2 files\n"
     assert not lab.record_use("main", "1.0", run="eval-17", model="model-x", submissions=submission)["is_new"]
     assert lab.record_use("main", "1.0", run="--eval 18", model="-x")["is_new"]
 
@@ -86,8 +100,9 @@ def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd
 
 def test_each_failure_has_its_exception(admin: attestry.Client) -> None:
     ana = attestry.Client.enroll(admin.invite("-Ana", "ana@example.org")["link"], Path("ana.pem"))
-    with pytest.raises(attestry.Refused, match="not allowed"):
+    with pytest.raises(attestry.Refused, match="not allowed") as denied:
         ana.invite("Bo", "bo@example.org")
+    assert (denied.value.problem, denied.value.cause["code"]) == ("forbidden", "denied")
     with pytest.raises(attestry.UnusableInput, match="sign=True"):
         ana.submit("request.txt", "work", answers="answers.toml", out="out", sign=False)
     with pytest.raises(attestry.UnusableInput, match=r"missing\.txt"):
@@ -97,9 +112,55 @@ def test_each_failure_has_its_exception(admin: attestry.Client) -> None:
     Path("deny.txt").write_text("Quillmere\n")
     found = attestry.scan(Path("-notes é.txt"), deny_list="deny.txt")
     assert not found["clean"] and found["findings"][0]["category"] == "deny-list"
-    with pytest.raises(attestry.Refused):
+    with pytest.raises(attestry.Refused) as blocked:
         ana.submit(
             "request.txt", ["work", "-notes é.txt"], answers="answers.toml", out="out", deny_list="deny.txt", sign=True
         )
+    assert blocked.value.cause["findings"][0]["category"] == "deny-list"
     with pytest.raises(attestry.ServiceError, match="cannot be reached"):
         attestry.Client("http://127.0.0.1:1", "ana.pem", trust="ana.pem.log").sync("log.state")
+
+
+@pytest.fixture
+def interrupt() -> Iterator[Callable[[], None]]:
+    """Presses Ctrl-C, and returns once the main thread has handled it."""
+    handled = threading.Event()
+
+    def handle(*_: object) -> None:
+        handled.set()
+        raise KeyboardInterrupt
+
+    def press() -> None:
+        os.kill(os.getpid(), signal.SIGINT)
+        handled.wait(60)
+
+    before = signal.signal(signal.SIGINT, handle)
+    yield press
+    signal.signal(signal.SIGINT, before)
+
+
+def test_ctrl_c_stops_the_work(admin: attestry.Client, interrupt: Callable[[], None]) -> None:
+    ana = attestry.Client.enroll(admin.invite("Ana", "ana@example.org")["link"], "ana.pem")
+    os.mkfifo("deny")
+
+    def interrupt_the_scan() -> None:
+        with open("deny", "w") as pipe:
+            interrupt()
+            pipe.write("Quillmere\n")
+
+    threading.Thread(target=interrupt_the_scan, daemon=True).start()
+    with pytest.raises(KeyboardInterrupt):
+        ana.submit("request.txt", "work", answers="answers.toml", out="stopped", deny_list="deny", sign=True)
+    # Work that went on in the background would be ahead of this.
+    assert len(ana.submit("request.txt", "work", answers="answers.toml", out="out", sign=True)["statements"]) == 7
+    assert not Path("stopped").exists()
+
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        accepted = []
+        threading.Thread(target=lambda: (accepted.append(silent.accept()[0]), interrupt()), daemon=True).start()
+        with pytest.raises(KeyboardInterrupt):
+            attestry.Client(f"http://127.0.0.1:{silent.getsockname()[1]}", "ana.pem").sync("log.state")
+        with accepted[0] as connection:
+            connection.settimeout(30)
+            while connection.recv(4096):
+                pass

@@ -4,15 +4,12 @@
 
 #![forbid(unsafe_code)]
 
-#[path = "../tests/support/mod.rs"]
-mod support;
-
 use std::error::Error;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use attestry_scrub::File;
+use attestry_scrub::{File, RuleSet, Scanner};
 
 /// Paths of all files below a path.
 fn below(path: &Path, found: &mut Vec<PathBuf>) -> std::io::Result<()> {
@@ -43,7 +40,11 @@ fn main() -> Result<(), Box<dyn Error>> {
     });
     let files: Vec<_> = files.collect();
     let started = Instant::now();
-    let scanner = support::scanner();
+    let policies = attestry_assets::policies();
+    let rules = policies
+        .iter()
+        .filter_map(|(path, bytes)| Some((path.strip_prefix("scrub/")?, &bytes[..])));
+    let scanner = Scanner::new(RuleSet::load(&Vec::from_iter(rules))?);
     let loading = started.elapsed().as_secs_f64();
     let started = Instant::now();
     let report = scanner.scan_files(files);

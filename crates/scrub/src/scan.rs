@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use sha2::{Digest as _, Sha256};
@@ -41,6 +42,7 @@ pub struct Scanner {
     pub(crate) allowance: Option<Arc<crate::anonymize::Allowance>>,
     /// Set while a plan is made.
     pub(crate) evidence: Option<Arc<Evidence>>,
+    pub(crate) stop: Option<Arc<AtomicBool>>,
 }
 
 impl Scanner {
@@ -57,6 +59,7 @@ impl Scanner {
             probe: None,
             allowance: None,
             evidence: None,
+            stop: None,
         }
     }
 
@@ -66,6 +69,18 @@ impl Scanner {
     pub fn with_allowance(mut self, allowance: Arc<crate::anonymize::Allowance>) -> Self {
         self.allowance = Some(allowance);
         self
+    }
+
+    /// The same, which skips its remaining work once `stop` is set. The report is then incomplete, and must be discarded.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_stop_flag(mut self, stop: Arc<AtomicBool>) -> Self {
+        self.stop = Some(stop);
+        self
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.stop.as_ref().is_some_and(|stop| stop.load(Ordering::Relaxed))
     }
 
     /// The same with a deny-list.
@@ -330,6 +345,9 @@ impl<'s> Scan<'s> {
 
     /// Reads one file, whatever it is.
     pub(crate) fn file(&mut self, site: &Site, bytes: &[u8]) {
+        if self.scanner.is_stopped() {
+            return;
+        }
         let kind = Kind::of(bytes);
         if site.depth > self.budget.limits().depth_max {
             self.refuse(site, None, kind, Reason::TooDeep);
@@ -371,7 +389,7 @@ impl<'s> Scan<'s> {
 
     /// The engine that reads text in pictures.
     pub(crate) fn ocr(&self) -> Option<&'s dyn Ocr> {
-        self.scanner.ocr.as_deref()
+        self.scanner.ocr.as_deref().filter(|_| !self.scanner.is_stopped())
     }
 
     /// Says that a file, or a part of it, was not read.

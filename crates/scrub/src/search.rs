@@ -38,6 +38,9 @@ pub(crate) struct Hit {
 impl Scanner {
     /// Everything in a text, in order of place.
     pub(crate) fn hits(&self, text: &str) -> Vec<Hit> {
+        if self.is_stopped() {
+            return Vec::new();
+        }
         if text.len() <= window::WINDOW_BYTES {
             return self.hits_in(text, 0..text.len());
         }

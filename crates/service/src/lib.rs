@@ -25,6 +25,28 @@ macro_rules! delegate {
     };
 }
 
+/// As `delegate!`, for operations that fail with a [`Rejection`]. [`Detailed`] returns it whole, and [`Service`] its error.
+macro_rules! delegate_detailed {
+    (
+        to $domain:ident;
+        $(async fn $name:ident(&$life:lifetime self $(, $argument:ident: $type:ty)* $(,)?) -> $output:ty;)+
+    ) => {$(
+        impl<$life> crate::Detailed<$life> {
+            #[doc = concat!("See `", stringify!($name), "` in the ", stringify!($domain), " domain.")]
+            pub fn $name(self $(, $argument: $type)*) -> futures_util::future::BoxFuture<$life, Result<$output, crate::Rejection>> {
+                Box::pin(self.0.$domain.$name($($argument),*))
+            }
+        }
+
+        impl Service {
+            #[doc = concat!("See `", stringify!($name), "` in the ", stringify!($domain), " domain.")]
+            pub fn $name<$life>(&$life self $(, $argument: $type)*) -> futures_util::future::BoxFuture<$life, Result<$output, ServiceError>> {
+                Box::pin(futures_util::TryFutureExt::map_err(self.detailed().$name($($argument),*), |it| it.error))
+            }
+        }
+    )+};
+}
+
 #[doc(hidden)]
 pub mod admin_recovery;
 pub mod audit;
@@ -44,6 +66,7 @@ pub mod portal;
 #[doc(hidden)]
 pub mod recovery;
 pub mod registration;
+mod rejection;
 pub mod releases;
 mod startup;
 pub mod transparency;
@@ -62,7 +85,6 @@ use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
 use attestry_store::ledger::Ledger;
 use attestry_vault::Vault;
 
-pub use self::error::ServiceError;
 use self::{
     audit::AuditService,
     clearance::ClearanceService,
@@ -79,6 +101,7 @@ use self::{
     releases::ReleasesService,
     transparency::TransparencyService,
 };
+pub use self::{error::ServiceError, rejection::Rejection};
 
 /// The facade over all domains. Each domain's `facade.rs` lists what it forwards.
 pub struct Service {
@@ -98,7 +121,17 @@ pub struct Service {
     is_shutting_down: AtomicBool,
 }
 
+/// The operations of a [`Service`] whose refusals have a finer cause than their [`ServiceError`].
+#[derive(Clone, Copy)]
+pub struct Detailed<'a>(&'a Service);
+
 impl Service {
+    /// The same operations, failing with a [`Rejection`].
+    #[must_use]
+    pub const fn detailed(&self) -> Detailed<'_> {
+        Detailed(self)
+    }
+
     /// Builds a service; `public_entries` says whether anyone may read log entries. Must run inside a tokio runtime.
     #[must_use]
     pub fn new(

@@ -106,7 +106,7 @@ pub(super) fn open_key(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seeded::SeededEntropy;
+    use attestry_testing::entropy::SeededEntropy;
 
     #[test]
     fn what_was_sealed_opens_and_is_never_the_same_twice() {

@@ -441,7 +441,7 @@ fn at(path: &Path) -> impl Fn(io::Error) -> KekError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seeded::SeededEntropy;
+    use attestry_testing::entropy::SeededEntropy;
 
     fn open(dir: &Path) -> Result<FileKek, KekError> {
         FileKek::open(dir, Arc::new(SeededEntropy::new(3)))

@@ -174,7 +174,7 @@ fn object_key_place(subject: Uuid, object: ObjectId) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seeded::SeededEntropy;
+    use attestry_testing::entropy::SeededEntropy;
 
     const SUBJECT: Uuid = Uuid::from_u128(1);
     const OBJECT: ObjectId = ObjectId(Uuid::from_u128(2));

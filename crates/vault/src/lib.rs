@@ -26,9 +26,6 @@ mod payload;
 mod probe;
 mod read;
 mod records;
-#[cfg(test)]
-#[path = "../../platform/src/entropy/seeded.rs"]
-mod seeded;
 mod seek;
 mod stream;
 mod submissions;

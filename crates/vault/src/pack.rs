@@ -19,14 +19,9 @@ use super::{
     upload::UploadError,
 };
 
-/// Largest file in a pack: one chunk.
-pub const PACKED_FILE_BYTES_MAX: usize = super::stream::CHUNK_BYTES;
+pub use attestry_platform::limits::{PACK_BYTES_MAX, PACKED_FILE_BYTES_MAX, PACKED_FILES_MAX};
 
-/// Most files in a pack.
-pub const PACKED_FILES_MAX: usize = 4096;
-
-/// Largest sum of file sizes in a pack.
-pub const PACK_BYTES_MAX: usize = 8 << 20;
+const _: () = assert!(PACKED_FILE_BYTES_MAX == super::stream::CHUNK_BYTES);
 
 impl Vault {
     /// Stores many small files with one object, one keyring commit and one commit of records. All

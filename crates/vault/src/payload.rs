@@ -20,8 +20,8 @@ const LABEL: &[u8] = b"attestry/payload/v1";
 /// with that byte.
 const WITH_SIGNATURE: (u8, &[u8]) = (0x80, b"attestry/payload-and-facts-signature/v1");
 
-/// An Ed25519 signature.
-type Signature = [u8; SIGNATURE_BYTES];
+/// The same for a signature of any other length, which the first byte of the plaintext gives.
+const WITH_SIZED_SIGNATURE: (u8, &[u8]) = (0x81, b"attestry/payload-and-facts-signature/v2");
 
 /// Why a payload is not sealed or not opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -56,44 +56,56 @@ pub fn seal_payload(
     Ok(envelope::seal(key.as_bytes(), entropy, &bound, plaintext)?)
 }
 
-/// Seals a payload together with a signature over its facts, so that both are stored and erased as one.
+/// Encrypts a payload together with a signature over its facts, so that both are stored and erased as one.
 #[doc(hidden)]
 pub fn seal_signed_payload(
     key: &SubmissionKey,
     entropy: &dyn Entropy,
     (subject, digest): (Uuid, &Hash),
-    (plaintext, signature): (&[u8], &Signature),
+    (plaintext, signature): (&[u8], &[u8]),
 ) -> Result<Vec<u8>, PayloadError> {
     check_length(plaintext.len())?;
-    let (mark, label) = WITH_SIGNATURE;
+    let found = signature.len();
+    let length =
+        [u8::try_from(found).or(Err(PayloadError::TooLong { found, required: u8::MAX.into() }))?];
+    let ((mark, label), length) = if found == SIGNATURE_BYTES {
+        (WITH_SIGNATURE, &[][..])
+    } else {
+        (WITH_SIZED_SIGNATURE, &length[..])
+    };
     let bound = envelope::bind(label, &[subject.as_bytes(), digest.as_bytes()]);
     let sealed =
-        envelope::seal(key.as_bytes(), entropy, &bound, &[&signature[..], plaintext].concat())?;
+        envelope::seal(key.as_bytes(), entropy, &bound, &[length, signature, plaintext].concat())?;
     Ok([&[mark][..], &sealed].concat())
 }
 
-/// Opens a row of either form: the payload, and the signature over its facts if there is one.
+/// Decrypts a row of any form: the payload, and the signature over its facts if there is one.
 #[doc(hidden)]
 pub fn open_signed_payload(
     key: &SubmissionKey,
     subject: Uuid,
     digest: &Hash,
     sealed: &[u8],
-) -> Result<(Vec<u8>, Option<Signature>), PayloadError> {
-    let (mark, label) = WITH_SIGNATURE;
-    let place: [&[u8]; 2] = [subject.as_bytes(), digest.as_bytes()];
-    let Some(sealed) = sealed.strip_prefix(&[mark]) else {
-        check_length(sealed.len().saturating_sub(PAYLOAD_OVERHEAD_BYTES))?;
-        return Ok((
-            envelope::open(key.as_bytes(), &envelope::bind(LABEL, &place), sealed)?.to_vec(),
-            None,
-        ));
+) -> Result<(Vec<u8>, Option<Vec<u8>>), PayloadError> {
+    let open = |label, sealed: &[u8], signature_bytes_max: usize| {
+        check_length(sealed.len().saturating_sub(PAYLOAD_OVERHEAD_BYTES + signature_bytes_max))?;
+        let bound = envelope::bind(label, &[subject.as_bytes(), digest.as_bytes()]);
+        Ok::<_, PayloadError>(envelope::open(key.as_bytes(), &bound, sealed)?)
     };
-    check_length(sealed.len().saturating_sub(PAYLOAD_OVERHEAD_BYTES + SIGNATURE_BYTES))?;
-    let opened = envelope::open(key.as_bytes(), &envelope::bind(label, &place), sealed)?;
-    let (signature, payload) =
-        opened.split_first_chunk::<SIGNATURE_BYTES>().ok_or(EnvelopeError::Refused)?;
-    Ok((payload.to_vec(), Some(*signature)))
+    let opened;
+    let parts = match sealed.split_first() {
+        Some((&mark, rest)) if mark == WITH_SIGNATURE.0 => {
+            opened = open(WITH_SIGNATURE.1, rest, SIGNATURE_BYTES)?;
+            opened.split_at_checked(SIGNATURE_BYTES)
+        }
+        Some((&mark, rest)) if mark == WITH_SIZED_SIGNATURE.0 => {
+            opened = open(WITH_SIZED_SIGNATURE.1, rest, 1 + usize::from(u8::MAX))?;
+            opened.split_first().and_then(|(&length, rest)| rest.split_at_checked(length.into()))
+        }
+        _ => return Ok((open(LABEL, sealed, 0)?.to_vec(), None)),
+    };
+    let (signature, payload) = parts.ok_or(EnvelopeError::Refused)?;
+    Ok((payload.to_vec(), Some(signature.to_vec())))
 }
 
 /// Opens what [`seal_payload`] made for the same subject and digest.
@@ -119,7 +131,7 @@ const fn check_length(found: usize) -> Result<(), PayloadError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seeded::SeededEntropy;
+    use attestry_testing::entropy::SeededEntropy;
 
     const SUBJECT: Uuid = Uuid::from_u128(1);
 

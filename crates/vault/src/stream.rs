@@ -158,7 +158,7 @@ fn header(key: &ObjectKey, place: &PartPlace, nonce: [u8; NONCE_BYTES]) -> [u8; 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seeded::SeededEntropy;
+    use attestry_testing::entropy::SeededEntropy;
 
     fn place() -> PartPlace {
         PartPlace {

@@ -29,11 +29,7 @@ use super::{
 /// Largest file: 64 GiB.
 pub const FILE_BYTES_MAX: u64 = 64 << 30;
 
-/// Largest part: what a machine that stops can cost a sender.
-pub const PART_BYTES_MAX: u64 = 64 << 20;
-
-/// Most parts of one file, so that a sender of single bytes is stopped.
-pub const PARTS_MAX: u32 = 16_384;
+pub use attestry_platform::limits::{PART_BYTES_MAX, PARTS_MAX};
 
 /// Pieces of a body that wait for the disk.
 const PIECES_WAITING: usize = 4;

@@ -193,7 +193,7 @@ impl GivenCombined {
         load_file.update(combined::load_file_header().as_bytes());
         let (mut members, mut natives) = (index.members().peekable(), 0);
         let (mut worst, mut complete) = (None::<Problem>, Vec::new());
-        while members.peek().is_some() {
+        while members.peek().is_some() && !progress.is_cancelled() {
             let (mut batch, mut bytes) = (Vec::new(), 0);
             while batch.len() < BATCH && bytes < BATCH_BYTES {
                 let Some((id, file)) = members.next() else { break };

@@ -20,7 +20,8 @@ const EXIT_CODES: &str = "Exit codes: 0 verified, 1 not verified, 2 invalid inpu
 struct Command {
     #[command(flatten)]
     arguments: Arguments,
-    /// For releases: also fail on links, desktop litter and the files of git.
+    /// For releases: also fail on links, desktop litter and the files of git, and check redundant
+    /// signatures.
     #[arg(long)]
     strict: bool,
     /// Print one JSON object instead of text.

@@ -173,6 +173,10 @@ fn judge_all(
             report.combined_packs.push(found);
         }
     }
+    if progress.is_cancelled() {
+        let path = arguments.paths.first().cloned().unwrap_or_default();
+        return Err(InputError::Read { path, source: std::io::ErrorKind::Interrupted.into() });
+    }
     report.is_status_unused =
         followed.is_some() && folders.is_empty() && report.packs.is_empty() && combined.is_empty();
     let not_read = releases_not_read(&arguments.paths, &report.unindexed, &folders, named());

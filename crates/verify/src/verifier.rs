@@ -85,7 +85,7 @@ impl Verifier {
         &mut self,
         evidence: &Evidence<'_>,
     ) -> Result<&LogIdentity, Box<StatementVerdict>> {
-        let (mut verdict, payload) = self.judge(evidence);
+        let (mut verdict, payload) = self.judge(evidence, &mut |_, _| false);
         self.link(&mut verdict);
         match (&verdict.finding, payload) {
             (Finding::Proven(_), Some(Payload::Genesis(genesis))) => {
@@ -145,10 +145,23 @@ impl Verifier {
     /// Judges a statement by what is attached to it and what came along.
     #[must_use]
     pub fn verify(&self, evidence: &Evidence<'_>) -> StatementVerdict {
-        self.judge(evidence).0
+        self.judge(evidence, &mut |_, _| false).0
     }
 
-    fn judge(&self, evidence: &Evidence<'_>) -> (StatementVerdict, Option<Payload>) {
+    /// As [`Self::verify_statement`], but skips the statement's own signature if `is_endorsed`.
+    pub(crate) fn verify_endorsed(
+        &self,
+        statement: &[u8],
+        is_endorsed: Endorsement<'_>,
+    ) -> StatementVerdict {
+        self.judge(&Evidence { statement, ..Evidence::default() }, is_endorsed).0
+    }
+
+    fn judge(
+        &self,
+        evidence: &Evidence<'_>,
+        is_endorsed: Endorsement<'_>,
+    ) -> (StatementVerdict, Option<Payload>) {
         let mut known = None;
         let parsed = SignedStatement::parse_knowing(evidence.statement, |issuer| {
             known = self.issuers.get(issuer);
@@ -173,6 +186,7 @@ impl Verifier {
         let none = Finding::NotProven(Shortfall::NoProof);
         let mut judgement = Judgement {
             verifier: self,
+            is_endorsed,
             verdict: StatementVerdict::new(none, Some(described)),
             payload: None,
             leaf,
@@ -226,9 +240,13 @@ impl Verifier {
     }
 }
 
+/// Whether another valid signature by this key covers this leaf hash, and so every byte of the entry.
+type Endorsement<'a> = &'a mut dyn FnMut(&PublicKey, Hash) -> bool;
+
 /// One statement on its way to a verdict.
 struct Judgement<'v> {
     verifier: &'v Verifier,
+    is_endorsed: Endorsement<'v>,
     verdict: StatementVerdict,
     payload: Option<Payload>,
     leaf: Hash,
@@ -314,7 +332,9 @@ impl Judgement<'_> {
         let Some(key) = attachments.issuer_key.or(known).or(introduced) else {
             return Ok(());
         };
-        statement.verify(&key).map_err(|_| Fault::Signature)?;
+        if key.thumbprint() != statement.header().issuer || !(self.is_endorsed)(&key, self.leaf) {
+            statement.verify(&key).map_err(|_| Fault::Signature)?;
+        }
         self.verdict.signature_checked = true;
         Ok(())
     }

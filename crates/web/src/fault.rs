@@ -2,10 +2,8 @@
 //! `/api/`, get problem details (RFC 9457).
 
 use askama::Template;
-use attestry_api::problem::{Denial, Problem};
-use attestry_http::{AppState, NO_ROUTE, wants_page};
-use attestry_policy::takedown::Need;
-use attestry_service::legal::causes;
+use attestry_api::problem::{Cause, Problem};
+use attestry_http::{AppState, wants_page};
 use axum::{
     extract::Request,
     http::{StatusCode, header},
@@ -63,22 +61,6 @@ pub(super) const FOR_SCRIPTS: [&str; 7] = [
 ];
 /// Types whose detail says more than their message can, so that it is shown too.
 const SPECIFIC: [&str; 3] = ["malformed-request", "case-step", "concerned-list"];
-/// Causes that share a problem type, by a phrase of their detail.
-const CAUSES: [(&str, &str); 11] = [
-    (causes::EXCERPT_SHORT, "mend-excerpt"),
-    (causes::SEARCH_EMPTY, "mend-search-empty"),
-    (causes::SEARCH_OPERATOR, "mend-search-operator"),
-    (causes::SEARCH_DATES, "mend-search-dates"),
-    (causes::SEARCH_PROGRAM, "mend-search-program"),
-    (causes::HOLD_LIMIT, "mend-hold-many"),
-    (causes::RECEIVED_IN_FUTURE, "mend-received"),
-    (causes::RECEIVED_LONG_AGO, "mend-received"),
-    (causes::RECEIVED_BEFORE_CASE, "mend-received"),
-    (causes::PARTY, "mend-party"),
-    (STEP_GONE, "problem-case-moved-on"),
-];
-/// The detail of a case step that another officer's step has ruled out.
-pub(super) const STEP_GONE: &str = "this step is no longer available";
 
 /// A problem as a page shows it.
 #[derive(Debug, Default)]
@@ -149,7 +131,7 @@ fn page(frame: &Frame, problem: &Problem, response: &Response) -> Response {
 pub(super) fn explain(language: Language, problem: &Problem) -> Explanation {
     let detail = problem.detail();
     // A reader who mistyped an address is not looking for a route.
-    if detail == NO_ROUTE {
+    if problem.cause() == Some(&Cause::NoRoute) {
         return Explanation::default();
     }
     let said = |message: String| Explanation {
@@ -161,65 +143,82 @@ pub(super) fn explain(language: Language, problem: &Problem) -> Explanation {
         let technical = (detail != Language::English.say(id)).then(|| detail.to_owned());
         return Explanation { technical, ..said(language.say(id)) };
     }
-    if let Some(Denial { action, says, .. }) = Denial::parse(detail) {
-        let action = language.say(&format!("action-{}", action.as_str()));
-        let message = language.say_with("denied", "action", action);
-        return Explanation { reason: Some(Marked::sentence(says)), ..said(message) };
-    }
-    let is_unmet = |need: &&Need| problem.is("case-step") && detail.contains(&format!("({need})"));
-    let unmet = Need::ALL.iter().filter(is_unmet);
-    let unmet: Vec<String> = unmet.map(|need| language.say(&format!("unmet-{need}"))).collect();
-    if !unmet.is_empty() {
-        return Explanation { unmet, ..said(language.say("unmet")) };
-    }
-    if let Some((_, id)) = CAUSES.iter().find(|(phrase, _)| detail.contains(*phrase)) {
+    if let Some(id) = problem.cause().and_then(message_id) {
         return said(language.say(id));
     }
+    let reason = match problem.cause() {
+        Some(Cause::Denied { action, explanation, .. }) => {
+            let message =
+                language.say_with("denied", "action", language.say(&format!("action-{action}")));
+            return Explanation { reason: Some(Marked::sentence(explanation)), ..said(message) };
+        }
+        Some(Cause::UnmetConditions { needs }) => {
+            let unmet = needs.iter().map(|need| language.say(&format!("unmet-{need}"))).collect();
+            return Explanation { unmet, ..said(language.say("unmet")) };
+        }
+        Some(Cause::InvalidPayload | Cause::AnswerRequired { .. }) => "",
+        Some(Cause::StepRefused { reason }) => reason,
+        _ => detail,
+    };
     let kind = EXPLAINED.into_iter().find(|kind| problem.is(kind));
     let message = match problem.mend() {
         Some(_) => Some(language.say("mend-answer")),
         None => kind.and_then(|kind| language.find("problem", kind)),
     };
-    // Backticks enclose the fields of a payload, which no form shows.
-    let is_plain = kind.is_none_or(|kind| SPECIFIC.contains(&kind)) && !detail.contains('`');
-    let reason = Some(reason_of(problem)).filter(|reason| is_plain && !reason.is_empty());
+    let is_plain = kind.is_none_or(|kind| SPECIFIC.contains(&kind));
+    let reason = Some(reason).filter(|reason| is_plain && !reason.is_empty());
     Explanation {
         message,
-        unmet,
+        unmet: Vec::new(),
         technical: (reason.unwrap_or_default() != detail).then(|| detail.to_owned()),
         reason: reason.map(Marked::sentence),
     }
 }
 
-/// The detail, without the states that precede and follow the reason for refusing a case step.
-fn reason_of(problem: &Problem) -> &str {
-    let detail = problem.detail();
-    match detail.split_once("; ").filter(|_| problem.is("case-step")) {
-        Some((_state, rest)) => rest.split("; possible next states").next().unwrap_or(rest),
-        None => detail,
-    }
+/// The message of a cause that needs no further explanation.
+const fn message_id(cause: &Cause) -> Option<&'static str> {
+    Some(match cause {
+        Cause::ExcerptTooShort { .. } => "mend-excerpt",
+        Cause::SearchEmpty => "mend-search-empty",
+        Cause::SearchOperator => "mend-search-operator",
+        Cause::SearchDates => "mend-search-dates",
+        Cause::SearchProgram => "mend-search-program",
+        Cause::HoldTooLarge { .. } => "mend-hold-many",
+        Cause::InvalidReceiptDate => "mend-received",
+        Cause::OfficerIsParty => "mend-party",
+        Cause::CaseMovedOn { .. } => "problem-case-moved-on",
+        _ => return None,
+    })
 }
 
 #[cfg(test)]
 mod tests {
-    use attestry_policy::{
-        access::Action,
-        takedown::{self, StepRefused},
-    };
-    use attestry_proof::{hash::Hash, payload::case::CaseState};
+    use attestry_policy::access::Action;
+    use attestry_proof::hash::Hash;
 
     use super::*;
     use attestry_service::{ServiceError, kernel::authorize::Refusal};
 
-    fn step(why: takedown::Refusal) -> Problem {
-        let reason = StepRefused { why, next: vec![takedown::State::Remediating] }.to_string();
-        ServiceError::CaseStep { case: uuid::Uuid::nil(), state: CaseState::Upheld, reason }.into()
+    fn step(cause: Cause) -> Problem {
+        Problem::new(StatusCode::CONFLICT, "case-step", "Step not possible", "Refused")
+            .because(cause)
+    }
+
+    #[test]
+    fn the_words_of_a_detail_decide_nothing() {
+        for name in
+            ["`a`.txt", "the start date is after the end date", "attest is not allowed (x): y"]
+        {
+            let told = explain(Language::English, &Problem::not_found(format!("no file {name}")));
+            assert_eq!(told.message, None);
+            assert!(told.reason.unwrap().to_string().starts_with("No file"), "{name}");
+        }
     }
 
     #[test]
     fn unmet_conditions_of_a_step_are_sentences_in_both_languages() {
-        let needs = vec![Need::NoHold, Need::WaitingTimeOver];
-        let problem = step(takedown::Refusal::Missing { needs });
+        let needs = vec!["no-hold".into(), "waiting-time-over".into()];
+        let problem = step(Cause::UnmetConditions { needs });
         for language in Language::ALL {
             let told = explain(language, &problem);
             let expected = ["unmet-no-hold", "unmet-waiting-time-over"].map(|id| language.say(id));
@@ -227,7 +226,7 @@ mod tests {
             assert_eq!(told.reason, None);
             assert_eq!(told.technical.as_deref(), Some(problem.detail()));
         }
-        let told = explain(Language::German, &step(takedown::Refusal::Party));
+        let told = explain(Language::German, &step(Cause::OfficerIsParty));
         assert_eq!(told.message, Some(Language::German.say("mend-party")));
     }
 
@@ -248,7 +247,8 @@ mod tests {
 
     #[test]
     fn payload_fields_appear_only_in_the_technical_details() {
-        let told = explain(Language::English, &Problem::malformed("`body.reason` is required"));
+        let told =
+            explain(Language::English, &Problem::invalid_payload("`body.reason` is required"));
         assert!(told.message.is_some() && told.reason.is_none() && told.technical.is_some());
         let told = explain(Language::English, &Problem::not_found("there is no such file"));
         assert_eq!(told.reason.unwrap().to_string(), "There is no such file.");

@@ -11,15 +11,13 @@ use attestry_proof::{
     },
     size::{LeafIndex, TreeSize},
 };
+use attestry_sdk::sync::follow::{CHECKPOINT_RETRIES, CHECKPOINT_RETRY_DELAY, replace_file};
 use attestry_verify::{
     follow::Follower,
     monitor::conflict::{Conflict, ConflictError, Contradiction, Shown, signed_by_log},
 };
 
-use crate::cli::{
-    output::Failure,
-    sync::{LOOK_PAUSE, LOOKS_AGAIN, replace_file},
-};
+use crate::cli::output::Failure;
 
 /// `None` if the log extends what was seen before.
 pub(super) async fn contradiction(
@@ -55,11 +53,11 @@ pub(super) async fn contradiction(
             shown => shown.map_err(Failure::refused)?,
         };
         // A node's checkpoint can lag behind another's for a moment.
-        if shown.conflict == Contradiction::Fork || looks == LOOKS_AGAIN {
+        if shown.conflict == Contradiction::Fork || looks == CHECKPOINT_RETRIES {
             return Ok(Some((conflict, shown)));
         }
         looks += 1;
-        tokio::time::sleep(LOOK_PAUSE).await;
+        tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
     }
 }
 

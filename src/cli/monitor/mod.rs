@@ -18,6 +18,9 @@ use attestry_proof::{
     hash::Hash,
     log::tile::{EntryBundleId, parse_bundle},
 };
+use attestry_sdk::sync::follow::{
+    CHECKPOINT_RETRIES, CHECKPOINT_RETRY_DELAY, REQUESTS_AT_ONCE, trusted_checkpoint,
+};
 use attestry_verify::{
     follow::FollowError,
     monitor::{Findings, Kind, Severity},
@@ -29,8 +32,6 @@ use super::{
     block_on,
     output::{Failure, Output, REFUSED},
     pin::Caller,
-    serve,
-    sync::{LOOK_PAUSE, LOOKS_AGAIN, REQUESTS_AT_ONCE, newest},
 };
 
 /// Bundles that are fetched ahead.
@@ -63,7 +64,7 @@ enum Outcome {
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     block_on(async {
-        let stop = serve::stop_signal()?;
+        let stop = attestry_terminal::stop_signal()?;
         tokio::select! {
             ended = watch(arguments, output) => ended,
             () = stop => if arguments.once { Err(Failure::service("interrupted")) } else { Ok(ExitCode::SUCCESS) },
@@ -133,12 +134,12 @@ async fn check(
 
     read_new(client, &mut state, &mut findings).await?;
     // The checkpoint follows the log by up to a second, and a status follows a withdrawal.
-    for _ in 0..LOOKS_AGAIN {
+    for _ in 0..CHECKPOINT_RETRIES {
         let is_behind = state.follower.size().0 < logged && !policy.asks_for_witnesses();
         if !is_behind && !state.monitor.awaits_status() {
             break;
         }
-        tokio::time::sleep(LOOK_PAUSE).await;
+        tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
         read_new(client, &mut state, &mut findings).await?;
     }
     state.monitor.report_unanswered(&mut findings);
@@ -191,7 +192,7 @@ async fn read_new(
 ) -> Result<(), Failure> {
     let refused = |error: FollowError| Failure::refused(error.to_string());
     let State { follower, monitor, .. } = state;
-    let (note, trusted) = newest(client, follower).await?;
+    let (note, trusted) = trusted_checkpoint(client, follower).await?;
     let from = follower.size().0;
     // Another node's checkpoint may lag. A real rollback shows in the next check.
     if trusted.checkpoint().size().0 < from {

@@ -7,9 +7,10 @@ use std::{
 };
 
 use attestry_client::Client;
+use attestry_sdk::sync::follow::replace_file;
 use attestry_verify::{follow::Follower, monitor::Monitor};
 
-use crate::cli::{output::Failure, sync::replace_file};
+use crate::cli::output::Failure;
 
 const HEADER: &[u8] = b"attestry/monitor-state/v1\n";
 

@@ -2,12 +2,10 @@
 
 use std::path::Path;
 
+use attestry_assets::NamedFile;
 use attestry_proof::payload::policy_version::MAX_POLICY_FILES;
 
-use crate::{
-    assets::{self, NamedFile},
-    cli::output::Failure,
-};
+use crate::{assets, cli::output::Failure};
 
 /// Most bytes of all files; a folder with more holds something else.
 const BUNDLE_BYTES_MAX: u64 = 64 << 20;

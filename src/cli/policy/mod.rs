@@ -10,8 +10,6 @@ mod situation;
 
 use std::process::ExitCode;
 
-pub use self::replay::Replayer;
-
 use super::output::{Failure, Output};
 
 /// What to do with policies.

@@ -10,6 +10,10 @@ use std::{
 
 use attestry_api::portal::{DraftFileInfo, DraftInfo, DraftRequest};
 use attestry_client::Client;
+use attestry_sdk::{
+    scan::files::sha256_of,
+    selection::{LeftOut, Selection, name_of, printable},
+};
 use attestry_service::{
     identity::roster::ROSTER_BYTES_MAX,
     kernel::policies::Policies,
@@ -18,7 +22,6 @@ use attestry_service::{
         list::{self, Listed, Row},
     },
 };
-use attestry_verify::digest::ContentHasher;
 use futures_util::{StreamExt as _, stream};
 use reqwest::{Body, StatusCode};
 use serde::Serialize;
@@ -27,7 +30,6 @@ use uuid::Uuid;
 use crate::cli::{
     block_on,
     output::{Failure, Output, REFUSED, SERVICE},
-    selection::{LeftOut, Selection, name_of, printable},
 };
 
 /// Rows in flight at once.
@@ -217,7 +219,7 @@ fn describe(folder: &Path, listed: Listed) -> Result<(DraftRequest, Vec<PathBuf>
                 part,
                 path,
                 size,
-                sha256: hash(&entry.path).map_err(failed)?,
+                sha256: sha256_of(&entry.path).map_err(failed)?.to_hex(),
             });
             paths.push(entry.path);
         }
@@ -233,17 +235,6 @@ fn paths_in(folder: &Path, cell: &str) -> Vec<PathBuf> {
     }
     let named = cell.split([';', '\n']).map(|path| path.trim().trim_matches('"'));
     named.filter(|path| !path.is_empty()).map(|path| folder.join(path.replace('\\', "/"))).collect()
-}
-
-fn hash(path: &Path) -> io::Result<String> {
-    let (mut file, mut hasher) = (File::open(path)?, ContentHasher::default());
-    let mut buffer = vec![0; 64 << 10];
-    loop {
-        match file.read(&mut buffer)? {
-            0 => return Ok(hasher.finish().to_hex()),
-            read => hasher.update(&buffer[..read]),
-        }
-    }
 }
 
 /// Errors come last, where they are seen.

@@ -6,6 +6,7 @@ pub(super) mod import;
 use std::process::ExitCode;
 
 use attestry_api::portal::DraftInfo;
+use attestry_sdk::selection::printable;
 use reqwest::Method;
 use uuid::Uuid;
 
@@ -13,7 +14,6 @@ use super::{
     block_on,
     output::{Failure, Output},
     pin::Caller,
-    selection::printable,
 };
 
 /// What to do with drafts.

@@ -1,13 +1,11 @@
 //! `attestry release link` and `attestry release fetch`: a release goes to a machine that has no key.
 
-use std::{
-    path::{Path, PathBuf},
-    process::ExitCode,
-};
+use std::{path::PathBuf, process::ExitCode};
 
 use attestry_api::releases::links::{LinkInfo, LinkRequest};
-use attestry_client::{Client, releases::path};
-use attestry_http::routes::releases::links::DOWNLOADS;
+use attestry_client::releases::path;
+use attestry_sdk::download::download_link;
+use attestry_terminal::show_progress;
 use reqwest::Method;
 
 use super::{
@@ -16,8 +14,7 @@ use super::{
         output::{Failure, Output},
         pin::Caller,
     },
-    begun::going_on,
-    export::{Arrived, make_room, receive, unusable},
+    export::report_download,
 };
 
 /// Which release, and for how long.
@@ -84,18 +81,10 @@ pub fn link(arguments: &LinkArguments, output: &Output) -> Result<ExitCode, Fail
 /// Takes a release along by a link, and verifies it.
 pub fn fetch(arguments: &FetchArguments, output: &Output) -> Result<ExitCode, Failure> {
     let FetchArguments { link, directory, trust } = arguments;
-    block_on(by_link(link, directory, output))?.verify(directory, trust.clone(), output)
-}
-
-async fn by_link(link: &str, directory: &Path, output: &Output) -> Result<Arrived, Failure> {
-    let (base, secret) = link.trim().split_once(DOWNLOADS).ok_or_else(|| {
-        Failure::usage("this is not a release link; create one with `attestry release link`")
+    let downloaded = block_on(async {
+        Ok(download_link(link, trust, directory, &show_progress(output)).await?)
     })?;
-    let client = Client::new(base)?;
-    make_room(directory)?;
-    let (query, begun) = going_on(directory).map_err(|error| unusable(directory, &error))?;
-    let answer = client.get_answer(&format!("{DOWNLOADS}{secret}{query}")).await?;
-    receive(&client, answer, (directory, begun), output).await
+    Ok(report_download(&downloaded, output))
 }
 
 #[cfg(test)]

@@ -1,15 +1,10 @@
 //! `attestry release`: what is cleared goes to consumers, who take it along and check it.
 
-mod begun;
 mod compare;
-mod connect;
-pub(super) mod documents;
-pub(super) mod export;
+mod export;
 mod link;
 pub(super) mod prove;
-pub(super) mod received;
-pub(super) mod returned;
-mod unpack;
+mod received;
 
 use std::{collections::BTreeSet, process::ExitCode};
 
@@ -21,8 +16,6 @@ use super::{
     output::{Failure, Output},
     pin::Caller,
 };
-
-pub(super) use self::documents::sha256_of;
 
 /// What to do with releases.
 #[derive(clap::Subcommand)]

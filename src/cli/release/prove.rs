@@ -11,7 +11,6 @@ use attestry_verify::{
     release::{ProofFiles, STATEMENTS, prove},
 };
 
-use super::export::unusable;
 use crate::cli::{
     output::{Failure, Output},
     verify,
@@ -70,4 +69,8 @@ pub(in crate::cli) fn write(proof: &ProofFiles, out: &Path, root: &Path) -> io::
     }
     fs::create_dir(out.join(STATEMENTS))?;
     proof.iter().try_for_each(|(name, bytes)| fs::write(out.join(name), bytes))
+}
+
+fn unusable(path: &Path, reason: &dyn std::fmt::Display) -> Failure {
+    Failure::usage(format!("{}: {reason}", path.display()))
 }

@@ -9,9 +9,11 @@ use attestry_scrub::{
     anonymize::{Action, EntityKind},
     report::Reason,
 };
+use attestry_sdk::{Stage, scan::record::CopyRecord};
+use attestry_terminal::show_progress;
 use serde::Serialize;
 
-use super::{originals::Originals, record::Record, search::Progress};
+use super::originals::Originals;
 use crate::cli::output::{Failure, Output};
 
 /// What became of the files.
@@ -29,7 +31,7 @@ pub(super) struct Copies {
     pub(super) by_row: BTreeMap<usize, u64>,
     /// The record of each copy by its name, with its size and digest.
     #[serde(skip)]
-    pub(super) records: BTreeMap<String, (u64, Hash, Record)>,
+    pub(super) records: BTreeMap<String, (u64, Hash, CopyRecord)>,
 }
 
 #[derive(Debug, Serialize)]
@@ -100,19 +102,20 @@ impl Copies {
         copies
             .unchanged
             .extend(links.map(|told| Unchanged { path: told.path.concat(), reason: Reason::Link }));
-        let progress = Progress::new(output, "copying", originals.bytes());
+        let progress = show_progress(output).start(Stage::Copying, Some(originals.bytes()));
         let sources = RefCell::new(BTreeMap::new());
         let read = |name: &str| {
             originals.read(name).inspect(|(bytes, _)| {
-                progress.add(bytes.len() as u64);
+                let _never_cancelled = progress.add(bytes.len() as u64);
                 sources.borrow_mut().insert(name.to_owned(), (bytes.len() as u64, Hash::of(bytes)));
             })
         };
         copier.copy_all(&originals.names(), read, |copied| {
-            let record = Record::of(&copied, plan, sources.borrow_mut().remove(&copied.original));
+            let record =
+                CopyRecord::of(&copied, plan, sources.borrow_mut().remove(&copied.original));
             copies.add(copied, record, originals, out)
         })?;
-        progress.finish();
+        drop(progress);
         let mut counts: BTreeMap<(EntityKind, Action), u64> = BTreeMap::new();
         for (row, count) in &copies.by_row {
             *counts.entry((plan.rows[*row].kind, plan.rows[*row].action)).or_default() += count;
@@ -127,7 +130,7 @@ impl Copies {
     fn add(
         &mut self,
         copied: Copied,
-        record: Record,
+        record: CopyRecord,
         originals: &Originals,
         out: &Path,
     ) -> Result<(), Failure> {

@@ -3,19 +3,21 @@
 use std::{collections::BTreeSet, path::Path};
 
 use attestry_scrub::{Copier, Plan, Report, Scanner, anonymize::EntityKind};
+use attestry_sdk::{
+    Stage,
+    scan::files::{InputFile, files_below},
+};
 use attestry_service::intake::{
     removals::{is_stand_in, with_stand_ins},
     scan::THRESHOLD,
 };
+use attestry_terminal::show_progress;
 
 use super::{
     Arguments,
     copies::{self, Copies},
-    files::{self, Found},
     originals::Originals,
-    plan, recognizable,
-    search::Progress,
-    summary,
+    plan, recognizable, summary,
 };
 use crate::cli::output::{Failure, Output};
 
@@ -32,7 +34,7 @@ pub(super) struct Outcome {
 /// after the plan.
 pub(super) fn run(
     arguments: &Arguments,
-    found: &[Found],
+    found: &[InputFile],
     (scanner, naming): (&Scanner, &Scanner),
     output: &Output,
 ) -> Result<Option<Outcome>, Failure> {
@@ -70,13 +72,14 @@ pub(super) fn run(
     summary::copies(&copies, output);
 
     // What remains is what counts: the copies are scanned as if they had been given.
-    let written = if copies.records.is_empty() { Vec::new() } else { files::below(out)? };
-    let progress = Progress::new(output, "scanning", written.iter().map(|one| one.size).sum());
+    let written = if copies.records.is_empty() { Vec::new() } else { files_below(out)? };
+    let progress = show_progress(output)
+        .start(Stage::Scanning, Some(written.iter().map(|one| one.size).sum()));
     let (known, scanner) =
         (with_stand_ins(&plan), if arguments.anonymize { scanner } else { naming });
     let (report, kept) =
         scanner.scan_with_plan(written.iter().map(|one| one.open(&progress)).collect(), &known);
-    progress.finish();
+    drop(progress);
     let blocking: BTreeSet<&str> = report.blocking(THRESHOLD).ids().collect();
     let mut settled = BTreeSet::new();
     for kept in &kept {

@@ -2,31 +2,24 @@
 
 mod copies;
 mod copy;
-pub mod files;
+mod naming;
 mod originals;
 mod plan;
 mod recognizable;
-pub(crate) mod record;
-pub mod search;
 pub mod show;
 mod summary;
 
-use std::{
-    path::{Path, PathBuf},
-    process::ExitCode,
-};
+use std::{path::PathBuf, process::ExitCode};
 
 use attestry_client::write;
-use attestry_scrub::{Hidden, Plan, Report, Scanner, Severity, anonymize::Action};
+use attestry_scrub::{Hidden, Plan, Report, Severity, anonymize::Action};
+use attestry_sdk::scan::{new_scanner, scan_inputs, select_inputs, setup::load_rules};
+use attestry_terminal::show_progress;
 
-pub(crate) use self::originals::is_plan;
-use self::{
-    files::Found,
-    search::{Naming, Progress, rules},
-};
+use self::naming::Naming;
 use super::{
     output::{Failure, Output, REFUSED, USAGE},
-    selection::{LeftOut, Selection},
+    selection::SelectionFlags,
 };
 
 const EXIT_CODES: &str = "Exit codes: 0 no findings at or above the threshold, 1 findings at or above the threshold or undecided images, \
@@ -43,7 +36,7 @@ pub struct Arguments {
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
     #[command(flatten)]
-    selection: Selection,
+    selection: SelectionFlags,
     /// File of terms that must not appear in any spelling, separated by line breaks or commas; `#`
     /// starts a comment line.
     #[arg(long, value_name = "FILE")]
@@ -111,10 +104,8 @@ fn severity(word: &str) -> Result<Severity, String> {
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let mut left_out = LeftOut::default();
-    let found = arguments.selection.walk(&arguments.paths, None, &mut left_out)?;
-    let found: Vec<Found> = found.into_iter().map(Found::from).collect();
-    arguments.selection.show(&left_out, output);
+    let (selection, progress) = (arguments.selection.to_selection(), &show_progress(output));
+    let (found, left_out) = select_inputs(&arguments.paths, &selection, progress)?;
     for path in [&arguments.report, &arguments.html].into_iter().flatten() {
         let written = path.canonicalize();
         if found.iter().any(|one| written.as_ref().is_ok_and(|written| *written == one.path)) {
@@ -122,12 +113,9 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             return Err(Failure::usage(format!("{path} is one of the files being scanned")));
         }
     }
-    let mut scanner = Scanner::new(rules(arguments.rules.as_deref())?);
-    if let Some(path) = &arguments.deny_list {
-        scanner = scanner.with_deny_list(search::announced_deny_list(path, output)?);
-    }
-    let scanner = search::with_pictures(scanner);
-    let naming = Naming::new(&scanner, arguments.no_model, output);
+    let rules = load_rules(arguments.rules.as_deref())?;
+    let scanner = new_scanner(rules, arguments.deny_list.as_deref(), progress)?;
+    let naming = Naming::new(&scanner, arguments.no_model, progress);
     let mut plan = Plan::default();
     let (report, remaining, copies) = if arguments.fix || arguments.anonymize {
         let Some(done) = copy::run(&arguments, &found, (&scanner, &naming.scanner), output)? else {
@@ -138,7 +126,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         plan = done.plan;
         (done.report, Some(done.remaining), Some(done.copies))
     } else {
-        (searched(&naming.scanner, &found, output), None, None)
+        (scan_inputs(&naming.scanner, &found, progress)?, None, None)
     };
     keep(&report, &arguments)?;
     let remaining = remaining.as_ref().unwrap_or(&report);
@@ -185,26 +173,14 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     })
 }
 
-fn searched(scanner: &Scanner, found: &[Found], output: &Output) -> Report {
-    let progress = Progress::new(output, "scanning", found.iter().map(|one| one.size).sum());
-    let report = scanner.scan_files(found.iter().map(|one| one.open(&progress)).collect());
-    progress.finish();
-    report
-}
-
 fn keep(report: &Report, arguments: &Arguments) -> Result<(), Failure> {
     if let Some(path) = &arguments.report {
         write(path, &report.to_canonical_json())?;
     }
     if let Some(path) = &arguments.html {
-        write_page(report, path)?;
+        write(path, report.to_html().as_bytes())?;
     }
     Ok(())
-}
-
-/// Writes a report as a page.
-pub fn write_page(report: &Report, path: &Path) -> Result<(), Failure> {
-    write(path, report.to_html().as_bytes())
 }
 
 fn outcome(report: &Report, threshold: Severity, undecided: usize) -> ExitCode {

@@ -1,11 +1,15 @@
 //! The files that copies are made of. Old Office formats are converted first, since they cannot be edited safely.
 
-use std::{cell::LazyCell, collections::BTreeMap, io::Read as _, path::Path};
+use std::{cell::LazyCell, collections::BTreeMap, path::Path};
 
 use attestry_connectors::raster::OfficeProgram;
-use attestry_scrub::{Effect, File, Kind, Limits, Plan};
+use attestry_scrub::{Effect, File, Kind, Limits};
+use attestry_sdk::{
+    Meter,
+    scan::files::{InputFile, is_plan},
+};
 
-use super::{copies::Told, files::Found, search::Progress};
+use super::copies::Told;
 use crate::cli::output::Failure;
 
 /// Old extensions, and what they are converted to.
@@ -21,29 +25,14 @@ pub(super) struct Originals {
 }
 
 struct Original {
-    found: Found,
+    found: InputFile,
     converted: Option<Vec<u8>>,
-}
-
-/// The first bytes of a file; none if it cannot be read.
-fn head(path: &Path) -> Vec<u8> {
-    let mut head = Vec::new();
-    if path.is_file() {
-        let _unreadable =
-            std::fs::File::open(path).and_then(|file| file.take(1024).read_to_end(&mut head));
-    }
-    head
-}
-
-/// Whether a file is an anonymization plan, which holds the original values.
-pub fn is_plan(path: &Path) -> bool {
-    Plan::is_plan(&head(path))
 }
 
 impl Originals {
     /// `private` are the user's own lists, which are never copied.
     pub(super) fn new(
-        found: &[Found],
+        found: &[InputFile],
         private: &[&Path],
         is_anonymizing: bool,
     ) -> Result<Self, Failure> {
@@ -166,7 +155,7 @@ impl Originals {
     }
 
     /// The files, to be scanned.
-    pub(super) fn open<'c>(&'c self, progress: &'c Progress) -> Vec<File<'c>> {
+    pub(super) fn open<'c>(&'c self, progress: &'c Meter) -> Vec<File<'c>> {
         let open = |(name, original): (&'c String, &'c Original)| match &original.converted {
             Some(bytes) => File::of(name, bytes.as_slice()),
             None => original.found.open(progress),

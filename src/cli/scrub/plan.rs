@@ -4,8 +4,10 @@ use std::path::Path;
 
 use attestry_client::write;
 use attestry_scrub::{Plan, Scanner};
+use attestry_sdk::Stage;
+use attestry_terminal::show_progress;
 
-use super::{originals::Originals, search::Progress};
+use super::originals::Originals;
 use crate::cli::output::{Failure, Output};
 
 /// Most bytes of a plan file.
@@ -49,9 +51,9 @@ pub(super) fn extend(
     output: &Output,
 ) -> Result<Plan, Failure> {
     // The files are read twice: to find the values, and to count their forms.
-    let progress = Progress::new(output, "planning", 2 * originals.bytes());
+    let progress = show_progress(output).start(Stage::Planning, Some(2 * originals.bytes()));
     let survey = scanner.survey(plan, || originals.open(&progress));
-    progress.finish();
+    drop(progress);
     let survey = survey.map_err(Failure::usage)?;
     if survey.has_other_stand_ins {
         output.caution(

@@ -4,9 +4,10 @@ use attestry_scrub::{
     Plan, Report,
     anonymize::{Action, EntityKind, Row},
 };
+use attestry_sdk::selection::printable;
 
 use super::summary::shown;
-use crate::cli::{output::Output, selection::printable};
+use crate::cli::output::Output;
 
 /// Lines of each sort.
 const SHOWN: usize = 6;

@@ -3,11 +3,12 @@
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use attestry_scrub::{
-    Finding, Location, Report, Severity,
+    Finding, Report, Severity,
     report::{Blocking, NotRead},
 };
+use attestry_sdk::{scan::describe_location, selection::printable};
 
-use crate::cli::{output::Output, selection::printable};
+use crate::cli::output::Output;
 
 /// Places shown for one rule in one file.
 const PLACES_SHOWN: usize = 5;
@@ -140,7 +141,7 @@ fn outermost(path: &[String]) -> &str {
 }
 
 fn line(finding: &Finding) -> String {
-    let mut text = place(&finding.location);
+    let mut text = describe_location(&finding.location);
     if !finding.excerpt.is_empty() {
         let _written = write!(text, "  “{}”", finding.excerpt);
     }
@@ -161,31 +162,6 @@ fn unread(entry: &NotRead) -> String {
         return format!("{place} ({} more, {reason})", entry.count).trim_start().to_owned();
     }
     format!("{place} ({kind}, {reason})").trim_start().to_owned()
-}
-
-/// Where something is, from the outside inwards, without the name of the file itself.
-#[must_use]
-pub fn place(location: &Location) -> String {
-    let mut parts: Vec<String> = location.path.iter().skip(1).cloned().collect();
-    parts.extend(location.part.clone());
-    let mut add = |name: &str, value: Option<String>| {
-        parts.extend(value.map(|value| format!("{name} {value}")));
-    };
-    // Whatever a location says besides path, part and channel, in the words of the report.
-    let value = serde_json::to_value(location).unwrap_or_default();
-    let said = |name: &str| match value.get(name) {
-        Some(serde_json::Value::String(text)) => Some(text.clone()),
-        Some(serde_json::Value::Number(number)) => Some(number.to_string()),
-        _ => None,
-    };
-    for name in ["commit", "sheet", "cell", "slide", "page", "paragraph", "field", "line"] {
-        add(name, said(name));
-    }
-    let channel = said("channel").unwrap_or_default();
-    if channel != "visible" {
-        parts.push(channel.replace('-', " "));
-    }
-    if parts.is_empty() { "the file".to_owned() } else { parts.join(", ") }
 }
 
 fn short(id: &str) -> &str {

@@ -7,9 +7,10 @@ use attestry_scrub::{
     anonymize::{Action, EntityKind, Row},
     meaning,
 };
+use attestry_sdk::selection::printable;
 
 use super::copies::Copies;
-use crate::cli::{output::Output, selection::printable};
+use crate::cli::output::Output;
 
 /// Parties that are shown for each action, and rows for each party.
 const ROWS_SHOWN: usize = 25;

@@ -6,6 +6,12 @@ use attestry_api::intake::submissions::ProfileInfo;
 use attestry_client::Client;
 use attestry_policy::{clauses::ClauseCatalogue, questions::Further};
 use attestry_proof::payload::{Payload, codes::ListedOccupation, redaction_check::Originals};
+use attestry_sdk::{
+    Error,
+    selection::{printable, some_of},
+    signing::preview::Preview,
+    submit::{LocalFile, Preparation, Prepared},
+};
 use attestry_service::registration::interview::{
     questions::{Input, Interview, Question, Section},
     remembered::Remembered,
@@ -13,10 +19,9 @@ use attestry_service::registration::interview::{
 };
 use attestry_web::Wording;
 
-use super::{Reading, files::LocalFile};
 use crate::cli::{
     output::{Failure, Output},
-    selection::{printable, some_of},
+    register::show_preview,
 };
 
 const LOCALE: &str = "en";
@@ -27,9 +32,28 @@ const LINE_BYTES_MAX: u64 = 64 << 10;
 /// Most occupations that are suggested.
 const SUGGESTIONS_MAX: usize = 15;
 
+/// Resumes a submission, or asks the questions and signs it.
+pub(super) async fn interview_and_sign(
+    client: &Client,
+    preparation: &Preparation<'_>,
+    yes: bool,
+    output: &Output,
+) -> Result<Prepared, Error> {
+    if let Some(signed) = preparation.resume().await? {
+        return Ok(signed);
+    }
+    let mut asking = Asking::begin(client, &preparation.catalogue).await?;
+    let scan = preparation.scan(asking.party())?;
+    let replies = asking.finish(&preparation.catalogue)?;
+    let draft = preparation.draft_replies(&scan, &asking.interview, &replies)?;
+    preparation
+        .sign(draft, |preview| asking.confirm(preview, &preparation.files, (yes, output)))
+        .await
+}
+
 /// An interview in progress.
-pub(super) struct Asking {
-    pub(super) interview: Interview,
+struct Asking {
+    interview: Interview,
     name: Option<String>,
     remembered: Remembered,
     replies: Replies,
@@ -37,10 +61,7 @@ pub(super) struct Asking {
 
 impl Asking {
     /// Asks what has to be known before the scan.
-    pub(super) async fn begin(
-        client: &Client,
-        catalogue: &ClauseCatalogue,
-    ) -> Result<Self, Failure> {
+    async fn begin(client: &Client, catalogue: &ClauseCatalogue) -> Result<Self, Failure> {
         let profile: ProfileInfo = client.get_signed("/api/v1/profile").await?;
         let is_asked = |it: &Further| profile.further_questions.iter().any(|id| id == it.as_str());
         let further = Further::ALL.into_iter().filter(is_asked).collect();
@@ -61,12 +82,12 @@ impl Asking {
     }
 
     /// The employer or client, whose name must not be in the files.
-    pub(super) fn party(&self) -> Option<&str> {
+    fn party(&self) -> Option<&str> {
         Some(self.replies.get("party-name")).filter(|name| !name.is_empty())
     }
 
     /// Asks the rest, and shows the declaration.
-    pub(super) fn finish(&mut self, catalogue: &ClauseCatalogue) -> Result<Checked, Failure> {
+    fn finish(&mut self, catalogue: &ClauseCatalogue) -> Result<Checked, Failure> {
         let employer = self.remembered.employer(&self.replies).cloned().unwrap_or_default();
         let profile = self.remembered.profile.clone();
         for (section, earlier) in [(Section::Profile, profile), (Section::Employer, employer)] {
@@ -84,9 +105,9 @@ impl Asking {
     }
 
     /// Shows the files and answers, and asks whether to sign.
-    pub(super) fn confirm(
+    fn confirm(
         &self,
-        reading: &Reading<'_>,
+        reading: &Preview<'_>,
         found: &[Vec<LocalFile>; 2],
         (yes, output): (bool, &Output),
     ) -> Result<(), Failure> {
@@ -101,7 +122,9 @@ impl Asking {
         if let Some(originals) = reading.payloads().find_map(Payload::originals) {
             tell_row(Originals::LABEL, originals.meaning());
         }
-        reading.warn(output);
+        if let Some(warning) = reading.warning() {
+            output.caution(warning);
+        }
         if yes {
             return Ok(());
         }
@@ -114,7 +137,7 @@ impl Asking {
             match read_line()?.trim().to_lowercase().as_str() {
                 "y" | "yes" => return Ok(()),
                 "n" | "no" => return Err(Failure::refused("nothing was signed or sent")),
-                "s" | "show" => reading.show(false, output),
+                "s" | "show" => show_preview(reading, false, output),
                 _ => {}
             }
         }

@@ -3,28 +3,28 @@
 
 use std::{collections::BTreeSet, fmt::Write as _, path::PathBuf, process::ExitCode};
 
-use attestry_api::legal::cases::{CaseDetails, CaseInfo, CaseShown, ListInfo, OpenCaseRequest};
+use attestry_api::legal::cases::{CaseDetails, CaseInfo, CaseShown, OpenCaseRequest};
 use attestry_client::Client;
-use attestry_proof::{
-    hash::Hash,
-    payload::{
-        case::{CaseApproval, CaseState, CaseStep, Concerned},
-        fields::{Date, Digest, KeyId, SubmissionId},
-        text::{Name, Passage},
-    },
+use attestry_proof::payload::{
+    case::CaseState,
+    fields::{Date, Digest, KeyId},
+    text::{Name, Passage},
 };
+use attestry_sdk::{
+    signing::preview::catalogue,
+    statements::{StepDecision, case_approval, next_step},
+};
+use attestry_terminal::{describe_use, plain};
 use uuid::Uuid;
 
 use super::{
     super::{
         block_on,
-        lineage::used_in_words,
         office::Signing,
         output::{Failure, Output},
         pin::Caller,
-        submit,
     },
-    attached, draft, extend, messages, own, read, recipients, register, state,
+    attached, extend, messages, own, read, recipients, register, state,
 };
 
 /// What to do with cases.
@@ -260,7 +260,7 @@ fn told(details: &CaseDetails) -> String {
     }
     for used in &details.uses {
         let version = &used.release.version;
-        line(format_args!("  used by {}; release {version}", used_in_words(used)));
+        line(format_args!("  used by {}; release {version}", describe_use(used)));
     }
     match next.is_empty() {
         true => line(format_args!("  there is no next step")),
@@ -315,11 +315,6 @@ fn others_like(details: &CaseDetails) -> Vec<String> {
     alike.chain(same_as).chain(repeated_by).collect()
 }
 
-/// Without what steers a terminal.
-pub(in crate::cli) fn plain(text: &str) -> String {
-    text.chars().filter(|letter| !letter.is_control()).collect()
-}
-
 fn open(arguments: &OpenArguments, output: &Output) -> Result<ExitCode, Failure> {
     let path = arguments.received.display();
     let received = std::fs::read_to_string(&arguments.received)
@@ -361,10 +356,10 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
         if reason.as_str() == "contractor-request" {
             output.caution("this reason also erases the contractor's name and e-mail address");
         }
-        let next = Next { to, reason, statement, lines, evidence, ground };
+        let next = StepDecision { to, reason, statement, lines, evidence, ground };
         let body = next_step(&client, arguments.case, next).await?;
-        let (catalogue, signing) = (submit::catalogue(&client).await?, &arguments.signing);
-        let mut payload = draft(&catalogue, body, signing)?;
+        let (catalogue, signing) = (catalogue(&client).await?, &arguments.signing);
+        let mut payload = signing.options(output)?.draft(&catalogue, body)?;
         if let Some(day) = arrived {
             payload = payload.with_arrival(day).map_err(Failure::usage)?;
         }
@@ -409,42 +404,6 @@ async fn with_work_of(
     Ok(lines)
 }
 
-/// What an officer decides, besides what follows from where the case is.
-pub(in crate::cli) struct Next<'a> {
-    pub to: CaseState,
-    pub reason: Name,
-    /// What whoever is told may read.
-    pub statement: Option<Passage>,
-    /// What the case concerns from now on; as before if there is none.
-    pub lines: Vec<String>,
-    pub evidence: Vec<Digest>,
-    pub ground: Option<&'a str>,
-}
-
-/// Fills in a step from where the case is.
-///
-/// # Errors
-/// A [`Failure`] if the service refuses the list, or does not show the case.
-pub(in crate::cli) async fn next_step(
-    client: &Client,
-    case: Uuid,
-    next: Next<'_>,
-) -> Result<CaseStep, Failure> {
-    let Next { to, reason, statement, lines, evidence, ground } = next;
-    let shown = client.case(case).await?.case;
-    Ok(CaseStep {
-        case: SubmissionId(case),
-        after: digest(&shown.after)?,
-        from: state_of(&shown)?,
-        to,
-        ground: read("--ground", ground.unwrap_or(&shown.ground))?,
-        reason,
-        concerned: named(client, case, lines).await?,
-        evidence,
-        statement,
-    })
-}
-
 /// A line of the list: `SUBMISSION`, or `SUBMISSION SHA256`.
 fn line_of(what: &str) -> Result<String, Failure> {
     let (id, file) = what.split_once(':').map_or((what, None), |(id, file)| (id, Some(file)));
@@ -453,36 +412,6 @@ fn line_of(what: &str) -> Result<String, Failure> {
         None => id.to_string(),
         Some(hex) => format!("{id} {}", read::<Digest>("--concerns", hex)?.0),
     })
-}
-
-async fn named(
-    client: &Client,
-    case: Uuid,
-    lines: Vec<String>,
-) -> Result<Option<Concerned>, Failure> {
-    if lines.is_empty() {
-        return Ok(None);
-    }
-    concerned(&client.keep_case_list(case, lines).await?).map(Some)
-}
-
-fn concerned(list: &ListInfo) -> Result<Concerned, Failure> {
-    Ok(Concerned { count: list.count, sha256: digest(&list.sha256)? })
-}
-
-pub(super) fn digest(hex: &str) -> Result<Digest, Failure> {
-    let unusable = || Failure::service("the service's response about the case cannot be read");
-    Hash::from_hex(hex).map(Digest).ok_or_else(unusable)
-}
-
-fn state_of(case: &CaseInfo) -> Result<CaseState, Failure> {
-    let unknown = || {
-        Failure::service(format!(
-            "the service returned the unknown state {:?}; upgrade this tool",
-            case.state
-        ))
-    };
-    CaseState::parse(&case.state).ok_or_else(unknown)
 }
 
 /// Where the case is now, and what is next.
@@ -495,38 +424,17 @@ async fn after(client: &Client, case: Uuid, output: &Output) -> Result<(), Failu
     Ok(())
 }
 
-/// Fills in the agreement to the decision that a case is at.
-///
-/// # Errors
-/// A [`Failure`] if nobody has named what the case concerns.
-pub(in crate::cli) fn agreement(
-    shown: &CaseDetails,
-    note: Option<Passage>,
-) -> Result<CaseApproval, Failure> {
-    let list = shown.list.as_ref();
-    let list = list.ok_or_else(|| {
-        Failure::refused("no affected content has been identified for this case yet")
-    })?;
-    Ok(CaseApproval {
-        case: SubmissionId(shown.case.id),
-        approves: digest(&shown.case.after)?,
-        concerned: concerned(list)?,
-        note,
-        officer_is_another_person: true,
-    })
-}
-
 fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode, Failure> {
     let note = arguments.note.as_deref();
     let note = note.map(|text| read::<Passage>("--note", text)).transpose()?;
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
         let shown = client.case_shown(arguments.case).await?;
-        let body = agreement(&shown.details, note)?;
+        let body = case_approval(&shown.details, note)?;
         // What is agreed to is shown before it is signed.
         output.line(told(&shown.details));
         tell_contractors(&shown, output);
-        state(&client, (arguments.case, body), &arguments.signing, output).await
+        state(&client, body, &arguments.signing, output).await
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)

@@ -8,6 +8,7 @@ use attestry_proof::payload::{
     fields::{SubmissionId, Timestamp},
     text::Passage,
 };
+use attestry_sdk::statements::digest;
 use uuid::Uuid;
 
 use super::{
@@ -17,7 +18,6 @@ use super::{
         output::{Failure, Output},
         pin::Caller,
     },
-    case::digest,
     read, state,
 };
 
@@ -52,7 +52,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             due,
             reason,
         };
-        state(&client, (arguments.case, body), &arguments.signing, output).await
+        state(&client, body, &arguments.signing, output).await
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)

@@ -21,6 +21,7 @@ use attestry_proof::payload::{
     hold::{HeldByQuery, Hold, HoldAcknowledged, HoldRelease, HoldScope, MAX_HELD},
     key_event::MemberRole,
 };
+use attestry_sdk::signing::preview::catalogue;
 use attestry_service::legal::holds::{programs_of, what_somebody_has};
 use uuid::Uuid;
 
@@ -30,9 +31,8 @@ use super::{
         office::Signing,
         output::{Failure, Output},
         pin::Caller,
-        submit,
     },
-    draft_under, read, register, state, state_as,
+    read, register, state,
 };
 
 /// What to do with holds.
@@ -352,8 +352,9 @@ fn place(arguments: &PlaceArguments, output: &Output) -> Result<ExitCode, Failur
         let (hold, signing) = (SubmissionId(id), &arguments.signing);
         let body = Hold { hold, program, scope, matter, authority, custodians };
         let set = if arguments.preserve_only { PRESERVATION_CLAUSES } else { Hold::KIND.as_str() };
-        let catalogue = submit::catalogue(&client).await?;
-        let payload = draft_under((&catalogue, set), body, (MemberRole::Legal, signing))?;
+        let catalogue = catalogue(&client).await?;
+        let payload =
+            signing.options(output)?.draft_under(&catalogue, set, MemberRole::Legal, body)?;
         register(&client, (id, &payload), (&catalogue, signing), output).await
     })?;
     output.line(format_args!("  legal hold ID: {id}"));
@@ -376,7 +377,14 @@ fn acknowledge(arguments: &AcknowledgeArguments, output: &Output) -> Result<Exit
         };
         let role = MemberRole::parse(&role)
             .ok_or_else(|| Failure::usage(format!("--role {role}: there is no such role")))?;
-        state_as(&client, (hold.id, body), (role, &arguments.signing), output).await
+        let (catalogue, signing) = (catalogue(&client).await?, &arguments.signing);
+        let payload = signing.options(output)?.draft_under(
+            &catalogue,
+            HoldAcknowledged::KIND.as_str(),
+            role,
+            body,
+        )?;
+        register(&client, (hold.id, &payload), (&catalogue, signing), output).await
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)
@@ -395,7 +403,7 @@ fn release(arguments: &ReleaseArguments, output: &Output) -> Result<ExitCode, Fa
     let body = HoldRelease { hold: SubmissionId(arguments.hold), reason };
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
-        state(&client, (arguments.hold, body), &arguments.signing, output).await
+        state(&client, body, &arguments.signing, output).await
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)

@@ -13,14 +13,11 @@ use attestry_api::legal::{
 };
 use attestry_client::Client;
 use attestry_proof::payload::case::AnswerSays;
+use attestry_terminal::plain;
 
-use super::{
-    super::{
-        block_on,
-        output::{Failure, Output},
-        release,
-    },
-    case::plain,
+use super::super::{
+    block_on,
+    output::{Failure, Output},
 };
 
 /// What to do with notices.
@@ -119,7 +116,7 @@ fn send(arguments: &SendArguments, output: &Output) -> Result<ExitCode, Failure>
 }
 
 pub(super) fn sha256_of(path: &Path) -> Result<String, Failure> {
-    let digest = release::sha256_of(path);
+    let digest = attestry_sdk::scan::files::sha256_of(path);
     digest
         .map(|digest| digest.to_string())
         .map_err(|error| Failure::usage(format!("{}: {error}", path.display())))

@@ -125,7 +125,7 @@ pub fn object(arguments: &ObjectArguments, output: &Output) -> Result<ExitCode, 
             fields,
             evidence,
         };
-        let object = state(&client, (submission, body), &arguments.signing, output).await?;
+        let object = state(&client, body, &arguments.signing, output).await?;
         let cases = client.cases_about(submission).await?;
         for shown in cases.iter().filter(|shown| shown.id == case) {
             output.line(format_args!("  case status: {}", super::names::case(&shown.state)));

@@ -104,7 +104,7 @@ pub(super) fn line(recipient: &RecipientInfo) -> String {
         line.push_str(&format!(", entry {index}"));
     }
     for why in problem.iter().chain(remains).chain(escalation.as_ref().map(|it| &it.reason)) {
-        line.push_str(&format!(": {}", super::case::plain(why)));
+        line.push_str(&format!(": {}", attestry_terminal::plain(why)));
     }
     line
 }

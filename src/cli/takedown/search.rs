@@ -11,6 +11,10 @@ use attestry_api::legal::searches::{
 use attestry_client::Client;
 use attestry_proof::hash::Hash;
 use attestry_scrub::Scanner;
+use attestry_sdk::{
+    scan::setup::{load_rules, with_pictures},
+    selection::printable,
+};
 use attestry_service::intake::sketch::Sketch;
 use uuid::Uuid;
 
@@ -19,8 +23,6 @@ use super::{
         block_on,
         output::{Failure, Output},
         pin::Caller,
-        scrub::search::{rules, with_pictures},
-        selection::printable,
     },
     notice::sha256_of,
 };
@@ -124,7 +126,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 fn sketch_of(file: &Path) -> Result<Vec<u64>, Failure> {
     let bytes = std::fs::read(file)
         .map_err(|error| Failure::usage(format!("{}: {error}", file.display())))?;
-    let scanner = with_pictures(Scanner::new(rules(None)?));
+    let scanner = with_pictures(Scanner::new(load_rules(None)?));
     Ok(Sketch::of_file(&scanner, &file.to_string_lossy(), &bytes).marks().to_vec())
 }
 

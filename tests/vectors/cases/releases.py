@@ -95,6 +95,30 @@ def facts() -> Iterator[dict[str, object]]:
         }
 
 
+def joint_signatures() -> Iterator[dict[str, object]]:
+    """Statements with the attachment `attestry-joint`."""
+    entry, key = statements.make(), statements.AUTHOR
+    effort = {"occupation": "2411", "seniority": "senior", "minutes": 90, "basis": "estimate", "on_the_job": "no"}
+    text = line({"effort": effort})[:-1].encode()
+    own, other = sha256(leaf_hash(entry) + text), sha256(b"other")
+    for description, version, digests, accepted in [
+        ("one digest", b"v2", own, True),
+        ("the last of four", b"v2", other * 3 + own, True),
+        ("five digests", b"v2", own + other * 4, False),
+        ("no digest", b"v2", b"", False),
+        ("other digests", b"v2", other, False),
+        ("a digest across two", b"v2", other[:16] + own + other[:16], False),
+        ("a trailing byte", b"v2", own + b"0", False),
+        ("another domain", b"v1", own, False),
+    ]:
+        attached = {
+            "attestry-key": cose.cose_key(key.public), "attestry-facts": [text, None, None],
+            "attestry-joint": key.sign(b"attestry/facts/" + version + digests) + digests,
+        }
+        encoded = transparent.assemble(attached).hex()
+        yield {"description": description, "source": SOURCE, "accepted": accepted, "bytes": encoded}
+
+
 def build():
     return {
         "about": "Members ascend by submission; indices count members, not nodes.",
@@ -102,4 +126,5 @@ def build():
         "lines": list(lines()),
         "lists": list(lists()),
         "facts": list(facts()),
+        "joint_signatures": list(joint_signatures()),
     }

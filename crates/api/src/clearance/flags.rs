@@ -91,3 +91,16 @@ pub struct Lifted {
     /// SHA-256 of the file, hex.
     pub lifted: String,
 }
+
+/// Most files in one question about bans.
+#[doc(hidden)]
+pub const FILES_ASKED_MAX: usize = 500;
+
+/// Tells a contractor which file is banned, and what to do.
+#[doc(hidden)]
+pub fn ban_message(path: &str, sha256: attestry_proof::hash::Hash) -> String {
+    format!(
+        "{path} was erased in a takedown and cannot be submitted again. Leave it out, or ask a legal officer to \
+         lift the ban on SHA-256 {sha256}"
+    )
+}

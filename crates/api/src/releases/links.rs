@@ -20,3 +20,6 @@ pub struct LinkInfo {
     /// When it expires.
     pub expires_at: String,
 }
+
+/// Where links lead, below the service's address.
+pub const DOWNLOADS: &str = "/api/v1/downloads/";

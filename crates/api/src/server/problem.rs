@@ -2,8 +2,11 @@
 
 use attestry_log::LogError;
 use attestry_proof::cose::{StatementError, message::MessageError, transparent::AttachmentError};
-use attestry_service::{ServiceError, kernel::health::Dependency};
-use attestry_service::{kernel::quotas, registration::attestations::AttestationsRefused};
+use attestry_service::{
+    Rejection, ServiceError,
+    kernel::{health::Dependency, quotas},
+    registration::attestations::AttestationsRefused,
+};
 use attestry_vault::{KeysError, UploadError, VaultError};
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -11,7 +14,7 @@ use axum::{
 };
 use coset::cbor::Value;
 
-use crate::problem::{ConciseProblem, DecidedBy, Mend, Problem};
+use crate::problem::{Cause, ConciseProblem, DecidedBy, Mend, Problem};
 
 /// Prefix of every problem type.
 const TYPE_PREFIX: &str = "urn:attestry:problem:";
@@ -43,6 +46,7 @@ impl Problem {
             title,
             status,
             detail: detail.into(),
+            cause: None,
             policy: None,
             statement: None,
             names_dependency: false,
@@ -85,6 +89,24 @@ impl Problem {
     #[must_use]
     pub fn with_detail(self, detail: String) -> Self {
         Self { detail, ..self }
+    }
+
+    /// The same problem with a typed cause.
+    #[must_use]
+    pub fn because(self, cause: Cause) -> Self {
+        Self { cause: Some(Box::new(cause)), ..self }
+    }
+
+    /// The typed cause, if there is one.
+    #[must_use]
+    pub fn cause(&self) -> Option<&Cause> {
+        self.cause.as_deref()
+    }
+
+    /// A form's answers do not make a valid payload.
+    #[doc(hidden)]
+    pub fn invalid_payload(error: impl std::fmt::Display) -> Self {
+        Self::malformed(error.to_string()).because(Cause::InvalidPayload)
     }
 
     /// Says when to try again, where that is not at once.
@@ -190,6 +212,12 @@ impl<E: Into<Problem>> From<E> for ConciseProblem {
 
 impl From<ServiceError> for Problem {
     fn from(error: ServiceError) -> Self {
+        Rejection::from(error).into()
+    }
+}
+
+impl From<Rejection> for Problem {
+    fn from(Rejection { error, cause }: Rejection) -> Self {
         if let Some(dependency) = Dependency::behind(&error) {
             tracing::error!(%error, dependency = dependency.label(), "the request failed");
             return Self::outage(&[dependency]);
@@ -220,7 +248,7 @@ impl From<ServiceError> for Problem {
             };
             return Self::new(status, kind, title, detail);
         }
-        Self { policy, ..Self::new(status, kind, title, error.to_string()) }
+        Self { cause, policy, ..Self::new(status, kind, title, error.to_string()) }
     }
 }
 

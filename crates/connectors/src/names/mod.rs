@@ -1,7 +1,7 @@
 //! The named-entity model, run by `attestry-names` as one long-lived child process. Text goes to it
 //! through a pipe and nowhere else.
 
-pub mod layout;
+pub use attestry_model_layout as layout;
 mod process;
 
 use std::collections::HashMap;

@@ -60,7 +60,7 @@ function statementsIn(bytes) {
 /**
  * The facts that a release attaches to a statement in place of its payload; null if there are none.
  * @param {object} statement as `parseStatement` returns it
- * @returns {{said: object, message: Uint8Array, byContractor: ?Uint8Array, byService: ?Uint8Array} | null}
+ * @returns {{said: object, bytes: Uint8Array, message: Uint8Array, byContractor: ?Uint8Array, byService: ?Uint8Array} | null}
  */
 function attachedFacts(statement) {
   const attached = statement.unprotected.get("attestry-facts");
@@ -70,7 +70,7 @@ function attachedFacts(statement) {
   const isSignature = (it) => it === null || (it instanceof Uint8Array && it.length === 64);
   require(bytes instanceof Uint8Array && [byContractor, byService].every(isSignature), `${what} are malformed`);
   const message = concat(utf8("attestry/facts/v1"), statement.leaf, bytes);
-  return { said: jsonOf(bytes, what), message, byContractor, byService };
+  return { said: jsonOf(bytes, what), bytes, message, byContractor, byService };
 }
 
 /**
@@ -81,8 +81,16 @@ function attachedFacts(statement) {
  * @returns {Promise<string>} what passed
  */
 async function examineFacts(statement, { genesis }, policy) {
-  const { message, byContractor, byService } = attachedFacts(statement);
+  const { bytes, message, byContractor, byService } = attachedFacts(statement);
   const refusal = "the signature on the statement's attached facts does not verify";
+  const joint = statement.unprotected.get("attestry-joint");
+  if (joint !== undefined) {
+    require(joint instanceof Uint8Array && [96, 128, 160, 192].includes(joint.length), refusal);
+    const [digests, own] = [joint.subarray(64), await sha256(concat(statement.leaf, bytes))];
+    require([0, 32, 64, 96].some((start) => sameBytes(digests.subarray(start, start + 32), own)), refusal);
+    require(await verifies(await attachedKey(statement), concat(utf8("attestry/facts/v2"), digests), joint.subarray(0, 64)), refusal);
+    return say("passed-facts-signed");
+  }
   if (byContractor !== null) {
     require(await verifies(await attachedKey(statement), message, byContractor), refusal);
     return say("passed-facts-signed");

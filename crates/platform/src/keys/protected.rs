@@ -123,7 +123,7 @@ mod tests {
     use pkcs8::pkcs5::pbes2::{EncryptionScheme as Cipher, Pbkdf2Params, ScryptParams};
 
     use super::*;
-    use crate::entropy::seeded::SeededEntropy;
+    use crate::entropy::OsEntropy;
 
     const KEY: &[u8] = &[0x30, 3, 2, 1, 0];
 
@@ -150,7 +150,7 @@ mod tests {
     fn a_key_is_opened_by_its_passphrase_alone() {
         let key = SecretDocument::try_from(KEY).unwrap();
         let passphrase = Passphrase::new("four words in it");
-        let entropy = SeededEntropy::new(1);
+        let entropy = OsEntropy;
         let protected = protect(&key, &passphrase, &entropy).unwrap();
         assert_eq!(open(protected.as_bytes(), &passphrase).unwrap().as_bytes(), KEY);
         let wrong = refusal(protected.as_bytes(), "four words in That");

@@ -200,18 +200,18 @@ impl Attachments {
     /// # Errors
     /// [`StatementError::Attachment`] for attachments that would not be read back.
     pub fn encode(&self, statement: &SignedStatement) -> Result<Vec<u8>, StatementError> {
-        self.encode_with_pair(statement, None)
+        self.encode_with_pairs(statement, &[])
     }
 
     /// The same with one more encoded label and value, whose label sorts between those of key and payload.
-    pub(crate) fn encode_with_pair(
+    pub(crate) fn encode_with_pairs(
         &self,
         statement: &SignedStatement,
-        pair: Option<&[u8]>,
+        extra: &[Vec<u8>],
     ) -> Result<Vec<u8>, StatementError> {
         self.check(statement)?;
         let pairs = usize::from(!self.receipts.is_empty())
-            + usize::from(pair.is_some())
+            + extra.len()
             + usize::from(self.issuer_key.is_some())
             + usize::from(self.payload.is_some())
             + usize::from(self.log_proof.is_some());
@@ -226,7 +226,7 @@ impl Attachments {
             cbor::put_text(&mut map, LABEL_KEY);
             cbor::put_bytes(&mut map, &key::encode_key(key));
         }
-        map.extend(pair.unwrap_or_default());
+        map.extend(extra.iter().flatten());
         for (label, value) in [(LABEL_PAYLOAD, &self.payload), (LABEL_LOG_PROOF, &self.log_proof)] {
             if let Some(value) = value {
                 cbor::put_text(&mut map, label);

@@ -156,7 +156,7 @@ pub struct SignedFacts {
 
 /// The attachment, or the statement around it, is malformed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the attachment attestry-facts is malformed")]
+#[error("the attachment attestry-facts or attestry-joint is malformed")]
 pub struct FactsMalformed;
 
 impl SignedFacts {
@@ -165,7 +165,10 @@ impl SignedFacts {
     /// # Errors
     /// [`FactsMalformed`].
     pub fn attached_to(statement: &[u8]) -> Result<Option<Self>, FactsMalformed> {
-        let mut fields = Fields::of_pairs(sign1(statement)?.unprotected).or(Err(FactsMalformed))?;
+        Self::take_from(&mut attachments_of(statement)?)
+    }
+
+    pub(super) fn take_from(fields: &mut Fields<'_>) -> Result<Option<Self>, FactsMalformed> {
         let Some(item) = fields.take_text(LABEL) else { return Ok(None) };
         let Item::Array(parts) = item else { return Err(FactsMalformed) };
         let [Item::Bytes(facts), by_contractor, by_service] = parts.as_slice() else {
@@ -183,7 +186,11 @@ impl SignedFacts {
     /// # Errors
     /// [`FactsMalformed`] if the bytes are no statement.
     pub fn attach_to(&self, statement: &[u8]) -> Result<Vec<u8>, FactsMalformed> {
-        let (parsed, attachments) = SignedStatement::parse(statement).or(Err(FactsMalformed))?;
+        attach(statement, &[self.to_pair()])
+    }
+
+    /// The encoded label and value.
+    pub(super) fn to_pair(&self) -> Vec<u8> {
         let mut value = Vec::new();
         cbor::put_text(&mut value, LABEL);
         cbor::put_array(&mut value, 3);
@@ -194,15 +201,20 @@ impl SignedFacts {
                 None => cbor::put_null(&mut value),
             }
         }
-        attachments.encode_with_pair(&parsed, Some(&value)).or(Err(FactsMalformed))
+        value
     }
 }
 
-fn sign1(statement: &[u8]) -> Result<Sign1<'_>, FactsMalformed> {
+pub(super) fn attach(statement: &[u8], pairs: &[Vec<u8>]) -> Result<Vec<u8>, FactsMalformed> {
+    let (parsed, attachments) = SignedStatement::parse(statement).or(Err(FactsMalformed))?;
+    attachments.encode_with_pairs(&parsed, pairs).or(Err(FactsMalformed))
+}
+
+pub(super) fn attachments_of(statement: &[u8]) -> Result<Fields<'_>, FactsMalformed> {
     if statement.len() > MAX_STATEMENT_BYTES {
         return Err(FactsMalformed);
     }
-    Sign1::parse(statement).or(Err(FactsMalformed))
+    Sign1::parse(statement).and_then(|it| Fields::of_pairs(it.unprotected)).or(Err(FactsMalformed))
 }
 
 fn signature(item: &Item<'_>) -> Result<Option<[u8; SIGNATURE_BYTES]>, FactsMalformed> {

@@ -8,6 +8,7 @@
 //! Not here: whether a member is cleared, and the files themselves.
 
 mod facts;
+mod joint;
 mod list;
 mod member;
 mod membership;
@@ -17,6 +18,7 @@ mod proof;
 mod tests;
 
 pub use facts::{Facts, FactsMalformed, SignedFacts};
+pub use joint::{FactsAttachments, JointSignature, JointVerifier};
 pub use list::{ListError, MAX_MEMBERS, MemberList};
 pub use member::{LINE_BYTES, Member, MemberError};
 pub use membership::{

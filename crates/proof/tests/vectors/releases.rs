@@ -2,7 +2,9 @@
 
 use attestry_proof::cose::SignedStatement;
 use attestry_proof::hash::Hash;
-use attestry_proof::release::{ListError, Member, MemberList, ReleaseProof, SignedFacts};
+use attestry_proof::release::{
+    FactsAttachments, JointVerifier, ListError, Member, MemberList, ReleaseProof, SignedFacts,
+};
 
 use crate::case::{Case, Disagreements, File};
 
@@ -81,5 +83,20 @@ fn facts_are_read_verified_and_attached_as_the_vectors_say() {
             (attachments.issuer_key.expect("a key"), signed.by_contractor.expect("a signature"));
         assert!(key.verify(&message, &signature).is_ok(), "{}", case.about());
         assert_eq!(signed.attach_to(&without), Ok(bytes), "{}", case.about());
+    }
+}
+
+#[test]
+fn joint_signatures_verify_as_the_vectors_say() {
+    for case in File::load("releases").cases("joint_signatures") {
+        let bytes = case.bytes("bytes");
+        let (statement, attachments) = SignedStatement::parse(&bytes).expect("a statement");
+        let key = attachments.issuer_key.expect("a key");
+        let verifies = FactsAttachments::of(&bytes).is_ok_and(|attached| {
+            assert_eq!(attached.attach_to(&bytes).as_ref(), Ok(&bytes));
+            let (joint, signed) = attached.joint.zip(attached.facts).expect("both attachments");
+            JointVerifier::default().verifies(&joint, &key, statement.leaf_hash(), &signed.facts)
+        });
+        assert_eq!(verifies, case.yes("accepted"), "{}", case.about());
     }
 }

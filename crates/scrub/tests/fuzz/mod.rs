@@ -3,10 +3,8 @@
 //! `ATTESTRY_FUZZ_ITERATIONS` sets the rounds as for the other parsers of the project; one round in
 //! twenty is made here, since a round reads a whole document.
 
-#[path = "../../../../tests/fuzz/mutate.rs"]
-mod mutate;
-
 use crate::support;
+use attestry_testing::mutate;
 
 use std::collections::BTreeSet;
 use std::io::{Read as _, Write as _};

@@ -7,7 +7,7 @@ use std::{
 };
 
 use attestry_log::{LogError, Logged};
-use attestry_policy::clearance::{ClearanceDecision, Flags, RecordedFacts};
+use attestry_policy::clearance::{ClearanceDecision, RecordedFacts};
 use attestry_proof::{
     cose::Subject,
     payload::{
@@ -280,16 +280,8 @@ impl ClearanceService {
     }
 }
 
-/// The flags in the form that the rules read.
 #[doc(hidden)]
-pub fn weighed(facts: &FlagFacts) -> Flags {
-    let words = |names: &[Name]| names.iter().map(|name| name.as_str().to_owned()).collect();
-    let mut flags = Flags::default();
-    flags.adverse_answers = words(&facts.adverse_answers);
-    flags.duplicate_content = words(&facts.duplicate_content);
-    flags.waived = words(&facts.waived);
-    flags
-}
+pub use attestry_drafting::flags::policy_flags as weighed;
 
 /// The facts in the form that a statement holds: the same JSON.
 fn recorded(

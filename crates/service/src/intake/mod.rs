@@ -6,7 +6,6 @@ pub(crate) mod banned;
 pub mod beforehand;
 #[doc(hidden)]
 pub mod browser_module;
-pub mod common;
 mod copies;
 pub(crate) mod draft_content;
 pub mod drafts;
@@ -19,8 +18,6 @@ pub mod manifests;
 pub mod names;
 mod reads;
 mod recent;
-#[doc(hidden)]
-pub mod removals;
 pub mod scan;
 mod similar;
 #[doc(hidden)]
@@ -30,6 +27,9 @@ mod unscanned;
 mod versions;
 pub(crate) mod words;
 mod workers;
+
+#[doc(hidden)]
+pub use attestry_drafting::{common, removals};
 
 use std::sync::{Arc, Weak, atomic::AtomicBool};
 

@@ -59,12 +59,11 @@ impl RecentPayloads {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::registration::interview::tests::{attested, commitments, samples};
 
     #[test]
     fn nothing_waits_beyond_the_limit_the_index_or_an_erasure() {
-        let answers = toml::from_str(&samples()[0].1).unwrap();
-        let payload = attested(&answers, &commitments()).unwrap().remove(0);
+        let json = include_bytes!("../../../../tests/fuzz/corpus/payload/effort.json");
+        let payload = Payload::parse(json, true).unwrap();
         let recent = RecentPayloads::default();
         let offer = |indices: [u64; 3]| {
             indices.map(|it| recent.offer(LeafIndex(it), Box::new(payload.clone()), BYTES_MAX / 2))

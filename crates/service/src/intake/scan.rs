@@ -43,8 +43,7 @@ use crate::{
     },
 };
 
-/// Severity from which a finding has to be removed, or accepted with a reason.
-pub const THRESHOLD: Severity = Severity::High;
+pub use attestry_drafting::scan_rules::THRESHOLD;
 /// A contractor's report larger than this is not read; one of as many findings as there may be is
 /// smaller.
 pub(crate) const REPORT_BYTES_MAX: u64 = 128 << 20;

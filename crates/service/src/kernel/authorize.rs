@@ -45,7 +45,15 @@ pub struct Refusal {
     pub says: String,
 }
 
+/// Introduces the rules that came closest, if none allowed a request.
+const NEAREST_RULES: &str = "no rule allows it in this case; relevant rules: ";
+
 impl Refusal {
+    /// What the rules say, without our introduction.
+    pub(crate) fn rule_text(&self) -> &str {
+        self.says.strip_prefix(NEAREST_RULES).unwrap_or(&self.says)
+    }
+
     /// Whether a quota refused, and not a policy.
     #[doc(hidden)]
     #[must_use]
@@ -193,5 +201,5 @@ fn gist(engine: &attestry_policy::engine::PolicyEngine, decision: &Decision) -> 
     if near.is_empty() {
         return "no rule allows it".to_owned();
     }
-    format!("no rule allows it in this case; relevant rules: {}", near.join("; "))
+    format!("{NEAREST_RULES}{}", near.join("; "))
 }

@@ -1,10 +1,11 @@
 //! The rules and texts in force: one bundle of files, logged, kept, and swapped as a whole.
 
 use std::{
-    sync::{Arc, Mutex, OnceLock, PoisonError, atomic::Ordering},
+    sync::{Arc, OnceLock, PoisonError, atomic::Ordering},
     time::Duration,
 };
 
+use attestry_drafting::scan_rules::{SCAN_FOLDER, scan_files};
 use attestry_policy::{
     clauses::{CatalogueError, ClauseCatalogue},
     engine::PolicyEngine,
@@ -26,16 +27,15 @@ use attestry_store::ledger::Precondition;
 use super::{Kernel, genesis::policy_version};
 use crate::ServiceError;
 
+pub use attestry_drafting::scan_rules::{
+    PolicyFileBytes, load_scan_rules, load_scan_rules_trusting,
+};
+
 /// Time after which the same bundle is another statement.
 const SAME_SECOND: Duration = Duration::from_millis(250);
 
-/// Folder of the rules that files are searched by.
-const SCAN_FOLDER: &str = "scrub/";
 /// How the files of that folder begin that say what reading met, and look for nothing.
 const NOTICES: &str = "notices";
-
-/// A policy file: its path with `/` between names, and its bytes.
-pub type PolicyFileBytes = (String, Vec<u8>);
 
 /// Why a bundle cannot be put in force.
 #[derive(Debug, thiserror::Error)]
@@ -240,54 +240,6 @@ pub fn gaps(engine: &PolicyEngine, clauses: &ClauseCatalogue) -> Vec<String> {
         ),
     ];
     gaps.into_iter().flatten().map(|gap| format!("{gap} (docs/OPERATIONS.md, Upgrading)")).collect()
-}
-
-/// Rules are known by their names within their folder, so that a folder of them alone gives the same
-/// digest.
-///
-/// # Errors
-/// [`RuleError`], with the file and rule of the first fault.
-pub fn load_scan_rules(files: &[PolicyFileBytes]) -> Result<RuleSet, RuleError> {
-    let named = scan_files(files);
-    // Most bundles differ in other files, and trying every example takes a while.
-    static LAST: Mutex<Option<(Hash, RuleSet)>> = Mutex::new(None);
-    let parts = named.iter().flat_map(|(name, bytes)| [name.as_bytes(), bytes]);
-    let digests: Vec<u8> = parts.flat_map(|part| Hash::of(part).0).collect();
-    let digest = Hash::of(&digests);
-    let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some((_, rules)) = last.as_ref().filter(|(known, _)| *known == digest) {
-        return Ok(rules.clone());
-    }
-    let rules = RuleSet::load(&named)?;
-    *last = Some((digest, rules.clone()));
-    Ok(rules)
-}
-
-/// As [`load_scan_rules`], but skips the slow checks if the rules are those of `built_in`, which the tests check.
-///
-/// # Errors
-/// [`RuleError`], with the file and rule of the first fault.
-pub fn load_scan_rules_trusting(
-    files: &[PolicyFileBytes],
-    built_in: &[PolicyFileBytes],
-) -> Result<RuleSet, RuleError> {
-    let named = scan_files(files);
-    if named == scan_files(built_in) {
-        RuleSet::load_trusted(&named)
-    } else {
-        load_scan_rules(files)
-    }
-}
-
-/// The scanner's files of a bundle, sorted by their names within their folder.
-fn scan_files(files: &[PolicyFileBytes]) -> Vec<(&str, &[u8])> {
-    let inside = files.iter().filter_map(|(path, bytes)| {
-        let name = path.strip_prefix(SCAN_FOLDER).filter(|name| name.ends_with(".toml"))?;
-        Some((name, bytes.as_slice()))
-    });
-    let mut named: Vec<_> = inside.collect();
-    named.sort_unstable_by_key(|(name, _)| *name);
-    named
 }
 
 impl Kernel {

@@ -45,6 +45,45 @@ use crate::{
     releases::uses::UseTold,
 };
 
+delegate_detailed! {
+    to legal;
+
+    async fn found_to_hold(
+        &'a self,
+        officer: &'a KeyRecord,
+        query: Passage,
+        looked_for: LookedFor,
+        stated: &'a Stated,
+    ) -> HoldScope;
+    async fn enter_notice(
+        &'a self,
+        officer: &'a KeyRecord,
+        notice: &'a Notice,
+        arrival: Arrival,
+        link_base: &'a str,
+    ) -> NoticeReceived;
+    async fn open_case_for(
+        &'a self,
+        officer: &'a KeyRecord,
+        ground: &'a str,
+        received: &'a str,
+        means_and_arrived_on: (Option<Means>, Option<Date>),
+    ) -> Uuid;
+    async fn search_content(
+        &'a self,
+        officer: &'a KeyRecord,
+        looked_for: &'a LookedFor,
+        example: Option<&'a crate::intake::sketch::Sketch>,
+        stated: &'a Stated,
+    ) -> ContentSearched;
+    async fn search_sealed(
+        &'a self,
+        officer: &'a KeyRecord,
+        looked_for: &'a LookedFor,
+        stated: &'a Stated,
+    ) -> Searched;
+}
+
 delegate! {
     to legal;
 
@@ -121,20 +160,6 @@ delegate! {
         notice: &'a Notice,
         link_base: &'a str,
     ) -> Result<NoticeReceived, ServiceError>;
-    async fn enter_notice(
-        &'a self,
-        officer: &'a KeyRecord,
-        notice: &'a Notice,
-        arrival: Arrival,
-        link_base: &'a str,
-    ) -> Result<NoticeReceived, ServiceError>;
-    async fn open_case_for(
-        &'a self,
-        officer: &'a KeyRecord,
-        ground: &'a str,
-        received: &'a str,
-        means_and_arrived_on: (Option<Means>, Option<Date>),
-    ) -> Result<Uuid, ServiceError>;
     #[doc(hidden)]
     async fn duplicates_in_case(
         &'a self,
@@ -212,13 +237,6 @@ delegate! {
     ) -> Result<(), ServiceError>;
     async fn refuse_erased(&'a self, files: &'a [Hash]) -> Result<(), ServiceError>;
     async fn replay_journal(&'a self) -> Result<u64, ServiceError>;
-    async fn found_to_hold(
-        &'a self,
-        officer: &'a KeyRecord,
-        query: Passage,
-        looked_for: LookedFor,
-        stated: &'a Stated,
-    ) -> Result<HoldScope, ServiceError>;
     #[doc(hidden)]
     async fn later_matches(&'a self, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
     #[doc(hidden)]
@@ -275,20 +293,6 @@ delegate! {
         limit: u32,
     ) -> Result<RetentionTold, ServiceError>;
     async fn open_retention_cases(&'a self) -> Result<(), ServiceError>;
-    async fn search_sealed(
-        &'a self,
-        officer: &'a KeyRecord,
-        looked_for: &'a LookedFor,
-        stated: &'a Stated,
-    ) -> Result<Searched, ServiceError>;
-    #[doc(hidden)]
-    async fn search_content(
-        &'a self,
-        officer: &'a KeyRecord,
-        looked_for: &'a LookedFor,
-        example: Option<&'a crate::intake::sketch::Sketch>,
-        stated: &'a Stated,
-    ) -> Result<ContentSearched, ServiceError>;
     async fn follow_log(&'a self) -> Result<bool, ServiceError>;
 }
 
@@ -322,7 +326,7 @@ impl Service {
     /// # Errors
     /// [`ServiceError::Malformed`] for a day in the future or before the case.
     #[doc(hidden)]
-    pub fn check_arrival(&self, case: &CaseTold, day: Date) -> Result<(), ServiceError> {
+    pub fn check_arrival(&self, case: &CaseTold, day: Date) -> Result<(), crate::Rejection> {
         self.legal.counter_arrival(&case.history, day).map(drop)
     }
 

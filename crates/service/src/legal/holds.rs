@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
+use attestry_platform::cause::Cause;
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
@@ -22,12 +23,11 @@ use uuid::Uuid;
 use super::{
     LegalService,
     cases::ids_in,
-    causes,
     custodians::CustodianTold,
     search::{Found, LookedFor, alternatives, require_words},
 };
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     identity::enroll::OPERATIONS,
     kernel::{
         access::Stated,
@@ -102,7 +102,7 @@ impl LegalService {
         &self,
         key: &KeyRecord,
         said: &Hold,
-    ) -> Result<Judgement, ServiceError> {
+    ) -> Result<Judgement, Rejection> {
         require_own_id("hold", said.hold.0)?;
         let program = said.program.as_str();
         self.kernel.authorize(Some(key), Action::PlaceHold, Thing::Program(program))?;
@@ -144,7 +144,7 @@ impl LegalService {
                     };
                     let record = record.ok_or_else(|| no_submission(id.0))?;
                     if record.ordered {
-                        return Err(ServiceError::Erased { submission: id.0 });
+                        return Err(ServiceError::Erased { submission: id.0 }.into());
                     }
                     facts.push(Precondition::NotOrdered { submission: id.0 });
                     named.push(id.0);
@@ -154,7 +154,7 @@ impl LegalService {
         };
         if self.kernel.ledger.legal().hold(said.hold.0).await?.is_some() {
             let reason = "there is a hold with this id; choose a new one".into();
-            return Err(ServiceError::Malformed { what: "hold", reason });
+            return Err(ServiceError::Malformed { what: "hold", reason }.into());
         }
         self.kernel.require_unused_id("hold", said.hold.0).await?;
         // Refuses those whom the officer cannot name; they are told with the statement.
@@ -226,7 +226,7 @@ impl LegalService {
         query: Passage,
         mut looked_for: LookedFor,
         stated: &Stated,
-    ) -> Result<HoldScope, ServiceError> {
+    ) -> Result<HoldScope, Rejection> {
         let malformed = |reason: String| ServiceError::Malformed { what: "hold", reason };
         if looked_for.kept_by.is_none() {
             // However long it takes: a hold may miss nothing.
@@ -240,11 +240,12 @@ impl LegalService {
             let answer = self.search_sealed(officer, &looked_for, stated).await?;
             found.extend(answer.found.into_iter().map(|Found(record)| record.id));
             if found.len() > MAX_HELD {
-                return Err(malformed(format!(
-                    "more than {MAX_HELD} submissions match, which is {}; narrow the search, or \
-                     place the hold on a contractor, a release or the program",
-                    causes::HOLD_LIMIT
-                )));
+                let reason = format!(
+                    "more than {MAX_HELD} submissions match, which is the limit for one legal \
+                     hold; narrow the search, or place the hold on a contractor, a release or the \
+                     program"
+                );
+                return Err(malformed(reason).because(Cause::HoldTooLarge { limit: MAX_HELD }));
             }
             if answer.next.is_none() || answer.next == looked_for.after {
                 break;

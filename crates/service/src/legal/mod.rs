@@ -1,8 +1,6 @@
 //! Takedown cases, legal holds, retention, search and erasure.
 
 pub mod cases;
-#[doc(hidden)]
-pub mod causes;
 pub mod custodians;
 mod drafts;
 pub mod erase;

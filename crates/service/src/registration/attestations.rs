@@ -2,12 +2,13 @@
 
 use attestry_log::{LogError, Logged};
 use attestry_policy::clearance::AttestationKind;
+use attestry_proof::release::JointVerifier;
 
 use super::{
     RegistrationService,
     judge::{Judged, Received},
 };
-use crate::{ServiceError, kernel::statements::attestation_kind};
+use crate::{Rejection, ServiceError, kernel::statements::attestation_kind};
 
 /// Why a submission's attestations were refused.
 #[derive(Debug)]
@@ -15,18 +16,18 @@ pub struct AttestationsRefused {
     /// The position of the statement at fault, from 0; `None` if the cause applies to all.
     pub position: Option<usize>,
     /// The cause.
-    pub error: ServiceError,
+    pub error: Rejection,
 }
 
 impl AttestationsRefused {
-    fn at(position: usize) -> impl Fn(ServiceError) -> Self {
-        move |error| Self { position: Some(position), error }
+    fn at<E: Into<Rejection>>(position: usize) -> impl Fn(E) -> Self {
+        move |error| Self { position: Some(position), error: error.into() }
     }
 }
 
 impl From<ServiceError> for AttestationsRefused {
     fn from(error: ServiceError) -> Self {
-        Self { position: None, error }
+        Self { position: None, error: error.into() }
     }
 }
 
@@ -68,8 +69,9 @@ impl RegistrationService {
         received: &[Received],
     ) -> Result<(Vec<Judged>, Vec<Option<Logged>>), AttestationsRefused> {
         let (mut judged, mut earlier, mut kinds) = (Vec::new(), Vec::new(), Vec::new());
+        let mut joint_verifier = JointVerifier::default();
         for (position, one) in received.iter().enumerate() {
-            match self.judge_attestation(one, &mut kinds).await {
+            match self.judge_attestation(one, &mut kinds, &mut joint_verifier).await {
                 Ok(entry) => {
                     judged.push(entry);
                     earlier.push(None);
@@ -90,19 +92,21 @@ impl RegistrationService {
         &self,
         received: &Received,
         kinds: &mut Vec<AttestationKind>,
-    ) -> Result<Judged, ServiceError> {
+        joint_verifier: &mut JointVerifier,
+    ) -> Result<Judged, Rejection> {
         let verified = self.verify(received).await?;
         let name = verified.payload.kind();
         match attestation_kind(&verified.payload) {
             None => {
-                Err(malformed(format!("a {name} is not an attestation; register it by itself")))
+                Err(malformed(format!("a {name} is not an attestation; register it by itself"))
+                    .into())
             }
             Some(kind) if kinds.contains(&kind) => {
-                Err(malformed(format!("they contain the same kind of {name} twice")))
+                Err(malformed(format!("they contain the same kind of {name} twice")).into())
             }
             Some(kind) => {
                 kinds.push(kind);
-                self.judge(received, verified).await
+                self.judge(received, verified, joint_verifier).await
             }
         }
     }

@@ -18,6 +18,17 @@ use super::interview::{
 };
 use crate::{Service, ServiceError};
 
+delegate_detailed! {
+    to registration;
+
+    async fn would_take(
+        &'a self,
+        key: &'a KeyRecord,
+        payload: &'a Payload,
+    ) -> ();
+    async fn register(&'a self, bytes: &'a [u8]) -> Logged;
+}
+
 delegate! {
     to registration;
 
@@ -61,12 +72,6 @@ delegate! {
         caller: &'a KeyRecord,
         submission: Uuid,
     ) -> Result<Vec<(u64, Hash, Payload)>, ServiceError>;
-    async fn would_take(
-        &'a self,
-        key: &'a KeyRecord,
-        payload: &'a Payload,
-    ) -> Result<(), ServiceError>;
-    async fn register(&'a self, bytes: &'a [u8]) -> Result<Logged, ServiceError>;
     async fn register_attestations(
         &'a self,
         statements: &'a [&'a [u8]],

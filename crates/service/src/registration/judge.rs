@@ -17,7 +17,7 @@ use attestry_proof::{
         review::{Review, ReviewVerdict},
         withdrawal::Scope,
     },
-    release::SignedFacts,
+    release::{FactsAttachments, JointVerifier},
 };
 use attestry_store::ledger::{
     AttestationSet, Candidate, Effect, KeyRecord, Precondition, StoredPayload,
@@ -27,7 +27,7 @@ use uuid::Uuid;
 
 use super::RegistrationService;
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     clearance::flags::require_read,
     kernel::{
         authorize::{Action, Thing},
@@ -43,17 +43,13 @@ use crate::{
 pub(super) struct Received {
     pub(super) statement: SignedStatement,
     payload: Option<Vec<u8>>,
-    facts: Option<SignedFacts>,
+    facts: FactsAttachments,
 }
 
 impl Received {
     pub(super) fn parse(bytes: &[u8]) -> Result<Self, ServiceError> {
         let (statement, attachments) = SignedStatement::parse(bytes)?;
-        Ok(Self {
-            statement,
-            payload: attachments.payload,
-            facts: SignedFacts::attached_to(bytes)?,
-        })
+        Ok(Self { statement, payload: attachments.payload, facts: FactsAttachments::of(bytes)? })
     }
 }
 
@@ -111,18 +107,15 @@ impl RegistrationService {
         &self,
         received: &Received,
         Verified { payload, bytes, key, policy }: Verified<'_>,
-    ) -> Result<Judged, ServiceError> {
+        joint_verifier: &mut JointVerifier,
+    ) -> Result<Judged, Rejection> {
         let statement = &received.statement;
         let (header, digest, leaf_hash) =
             (statement.header(), statement.payload_digest(), statement.leaf_hash());
         let (mut preconditions, mut effects) =
             self.judge_content(&key, header.subject, &payload).await?;
         self.kernel.check_clauses(&payload)?;
-        let facts = received
-            .facts
-            .as_ref()
-            .map(|it| verify_facts(it, &payload, leaf_hash, &key.key))
-            .transpose()?;
+        let facts = verify_facts(&received.facts, &payload, leaf_hash, &key.key, joint_verifier)?;
         if let Payload::Hold(said) = &*payload {
             effects.extend(Box::pin(self.legal.name_custodians(&key, said.body())).await?);
             Box::pin(self.legal.note_effect_of_hold(&payload, leaf_hash)).await?;
@@ -176,12 +169,12 @@ impl RegistrationService {
         &self,
         key: &KeyRecord,
         payload: &Payload,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<(), Rejection> {
         let subject = payload
             .subject()
             .ok_or(ServiceError::ReservedContentType { found: payload.kind().as_str() })?;
         self.judge_content(key, subject, payload).await?;
-        self.kernel.check_clauses(payload)
+        Ok(self.kernel.check_clauses(payload)?)
     }
 
     async fn judge_content(
@@ -189,7 +182,7 @@ impl RegistrationService {
         key: &KeyRecord,
         subject: Subject,
         payload: &Payload,
-    ) -> Result<Judgement, ServiceError> {
+    ) -> Result<Judgement, Rejection> {
         let kind = payload.kind();
         // Holds, cases and releases have ids of the service's kind.
         let is_about_work =
@@ -215,7 +208,7 @@ impl RegistrationService {
         key: &KeyRecord,
         subject: Subject,
         payload: &Payload,
-    ) -> Result<Judgement, ServiceError> {
+    ) -> Result<Judgement, Rejection> {
         let kind = payload.kind();
         match (kind.speaker(), subject, payload) {
             (_, _, Payload::CounterNotice(said)) => {
@@ -262,7 +255,7 @@ impl RegistrationService {
                 let judgement = self.releases.judge_consumer(key, release, payload).await?;
                 require_capacity(key, payload).map(|()| judgement)
             }
-            _ => Err(ServiceError::ReservedContentType { found: kind.as_str() }),
+            _ => Err(ServiceError::ReservedContentType { found: kind.as_str() }.into()),
         }
     }
 
@@ -273,7 +266,7 @@ impl RegistrationService {
         key: &KeyRecord,
         submission: Uuid,
         payload: &Payload,
-    ) -> Result<Judgement, ServiceError> {
+    ) -> Result<Judgement, Rejection> {
         let withdrawal = payload.kind() == StatementKind::Withdrawal;
         let owner = if withdrawal {
             Box::pin(self.withdrawing_owner(key, submission)).await?
@@ -289,7 +282,9 @@ impl RegistrationService {
         {
             let reason = "it says that the original files were not uploaded, but they came from a \
                           portal; sign the draft through its signing link";
-            return Err(ServiceError::Malformed { what: "the attestation", reason: reason.into() });
+            return Err(
+                ServiceError::Malformed { what: "the attestation", reason: reason.into() }.into()
+            );
         }
         let effect = match payload {
             Payload::Withdrawal(said) => Some(Effect::Withdraw {
@@ -418,12 +413,13 @@ impl RegistrationService {
 }
 
 /// Whoever speaks in an office must hold it.
-fn require_capacity(key: &KeyRecord, payload: &Payload) -> Result<(), ServiceError> {
+fn require_capacity(key: &KeyRecord, payload: &Payload) -> Result<(), Rejection> {
     match payload.official_envelope().map(|envelope| envelope.capacity) {
         Some(capacity) if !key.roles.contains(capacity) => Err(ServiceError::Malformed {
             what: "capacity",
             reason: format!("this key does not have the role {capacity}"),
-        }),
+        }
+        .into()),
         _ => Ok(()),
     }
 }

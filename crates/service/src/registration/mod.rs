@@ -1,13 +1,14 @@
 //! Preparing, validating and logging signed statements.
 
 pub mod attestations;
-pub mod envelopes;
 mod facade;
 pub mod interview;
 pub mod judge;
 pub mod register;
 
 use std::sync::Arc;
+
+pub use attestry_drafting::envelopes;
 
 use crate::{
     clearance::ClearanceService, intake::IntakeService, kernel::Kernel, legal::LegalService,

@@ -10,6 +10,7 @@ use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
     payload::{Payload, PayloadError, case::CaseState},
+    release::JointVerifier,
 };
 use attestry_store::{
     ledger::{Effect, KeyRecord, Precondition},
@@ -22,7 +23,7 @@ use super::{
     judge::{Judged, Received},
 };
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     clearance::status::left_for_later,
     kernel::{authorize::Action, read::needs_recovery},
 };
@@ -40,7 +41,7 @@ impl RegistrationService {
     /// # Errors
     /// A [`ServiceError`] for whatever is wrong with it. A statement that is logged already is
     /// never refused: it gets a receipt again, whatever became of its key or the policy since.
-    pub(super) async fn register(&self, bytes: &[u8]) -> Result<Logged, ServiceError> {
+    pub(super) async fn register(&self, bytes: &[u8]) -> Result<Logged, Rejection> {
         let received = Received::parse(bytes)?;
         match self.admit(&received).await {
             Err(refusal) => self.logged_before(&received.statement).await?.ok_or(refusal),
@@ -60,8 +61,9 @@ impl RegistrationService {
         Ok(Some(Logged { index, receipt, appended: false }))
     }
 
-    async fn admit(&self, received: &Received) -> Result<Logged, ServiceError> {
-        let judged = self.judge(received, self.verify(received).await?).await?;
+    async fn admit(&self, received: &Received) -> Result<Logged, Rejection> {
+        let verified = self.verify(received).await?;
+        let judged = self.judge(received, verified, &mut JointVerifier::default()).await?;
         let candidate = &judged.candidate;
         let is_never_refused = |effect: &Effect| {
             matches!(
@@ -117,11 +119,12 @@ impl RegistrationService {
         &self,
         changed: Precondition,
         received: &Received,
-    ) -> Result<Vec<Logged>, ServiceError> {
+    ) -> Result<Vec<Logged>, Rejection> {
         self.reload_after(&changed, received.statement.header().issuer).await?;
-        let judged = self.judge(received, self.verify(received).await?).await?;
+        let verified = self.verify(received).await?;
+        let judged = self.judge(received, verified, &mut JointVerifier::default()).await?;
         match self.append(vec![judged]).await {
-            Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?),
+            Err(LogError::Stale(precondition)) => Err(self.explain(precondition).await?.into()),
             result => Ok(result?),
         }
     }

@@ -8,9 +8,11 @@ use attestry_policy::clearance::AttestationKind;
 use attestry_proof::{
     cose::SignedStatement,
     hash::Hash,
-    key::{PublicKey, SIGNATURE_BYTES, Thumbprint},
+    key::{PublicKey, Thumbprint},
     payload::Payload,
-    release::{Facts, FactsMalformed, SignedFacts},
+    release::{
+        Facts, FactsAttachments, FactsMalformed, JointSignature, JointVerifier, SignedFacts,
+    },
 };
 use attestry_store::ledger::StoredPayload;
 use attestry_vault::open_signed_payload;
@@ -37,19 +39,31 @@ fn malformed(reason: &str) -> ServiceError {
     ServiceError::Malformed { what: "facts", reason: reason.to_owned() }
 }
 
-/// Returns the contractor's signature over the facts, if they are those of the payload and the statement's issuer signed them.
+/// Checks that the statement's issuer signed the payload's facts, and returns the signature to store, if one is attached.
 pub(crate) fn verify_facts(
-    signed: &SignedFacts,
+    attached: &FactsAttachments,
     payload: &Payload,
     leaf_hash: Hash,
     issuer: &PublicKey,
-) -> Result<[u8; SIGNATURE_BYTES], ServiceError> {
-    if Facts::of(payload).as_ref() != Some(&signed.facts) {
-        return Err(malformed("they are not those of the payload"));
+    joint_verifier: &mut JointVerifier,
+) -> Result<Option<Vec<u8>>, ServiceError> {
+    if attached.facts.is_none() && attached.joint.is_none() {
+        return Ok(None);
     }
-    let message = signed.facts.to_be_signed(leaf_hash);
-    let signature = signed.by_contractor.filter(|it| issuer.verify(&message, it).is_ok());
-    signature.ok_or_else(|| malformed("they are not signed by the issuer of the statement"))
+    let stated = attached.facts.as_ref();
+    let facts = Facts::of(payload).filter(|facts| stated.is_none_or(|it| it.facts == *facts));
+    let facts = facts.ok_or_else(|| malformed("they are not those of the payload"))?;
+    let signature = match (&attached.joint, stated.and_then(|it| it.by_contractor)) {
+        (Some(joint), _) => {
+            joint_verifier.verifies(joint, issuer, leaf_hash, &facts).then(|| joint.to_bytes())
+        }
+        (None, single) => single
+            .filter(|it| issuer.verify(&facts.to_be_signed(leaf_hash), it).is_ok())
+            .map(Vec::from),
+    };
+    signature
+        .map(Some)
+        .ok_or_else(|| malformed("they are not signed by the issuer of the statement"))
 }
 
 impl ReleasesService {
@@ -70,17 +84,21 @@ impl ReleasesService {
             };
             let under = under.unwrap_or(submission);
             let key = self.kernel.vault.existing_key(under).await?;
-            let (payload, by_contractor) = open_signed_payload(&key, under, &digest, &body)?;
+            let (payload, signature) = open_signed_payload(&key, under, &digest, &body)?;
+            let joint = signature.as_deref().and_then(JointSignature::from_bytes);
+            let by_contractor = signature.and_then(|it| it.try_into().ok());
             let Some(facts) = Facts::of(&Payload::parse(&payload, true)?) else { continue };
             let entry = self.kernel.entry(*index).await?;
             let message =
                 facts.to_be_signed(SignedStatement::parse_entry(&entry.entry)?.leaf_hash());
+            // Verifiers of earlier releases do not know joint signatures, and rely on this one.
             let by_service = by_contractor
                 .is_none()
                 .then(|| self.kernel.log.signers().service.sign(&message))
                 .transpose()?;
             let envelope = self.transparent_entry(&entry, snapshot, None, false).await?;
-            sequence.extend(SignedFacts { facts, by_contractor, by_service }.attach_to(&envelope)?);
+            let facts = Some(SignedFacts { facts, by_contractor, by_service });
+            sequence.extend(FactsAttachments { facts, joint }.attach_to(&envelope)?);
         }
         Ok((sequence, positions.into_iter().map(|(_, issuer)| issuer).collect()))
     }

@@ -9,7 +9,6 @@ use attestry_proof::{
         Payload,
         consumer::{MAX_NAMED, PurgeConfirmed, ReleaseReceived, Removed, Use, UsedMembers},
         fields::{Digest, SubmissionId},
-        text::ValueError,
     },
     size::LeafIndex,
 };
@@ -50,49 +49,7 @@ pub struct UseTold {
     pub said: Use,
 }
 
-/// Why a text names nothing that a run can have used.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NamedError {
-    /// A line is no id.
-    #[error("line {line}: {reason}")]
-    Line {
-        /// Counted from 1.
-        line: usize,
-        /// What is wrong with it.
-        reason: ValueError,
-    },
-    /// There is no id.
-    #[error("it lists no submissions")]
-    Nothing,
-    /// More than fit into a statement.
-    #[error(
-        "it lists {found} submissions, but the limit is {MAX_NAMED}; omit the list to record \
-         that the run used the whole release"
-    )]
-    TooMany {
-        /// How many.
-        found: usize,
-    },
-}
-
-/// Reads which submissions a run used: ids, a line each.
-///
-/// # Errors
-/// [`NamedError`].
-pub fn named_members(text: &str) -> Result<UsedMembers, NamedError> {
-    let mut named: Vec<SubmissionId> = Vec::new();
-    for (at, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
-        let id = line.trim().parse();
-        named.push(id.map_err(|reason| NamedError::Line { line: at + 1, reason })?);
-    }
-    named.sort_unstable_by_key(|id| id.0);
-    named.dedup();
-    match named.len() {
-        0 => Err(NamedError::Nothing),
-        found if found > MAX_NAMED => Err(NamedError::TooMany { found }),
-        _ => Ok(UsedMembers::Only(named)),
-    }
-}
+pub use attestry_drafting::uses::{NamedError, named_members};
 
 /// A release that lists a submission, and where it arrived.
 #[derive(Clone, Debug)]

@@ -2,8 +2,8 @@
 
 #![forbid(unsafe_code)]
 
-mod authority;
 mod chains;
 mod forged;
 mod genuine;
 mod variants;
+use attestry_testing::authority;

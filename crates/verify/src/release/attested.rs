@@ -8,7 +8,7 @@ use attestry_proof::cose::Subject;
 use attestry_proof::manifest::Role;
 use attestry_proof::payload::envelope::ManifestCommitment;
 use attestry_proof::payload::withdrawal::Purpose;
-use attestry_proof::release::Member;
+use attestry_proof::release::{JointVerifier, Member};
 use uuid::Uuid;
 
 use super::facts::{self, Basis};
@@ -99,10 +99,22 @@ pub(super) struct Judge<'v> {
 impl Judge<'_> {
     /// Requires that all are verified, and that the lists of both sides and consent to the purpose are among them;
     /// answers with their number.
-    pub(super) fn judge(&self, member: &Member, statements: &[Vec<u8>], tally: &Tally) -> u64 {
+    pub(super) fn judge(
+        &self,
+        member: &Member,
+        statements: &[Vec<u8>],
+        is_strict: bool,
+        tally: &Tally,
+    ) -> u64 {
         let submission = member.submission;
-        let mut verdicts = self.verdicts(submission, statements, tally);
-        self.verifier.settle_by(&mut verdicts, self.keys);
+        let (verdicts, weakest) = self.verdicts(statements, is_strict);
+        for _ in verdicts.len()..statements.len() {
+            let (found, code) = (Verdict::Failed, "facts-invalid");
+            tally.fault(ReleaseFault::Attestation { submission, found, code });
+        }
+        if let Some(basis) = weakest {
+            tally.bases.add(basis);
+        }
         let mut verified = 0;
         for verdict in &verdicts {
             let subject = verdict.described.as_ref().map(|described| described.header.subject);
@@ -139,31 +151,29 @@ impl Judge<'_> {
         verified
     }
 
-    /// The verdict on each statement by itself. One whose facts do not verify is a finding, and is left out.
+    /// The verdicts on the statements whose facts verify, and the weakest basis among them.
     fn verdicts(
         &self,
-        submission: Uuid,
         statements: &[Vec<u8>],
-        tally: &Tally,
-    ) -> Vec<StatementVerdict> {
-        let (mut verdicts, mut weakest) = (Vec::with_capacity(statements.len()), None::<Basis>);
+        is_strict: bool,
+    ) -> (Vec<StatementVerdict>, Option<Basis>) {
+        let mut joint_verifier = JointVerifier::default();
+        let (mut verdicts, mut weakest) = (Vec::with_capacity(statements.len()), None);
         for statement in statements {
-            let mut verdict = self.verifier.verify_statement(statement);
-            match facts::adopt(self.verifier, statement, &mut verdict) {
-                Some(basis) => {
-                    weakest = weakest.max(Some(basis));
-                    verdicts.push(verdict);
-                }
-                None => {
-                    let (found, code) = (Verdict::Failed, "facts-invalid");
-                    tally.fault(ReleaseFault::Attestation { submission, found, code });
-                }
+            if let Some((verdict, basis)) =
+                facts::verify_with_facts(self.verifier, statement, is_strict, &mut joint_verifier)
+            {
+                weakest = weakest.max(Some(basis));
+                verdicts.push(verdict);
             }
         }
-        if let Some(basis) = weakest {
-            tally.bases.add(basis);
+        self.verifier.settle_by(&mut verdicts, self.keys);
+        // Only a logged signature has a proven time, which matters once its key is revoked or rotated.
+        let has_ended = |verdict: &StatementVerdict| verdict.standing.key_ended.is_some();
+        if !is_strict && joint_verifier.has_verified() && verdicts.iter().any(has_ended) {
+            return self.verdicts(statements, true);
         }
-        verdicts
+        (verdicts, weakest)
     }
 }
 

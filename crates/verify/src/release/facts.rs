@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use attestry_proof::key::{PublicKey, SIGNATURE_BYTES};
-use attestry_proof::release::{Facts, SignedFacts};
+use attestry_proof::release::{Facts, FactsAttachments, JointVerifier};
 use serde::Serialize;
 
 use crate::verdict::{Event, PayloadFact, StatementVerdict};
@@ -47,25 +47,38 @@ impl BasisCounts {
     }
 }
 
-/// Completes the verdict on a statement that came without its payload by the facts attached to it. `None` if they
-/// are malformed or a signature over them does not verify.
-pub(super) fn adopt(
+/// Verifies a statement of a release, with the attached facts in place of a missing payload. `None` if those are malformed or a
+/// signature over them does not verify.
+///
+/// A joint signature covers both the entry and its facts. Unless `is_strict`, it is therefore the only one that is checked.
+pub(super) fn verify_with_facts(
     verifier: &Verifier,
     statement: &[u8],
-    verdict: &mut StatementVerdict,
-) -> Option<Basis> {
+    is_strict: bool,
+    joint_verifier: &mut JointVerifier,
+) -> Option<(StatementVerdict, Basis)> {
+    let (attached, mut is_jointly_signed) = (FactsAttachments::of(statement), false);
+    let mut verdict = verifier.verify_endorsed(statement, &mut |key, leaf| {
+        if let Ok(FactsAttachments { facts: Some(signed), joint: Some(joint) }) = &attached {
+            is_jointly_signed = joint_verifier.verifies(joint, key, leaf, &signed.facts);
+        }
+        is_jointly_signed && !is_strict
+    });
     let (PayloadFact::Missing, Some(described)) = (&verdict.payload, &verdict.described) else {
-        return Some(Basis::Contractor);
+        return Some((verdict, Basis::Contractor));
     };
     // Without payload and facts it attests nothing, which is found later.
-    let Some(signed) = SignedFacts::attached_to(statement).ok()? else {
-        return Some(Basis::Contractor);
+    let FactsAttachments { facts: Some(signed), joint } = attached.ok()? else {
+        return Some((verdict, Basis::Contractor));
     };
-    let message = signed.facts.to_be_signed(described.leaf);
-    let verify =
-        |key: PublicKey, signature: [u8; SIGNATURE_BYTES]| key.verify(&message, &signature).ok();
-    if signed.by_contractor.is_none() || signed.by_service.is_some() {
-        let signature = signed.by_service?;
+    let is_by_contractor = is_jointly_signed || signed.by_contractor.is_some();
+    if joint.is_some() && !is_jointly_signed || !is_by_contractor && signed.by_service.is_none() {
+        return None;
+    }
+    let verify = |key: PublicKey, signature: [u8; SIGNATURE_BYTES]| {
+        key.verify(&signed.facts.to_be_signed(described.leaf), &signature).ok()
+    };
+    if let Some(signature) = signed.by_service.filter(|_| is_strict || !is_jointly_signed) {
         verifier
             .service_keys(&described.header.audience)
             .find_map(|key| verify(*key, signature))?;
@@ -79,5 +92,5 @@ pub(super) fn adopt(
         Facts::OwnWork { consent, manifests } => Some(Event::Consented(consent, manifests)),
         _ => None,
     };
-    Some(if signed.by_contractor.is_some() { Basis::Contractor } else { Basis::Service })
+    Some((verdict, if is_by_contractor { Basis::Contractor } else { Basis::Service }))
 }

@@ -122,6 +122,9 @@ impl Scan<'_> {
         };
         let (mut job, mut job_bytes) = (Vec::new(), 0);
         let read = loop {
+            if self.progress.is_cancelled() {
+                break Ok(());
+            }
             let found = match lists.next(self.words, self.tally, self.progress) {
                 Ok(Some(found)) => found,
                 Ok(None) => break Ok(()),
@@ -240,7 +243,7 @@ impl Scan<'_> {
         let submission = member.submission;
         self.tally.members.fetch_add(1, Ordering::Relaxed);
         if let Some(judge) = &self.judge {
-            let verified = judge.judge(member, statements, self.tally);
+            let verified = judge.judge(member, statements, self.handling.is_strict, self.tally);
             self.tally.attestations.fetch_add(verified, Ordering::Relaxed);
         }
         let folder = self.folder.join(SUBMISSIONS).join(submission.to_string());
@@ -318,7 +321,7 @@ impl Scan<'_> {
         };
         let folder = self.folder.join(SUBMISSIONS).join(submission.to_string()).join(role);
         let (mut count, mut bytes) = (0, 0);
-        for file in files {
+        for file in files.iter().take_while(|_| !self.progress.is_cancelled()) {
             let name = locate(&folder, &file.path);
             let path = folder.join(&*name);
             match files::content(&path, file, self.handling.is_strict, buffer) {

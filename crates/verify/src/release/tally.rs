@@ -18,9 +18,19 @@ pub struct Progress {
     members_total: AtomicU64,
     files: AtomicU64,
     bytes: AtomicU64,
+    is_cancelled: AtomicBool,
 }
 
 impl Progress {
+    /// Stops the verification after the files that are being read. It returns an error, and writes no cache.
+    pub fn cancel(&self) {
+        self.is_cancelled.store(true, Ordering::Relaxed);
+    }
+
+    pub(crate) fn is_cancelled(&self) -> bool {
+        self.is_cancelled.load(Ordering::Relaxed)
+    }
+
     /// Members looked at, and how many there are.
     #[must_use]
     pub fn members(&self) -> (u64, u64) {

@@ -11,7 +11,7 @@ use attestry_proof::cose::statement::split_statements;
 use attestry_proof::hash::Hash;
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::own_work::Consent;
-use attestry_proof::release::{Facts, SignedFacts};
+use attestry_proof::release::{Facts, FactsAttachments, JointSignature, SignedFacts};
 use attestry_verify::Report;
 use ed25519_dalek::Signer as _;
 
@@ -101,4 +101,86 @@ fn facts_that_refuse_the_purpose_give_no_consent() {
         signed.by_contractor = sign(by, &signed.facts, leaf);
     });
     assert_eq!(codes(&report), ["attestation-missing"]);
+}
+
+/// The release with one joint signature for each member. `change` gets each statement's attachments, signer and leaf hash.
+fn jointly_signed(change: impl Fn(&mut FactsAttachments, u8, Hash)) -> Report {
+    Released::new().verified(|directory: &Path| {
+        let path = directory.join("attestations.cose");
+        let whole = fs::read(&path).unwrap();
+        let parse = |bytes| {
+            let (statement, mut attachments) = SignedStatement::parse(bytes).unwrap();
+            let payload = Payload::parse(&attachments.payload.take().unwrap(), true).unwrap();
+            (attachments.encode(&statement).unwrap(), statement, Facts::of(&payload).unwrap())
+        };
+        let all = Vec::from_iter(split_statements(&whole, 9).unwrap().into_iter().map(parse));
+        let mut replaced = Vec::new();
+        for member in all.chunk_by(|one, other| one.1.header().subject == other.1.header().subject)
+        {
+            let by =
+                if member[0].1.header().issuer == public(ALICE).thumbprint() { ALICE } else { BOB };
+            let listed = Vec::from_iter(
+                member.iter().map(|(_, statement, facts)| (statement.leaf_hash(), facts.clone())),
+            );
+            for ((bytes, ..), (leaf, facts)) in member.iter().zip(listed.clone()) {
+                let facts = SignedFacts {
+                    by_service: sign(SERVICE, &facts, leaf),
+                    by_contractor: None,
+                    facts,
+                };
+                let mut attached =
+                    FactsAttachments { facts: Some(facts), joint: sign_jointly(by, &listed) };
+                change(&mut attached, by, leaf);
+                replaced.extend(attached.attach_to(bytes).unwrap());
+            }
+        }
+        fs::write(path, replaced).unwrap();
+    })
+}
+
+fn sign_jointly(seed: u8, facts: &[(Hash, Facts)]) -> Option<JointSignature> {
+    JointSignature::sign(facts, |message| Some(signing(seed).sign(message).to_bytes()))
+}
+
+#[test]
+fn a_joint_signature_is_the_contractors_word_for_exactly_its_facts_and_entries() {
+    type Change = fn(&mut FactsAttachments, u8, Hash);
+    fn facts(attached: &FactsAttachments) -> Facts {
+        attached.facts.clone().unwrap().facts
+    }
+    assert_eq!(bases(&jointly_signed(|_, _, _| {})), (2, 0));
+    assert_eq!(
+        bases(&jointly_signed(|it, _, _| it.joint = None)),
+        (0, 2),
+        "as earlier verifiers read it"
+    );
+    assert_eq!(
+        bases(&jointly_signed(|it, by, leaf| it.joint = sign_jointly(by, &[(leaf, facts(it))]))),
+        (2, 0),
+        "amended in parts"
+    );
+    let changes: [Change; 4] = [
+        |it, _, leaf| {
+            let signed = it.facts.as_mut().unwrap();
+            if let Facts::OwnWork { consent, .. } = &mut signed.facts {
+                consent.redistribution = Consent::Granted;
+            }
+            signed.by_service = sign(SERVICE, &signed.facts, leaf);
+        },
+        |it, by, _| it.joint = sign_jointly(by, &[(Hash([1; 32]), facts(it))]),
+        |it, _, leaf| it.joint = sign_jointly(SERVICE, &[(leaf, facts(it))]),
+        // Only a later statement is forged, so the verifier has just accepted the same digests.
+        |it, _, _| {
+            let mut bytes = it.joint.take().unwrap().to_bytes();
+            bytes[0] ^= u8::from(matches!(facts(it), Facts::OwnWork { .. }));
+            it.joint = JointSignature::from_bytes(&bytes);
+        },
+    ];
+    for (number, change) in changes.into_iter().enumerate() {
+        assert_eq!(
+            codes(&jointly_signed(change)),
+            ["attestation", "attestation-missing"],
+            "change {number}"
+        );
+    }
 }

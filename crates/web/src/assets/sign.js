@@ -52,7 +52,7 @@ addEventListener("emptied", () => {
 // A statement that was signed is sent again as it is, so that it is in the log once.
 const statements = new Map();
 
-async function signed(shown) {
+async function draftOf(shown) {
   let text = shown.querySelector(".payload").textContent;
   require(hex(await sha256(utf8(text))) === shown.dataset.sha256, toSign.dataset.changed);
   if (shown.dataset.follows !== undefined) {
@@ -60,8 +60,13 @@ async function signed(shown) {
     const { leaf } = await parseStatement(statements.get(shown.previousElementSibling), "the statement");
     text = text.replace(/(?<="after": ?")0{64}(?=")/u, hex(leaf));
   }
-  const payload = utf8(text);
-  return signStatement(key, { subject: shown.dataset.subject, audience, payload, facts: shown.dataset.facts });
+  return { subject: shown.dataset.subject, audience, payload: utf8(text), facts: shown.dataset.facts };
+}
+
+/** @param {HTMLElement[]} group */
+async function signGroup(group) {
+  const signed = await signStatements(key, await Promise.all(group.map(draftOf)));
+  group.forEach((shown, position) => statements.set(shown, signed[position]));
 }
 
 const TOO_OLD = "urn:attestry:problem:stale-iat";
@@ -74,7 +79,7 @@ async function registered(group) {
   } catch (error) {
     if (error.type !== TOO_OLD) throw error;
   }
-  for (const shown of group) statements.set(shown, await signed(shown));
+  await signGroup(group);
   return send();
 }
 
@@ -100,14 +105,12 @@ async function signAll() {
   if (!isKeyChosen && !submitting && (await fetch("/sign-in", { redirect: "manual" }).catch(() => null))?.ok) key = undefined;
   if (key === undefined) await failWithoutSession(toSign.dataset.over);
   const all = [...toSign.querySelectorAll(".statement")];
-  for (const shown of all) {
-    if (!statements.has(shown) && shown.dataset.follows === undefined) statements.set(shown, await signed(shown));
-  }
+  await signGroup(all.filter((shown) => !statements.has(shown) && shown.dataset.follows === undefined));
   await submitting?.upload();
   for (const group of submitting ? [all] : all.map((shown) => [shown])) {
     const [first] = group;
     if (first.dataset.entry !== undefined) continue;
-    if (!statements.has(first)) statements.set(first, await signed(first));
+    if (!statements.has(first)) await signGroup(group);
     (await registered(group)).forEach((index, position) => showEntry(group[position], index));
   }
   await submitting?.finish();

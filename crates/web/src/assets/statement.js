@@ -16,21 +16,24 @@ function cborMap(...pairs) {
 }
 
 /**
- * The attachment that ties the facts for consumers to one entry of the log.
- * @param {{privateKey: CryptoKey}} key
- * @param {Uint8Array} entry the statement without attachments
- * @param {Uint8Array} facts
- * @returns {Promise<Uint8Array[]>} label and value
+ * Signs statements, and all their facts for consumers at once.
+ * @param {{privateKey: CryptoKey, thumbprint: string}} key
+ * @param {{subject: string, audience: string, payload: Uint8Array, facts?: string}[]} drafts
+ * @returns {Promise<Uint8Array[]>} Each with its attachments.
  */
-async function signedFacts(key, entry, facts) {
-  const message = concat(utf8("attestry/facts/v1"), await leafHash(entry), facts);
-  const signature = new Uint8Array(await crypto.subtle.sign("Ed25519", key.privateKey, message));
-  const NULL = Uint8Array.of(0xf6);
-  return [cborText("attestry-facts"), concat(cborHead(4, 3), cborBytes(facts), cborBytes(signature), NULL)];
+async function signStatements(key, drafts) {
+  const encoders = await Promise.all(drafts.map((draft) => signEnvelope(key, draft)));
+  const digests = [];
+  for (const [position, { facts }] of drafts.entries()) {
+    if (facts) digests.push(await sha256(concat(await leafHash(encoders[position]()), utf8(facts))));
+  }
+  const signature = digests.length && await crypto.subtle.sign("Ed25519", key.privateKey, concat(utf8("attestry/facts/v2"), ...digests));
+  const joint = [cborText("attestry-joint"), cborBytes(concat(new Uint8Array(signature), ...digests))];
+  return drafts.map(({ payload, facts }, position) => encoders[position](...facts ? [joint] : [], [cborText("attestry-payload"), cborBytes(payload)]));
 }
 
-// A signed hash envelope (RFC 9052, RFC 9995) over exactly these bytes, which travel with it, as do its facts.
-async function signStatement(key, { subject, audience, payload, facts }) {
+// Signs a hash envelope (RFC 9052, RFC 9995) over exactly these bytes. Returns a function that encodes it with attachments.
+async function signEnvelope(key, { subject, audience, payload }) {
   const issuer = `${THUMBPRINT_URI}${key.thumbprint}`;
   const issuedAt = Math.floor(Date.now() / 1000);
   const claims = cborMap(
@@ -43,12 +46,10 @@ async function signStatement(key, { subject, audience, payload, facts }) {
   );
   const digest = await sha256(payload);
   const signature = await crypto.subtle.sign("Ed25519", key.privateKey, toBeSigned(header, digest));
-  const attaching = (...pairs) => concat(
+  return (...pairs) => concat(
     Uint8Array.of(0xd2, 0x84), cborBytes(header), cborMap(...pairs),
     cborBytes(digest), cborBytes(new Uint8Array(signature)),
   );
-  const attached = facts ? [await signedFacts(key, attaching(), utf8(facts))] : [];
-  return attaching(...attached, [cborText("attestry-payload"), cborBytes(payload)]);
 }
 
 /**

@@ -161,7 +161,7 @@ async fn statement(
     let (envelope, unanswered) = envelope(app, caller, id).await?;
     Attestation::new(sign::salt(), envelope, body)
         .and_then(|said| Payload::from(said).without_answers(&unanswered))
-        .map_err(|error| Problem::malformed(error.to_string()))
+        .map_err(Problem::invalid_payload)
 }
 
 fn withdrawal(typed: &Typed) -> Result<Withdrawal, Problem> {

@@ -23,9 +23,8 @@ use crate::{
     },
 };
 
-/// Most files in one question about bans.
 #[doc(hidden)]
-pub const FILES_ASKED_MAX: usize = 500;
+pub use attestry_api::clearance::flags::{FILES_ASKED_MAX, ban_message};
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(flags)).routes(routes!(banned)).routes(routes!(lift))
@@ -100,13 +99,4 @@ async fn lift(State(app): App, body: SignedBody) -> Result<(StatusCode, Json<Lif
     let (sha256, session) = (digest(&sha256)?, session_method(body.session.as_ref()));
     app.service.lift_ban(&body.key, sha256, (&reason, session)).await?;
     Ok((StatusCode::CREATED, Json(Lifted { lifted: sha256.to_hex() })))
-}
-
-/// Tells a contractor which file is banned, and what to do.
-#[doc(hidden)]
-pub fn ban_message(path: &str, sha256: Hash) -> String {
-    format!(
-        "{path} was erased in a takedown and cannot be submitted again. Leave it out, or ask a legal officer to \
-         lift the ban on SHA-256 {sha256}"
-    )
 }

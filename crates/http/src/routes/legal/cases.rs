@@ -96,7 +96,7 @@ async fn open(
         text.parse::<Date>().map_err(|error| Problem::malformed(format!("arrived_on: {error}")))
     };
     let came = (means.map(known).transpose()?, arrived_on.map(day).transpose()?);
-    let case = app.service.open_case_for(&body.key, &ground, &received, came).await?;
+    let case = app.service.detailed().open_case_for(&body.key, &ground, &received, came).await?;
     Ok((StatusCode::CREATED, Json(CaseOpenedInfo { case })))
 }
 

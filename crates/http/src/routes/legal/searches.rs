@@ -40,7 +40,7 @@ async fn search(
 ) -> Result<Json<SearchAnswer>, Problem> {
     let stated = purpose.stated_in(body.session.as_ref())?;
     let looked_for = json_body::<SearchRequest>(&body.bytes)?.looked_for()?;
-    let searched = app.service.search_sealed(&body.key, &looked_for, &stated).await?;
+    let searched = app.service.detailed().search_sealed(&body.key, &looked_for, &stated).await?;
     Ok(Json(searched.into()))
 }
 
@@ -65,6 +65,7 @@ async fn search_content(
 ) -> Result<Json<ContentSearchAnswer>, Problem> {
     let stated = purpose.stated_in(body.session.as_ref())?;
     let (looked_for, example) = json_body::<ContentSearchRequest>(&body.bytes)?.looked_for()?;
-    let searched = app.service.search_content(&body.key, &looked_for, example.as_ref(), &stated);
+    let searched =
+        app.service.detailed().search_content(&body.key, &looked_for, example.as_ref(), &stated);
     Ok(Json(searched.await?.into()))
 }

@@ -24,8 +24,7 @@ use crate::{
     routes::{legal::notices::too_many, registration::statements::json_body},
 };
 
-/// Where links lead, below the service's address.
-pub const DOWNLOADS: &str = "/api/v1/downloads/";
+pub use attestry_api::releases::links::DOWNLOADS;
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(link)).routes(routes!(download))

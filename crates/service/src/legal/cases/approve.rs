@@ -1,5 +1,7 @@
 //! A second officer agrees to a decision.
 
+use attestry_platform::cause::Cause;
+use attestry_policy::takedown::Refusal;
 use attestry_proof::{
     key::Thumbprint,
     payload::case::{CaseApproval, CaseState},
@@ -7,12 +9,12 @@ use attestry_proof::{
 use attestry_store::ledger::{Effect, KeyRecord, Precondition};
 
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     kernel::{
         authorize::{Action, Thing},
         judgement::Judgement,
     },
-    legal::{LegalService, causes},
+    legal::LegalService,
 };
 
 impl LegalService {
@@ -20,7 +22,7 @@ impl LegalService {
         &self,
         key: &KeyRecord,
         said: &CaseApproval,
-    ) -> Result<Judgement, ServiceError> {
+    ) -> Result<Judgement, Rejection> {
         let case = said.case.0;
         let record = self.case_for(key, case).await?;
         let office = Thing::Program(self.office_in(key, &record));
@@ -33,15 +35,17 @@ impl LegalService {
         if !matches!(record.state, CaseState::Upheld | CaseState::PartlyUpheld) {
             return Err(refused(
                 "an erasure can be approved only while the case is upheld or partly upheld",
-            ));
+            )
+            .into());
         }
         if said.approves.0 != record.step_leaf {
-            return Err(ServiceError::CaseMovedOn { case, state: record.state });
+            return Err(ServiceError::CaseMovedOn { case, state: record.state }.into());
         }
         if record.concerned != Some(said.concerned.sha256.0) {
             return Err(refused(
                 "the approval refers to a different list than the one in the case",
-            ));
+            )
+            .into());
         }
         let decided_by = Thumbprint(self.kernel.entry(record.step).await?.issuer);
         let decider = self.kernel.key(decided_by).await?;
@@ -49,12 +53,18 @@ impl LegalService {
         match (decider.person, key.person) {
             (Some(decider), Some(second)) if decider != second && !share_mailbox => {}
             (Some(_), Some(_)) => {
-                return Err(refused("the officer who made the decision cannot also approve it"));
+                return Err(
+                    refused("the officer who made the decision cannot also approve it").into()
+                );
             }
-            _ => return Err(refused("the two officers must be on record as different people")),
+            _ => {
+                return Err(
+                    refused("the two officers must be on record as different people").into()
+                );
+            }
         }
         if self.is_party(key, &self.concerned_by(case).await?).await? {
-            return Err(refused(causes::PARTY));
+            return Err(refused(&Refusal::Party.to_string()).because(Cause::OfficerIsParty));
         }
         let unchanged = vec![
             Precondition::Case { case, at: record.step },

@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use attestry_platform::cause::Cause;
 use attestry_policy::takedown::{ActorFacts, Form, Need, Step};
 use attestry_proof::{
     hash::Hash,
@@ -29,9 +30,9 @@ use uuid::Uuid;
 
 use super::{forms::in_words, rules_of, state_of, unruled};
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     kernel::{authorize::Action, case_access::no_case, judgement::Judgement},
-    legal::{LegalService, causes},
+    legal::LegalService,
 };
 
 /// Most counter-notices about one submission in one case.
@@ -120,19 +121,22 @@ impl LegalService {
         &self,
         history: &[(CaseState, i64)],
         day: Date,
-    ) -> Result<i64, ServiceError> {
+    ) -> Result<i64, Rejection> {
         let malformed = |reason: &str| ServiceError::Malformed {
             what: "counter-notice",
             reason: reason.into(),
         };
         let now = self.kernel.clock.now();
         if day.0 > (now + TIME_ZONES).date_naive() {
-            return Err(malformed(causes::RECEIVED_IN_FUTURE));
+            return Err(malformed("the date of receipt is in the future")
+                .because(Cause::InvalidReceiptDate));
         }
         let noon = day.0.and_time(NaiveTime::MIN).and_utc() + TimeDelta::hours(12);
         let opened = history.first().map_or(0, |(_, at)| *at);
         if (noon + TimeDelta::hours(12) + TIME_ZONES).timestamp() < opened {
-            return Err(malformed(causes::RECEIVED_BEFORE_CASE));
+            let reason = "the date of receipt is before the case began; check the date on the \
+                          counter-notice";
+            return Err(malformed(reason).because(Cause::InvalidReceiptDate));
         }
         Ok(noon.min(now).timestamp().max(opened))
     }

@@ -1,9 +1,10 @@
 //! More time for a case, where the law lets officers take it: for a reason that whoever sent the notice is
 //! told while the first time runs.
 
+use attestry_platform::cause::Cause;
 use attestry_policy::{
     letters::Occasion,
-    takedown::{Ground, Rules},
+    takedown::{Ground, Refusal, Rules},
 };
 use attestry_proof::payload::{Payload, case::CaseExtension};
 use attestry_store::{
@@ -12,11 +13,7 @@ use attestry_store::{
 };
 
 use super::letters::Told;
-use crate::{
-    ServiceError,
-    kernel::judgement::Judgement,
-    legal::{LegalService, causes},
-};
+use crate::{Rejection, ServiceError, kernel::judgement::Judgement, legal::LegalService};
 
 /// A time of a case that was made longer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,15 +33,15 @@ impl LegalService {
         &self,
         key: &KeyRecord,
         said: &CaseExtension,
-    ) -> Result<Judgement, ServiceError> {
+    ) -> Result<Judgement, Rejection> {
         let case = said.case.0;
         let record = self.case_for(key, case).await?;
         if said.after.0 != record.step_leaf {
-            return Err(ServiceError::CaseMovedOn { case, state: record.state });
+            return Err(ServiceError::CaseMovedOn { case, state: record.state }.into());
         }
         let refused = |reason: String| ServiceError::CaseStep { case, state: record.state, reason };
         if self.is_party(key, &self.concerned_by(case).await?).await? {
-            return Err(refused(causes::PARTY.into()));
+            return Err(refused(Refusal::Party.to_string()).because(Cause::OfficerIsParty));
         }
         let (deadline, clocks) = (said.deadline.as_str(), self.clocks_of(&record).await?);
         let mut named = clocks.iter().filter(|clock| clock.name == deadline);
@@ -54,7 +51,9 @@ impl LegalService {
             ))
         })?;
         if due.timestamp() != said.due.unix_seconds() {
-            return Err(refused(format!("the extended deadline {deadline:?} falls on {due}")));
+            return Err(
+                refused(format!("the extended deadline {deadline:?} falls on {due}")).into()
+            );
         }
         let known = self.kernel.ledger.parties().extensions(case).await?.len();
         let unchanged = vec![

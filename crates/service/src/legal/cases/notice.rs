@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use attestry_log::LogError;
+use attestry_platform::cause::Cause;
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -18,12 +19,12 @@ use uuid::Uuid;
 
 use super::{open::NewCase, rules_of};
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     kernel::{
         authorize::{Action, Thing},
         case_access::OPERATIONS,
     },
-    legal::{LegalService, causes},
+    legal::LegalService,
 };
 
 /// Earliest year in which a notice came: a year that is typed in part is `0202`.
@@ -95,7 +96,7 @@ impl LegalService {
         notice: &Notice,
         arrival: Arrival,
         link_base: &str,
-    ) -> Result<NoticeReceived, ServiceError> {
+    ) -> Result<NoticeReceived, Rejection> {
         self.kernel.authorize(
             Some(officer),
             Action::HandleCases,
@@ -103,7 +104,7 @@ impl LegalService {
         )?;
         self.require_form(notice, true)?;
         if notice.files.is_empty() && notice.fields.values().all(|text| text.trim().is_empty()) {
-            return Err(malformed("it is empty; enter the details of the notice"));
+            return Err(malformed("it is empty; enter the details of the notice").into());
         }
         let entered = self.entered_by(officer, Some(arrival.means), Some(arrival.on))?;
         let secret = self.secret_of(arrival.form, &entered, notice).await?;
@@ -113,13 +114,13 @@ impl LegalService {
         };
         match self.linked(&secret).await {
             Err(ServiceError::NotFound { .. }) => {}
-            sent_before => return sent_before.map(told),
+            sent_before => return Ok(told(sent_before?)),
         }
         let (program, link) = (&officer.program, (link_base, secret.as_str()));
         match self.open_noticed(notice, program, Some(entered), link).await {
             // It was sent twice at once, and the other one came first.
-            Err(ServiceError::Log(LogError::Stale(_))) => self.linked(&secret).await.map(told),
-            opened => opened,
+            Err(ServiceError::Log(LogError::Stale(_))) => Ok(told(self.linked(&secret).await?)),
+            opened => Ok(opened?),
         }
     }
 
@@ -132,12 +133,16 @@ impl LegalService {
         officer: &KeyRecord,
         means: Option<Means>,
         arrived_on: Option<Date>,
-    ) -> Result<Entered, ServiceError> {
+    ) -> Result<Entered, Rejection> {
         // Somewhere it is tomorrow already.
         let latest = (self.kernel.clock.now() + TimeDelta::hours(14)).date_naive();
         match arrived_on {
-            Some(day) if day.0 > latest => Err(malformed(causes::RECEIVED_IN_FUTURE)),
-            Some(day) if day.0.year() < ARRIVED_IN_MIN => Err(malformed(causes::RECEIVED_LONG_AGO)),
+            Some(day) if day.0 > latest => Err(malformed("the date of receipt is in the future")
+                .because(Cause::InvalidReceiptDate)),
+            Some(day) if day.0.year() < ARRIVED_IN_MIN => {
+                Err(malformed("the date of receipt is too far in the past; check the year")
+                    .because(Cause::InvalidReceiptDate))
+            }
             _ => Ok(Entered { by: KeyId(officer.key.thumbprint()), means, arrived_on }),
         }
     }

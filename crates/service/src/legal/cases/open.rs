@@ -23,7 +23,7 @@ use uuid::Uuid;
 
 use super::{list, rules_of};
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -73,7 +73,7 @@ impl LegalService {
         ground: &str,
         received: &str,
         (means, arrived_on): (Option<Means>, Option<Date>),
-    ) -> Result<Uuid, ServiceError> {
+    ) -> Result<Uuid, Rejection> {
         self.kernel.authorize(
             Some(officer),
             Action::HandleCases,
@@ -84,12 +84,15 @@ impl LegalService {
         let rules = rules_of(&policies)?;
         if rules.ground(ground).is_none() {
             let known: Vec<&str> = rules.grounds().iter().map(|it| it.as_str()).collect();
-            return Err(malformed(format!("the ground must be one of: {}", known.join(", "))));
+            return Err(
+                malformed(format!("the ground must be one of: {}", known.join(", "))).into()
+            );
         }
         if received.trim().is_empty() || received.len() > RECEIVED_BYTES_MAX {
             return Err(malformed(format!(
                 "describe what was received, in at most {RECEIVED_BYTES_MAX} bytes"
-            )));
+            ))
+            .into());
         }
         let new = NewCase {
             program: officer.program.clone(),

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use attestry_platform::cause::Cause;
 use attestry_policy::{
-    takedown::{ActorFacts, Ground, Need, Rules, State, Step},
+    takedown::{ActorFacts, Ground, Need, Refusal, Rules, State, Step, StepRefused},
     words::{self, RoleSet},
 };
 use attestry_proof::{
@@ -21,7 +22,7 @@ use chrono::{DateTime, Utc};
 use uuid::{Uuid, fmt::Hyphenated};
 
 use super::{CONCERNED_PAGE, NextStep, Obstacle, rules_of, state_of, submitter::Outcome, unruled};
-use crate::{ServiceError, kernel::judgement::Judgement, legal::LegalService};
+use crate::{Rejection, ServiceError, kernel::judgement::Judgement, legal::LegalService};
 
 /// Reason of a step that names another case.
 pub(crate) const DUPLICATE: &str = "duplicate";
@@ -35,6 +36,19 @@ const AWAITED: [Need; 5] = [
     Need::RecipientsSettled,
     Need::ContentKept,
 ];
+
+/// The takedown rules' refusal of a step, with its cause.
+fn step_refused(record: &CaseRecord, refused: &StepRefused) -> Rejection {
+    let cause = match &refused.why {
+        Refusal::Party => Cause::OfficerIsParty,
+        Refusal::Missing { needs } => {
+            Cause::UnmetConditions { needs: needs.iter().map(Need::to_string).collect() }
+        }
+        why => Cause::StepRefused { reason: why.to_string() },
+    };
+    ServiceError::CaseStep { case: record.id, state: record.state, reason: refused.to_string() }
+        .because(cause)
+}
 
 /// States and times in the words of the rules.
 pub(super) fn times_of(
@@ -53,18 +67,18 @@ impl LegalService {
         key: &KeyRecord,
         said: &CaseStep,
         arrived_on: Option<Date>,
-    ) -> Result<Judgement, ServiceError> {
+    ) -> Result<Judgement, Rejection> {
         let case = said.case.0;
         let record = self.case_for(key, case).await?;
         if said.after.0 != record.step_leaf || said.from != record.state {
-            return Err(ServiceError::CaseMovedOn { case, state: record.state });
+            return Err(ServiceError::CaseMovedOn { case, state: record.state }.into());
         }
         let policies = self.kernel.policies();
         let rules = rules_of(&policies)?;
         let ground = rules.ground(&record.ground).ok_or_else(|| unruled(&record.ground))?;
         if said.ground.as_str() != record.ground {
             let reason = format!("the ground of this case is {:?}", record.ground);
-            return Err(ServiceError::Malformed { what: "ground", reason });
+            return Err(ServiceError::Malformed { what: "ground", reason }.into());
         }
         let new_list = match said.concerned {
             Some(named) => Some(self.list(key, &record, named).await?),
@@ -87,11 +101,7 @@ impl LegalService {
         let from = Some(state_of(record.state)?);
         let reason = Some(said.reason.as_str());
         let step = Step { from, to, ground, actor, given: &given, reason };
-        let transition = rules.step(&step).map_err(|refused| ServiceError::CaseStep {
-            case,
-            state: record.state,
-            reason: refused.to_string(),
-        })?;
+        let transition = rules.step(&step).map_err(|refused| step_refused(&record, &refused))?;
         self.require_all_countered(&record, said.to, &ever).await?;
         self.require_requesters_erased(&record, said.to).await?;
         let heard = self.require_heard(&record, said).await?;

@@ -20,7 +20,7 @@ use uuid::Uuid;
 
 use super::{FoundItems, LookedFor, Searched, query::alternatives};
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     intake::{sketch::Sketch, words::words},
     kernel::{access::Stated, authorize::Action},
     legal::LegalService,
@@ -131,7 +131,7 @@ impl LegalService {
         looked_for: &LookedFor,
         example: Option<&Sketch>,
         stated: &Stated,
-    ) -> Result<ContentSearched, ServiceError> {
+    ) -> Result<ContentSearched, Rejection> {
         let (searched, unread) =
             Box::pin(self.search_like(officer, looked_for, example, stated)).await?;
         let items = match looked_for.after {

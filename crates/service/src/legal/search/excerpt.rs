@@ -3,15 +3,12 @@
 
 use std::collections::BTreeSet;
 
+use attestry_platform::cause::Cause;
 use attestry_proof::hash::Hash;
 use attestry_scrub::{DenyList, Scanner};
 use uuid::Uuid;
 
-use crate::{
-    ServiceError,
-    kernel::policies::Policies,
-    legal::{LegalService, causes},
-};
+use crate::{Rejection, ServiceError, kernel::policies::Policies, legal::LegalService};
 
 /// Fewest and most letters and digits of an excerpt that count: fewer stand everywhere.
 const LETTERS: (usize, usize) = (12, 120);
@@ -27,7 +24,7 @@ pub(super) struct Excerpt(DenyList);
 impl Excerpt {
     /// # Errors
     /// [`ServiceError::Malformed`] for one that is too short to tell anything.
-    pub(super) fn new(text: &str) -> Result<Self, ServiceError> {
+    pub(super) fn new(text: &str) -> Result<Self, Rejection> {
         let malformed = |reason: String| ServiceError::Malformed { what: "excerpt", reason };
         let mut letters = 0;
         let end = text.char_indices().find(|(_, letter)| {
@@ -35,10 +32,12 @@ impl Excerpt {
             letters > LETTERS.1
         });
         if letters < LETTERS.0 {
-            return Err(malformed(format!("{} (it has {letters})", causes::EXCERPT_SHORT)));
+            let (found, required) = (letters, LETTERS.0);
+            let reason = format!("enter at least {required} letters or digits (it has {found})");
+            return Err(malformed(reason).because(Cause::ExcerptTooShort { found, required }));
         }
         let text = &text[..end.map_or(text.len(), |(at, _)| at)];
-        DenyList::of_phrases([text]).map(Self).map_err(|error| malformed(error.to_string()))
+        DenyList::of_phrases([text]).map(Self).map_err(|error| malformed(error.to_string()).into())
     }
 }
 

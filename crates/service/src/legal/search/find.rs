@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, fmt, ops::Range, str::FromStr};
 
+use attestry_platform::cause::Cause;
 use attestry_policy::words::State;
 use attestry_proof::{
     cose::Subject,
@@ -31,7 +32,7 @@ use super::{
     query::{alternatives, require_words},
 };
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     intake::sketch::Sketch,
     kernel::{
         access::Stated,
@@ -39,7 +40,7 @@ use crate::{
         case_access::OPERATIONS,
         genesis::timestamp,
     },
-    legal::{LegalService, causes},
+    legal::LegalService,
 };
 
 /// Most submissions of one answer. Each is a statement in the log, whether or not the officer reads that far.
@@ -174,7 +175,7 @@ impl LegalService {
         officer: &KeyRecord,
         looked_for: &LookedFor,
         stated: &Stated,
-    ) -> Result<Searched, ServiceError> {
+    ) -> Result<Searched, Rejection> {
         Ok(Box::pin(self.search_like(officer, looked_for, None, stated)).await?.0)
     }
 
@@ -186,7 +187,7 @@ impl LegalService {
         looked_for: &LookedFor,
         example: Option<&Sketch>,
         stated: &Stated,
-    ) -> Result<(Searched, Vec<(Uuid, u32)>), ServiceError> {
+    ) -> Result<(Searched, Vec<(Uuid, u32)>), Rejection> {
         stated.purpose.ok_or(ServiceError::PurposeMissing)?;
         let malformed =
             |reason: &str| ServiceError::Malformed { what: "search", reason: reason.into() };
@@ -198,18 +199,22 @@ impl LegalService {
             require_words(&alternatives)?;
         }
         if example.is_some() && (words.is_some() || looked_for.file.is_none()) {
-            return Err(malformed("an example goes with its SHA-256 hash, and without keywords"));
+            return Err(
+                malformed("an example goes with its SHA-256 hash, and without keywords").into()
+            );
         }
         let terms = self.intake.terms_of(words.map(String::as_str), looked_for.file).await?;
         let excerpt = looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?;
         let is_narrowed = looked_for.is_narrowed();
         if terms.is_empty() && (looked_for.words.is_some() || excerpt.is_none() && !is_narrowed) {
-            return Err(malformed(causes::SEARCH_EMPTY));
+            return Err(super::query::empty_search());
         }
         if let (Some(from), Some(until)) = looked_for.begun
             && from > until
         {
-            return Err(malformed(causes::SEARCH_DATES));
+            return Err(
+                malformed("the start date is after the end date").because(Cause::SearchDates)
+            );
         }
         let mut search = Search {
             kept_by: self.keeper_in(looked_for).await?,
@@ -254,7 +259,9 @@ impl LegalService {
                 self.search_program(&mut search, &program, looked_for.after).await?;
             }
             (None, false) => {
-                return Err(malformed(causes::SEARCH_PROGRAM));
+                let reason =
+                    "a search without keywords or a file covers one program; specify the program";
+                return Err(malformed(reason).because(Cause::SearchProgram));
             }
         }
         let mut answer = search.answer;

@@ -20,7 +20,7 @@ use uuid::Uuid;
 
 use super::{LookedFor, excerpt::Excerpt, query::alternatives};
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     intake::{
         index::{TERMS, short},
         sketch::Sketch,
@@ -227,7 +227,7 @@ impl LegalService {
         (officer, program): (&KeyRecord, Option<&str>),
         (looked_for, example): (&LookedFor, Option<&Sketch>),
         stated: &Stated,
-    ) -> Result<FoundItems, ServiceError> {
+    ) -> Result<FoundItems, Rejection> {
         let mut answer = FoundItems::default();
         let index = self.index_items(NEWEST_WITHIN).await?;
         if looked_for.state.is_some() || index.items.is_empty() {

@@ -1,18 +1,19 @@
 //! What is typed into the search box.
 
+use attestry_platform::cause::Cause;
 use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     identity::directory::Person,
     intake::words::words,
     kernel::{
         authorize::{Action, Thing},
         case_access::OPERATIONS,
     },
-    legal::{LegalService, causes},
+    legal::LegalService,
 };
 
 /// Programs in one query.
@@ -22,8 +23,15 @@ const PROGRAMS_PAGE: u32 = 200;
 const ALTERNATIVES_MAX: usize = 20;
 const QUOTES: [char; 4] = ['"', '\u{201c}', '\u{201d}', '\u{201e}'];
 
-fn unsupported() -> ServiceError {
-    ServiceError::Malformed { what: "search", reason: causes::SEARCH_OPERATOR.into() }
+fn unsupported() -> Rejection {
+    let reason = "NOT, a leading minus sign, wildcards and nested alternatives are not supported; \
+                  enter whole words that must all appear, with OR between complete alternatives";
+    ServiceError::Malformed { what: "search", reason: reason.into() }.because(Cause::SearchOperator)
+}
+
+pub(super) fn empty_search() -> Rejection {
+    let reason = "enter keywords of at least two letters, a file, an excerpt, a date or a status";
+    ServiceError::Malformed { what: "search", reason: reason.into() }.because(Cause::SearchEmpty)
 }
 
 /// The alternatives that `OR` separates, each as the words that must all appear. Quotes and `AND` are dropped, which
@@ -31,7 +39,7 @@ fn unsupported() -> ServiceError {
 ///
 /// # Errors
 /// [`ServiceError::Malformed`] for an operator or grouping that, if ignored, would leave results out.
-pub(in crate::legal) fn alternatives(query: &str) -> Result<Vec<String>, ServiceError> {
+pub(in crate::legal) fn alternatives(query: &str) -> Result<Vec<String>, Rejection> {
     let is_alone = query.split_whitespace().nth(1).is_none();
     let trimmed = query.trim();
     let inner = trimmed.strip_prefix('(').and_then(|it| it.strip_suffix(')'));
@@ -65,17 +73,15 @@ pub(in crate::legal) fn alternatives(query: &str) -> Result<Vec<String>, Service
     all.push(kept.join(" "));
     if all.len() > ALTERNATIVES_MAX {
         let reason = format!("a search can have at most {ALTERNATIVES_MAX} alternatives");
-        return Err(ServiceError::Malformed { what: "search", reason });
+        return Err(ServiceError::Malformed { what: "search", reason }.into());
     }
     Ok(all)
 }
 
 /// Refuses an alternative that has no word to look for.
-pub(in crate::legal) fn require_words(alternatives: &[String]) -> Result<(), ServiceError> {
+pub(in crate::legal) fn require_words(alternatives: &[String]) -> Result<(), Rejection> {
     match alternatives.iter().any(|alternative| words(alternative).is_empty()) {
-        true => {
-            Err(ServiceError::Malformed { what: "search", reason: causes::SEARCH_EMPTY.into() })
-        }
+        true => Err(empty_search()),
         false => Ok(()),
     }
 }

@@ -1,59 +1,24 @@
-//! What a contractor is not asked again, and the titles of submissions. Both are read from signed statements, so they are encrypted
+//! Reads a contractor's earlier answers, and the titles of submissions. Both come from signed statements, so they are encrypted
 //! and erased with their submissions.
 
 use std::collections::BTreeMap;
 
+use attestry_platform::cause::Cause;
 use attestry_proof::{hash::Hash, payload::Payload, size::LeafIndex};
 use attestry_store::ledger::KeyRecord;
-use serde::Serialize;
 use uuid::Uuid;
 
-use super::{
-    questions::{Interview, Section},
-    recall::replies_of,
-    replies::Replies,
-};
+use super::{questions::Interview, recall::replies_of};
 use crate::{
-    ServiceError,
+    Rejection, ServiceError,
     kernel::{authorize::Action, read::no_submission, statements::StatementsAbout},
     registration::{RegistrationService, envelopes::DEFAULT_LOCALE},
 };
 
+pub use attestry_drafting::interview::remembered::Remembered;
+
 /// How many of a contractor's newest submissions are read.
 const SUBMISSIONS_READ: u32 = 200;
-
-/// A contractor's earlier answers. They may be incomplete, for example after counsel added a question.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Remembered {
-    /// The answers of [`Section::Profile`].
-    pub profile: Replies,
-    /// For each employer or client, the latest first: `party`, `party-name` and the answers of [`Section::Employer`].
-    pub employers: Vec<Replies>,
-}
-
-impl Remembered {
-    /// The answers about the employer or client that `replies` name.
-    #[must_use]
-    pub fn employer(&self, replies: &Replies) -> Option<&Replies> {
-        let party =
-            |it: &Replies| (it.get("party").to_owned(), it.get("party-name").to_lowercase());
-        self.employers.iter().find(|known| party(known) == party(replies))
-    }
-
-    /// Adds the answers of a submission that is older than those added before.
-    fn add(&mut self, interview: &Interview, replies: &Replies) {
-        if self.profile.is_empty() {
-            self.profile = interview.section_of(replies, Section::Profile);
-        }
-        if !replies.get("party").is_empty() && self.employer(replies).is_none() {
-            let mut employer = interview.section_of(replies, Section::Employer);
-            for id in ["party", "party-name"] {
-                employer.set(id, replies.all(id));
-            }
-            self.employers.push(employer);
-        }
-    }
-}
 
 impl RegistrationService {
     /// The questions of the caller's program.
@@ -140,16 +105,19 @@ impl RegistrationService {
         &self,
         key: &KeyRecord,
         payload: &Payload,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<(), Rejection> {
         let refused = |reason| ServiceError::Malformed { what: "the attestation", reason };
-        payload.require_known_codes().map_err(|error| refused(error.to_string()))?;
+        payload
+            .require_known_codes()
+            .map_err(|error| refused(error.to_string()).because(Cause::InvalidPayload))?;
         if matches!(payload, Payload::Withdrawal(_)) || payload.unanswered().next().is_none() {
             return Ok(());
         }
         let asked = self.kernel.policies().questions().of(&key.program);
         let mut fields = asked.into_iter().flat_map(|further| further.fields());
         match fields.find(|field| !payload.is_answered(field)) {
-            Some(field) => Err(refused(format!("this program requires an answer for `{field}`"))),
+            Some(field) => Err(refused(format!("this program requires an answer for `{field}`"))
+                .because(Cause::AnswerRequired { field: (*field).to_owned() })),
             None => Ok(()),
         }
     }

@@ -103,7 +103,7 @@ pub(super) async fn draft(
     let (payloads, interview, policies) = match made.await {
         Ok(Ok(made)) => made,
         Ok(Err(fault)) => return Ok(fault.refuse(&f)),
-        Err(error) => return Err(Problem::malformed(error.to_string())),
+        Err(error) => return Err(Problem::invalid_payload(error)),
     };
     if let Some((path, sha256)) = first_banned(&app, submission, lists).await? {
         return Ok(refuse_banned(&f, &path, sha256));

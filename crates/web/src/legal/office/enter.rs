@@ -145,7 +145,8 @@ async fn enter(app: &AppState, act: &Act, notice: &Notice) -> Result<String, Pro
         form: read::<Uuid>("the form", act.typed.get("once"))?,
     };
     let link_base = format!("{}/notices/", app.base_url);
-    let received = app.service.enter_notice(&act.key, notice, arrival, &link_base).await?;
+    let received =
+        app.service.detailed().enter_notice(&act.key, notice, arrival, &link_base).await?;
     Ok(format!("/cases/{}", received.case))
 }
 

@@ -268,7 +268,7 @@ async fn hold(
     let set =
         if typed.is("effect", "preserve") { PRESERVATION_CLAUSES } else { Hold::KIND.as_str() };
     let payload = drafted_under(app, key, body, set)?;
-    app.service.would_take(key, &payload).await?;
+    app.service.detailed().would_take(key, &payload).await?;
     Ok((payload, scope))
 }
 
@@ -286,7 +286,7 @@ async fn found(
     let session = session_method(caller.session.as_ref());
     let stated = Stated { purpose: Some(AccessPurpose::Legal), note: None, session };
     let query = read("words", query)?;
-    Ok(app.service.found_to_hold(&caller.key, query, looked_for, &stated).await?)
+    Ok(app.service.detailed().found_to_hold(&caller.key, query, looked_for, &stated).await?)
 }
 
 #[derive(Template)]

@@ -60,7 +60,7 @@ where
     Payload: From<Official<B>>,
 {
     let payload = drafted(app, reader, body)?;
-    app.service.would_take(reader, &payload).await?;
+    app.service.detailed().would_take(reader, &payload).await?;
     Ok(payload)
 }
 
@@ -89,7 +89,7 @@ where
     })?;
     let envelope = sign::office(app, set, role, &[])?;
     let payload = Official::new(sign::salt(), envelope, body);
-    Ok(payload.map_err(|error| Problem::malformed(error.to_string()))?.into())
+    Ok(payload.map_err(Problem::invalid_payload)?.into())
 }
 
 /// Reads what was typed in a field, or says what is wrong with it.

@@ -193,7 +193,11 @@ async fn search(
     };
     let (looked_for, example) = looked_for(typed, case)?;
     let looked_for = LookedFor { kept_by, ..looked_for };
-    Ok(app.service.search_content(&caller.key, &looked_for, example.as_ref(), &stated).await?)
+    Ok(app
+        .service
+        .detailed()
+        .search_content(&caller.key, &looked_for, example.as_ref(), &stated)
+        .await?)
 }
 
 /// Whom a field names: a person by name, address or external ID, or the holder of a key. It never guesses.

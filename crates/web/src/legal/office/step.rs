@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use attestry_api::problem::Problem;
+use attestry_api::problem::{Cause, Problem};
 use attestry_http::{App, AppState, session::acts};
 use attestry_policy::takedown::Need;
 use attestry_proof::payload::{
@@ -13,8 +13,10 @@ use attestry_proof::payload::{
     fields::{Date, Digest, SubmissionId},
     text::Passage,
 };
-use attestry_service::legal::cases::{CaseAction, CaseTold, NextStep, Obstacle};
-use attestry_service::legal::inventory::Within;
+use attestry_service::legal::{
+    cases::{CaseAction, CaseTold, NextStep, Obstacle},
+    inventory::Within,
+};
 use attestry_store::{ledger::KeyRecord, legal::ConcernedSubmission};
 use axum::{
     Form,
@@ -25,10 +27,8 @@ use axum::{
 use chrono::DateTime;
 use uuid::Uuid;
 
-use super::search::whose;
-use super::{Refused, Titles, drafted, matter_id, official, read, show_case};
+use super::{Refused, Titles, drafted, matter_id, official, read, search::whose, show_case};
 use crate::{
-    fault::STEP_GONE,
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     registration::sign,
@@ -124,7 +124,10 @@ impl Asked {
         let told = app.service.case(key, id).await?;
         let actions = app.service.case_actions(key, id).await?;
         let action = actions.into_iter().find(|action| action.step.to.as_str() == to);
-        let action = action.ok_or_else(|| Problem::not_found(STEP_GONE))?;
+        let action = action.ok_or_else(|| {
+            let cause = Cause::CaseMovedOn { case: id, state: told.record.state.to_string() };
+            Problem::not_found("this step is no longer available").because(cause)
+        })?;
         Ok(Self { told, action })
     }
 
@@ -228,10 +231,10 @@ impl Asked {
         if self.is_counter_notice() {
             let day: Date = read("arrived", typed.get("arrived").trim())?;
             app.service.check_arrival(&self.told, day)?;
-            last = last.with_arrival(day).map_err(|error| Problem::malformed(error.to_string()))?;
+            last = last.with_arrival(day).map_err(Problem::invalid_payload)?;
         }
         if payloads.is_empty() {
-            app.service.would_take(key, &last).await?;
+            app.service.detailed().would_take(key, &last).await?;
         }
         payloads.push(last);
         Ok(payloads)

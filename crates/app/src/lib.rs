@@ -1,0 +1,459 @@
+//! The composition root: alone in naming concrete stores, keys, clocks and randomness.
+//!
+//! This crate is internal. Its stable items are re-exported as `attestry::app` and `attestry::config`.
+
+#![forbid(unsafe_code)]
+
+pub mod admin_recovery;
+pub mod backends;
+pub mod backup;
+pub mod config;
+pub mod database;
+mod error;
+mod first_start;
+pub mod fsck;
+mod pairing;
+mod presence;
+pub mod reload;
+pub mod relocate;
+pub mod restore;
+mod stores;
+mod upkeep;
+
+use std::{
+    path::Path,
+    sync::{Arc, LazyLock},
+    time::Duration,
+};
+
+use attestry_assets as assets;
+use attestry_connectors::{
+    mail::Courier,
+    ocr,
+    raster::{OfficeProgram, PageDrawer},
+    timestamp::Authority,
+    webhook::Caller,
+    witness::Witness,
+};
+use attestry_http::{
+    self as http, AppState, EntriesAccess,
+    limits::Limits,
+    oidc::Oidc,
+    server::{ListenError, Listener},
+};
+use attestry_log::{Open, guard::DirectoryLock, lineage};
+use attestry_platform::{
+    clock::{Clock, SystemClock},
+    disk::Disk,
+    entropy::{Entropy, OsEntropy},
+    keys::LogSigners,
+};
+use attestry_service::{
+    Service, ServiceError,
+    identity::enroll::Invited,
+    jobs::{Job, Runner, Tick},
+    kernel::{genesis, policies::Policies},
+};
+use attestry_store::ledger::Ledger;
+use attestry_vault::{Vault, VaultParts, remove_unfinished};
+use attestry_web as web;
+
+use self::{backends::Backends, stores::Stores};
+use crate::config::{DEFAULT_ORIGIN, Identity, Listen, Storage};
+
+pub use self::error::{StartError, start_failure};
+
+/// Time that running jobs have to finish once the service closes.
+const JOBS_END_WITHIN: Duration = Duration::from_secs(10);
+
+/// Binds the socket and then opens everything, so that a service that cannot listen leaves no new log behind.
+///
+/// # Errors
+/// See [`StartError`].
+pub async fn start(
+    storage: &Storage,
+    identity: Identity,
+    listen: &Listen,
+) -> Result<Listening, StartError> {
+    start_on(storage, Backends::default(), identity, listen, Tick::default()).await
+}
+
+/// As [`start`], with the stores and the tick that drives background jobs.
+pub async fn start_on(
+    storage: &Storage,
+    backends: Backends,
+    identity: Identity,
+    listen: &Listen,
+    tick: Tick,
+) -> Result<Listening, StartError> {
+    let listener = bind(listen).await?;
+    Application::open_on(storage, backends, identity, tick).await?.on(listener, listen)
+}
+
+async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
+    let address = listen.address;
+    if listen.public_url.is_none() && (listen.trusted_proxy || address.ip().is_unspecified()) {
+        return Err(match &listen.tls {
+            None if !listen.trusted_proxy => ListenError::PlainBeyondLoopback { address },
+            _ => ListenError::NoPublicUrl { address },
+        });
+    }
+    Listener::bind(listen.address, listen.tls.as_ref(), listen.trusted_proxy).await
+}
+
+/// A running service, without a socket. Its background jobs end when it is closed or dropped.
+pub struct Application {
+    service: Arc<Service>,
+    stores: Stores,
+    identity: Identity,
+    jobs: Runner,
+    /// Held so that no second process uses the data directory.
+    _lock: DirectoryLock,
+}
+
+impl Application {
+    /// Opens everything under the data directory, making what is missing.
+    ///
+    /// # Errors
+    /// See [`StartError`].
+    pub async fn open(storage: &Storage, identity: Identity) -> Result<Self, StartError> {
+        Self::open_with_tick(storage, identity, Tick::default()).await
+    }
+
+    /// As [`Application::open`], with the tick that drives background jobs.
+    ///
+    /// # Errors
+    /// See [`StartError`].
+    pub async fn open_with_tick(
+        storage: &Storage,
+        identity: Identity,
+        tick: Tick,
+    ) -> Result<Self, StartError> {
+        Self::open_on(storage, Backends::default(), identity, tick).await
+    }
+
+    /// As [`Application::open_with_tick`], on these stores.
+    ///
+    /// # Errors
+    /// See [`StartError`].
+    pub async fn open_on(
+        storage: &Storage,
+        mut backends: Backends,
+        identity: Identity,
+        tick: Tick,
+    ) -> Result<Self, StartError> {
+        restore::refuse_unfinished(storage)?;
+        let is_empty = !backends.has_ledger(storage);
+        let paired = backends.check_locations(storage, !is_empty);
+        paired.map_err(|error| pairing::unusable(storage, error))?;
+        if is_empty {
+            first_start::refuse_second_log(storage, &backends, identity.origin.as_deref())?;
+        }
+        make_private(&storage.data)?;
+        let lock = DirectoryLock::acquire(&storage.data)?;
+        let policies = load_policies(&identity)?;
+        let office = identity.office_program.as_deref();
+        let office =
+            office.map(|program| OfficeProgram::open(program, &storage.data)).transpose()?;
+        let database = backends.database().map(|database| database.name().to_owned());
+        if is_empty {
+            record(storage, &backends, database.as_deref())?;
+            backends.claim(storage).await?;
+        }
+        let mut stores = Stores::open(storage, backends.take_database()).await?;
+        let service = Self::service_on(&mut stores, storage, &backends, &identity, policies).await;
+        // A further node's directory is paired only now that the stores have proved to fit.
+        match service.and_then(|it| record(storage, &backends, database.as_deref()).map(|()| it)) {
+            Ok(service) => {
+                let service = Arc::new(service.with_office_program(office));
+                Self { service, stores, identity, jobs: Runner::new(tick), _lock: lock }
+                    .prepared([upkeep::job(&backends), presence::job(&backends)])
+                    .await
+            }
+            Err(error) => {
+                // Closing removes the write-ahead log, which would mask a ledger that is copied here afterwards.
+                stores.close().await;
+                Err(error)
+            }
+        }
+    }
+
+    async fn service_on(
+        stores: &mut Stores,
+        storage: &Storage,
+        backends: &Backends,
+        identity: &Identity,
+        policies: Arc<Policies>,
+    ) -> Result<Service, StartError> {
+        let ledger = stores.ledger();
+        let clock: Arc<dyn Clock> = Arc::new(SystemClock);
+        let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
+        let origin = origin(&*ledger, identity.origin.as_deref()).await?;
+        let signers = match ledger.head().await? {
+            Some(_) => LogSigners::read(&storage.log_keys())?,
+            None => LogSigners::create(&storage.log_keys(), &*entropy)?,
+        };
+        let guard = backends.guard(storage, &origin)?;
+        if ledger.head().await?.is_none() {
+            first_start::begin(storage, &*guard)?;
+        }
+        let log = Open {
+            origin: origin.clone(),
+            ledger: Arc::clone(&ledger),
+            guard,
+            signers: signers.clone(),
+            clock: Arc::clone(&clock),
+            entropy: Arc::clone(&entropy),
+        };
+        let first = genesis::genesis(&signers, &origin, policies.files(), clock.now())?;
+        let log = log.run(|| first).await?;
+        if !backends.has_remote_guard() {
+            presence::mark_guard(&storage.guard);
+        }
+        let vault = open_vault(storage, backends, stores, &entropy).await?;
+        let public_entries = identity.entries == EntriesAccess::Public;
+        let service = Service::new(log, ledger, vault, policies, clock, entropy, public_entries);
+        let service = service.with_picture_reader(ocr::engine()).with_disk(Disk::of(&storage.data));
+        Ok(service.with_page_drawer(PageDrawer::of_this_program()))
+    }
+
+    /// Does what comes before anything is served; if it cannot be done, closes every file, so that the
+    /// next start finds nothing locked.
+    async fn prepared(mut self, for_stores: [Option<Job>; 2]) -> Result<Self, StartError> {
+        if let Err(error) = self.service.prepare().await {
+            self.close().await;
+            return Err(error.into());
+        }
+        self.jobs.start(&self.service, Job::catch_up());
+        self.jobs.start(&self.service, Job::clean_up());
+        self.jobs.start(&self.service, Job::index());
+        if self.identity.scan {
+            self.jobs.start(&self.service, Job::scan());
+        }
+        if self.service.is_node() {
+            self.jobs.start(&self.service, Job::purge());
+        }
+        for job in for_stores.into_iter().flatten() {
+            self.jobs.start(&self.service, job);
+        }
+        Ok(self)
+    }
+
+    /// The use cases.
+    #[must_use]
+    pub fn service(&self) -> &Arc<Service> {
+        &self.service
+    }
+
+    /// Binds the socket and puts the router on it.
+    ///
+    /// # Errors
+    /// [`StartError::Listen`] or [`StartError::Metrics`].
+    pub async fn listen(self, listen: &Listen) -> Result<Listening, StartError> {
+        let listener = bind(listen).await?;
+        self.on(listener, listen)
+    }
+
+    fn on(mut self, listener: Listener, listen: &Listen) -> Result<Listening, StartError> {
+        let base_url: Arc<str> = match &listen.public_url {
+            Some(url) => url.trim_end_matches('/').into(),
+            None => listener.base_url().into(),
+        };
+        self.service.set_public_url(&base_url);
+        let courier = listen.mail.clone().map(Courier::new).transpose()?;
+        self.jobs.start(&self.service, Job::mail(courier));
+        let caller = Caller::new(listen.webhooks).map_err(StartError::Webhooks)?;
+        self.jobs.start(&self.service, Job::webhooks(caller));
+        let metrics = http::metrics::install()?;
+        if let Some(settings) = listen.timestamp.clone() {
+            let authority = Authority::new(settings).map_err(StartError::Timestamp)?;
+            self.jobs.start(&self.service, Job::timestamps(authority));
+        }
+        if let Some(settings) = listen.witnesses.clone() {
+            let witnesses = Witness::all(settings).map_err(StartError::Witnesses)?;
+            for witness in self.service.with_witnesses(witnesses) {
+                self.jobs.start(&self.service, Job::cosign(Arc::clone(witness)));
+            }
+        }
+        let oidc =
+            listen.oidc.clone().map(|settings| Oidc::new(settings, &base_url)).transpose()?;
+        let state = AppState {
+            service: Arc::clone(&self.service),
+            entries: self.identity.entries,
+            base_url: Arc::clone(&base_url),
+            metrics,
+            oidc: oidc.map(Arc::new),
+            webhooks: listen.webhooks,
+            notices: Arc::default(),
+            links: Arc::default(),
+        };
+        // Behind a proxy, all callers come from its address.
+        let per_peer_max =
+            if listen.trusted_proxy { usize::MAX } else { Limits::default().per_peer_max };
+        let limits = Limits { per_peer_max, ..Limits::default() };
+        Ok(Listening { application: self, listener, base_url, state, limits })
+    }
+
+    /// Finishes what is queued and closes every file.
+    pub async fn close(self) {
+        let Self { service, stores, jobs, .. } = self;
+        service.end_rounds();
+        jobs.join_within(JOBS_END_WITHIN).await;
+        if let Ok(service) = Arc::try_unwrap(service) {
+            service.close().await;
+        }
+        stores.close().await;
+    }
+}
+
+/// A service with a bound socket.
+pub struct Listening {
+    application: Application,
+    listener: Listener,
+    base_url: Arc<str>,
+    state: AppState,
+    limits: Limits,
+}
+
+impl Listening {
+    /// Address that callers use.
+    #[must_use]
+    pub fn base_url(&self) -> &str {
+        &self.base_url
+    }
+
+    /// The use cases.
+    #[must_use]
+    pub fn service(&self) -> &Arc<Service> {
+        self.application.service()
+    }
+
+    /// Counts e-mail addresses from the identity provider as verified unless it says that they are not.
+    #[must_use]
+    pub fn trusting_provider_addresses(mut self) -> Self {
+        // Nothing shares the provider before the service serves.
+        if let Some(oidc) = self.state.oidc.as_mut().and_then(Arc::get_mut) {
+            oidc.trust_addresses();
+        }
+        self
+    }
+
+    /// Accepts ID tokens that name these audiences besides the service's client ID.
+    #[must_use]
+    pub fn trusting_provider_audiences(mut self, audiences: Vec<String>) -> Self {
+        if let Some(oidc) = self.state.oidc.as_mut().and_then(Arc::get_mut) {
+            oidc.trust_audiences(audiences);
+        }
+        self
+    }
+
+    /// The invitation for the first administrator, while nobody is enrolled.
+    ///
+    /// # Errors
+    /// A failing store.
+    pub async fn first_invitation(&self) -> Result<Option<(Invited, String)>, StartError> {
+        let invited = self.service().invite_first_admin().await?;
+        Ok(invited.map(|invited| {
+            let link = attestry_http::routes::identity::keys::enrolment_link(
+                &self.base_url,
+                &invited.code,
+            );
+            (invited, link)
+        }))
+    }
+
+    /// Serves until `stop` resolves, then closes everything.
+    ///
+    /// # Errors
+    /// [`StartError::Listen`].
+    pub async fn serve(
+        self,
+        stop: impl Future<Output = ()> + Send + 'static,
+    ) -> Result<(), StartError> {
+        let served = self.listener.serve(web::router(self.state, self.limits), stop).await;
+        self.application.close().await;
+        Ok(served?)
+    }
+}
+
+/// Records in the data directory where everything else is.
+fn record(
+    storage: &Storage,
+    backends: &Backends,
+    database: Option<&str>,
+) -> Result<(), StartError> {
+    if let Some(name) = database {
+        database::record_name(storage, name)?;
+    }
+    backends.record(storage)
+}
+
+/// Opens the vault of a process that has it to itself, or of a node, whose objects are in a bucket.
+async fn open_vault(
+    storage: &Storage,
+    backends: &Backends,
+    stores: &mut Stores,
+    entropy: &Arc<dyn Entropy>,
+) -> Result<Vault, StartError> {
+    let keyring = stores.open_keyring(storage).await?;
+    let objects = backends.objects(storage)?;
+    if !backends.has_remote_vault() {
+        let path = storage.vault();
+        remove_unfinished(&path).map_err(|source| StartError::Vault { path, source })?;
+    }
+    let (files, kek) = (stores.files(), backends.kek(storage)?);
+    let parts = VaultParts { keyring, files, kek, objects, entropy: Arc::clone(entropy) };
+    Ok(Vault::open(parts).await?)
+}
+
+/// The bundle in this program, read when it is first asked for.
+static BUILT_IN: LazyLock<Result<Arc<Policies>, String>> = LazyLock::new(|| {
+    Policies::load_trusted(assets::policies()).map(Arc::new).map_err(|error| error.to_string())
+});
+
+fn load_policies(identity: &Identity) -> Result<Arc<Policies>, StartError> {
+    let unusable = |path: &Path, reason| StartError::Policies { path: path.to_owned(), reason };
+    match &identity.policies {
+        None => BUILT_IN.clone().map_err(|reason| unusable(Path::new("(built in)"), reason)),
+        Some(folder) => read_policies(folder).map(Arc::new).map_err(|why| unusable(folder, why)),
+    }
+}
+
+fn read_policies(folder: &Path) -> Result<Policies, String> {
+    let files = assets::read_folder(folder).map_err(|error| error.to_string())?;
+    let policies = Policies::load(files).map_err(|error| error.to_string())?;
+    // Those built in are tried when they are first used.
+    if policies.has_scan_rules() {
+        policies.scan_rules().map_err(|error| error.to_string())?;
+    }
+    Ok(policies)
+}
+
+/// The name that the log was founded under, or the one asked for if it is new. A successor answers to its current name.
+async fn origin(ledger: &dyn Ledger, asked: Option<&str>) -> Result<String, StartError> {
+    use attestry_proof::{cose::SignedStatement, size::LeafIndex};
+    let genesis = ledger.entries(LeafIndex(0), 1).await?.into_iter().next();
+    let Some(genesis) = genesis else { return Ok(asked.unwrap_or(DEFAULT_ORIGIN).to_owned()) };
+    let found = SignedStatement::parse_entry(&genesis.entry)
+        .map_err(ServiceError::from)?
+        .header()
+        .audience
+        .clone();
+    let lineage = lineage::read(ledger).await?;
+    let current = lineage.current(&found).to_owned();
+    match asked {
+        Some(required) if required != current => {
+            Err(StartError::OtherOrigin { found: current, required: required.to_owned() })
+        }
+        _ => Ok(found),
+    }
+}
+
+/// Makes a directory that only its owner can enter.
+fn make_private(path: &std::path::Path) -> Result<(), StartError> {
+    let mut builder = std::fs::DirBuilder::new();
+    builder.recursive(true);
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    builder.create(path).map_err(|source| StartError::Directory { path: path.into(), source })
+}

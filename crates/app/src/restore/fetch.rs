@@ -1,0 +1,212 @@
+//! Verifies a backup and copies it into an empty installation. Only the data directory is written until all of it is
+//! verified, so a refusal leaves nothing behind.
+
+use std::{fs, io, path::PathBuf};
+
+use attestry_client::failure::Failure;
+use attestry_log::guard::DirectoryLock;
+use attestry_platform::keys::LogSigners;
+use attestry_store::{
+    postgres::{Contents, Database},
+    sqlite::ledger::SqliteLedger,
+};
+
+use super::{
+    OVERRULE, Request,
+    assess::plan,
+    find_guard,
+    progress::{self, Progress},
+    source::{BACKUP_KEK, Backup},
+    stores::{self, Store},
+};
+use crate::{
+    backends::Backends,
+    backup::{
+        copy::{describe, rewrap},
+        manifest::OBJECTS,
+        place::Place,
+    },
+    config::Storage,
+    make_private, record,
+};
+
+/// What a directory may hold and still count as empty.
+const HARMLESS: [&str; 2] = ["lock", "lost+found"];
+
+/// A verified backup, whose databases and keys are in the data directory.
+struct Verified {
+    backup: Backup,
+    damage: Option<String>,
+}
+
+/// Returns with the data directory locked and whole. `is_repeated` says that an interrupted restore has written there.
+pub(super) async fn run(
+    request: &Request<'_>,
+    backends: Backends,
+    source: (&str, &str),
+    is_repeated: bool,
+) -> Result<(DirectoryLock, Backends, Progress), Failure> {
+    let storage = request.storage;
+    let unusable =
+        |error: io::Error| Failure::usage(format!("{}: {error}", storage.data.display()));
+    let existed = storage.data.exists();
+    if existed && !is_repeated && !contents(storage).map_err(unusable)?.is_empty() {
+        return Err(Failure::usage(format!(
+            "{} is not empty; restore into an empty directory. To continue with the data that is \
+             there, omit --from and --keys-from",
+            storage.data.display()
+        )));
+    }
+    let mut database = None;
+    if let Some(address) = request.address {
+        let claimed = Database::claim(address).await.map_err(Failure::usage)?;
+        if claimed.contents() == Contents::Log {
+            return Err(Failure::usage(format!(
+                "{address} holds a log; restore into an empty database. To continue with that log, \
+                 omit --from and --keys-from"
+            )));
+        }
+        database = Some(claimed);
+    }
+    let backends = backends.with_database(database);
+    make_private(&storage.data).map_err(Failure::usage)?;
+    let lock = DirectoryLock::acquire(&storage.data).map_err(Failure::usage)?;
+    Progress::default().write(storage)?;
+    clear(storage).map_err(unusable)?;
+    let verified = match verify(request, &backends, source, is_repeated).await {
+        Ok(verified) => verified,
+        Err(failure) => {
+            if clear(storage).is_ok() && !is_repeated && Progress::finish(storage).is_ok() {
+                let _harmless = fs::remove_file(storage.data.join("lock"));
+                if !existed {
+                    let _harmless = fs::remove_dir(&storage.data);
+                }
+            }
+            return Err(failure);
+        }
+    };
+    let progress = install(request, &backends, verified).await.map_err(|failure| {
+        Failure::service(format!(
+            "the restore is unfinished: {failure}. Correct that, and run it again"
+        ))
+    })?;
+    Ok((lock, backends, progress))
+}
+
+fn contents(storage: &Storage) -> io::Result<Vec<PathBuf>> {
+    let paths = fs::read_dir(&storage.data)?.map(|entry| Ok(entry?.path()));
+    let mut paths = paths.collect::<io::Result<Vec<PathBuf>>>()?;
+    paths.retain(|path| !HARMLESS.iter().any(|name| path.ends_with(name)));
+    Ok(paths)
+}
+
+/// Deletes what a restore wrote, except the record of its progress.
+fn clear(storage: &Storage) -> io::Result<()> {
+    let paths = contents(storage)?.into_iter().filter(|path| !path.ends_with(progress::FILE));
+    for path in paths {
+        if path.is_dir() { fs::remove_dir_all(path)? } else { fs::remove_file(path)? }
+    }
+    Ok(())
+}
+
+async fn verify(
+    request: &Request<'_>,
+    backends: &Backends,
+    source: (&str, &str),
+    is_repeated: bool,
+) -> Result<Verified, Failure> {
+    let storage = request.storage;
+    let backup = Backup::fetch(storage, backends, source).await?;
+    let has_vault = stores::require_own_buckets(backends, &backup.signers).await?;
+    let guard = find_guard(storage, backends, &backup.first_origin)?;
+    stores::require_idle(storage, backends).await?;
+    let ledger = SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?;
+    let planned =
+        plan(request, (&ledger, &backup.first_origin), guard.as_deref(), &backup.signers).await;
+    ledger.close().await;
+    let ends_log = planned?.is_some();
+    let has_guard = guard.is_some_and(|guard| matches!(guard.read(), Ok(Some(_))));
+    let has_keys = !backends.kek_or_default(storage).is_unused().await.map_err(Failure::service)?;
+    if !is_repeated && !has_guard && (has_vault || has_keys) {
+        // Nothing would stop a service that still uses these stores, and each would destroy the other's files and keys.
+        return Err(Failure::usage(
+            "without the log's guard, restore to an empty --vault and an unused --kek: a service may still be using these",
+        ));
+    }
+    if ends_log {
+        let in_use = [(Store::Guard, has_guard), (Store::Vault, has_vault), (Store::Kek, has_keys)];
+        let in_use = in_use.into_iter().filter_map(|(store, is_used)| is_used.then_some(store));
+        stores::require_named(request, backends, in_use)?;
+    }
+
+    let vault = (!backends.has_remote_vault()).then(|| Place::directory(&storage.vault()));
+    let vault = vault.transpose()?;
+    copy_objects(request, &backup, vault.as_ref()).await?;
+    let found = backup.findings(storage, vault.as_ref(), false).await?;
+    match describe(&found) {
+        Some(damage) if !request.accepts_damage => Err(Failure::refused(format!(
+            "the backup {} is damaged. {damage}\n{OVERRULE}",
+            backup.id
+        ))),
+        damage => Ok(Verified { backup, damage }),
+    }
+}
+
+/// Verifies every listed object, and copies it if there is a target.
+async fn copy_objects(
+    request: &Request<'_>,
+    backup: &Backup,
+    target: Option<&Place>,
+) -> Result<(), Failure> {
+    backup
+        .copy_objects(request.storage, target, |damage| {
+            if request.accepts_damage {
+                Ok(())
+            } else {
+                Err(Failure::refused(format!("{damage}. {OVERRULE}")))
+            }
+        })
+        .await
+}
+
+/// Writes to the stores outside the data directory.
+async fn install(
+    request: &Request<'_>,
+    backends: &Backends,
+    verified: Verified,
+) -> Result<Progress, Failure> {
+    let storage = request.storage;
+    backends.adopt(storage).await.map_err(Failure::service)?;
+    if backends.has_remote_vault() {
+        let vault = Place::of(backends.objects(storage).map_err(Failure::service)?, "the vault");
+        copy_objects(request, &verified.backup, Some(&vault)).await?;
+    }
+    let kek = backends.kek(storage).map_err(Failure::service)?;
+    rewrap(storage, &*verified.backup.kek, &*kek).await?;
+    LogSigners::mark_in_use(&storage.log_keys()).map_err(Failure::service)?;
+    let mut spent = vec![OBJECTS.to_owned()];
+    if let Some(database) = backends.database() {
+        let (ledger, keyring) = (storage.ledger(), storage.keyring());
+        database.import(&ledger, &keyring, &|_, _| {}).await.map_err(Failure::service)?;
+        record(storage, backends, Some(database.name())).map_err(Failure::service)?;
+        for name in ["ledger.db", "keyring.db", "tokens.db"] {
+            spent.extend(["", "-wal", "-shm"].map(|ending| format!("{name}{ending}")));
+        }
+    }
+    fs::remove_dir_all(storage.data.join(BACKUP_KEK)).map_err(Failure::service)?;
+    for path in spent.iter().map(|name| storage.data.join(name)).filter(|path| path.exists()) {
+        fs::remove_file(path).map_err(Failure::service)?;
+    }
+    let progress = Progress {
+        is_copied: true,
+        backup: Some(verified.backup.id),
+        damage: verified.damage,
+        successor: None,
+    };
+    // Before the database counts as a log, which a repeated restore would refuse to overwrite.
+    progress.write(storage)?;
+    if let Some(database) = backends.database() {
+        database.finish_import().await.map_err(Failure::service)?;
+    }
+    Ok(progress)
+}

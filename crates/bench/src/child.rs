@@ -1,0 +1,287 @@
+//! The service as a process of its own, so that its memory and its end are its own too.
+
+use std::{
+    fs,
+    io::BufReader,
+    path::{Path, PathBuf},
+    process::{Child, ChildStdout, Command, Stdio},
+    time::{Duration, Instant},
+};
+
+use attestry_client::failure::Failure;
+use serde::Deserialize;
+
+/// How long the service may take to stop once it was told to.
+const STOP_WITHIN: Duration = Duration::from_secs(60);
+const STOP_POLL: Duration = Duration::from_millis(20);
+
+/// Which service is measured.
+#[derive(clap::Args)]
+pub struct Subject {
+    /// Empty PostgreSQL database to fill instead of SQLite. Its password is read from ATTESTRY_DATABASE_PASSWORD.
+    #[arg(long, value_name = "URL")]
+    pub database: Option<String>,
+    /// Another build of attestry to run as the service, for comparison. Default: this one.
+    #[arg(long, value_name = "PROGRAM")]
+    service: Option<PathBuf>,
+}
+
+impl Subject {
+    /// Starts it on this data directory.
+    ///
+    /// # Errors
+    /// See [`ServiceProcess::start`].
+    pub fn start(&self, data: &Path) -> Result<ServiceProcess, Failure> {
+        self.start_with(data, &[])
+    }
+
+    /// The same, with further flags of `serve`.
+    pub(super) fn start_with(
+        &self,
+        data: &Path,
+        flags: &[&str],
+    ) -> Result<ServiceProcess, Failure> {
+        match &self.service {
+            Some(program) => ServiceProcess::run(program, data, self.database.as_deref(), flags),
+            None => ServiceProcess::start_with(data, self.database.as_deref(), flags),
+        }
+    }
+}
+
+/// A running service; killed when dropped before it was stopped.
+pub struct ServiceProcess {
+    process: Child,
+    announced: Announced,
+    /// Held so that the service can go on printing.
+    _stdout: BufReader<ChildStdout>,
+}
+
+/// What `serve --json` prints when it is ready.
+#[derive(Debug, Deserialize)]
+struct Announced {
+    url: String,
+    admin_link: Option<String>,
+}
+
+impl ServiceProcess {
+    /// Starts this program as a service on any free port of the loopback address.
+    ///
+    /// # Errors
+    /// The service does not start; its reasons are on standard error.
+    pub fn start(data: &Path) -> Result<Self, Failure> {
+        Self::start_on(data, None)
+    }
+
+    /// As [`ServiceProcess::start`], on the PostgreSQL database at this URL.
+    ///
+    /// # Errors
+    /// See [`ServiceProcess::start`].
+    pub fn start_on(data: &Path, database: Option<&str>) -> Result<Self, Failure> {
+        Self::start_with(data, database, &[])
+    }
+
+    /// As [`ServiceProcess::start_on`], with further flags of `serve`.
+    ///
+    /// # Errors
+    /// See [`ServiceProcess::start`].
+    pub fn start_with(
+        data: &Path,
+        database: Option<&str>,
+        flags: &[&str],
+    ) -> Result<Self, Failure> {
+        Self::run(&std::env::current_exe().map_err(Failure::service)?, data, database, flags)
+    }
+
+    fn run(
+        program: &Path,
+        data: &Path,
+        database: Option<&str>,
+        flags: &[&str],
+    ) -> Result<Self, Failure> {
+        let mut command = Command::new(program);
+        command
+            .args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"])
+            .arg(data)
+            .args(flags);
+        // A few keys stand for many people.
+        if !flags.contains(&"--max-requests-per-second") {
+            command.args(["--max-requests-per-second", "0"]);
+        }
+        remove_settings(&mut command);
+        if let Some(url) = database {
+            command.env("ATTESTRY_DATABASE", url);
+        }
+        if std::env::var_os("RUST_LOG").is_none() {
+            command.env("RUST_LOG", "warn");
+        }
+        let mut process = command
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .spawn()
+            .map_err(|error| Failure::service(format!("the service did not start: {error}")))?;
+        let Some(stdout) = process.stdout.take() else {
+            return Err(Failure::service("the service has no standard output"));
+        };
+        let mut stdout = BufReader::new(stdout);
+        let first = serde_json::Deserializer::from_reader(&mut stdout).into_iter().next();
+        let Some(Ok(announced)) = first else {
+            let _killed = process.kill();
+            let _reaped = process.wait();
+            return Err(Failure::service("the service stopped before it was ready"));
+        };
+        Ok(Self { process, announced, _stdout: stdout })
+    }
+
+    /// Where it listens.
+    pub fn url(&self) -> &str {
+        &self.announced.url
+    }
+
+    /// The one-time code of the first administrator.
+    ///
+    /// # Errors
+    /// The data directory holds a log that has members already.
+    pub fn admin_code(&self) -> Result<&str, Failure> {
+        let link = self.announced.admin_link.as_deref();
+        let code = link.and_then(|link| link.split_once('#')).map(|(_, code)| code);
+        code.ok_or_else(|| {
+            Failure::usage("the data directory already holds a log; specify a new one with --data")
+        })
+    }
+
+    /// Most memory it ever had resident; `None` where the system does not say.
+    pub fn memory_peak_bytes(&self) -> Option<u64> {
+        let status = fs::read_to_string(format!("/proc/{}/status", self.process.id())).ok()?;
+        peak_of(&status)
+    }
+
+    /// Memory that it has resident now.
+    pub fn memory_bytes(&self) -> Option<u64> {
+        let status = fs::read_to_string(format!("/proc/{}/status", self.process.id())).ok()?;
+        bytes_of(&status, "VmRSS:")
+    }
+
+    /// Processor time it has used; `None` where the system does not say.
+    pub fn processor_seconds(&self) -> Option<f64> {
+        let stat = fs::read_to_string(format!("/proc/{}/stat", self.process.id())).ok()?;
+        processor_seconds_of(&stat)
+    }
+
+    /// Tells it to stop and waits until everything is on disk.
+    ///
+    /// # Errors
+    /// It does not stop, or not in good order.
+    pub fn stop(mut self) -> Result<(), Failure> {
+        let told = Command::new("kill").arg("-TERM").arg(self.process.id().to_string()).status();
+        told.map_err(|error| Failure::service(format!("the service cannot be stopped: {error}")))?;
+        let started = Instant::now();
+        while started.elapsed() < STOP_WITHIN {
+            match self.process.try_wait().map_err(Failure::service)? {
+                Some(status) if status.success() => return Ok(()),
+                Some(status) => {
+                    return Err(Failure::service(format!("the service exited with {status}")));
+                }
+                None => std::thread::sleep(STOP_POLL),
+            }
+        }
+        Err(Failure::service("the service did not stop within a minute"))
+    }
+}
+
+impl Drop for ServiceProcess {
+    fn drop(&mut self) {
+        if matches!(self.process.try_wait(), Ok(None)) {
+            let _killed = self.process.kill();
+            let _reaped = self.process.wait();
+        }
+    }
+}
+
+/// `VmHWM` of `/proc/PID/status`, in bytes.
+pub(super) fn peak_of(status: &str) -> Option<u64> {
+    bytes_of(status, "VmHWM:")
+}
+
+fn bytes_of(status: &str, name: &str) -> Option<u64> {
+    let value = status.lines().find_map(|line| line.strip_prefix(name))?;
+    let kibibytes: u64 = value.trim().strip_suffix(" kB")?.trim().parse().ok()?;
+    Some(kibibytes * 1024)
+}
+
+/// User and system time of `/proc/PID/stat`: fields 14 and 15, in ticks of a hundredth of a second.
+fn processor_seconds_of(stat: &str) -> Option<f64> {
+    let (_, fields) = stat.rsplit_once(')')?;
+    let mut fields = fields.split_whitespace().skip(11);
+    let (user, system): (u32, u32) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
+    Some(f64::from(user + system) / 100.0)
+}
+
+/// Removes the operator's `ATTESTRY_*` settings, which would point a child at the real service's guard and mail server.
+fn remove_settings(command: &mut Command) {
+    const KEPT: [&str; 2] = ["ATTESTRY_DATABASE_PASSWORD", "ATTESTRY_MODEL_DIR"];
+    for (name, _) in std::env::vars_os() {
+        if name.to_str().is_some_and(|it| it.starts_with("ATTESTRY_") && !KEPT.contains(&it)) {
+            command.env_remove(name);
+        }
+    }
+}
+
+/// A client command that has succeeded.
+pub struct CommandRun {
+    /// Its JSON output.
+    pub result: serde_json::Value,
+    pub seconds: f64,
+    pub memory_peak_bytes: Option<u64>,
+}
+
+/// Runs this program in `directory`, and measures its time and memory.
+pub fn run_command(directory: &Path, arguments: &[&str]) -> Result<CommandRun, Failure> {
+    let printed = directory.join("report.json");
+    let mut command = Command::new(std::env::current_exe().map_err(Failure::service)?);
+    command.current_dir(directory).args(arguments).arg("--json");
+    command.stdin(Stdio::null()).stdout(std::fs::File::create(&printed).map_err(Failure::service)?);
+    remove_settings(&mut command);
+    let (started, mut memory_peak_bytes) = (Instant::now(), None);
+    let mut child = command.spawn().map_err(Failure::service)?;
+    let status = loop {
+        let memory = std::fs::read_to_string(format!("/proc/{}/status", child.id()));
+        memory_peak_bytes = memory_peak_bytes.max(peak_of(&memory.unwrap_or_default()));
+        match child.try_wait().map_err(Failure::service)? {
+            Some(status) => break status,
+            None => std::thread::sleep(Duration::from_millis(10)),
+        }
+    };
+    let seconds = started.elapsed().as_secs_f64();
+    let printed = std::fs::read_to_string(printed).map_err(Failure::service)?;
+    if !status.success() {
+        return Err(Failure::refused(format!(
+            "attestry {} failed: {printed}",
+            arguments.join(" ")
+        )));
+    }
+    Ok(CommandRun {
+        result: serde_json::from_str(&printed).map_err(Failure::service)?,
+        seconds,
+        memory_peak_bytes,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_peak_is_read_in_bytes() {
+        let status = "Name:\tattestry\nVmPeak:\t  900 kB\nVmHWM:\t   20480 kB\nVmRSS:\t  10 kB\n";
+        assert_eq!(peak_of(status), Some(20 << 20));
+        assert_eq!(peak_of("VmRSS:\t10 kB\n"), None);
+        assert_eq!(peak_of("VmHWM:\tmany kB\n"), None);
+    }
+
+    #[test]
+    fn processor_time_is_found_behind_any_name() {
+        let stat = "42 (a) b 1) S 1 2 3 4 5 6 7 8 9 10 150 50 0 0 20";
+        assert_eq!(processor_seconds_of(stat), Some(2.0));
+        assert_eq!(processor_seconds_of("42 S 1"), None);
+    }
+}

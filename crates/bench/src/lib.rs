@@ -1,0 +1,99 @@
+//! `attestry bench`: what this machine does with the whole service, and with offline verification.
+//!
+//! Rates are compared with the rate of strict signature verification measured in the same run,
+//! since that is what an honest log cannot do without; absolute numbers drift with the machine.
+
+#![forbid(unsafe_code)]
+
+mod append;
+mod child;
+mod combined;
+mod content;
+mod declaration;
+mod drafts;
+mod erase;
+mod fill;
+mod intake;
+mod invented;
+mod latency;
+mod load;
+mod machine;
+mod members;
+mod monitor;
+mod office;
+mod offline;
+mod pack;
+mod quotas;
+mod receipts;
+mod release;
+mod search;
+mod similar;
+mod soak;
+mod statements;
+mod submissions;
+mod takedown;
+mod verify;
+
+use std::process::ExitCode;
+
+use attestry_client::failure::Failure;
+use attestry_terminal::Output;
+
+/// What to measure.
+#[derive(clap::Subcommand)]
+pub enum Command {
+    /// Register statements over HTTP with a temporary service, and verify every receipt.
+    Append(append::Arguments),
+    /// Register whole submissions as the browser signs them, until they are searchable.
+    Submissions(submissions::Arguments),
+    /// Take whole submissions of Office files through upload, scan, indexing, review and clearance.
+    Intake(intake::Arguments),
+    /// Run a mixed load for a long time, then overload the service; fails on errors or growing memory.
+    Soak(soak::Arguments),
+    /// Run the monitor over a large log, and measure its rate and memory.
+    Monitor(monitor::Arguments),
+    /// Time one contractor's submissions while another is at every limit.
+    Quotas(quotas::Arguments),
+    /// Export an audit pack of a large submission, and verify it.
+    Pack(pack::Arguments),
+    /// Export one audit pack of many submissions, and verify it.
+    CombinedPack(combined::Arguments),
+    /// Import a collection as drafts, then import it again.
+    Drafts(drafts::Arguments),
+    /// Search a large log, as legal officers and reviewers do.
+    Search(search::Arguments),
+    /// Search the contents of many documents, and measure the size of the index.
+    Content(content::Arguments),
+    /// Find edited copies of documents by example, and count what is missed or wrongly matched.
+    Similar(similar::Arguments),
+    /// Query the chain of custody in a large log, and erase many submissions in one case.
+    Takedown(takedown::Arguments),
+    /// Erase one submission in a small log and in a large one, and compare the times.
+    Erase(erase::Arguments),
+    /// Verify a release on disk, compared with `sha256sum` on the same files.
+    Release(release::Arguments),
+    /// Verify transparent statements offline, on every core.
+    Verify(verify::Arguments),
+}
+
+/// Runs a measurement.
+pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
+    match command {
+        Command::Append(arguments) => append::run(&arguments, output),
+        Command::Submissions(arguments) => submissions::run(&arguments, output),
+        Command::Intake(arguments) => intake::run(&arguments, output),
+        Command::Soak(arguments) => soak::run(&arguments, output),
+        Command::Monitor(arguments) => monitor::run(&arguments, output),
+        Command::Quotas(arguments) => quotas::run(&arguments, output),
+        Command::Pack(arguments) => pack::run(&arguments, output),
+        Command::CombinedPack(arguments) => combined::run(&arguments, output),
+        Command::Drafts(arguments) => drafts::run(&arguments, output),
+        Command::Search(arguments) => search::run(&arguments, output),
+        Command::Content(arguments) => content::run(&arguments, output),
+        Command::Similar(arguments) => similar::run(&arguments, output),
+        Command::Takedown(arguments) => takedown::run(&arguments, output),
+        Command::Erase(arguments) => erase::run(&arguments, output),
+        Command::Release(arguments) => release::run(&arguments, output),
+        Command::Verify(arguments) => verify::run(&arguments, output),
+    }
+}

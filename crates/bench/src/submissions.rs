@@ -1,0 +1,153 @@
+//! `attestry bench submissions`: whole submissions, from their first statement until they are searchable.
+
+use std::{
+    path::Path,
+    process::ExitCode,
+    time::{Duration, Instant},
+};
+
+use attestry_client::failure::Failure;
+use attestry_service::intake::drafts::DRAFTS_MAX;
+use attestry_terminal::{Output, block_on};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use serde::Serialize;
+
+use super::{
+    append::{Drive, STRICT_TIME, address_of},
+    child::{ServiceProcess, Subject},
+    declaration::Declaration,
+    load::Shape,
+    machine::{Machine, StrictVerification},
+    members::Join,
+    receipts::Signatures,
+    search::unsearched,
+};
+
+/// Uploads in flight before the clock starts.
+const UPLOADS_AT_ONCE: usize = 8;
+/// About as many bytes as a statement's signature covers.
+const SIGNED_BYTES: usize = 300;
+
+/// How much to submit.
+#[derive(clap::Args)]
+pub struct Arguments {
+    /// Number of submissions, each with seven statements.
+    #[arg(long, default_value_t = 4_000, value_parser = clap::value_parser!(u32).range(1..))]
+    submissions: u32,
+    /// Number of keep-alive connections, each with one submission in flight.
+    #[arg(long, default_value_t = 128, value_parser = clap::value_parser!(u16).range(1..))]
+    connections: u16,
+    /// Send each statement in a request of its own and sign its facts separately, as clients of
+    /// earlier releases do.
+    #[arg(long)]
+    one_by_one: bool,
+    #[command(flatten)]
+    subject: Subject,
+}
+
+#[derive(Debug, Serialize)]
+struct Report {
+    submissions: u32,
+    entries: usize,
+    connections: u16,
+    one_by_one: bool,
+    entries_per_second: f64,
+    searchable_entries_per_second: f64,
+    /// Of the strict signature verifications per second of all cores.
+    searchable_share_of_bound: f64,
+    /// From a submission's first statement to its last receipt.
+    latency_ms_p50: f64,
+    latency_ms_p99: f64,
+    /// Indexing included.
+    service_processor_us_per_entry: Option<f64>,
+    memory_peak_bytes: Option<u64>,
+    strict_verify_per_second_per_core: f64,
+    machine: Machine,
+}
+
+/// Measures and prints.
+///
+/// # Errors
+/// A service that does not start, refuses a statement or returns a receipt that does not verify.
+pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let directory = tempfile::tempdir().map_err(Failure::service)?;
+    let service = arguments.subject.start_with(&directory.path().join("data"), &["--no-scan"])?;
+    let report = block_on(measure(arguments, &service, &directory.path().join("trust.policy")))?;
+    service.stop()?;
+    output.heading(format_args!(
+        "{} submissions, {} entries, {} connections",
+        report.submissions, report.entries, report.connections
+    ));
+    output.line(format_args!("  {}, client and service together", report.machine));
+    output.row("entries per second", report.entries_per_second, 0);
+    output.row("the same, until searchable", report.searchable_entries_per_second, 0);
+    output.row("share of strict verification × cores", report.searchable_share_of_bound, 3);
+    output.row("latency of a submission p50, ms", report.latency_ms_p50, 1);
+    output.row("latency of a submission p99, ms", report.latency_ms_p99, 1);
+    if let Some(microseconds) = report.service_processor_us_per_entry {
+        output.row("service CPU time, µs per entry", microseconds, 0);
+    }
+    if let Some(bytes) = report.memory_peak_bytes {
+        output.row("service peak memory, MiB", bytes >> 20, 0);
+    }
+    output.json(&report);
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn measure(
+    arguments: &Arguments,
+    service: &ServiceProcess,
+    trust: &Path,
+) -> Result<Report, Failure> {
+    let Arguments { submissions, connections, one_by_one, .. } = *arguments;
+    let (join, admin) = Join::first(service, trust).await?;
+    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let mut contractors = Vec::new();
+    for number in 0..submissions.div_ceil(DRAFTS_MAX) {
+        contractors.push(join.member(&admin, "contractor", &format!("cara{number}")).await?);
+    }
+    let declaration = Declaration::of(&admin).await?;
+    let uploads = stream::iter((0..submissions).zip(contractors.iter().cycle()));
+    let uploads = uploads
+        .map(|(number, contractor)| declaration.upload_and_sign(contractor, number, one_by_one));
+    let statements = uploads.buffered(UPLOADS_AT_ONCE).try_concat().await?;
+    let (entries, about) = (statements.len(), admin.about().await?);
+    let each = entries / submissions as usize;
+    let shape = if one_by_one { Shape::Serial(each) } else { Shape::Atomic(each) };
+    let drive = Drive {
+        address: address_of(service.url())?,
+        about: &about,
+        connections: connections.into(),
+        shape,
+    };
+
+    unsearched(&officer, Duration::MAX).await?;
+    let strict = StrictVerification::of(SIGNED_BYTES)?;
+    let (bound_before, processor) =
+        (strict.per_second(1, STRICT_TIME)?, service.processor_seconds());
+    let taken = drive.run(statements, Signatures::Shared).await?;
+    let logged = Instant::now();
+    unsearched(&officer, Duration::MAX).await?;
+    let searchable = entries as f64 / (taken.elapsed + logged.elapsed()).as_secs_f64();
+    let processor = service.processor_seconds().zip(processor);
+    // Background work can only lower a measurement of the bound, which would flatter the share.
+    let bound = strict.per_second(1, STRICT_TIME)?.max(bound_before);
+    let ([latency_ms_p50, latency_ms_p99], machine) =
+        (taken.latencies.percentiles_ms([500, 990]), Machine::this());
+    Ok(Report {
+        submissions,
+        entries,
+        connections,
+        one_by_one,
+        entries_per_second: entries as f64 / taken.elapsed.as_secs_f64(),
+        searchable_entries_per_second: searchable,
+        searchable_share_of_bound: searchable / bound / machine.cores as f64,
+        latency_ms_p50,
+        latency_ms_p99,
+        service_processor_us_per_entry: processor
+            .map(|(after, before)| (after - before) * 1e6 / entries as f64),
+        memory_peak_bytes: service.memory_peak_bytes(),
+        strict_verify_per_second_per_core: bound,
+        machine,
+    })
+}

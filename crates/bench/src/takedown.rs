@@ -1,0 +1,241 @@
+//! `attestry bench takedown`: the custody of submissions in a large log, and many of them erased in one
+//! case.
+
+use std::{
+    path::Path,
+    process::ExitCode,
+    time::{Duration, Instant},
+};
+
+use attestry_api::legal::cases::OpenCaseRequest;
+use attestry_client::{Client, failure::Failure};
+use attestry_proof::{
+    cose::Subject,
+    hash::Hash,
+    payload::{Official, OfficialBody, Payload, case::CaseState, text::Passage},
+};
+use attestry_sdk::{
+    signing::{SigningOptions, preview::catalogue, receipts::register},
+    statements::{StepDecision, case_approval, next_step},
+};
+use attestry_terminal::{Output, block_on};
+use coset::cbor::Value;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use serde::Serialize;
+use uuid::Uuid;
+
+use super::{
+    append::contractors,
+    child::ServiceProcess,
+    fill::{CONNECTIONS, fill, one_of},
+    latency::Latencies,
+    machine::Machine,
+    members::Join,
+    search::unsearched,
+};
+
+/// Bytes of each submission's file.
+const FILE_BYTES: usize = 2_048;
+/// Least and most time from one look at a case to the next. In between, it is a fiftieth of the time waited so far.
+const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(2), Duration::from_millis(100)];
+
+/// How much there is.
+#[derive(clap::Args)]
+pub struct Arguments {
+    /// Number of log entries, each about a different submission.
+    #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..))]
+    entries: u32,
+    /// Number of submissions to erase in one case, each with one file.
+    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..))]
+    submissions: u32,
+    /// Number of sequential chain-of-custody requests.
+    #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u32).range(1..))]
+    queries: u32,
+}
+
+/// What was found.
+#[derive(Debug, Serialize)]
+struct Report {
+    entries: usize,
+    custody_ms_p50: f64,
+    custody_ms_p99: f64,
+    custody_ms_max: f64,
+    erased: u64,
+    /// From the step that orders it until the case is closed.
+    erase_seconds: f64,
+    memory_peak_bytes: Option<u64>,
+    machine: Machine,
+}
+
+/// Measures and prints.
+///
+/// # Errors
+/// A service that does not start or refuses.
+pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let directory = tempfile::tempdir().map_err(Failure::service)?;
+    let service = ServiceProcess::start(&directory.path().join("data"))?;
+    let report = block_on(measure(arguments, &service, directory.path()))?;
+    service.stop()?;
+    output.heading(format_args!("{} entries", report.entries));
+    output.line(format_args!("  {}, client and service together", report.machine));
+    output.row("custody p50, ms", report.custody_ms_p50, 2);
+    output.row("custody p99, ms", report.custody_ms_p99, 2);
+    output.row("custody max, ms", report.custody_ms_max, 2);
+    output.row("submissions erased in one case", report.erased, 0);
+    output.row("erasure time, s", report.erase_seconds, 1);
+    if let Some(bytes) = report.memory_peak_bytes {
+        output.row("service peak memory, MiB", bytes as f64 / f64::from(1 << 20), 1);
+    }
+    output.json(&report);
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn measure(
+    arguments: &Arguments,
+    service: &ServiceProcess,
+    directory: &Path,
+) -> Result<Report, Failure> {
+    let trust = directory.join("trust.policy");
+    let (join, admin) = Join::first(service, &trust).await?;
+    let office = Office::join(&join, &admin, directory).await?;
+    let signers = contractors(&admin, service.url()).await?;
+    let submissions = fill(arguments.entries as usize, &admin, &signers).await?;
+    let mut owners = Vec::with_capacity(signers.len());
+    for signer in signers {
+        owners.push(Client::with_key(service.url(), signer).await?);
+    }
+    let mut latencies = Latencies::with_capacity(arguments.queries as usize);
+    for number in 0..arguments.queries as usize {
+        let (owner, id) = one_of(&submissions, number);
+        let started = Instant::now();
+        let custody = owners[owner].custody(id).await?;
+        latencies.add(started.elapsed());
+        if custody.is_empty() {
+            return Err(Failure::refused(format!("nothing is known about {id}")));
+        }
+    }
+    let erased = &submissions[..submissions.len().min(arguments.submissions as usize)];
+    store_files(&owners, erased).await?;
+    let erased: Vec<Uuid> = erased.iter().map(|(_, id)| *id).collect();
+    office.await_index().await?;
+    let (elapsed, erased) = office.erase(&erased).await?;
+    let [p50, p99, max] = latencies.percentiles_ms([500, 990, 1000]);
+    Ok(Report {
+        entries: submissions.len(),
+        custody_ms_p50: p50,
+        custody_ms_p99: p99,
+        custody_ms_max: max,
+        erased,
+        erase_seconds: elapsed.as_secs_f64(),
+        memory_peak_bytes: service.memory_peak_bytes(),
+        machine: Machine::this(),
+    })
+}
+
+/// Gives each submission a file that no other has.
+pub(super) async fn store_files(
+    owners: &[Client],
+    submissions: &[(usize, Uuid)],
+) -> Result<(), Failure> {
+    let sent = submissions.iter().map(|(owner, id)| async move {
+        let content = id.as_bytes().repeat(FILE_BYTES / 16);
+        let mut body = Vec::with_capacity(content.len() + 64);
+        for item in [Hash::of(&content).as_bytes().to_vec(), content] {
+            coset::cbor::ser::into_writer(&Value::Bytes(item), &mut body)
+                .map_err(Failure::service)?;
+        }
+        owners[*owner].send_files(*id, body).await
+    });
+    stream::iter(sent).buffer_unordered(CONNECTIONS).try_collect().await
+}
+
+/// Two officers, and where what they say is kept.
+pub(super) struct Office {
+    first: Client,
+    second: Client,
+    scratch: std::path::PathBuf,
+}
+
+impl Office {
+    /// Enrolls both officers.
+    pub(super) async fn join(
+        join: &Join<'_>,
+        admin: &Client,
+        directory: &Path,
+    ) -> Result<Self, Failure> {
+        let first = join.member(admin, "legal", "lena").await?.for_purpose("legal");
+        let second = join.member(admin, "legal", "otto").await?.for_purpose("legal");
+        Ok(Self { first, second, scratch: directory.join("case") })
+    }
+
+    /// An erasure looks for copies of its files in the search index, and would wait for it to be complete.
+    pub(super) async fn await_index(&self) -> Result<(), Failure> {
+        unsearched(&self.first, Duration::MAX).await.map(drop)
+    }
+
+    /// Has everything erased; answers with how long it took and how many submissions that were.
+    pub(super) async fn erase(&self, submissions: &[Uuid]) -> Result<(Duration, u64), Failure> {
+        let (ground, received) = ("gdpr-erasure".to_owned(), "A letter.".to_owned());
+        let letter = OpenCaseRequest { ground, received, ..OpenCaseRequest::default() };
+        let case = self.first.open_case(&letter).await?;
+        self.reaches(case, CaseState::Acknowledged).await?;
+        let lines = submissions.iter().map(Uuid::to_string).collect();
+        self.step(case, (CaseState::Triaged, "content-identified"), lines).await?;
+        self.step(case, (CaseState::Quarantined, "content-locked"), vec![]).await?;
+        self.step(case, (CaseState::Reviewing, "review-begun"), vec![]).await?;
+        self.step(case, (CaseState::Upheld, "erasure-due"), vec![]).await?;
+        let agreement = case_approval(&self.second.case(case).await?, None)?;
+        self.say(&self.second, case, agreement).await?;
+        let started = Instant::now();
+        // The officer's client goes on to wait for a checkpoint, which is no part of the erasure.
+        let ordering = self.step(case, (CaseState::Remediating, "erasure-approved"), vec![]);
+        let closing =
+            async { self.reaches(case, CaseState::Closed).await.map(|()| started.elapsed()) };
+        let ((), elapsed) = tokio::try_join!(ordering, closing)?;
+        Ok((elapsed, self.first.case(case).await?.erased))
+    }
+
+    async fn step(
+        &self,
+        case: Uuid,
+        (to, reason): (CaseState, &str),
+        lines: Vec<String>,
+    ) -> Result<(), Failure> {
+        let next = StepDecision {
+            to,
+            reason: reason.parse().map_err(Failure::usage)?,
+            statement: Some(Passage::new("As asked.").map_err(Failure::usage)?),
+            lines,
+            evidence: Vec::new(),
+            ground: None,
+        };
+        let body = next_step(&self.first, case, next).await?;
+        self.say(&self.first, case, body).await
+    }
+
+    async fn say<B: OfficialBody>(
+        &self,
+        client: &Client,
+        case: Uuid,
+        body: B,
+    ) -> Result<(), Failure>
+    where
+        Payload: From<Official<B>>,
+    {
+        let catalogue = catalogue(client).await?;
+        let payload = SigningOptions::default().draft(&catalogue, body)?;
+        register(client, Subject::Submission(case), &payload, &self.scratch).await.map(drop)
+    }
+
+    async fn reaches(&self, case: Uuid, state: CaseState) -> Result<(), Failure> {
+        let started = Instant::now();
+        loop {
+            // The list of cases, since one of them is shown with everything that it concerns.
+            let cases = self.first.cases().await?;
+            if cases.iter().any(|it| it.id == case && it.state == state.as_str()) {
+                return Ok(());
+            }
+            tokio::time::sleep((started.elapsed() / 50).clamp(LOOK_EVERY[0], LOOK_EVERY[1])).await;
+        }
+    }
+}

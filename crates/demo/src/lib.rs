@@ -1,0 +1,195 @@
+//! `attestry demo`: the main job from end to end, on the samples that are built in.
+//!
+//! Nothing is simulated: a real service on loopback, real keys, real files, and the same offline
+//! verifier that consumers use. It exits with 0 only if every step held.
+
+#![forbid(unsafe_code)]
+
+mod doors;
+mod packs;
+mod release;
+mod review;
+mod samples;
+mod search;
+mod steps;
+mod takedown;
+
+use std::{
+    net::SocketAddr,
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
+
+use attestry_app::{
+    Application, StartError,
+    config::{Identity, Listen, Storage},
+    start_failure,
+};
+use attestry_client::{failure::Failure, write};
+use attestry_connectors::webhook::Reach;
+use attestry_http::EntriesAccess;
+use attestry_service::{identity::enroll::Invited, intake::browser_module::BrowserModule};
+use attestry_terminal::{Output, block_on, stop_signal};
+use tokio::{sync::oneshot, task::JoinHandle};
+
+/// Where the demonstration runs.
+#[derive(clap::Args)]
+pub struct Arguments {
+    /// Empty directory for the demo's files. Default: a new temporary directory.
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// Address to listen on. Port 0 picks a free port.
+    #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:0")]
+    listen: SocketAddr,
+    /// Keep the service running at the end, until Ctrl-C. With the directory of an earlier demo,
+    /// serve that demo again.
+    #[arg(long)]
+    keep: bool,
+}
+
+/// Name of the demonstration's log.
+const ORIGIN: &str = "demo.attestry.example/log";
+
+pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let data = match arguments.data {
+        Some(data) => data,
+        None => {
+            let made = tempfile::Builder::new().prefix("attestry-demo-").tempdir();
+            made.map_err(|error| {
+                Failure::usage(format!("cannot create a temporary directory: {error}"))
+            })?
+            .keep()
+        }
+    };
+    let stage = Stage { storage: Storage::new(data.clone(), None), listen: arguments.listen };
+    let earlier = if arguments.keep { stage.earlier_facts() } else { None };
+    if earlier.is_none() {
+        refuse_used(&data)?;
+    }
+    block_on(async {
+        let facts = match earlier {
+            Some(facts) => facts,
+            None => play(&stage, output).await?,
+        };
+        if !arguments.keep {
+            output.json(&facts);
+            return Ok(());
+        }
+        let stop = stop_signal()?;
+        let running = stage.start().await?;
+        output.heading("Explore: each link signs you in with a different role");
+        let doors = doors::show(&running.url, &stage.made(), &facts, output)?;
+        output.line(format_args!(
+            "\nThe service is running at {} (press Ctrl-C to stop). The API reference is at /docs.",
+            running.url
+        ));
+        output.json(&serde_json::json!({ "demo": facts, "url": running.url, "doors": doors }));
+        stop.await;
+        running.stop().await
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Plays all of it, and notes what it came to.
+async fn play(stage: &Stage, output: &Output) -> Result<serde_json::Value, Failure> {
+    let facts = steps::play(stage, output).await?;
+    let facts = serde_json::to_value(facts).map_err(Failure::service)?;
+    write(&stage.facts(), format!("{facts:#}\n").as_bytes())?;
+    output.heading("All steps passed.");
+    output.line(format_args!("  the demo's files are in {}", stage.made().display()));
+    output.line(format_args!(
+        "  try it yourself: attestry verify {0} --trust {0}/trust.policy",
+        stage.made().display()
+    ));
+    Ok(facts)
+}
+
+/// Only an empty directory can show what the demonstration makes.
+fn refuse_used(data: &Path) -> Result<(), Failure> {
+    let storage = Storage::new(data.to_path_buf(), None);
+    for path in [&storage.data, &storage.guard] {
+        let used = std::fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_some())
+            || path.is_file();
+        if used {
+            let path = path.display();
+            return Err(Failure::usage(format!(
+                "{path} is not empty; run the demo in a new directory: --data DIR"
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Where the service of the demonstration lives.
+struct Stage {
+    storage: Storage,
+    listen: SocketAddr,
+}
+
+/// A service that runs in this process.
+struct Running {
+    url: String,
+    invitation: Option<Invited>,
+    stop: oneshot::Sender<()>,
+    task: JoinHandle<Result<(), StartError>>,
+}
+
+impl Stage {
+    /// Folder for what people would hold: statements, payloads, keys, the trust policy.
+    fn made(&self) -> PathBuf {
+        self.storage.data.join("demo")
+    }
+
+    /// Where it is noted what the whole came to.
+    fn facts(&self) -> PathBuf {
+        self.storage.data.join("demo.json")
+    }
+
+    /// What an earlier demonstration in the same place came to; `None` if there was none, or not to its end.
+    fn earlier_facts(&self) -> Option<serde_json::Value> {
+        serde_json::from_slice(&std::fs::read(self.facts()).ok()?).ok()
+    }
+
+    async fn start(&self) -> Result<Running, Failure> {
+        let identity = Identity {
+            origin: Some(ORIGIN.to_owned()),
+            entries: EntriesAccess::Public,
+            policies: None,
+            scan: true,
+            office_program: None,
+        };
+        let listen = Listen {
+            address: self.listen,
+            tls: None,
+            trusted_proxy: false,
+            public_url: None,
+            oidc: None,
+            mail: None,
+            webhooks: Reach::Public,
+            timestamp: None,
+            witnesses: None,
+        };
+        let application =
+            Application::open(&self.storage, identity).await.map_err(start_failure)?;
+        let listening = application.listen(&listen).await.map_err(start_failure)?;
+        if let Some(Ok(module)) = BrowserModule::default_folder().map(|it| BrowserModule::read(&it))
+        {
+            listening.service().set_browser_module(module);
+        }
+        let invitation = listening.first_invitation().await.map_err(start_failure)?;
+        let url = listening.base_url().to_owned();
+        let (stop, stopped) = oneshot::channel();
+        let task = tokio::spawn(listening.serve(async {
+            let _asked = stopped.await;
+        }));
+        Ok(Running { url, invitation: invitation.map(|(invited, _)| invited), stop, task })
+    }
+}
+
+impl Running {
+    async fn stop(self) -> Result<(), Failure> {
+        let _already_gone = self.stop.send(());
+        let served = self.task.await.map_err(Failure::service)?;
+        served.map_err(start_failure)
+    }
+}

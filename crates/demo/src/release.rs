@@ -1,0 +1,126 @@
+//! What was cleared goes to somebody who evaluates a model with it, and it stays known where it went.
+
+use std::path::Path;
+
+use attestry_api::releases::{ReleaseRequest, uses::LineageInfo};
+use attestry_client::{Client, failure::Failure, write};
+use attestry_proof::payload::consumer::RunKind;
+use attestry_sdk::{
+    Progress,
+    download::download,
+    signing::SigningOptions,
+    statements::{agreement_acceptance, release_receipt},
+    uses::{Run, record_use},
+};
+use attestry_terminal::{Output, print_lineage};
+use serde_json::{Value, json};
+
+use super::{
+    Running,
+    steps::{Piece, client},
+};
+
+/// Who releases in the demonstration.
+pub const KEEPER: &str = "dora";
+/// Who uses what was released.
+pub const CONSUMER: &str = "lab";
+const PROGRAM: &str = "demo";
+const RUN: &str = "baseline-1";
+/// What recipients accept.
+const TERMS: &str = "This dataset may be used only to evaluate models, by staff who need it for that purpose. \
+     Content must be deleted when it is recalled.\n";
+
+/// Makes a release, takes it along, verifies it, uses it, and says so.
+pub async fn release(
+    running: &Running,
+    made: &Path,
+    pieces: &[Piece],
+    output: &Output,
+) -> Result<LineageInfo, Failure> {
+    let piece = pieces.first();
+    let piece = piece.ok_or_else(|| Failure::usage("this build has no samples"))?;
+    let new = ReleaseRequest {
+        version: "1.0".into(),
+        purpose: "evaluation".into(),
+        name: None,
+        select: None,
+        submissions: None,
+    };
+    let made_by = client(running, made, KEEPER).await?;
+    let release = made_by.create_release(PROGRAM, &new).await?;
+    output.good(format_args!(
+        "{KEEPER} creates a release for {}: {} cleared submissions, entry {}",
+        release.purpose, release.count, release.index
+    ));
+
+    let consumer = client(running, made, CONSUMER).await?;
+    // What consumers have lies apart: one command verifies all that contractors hold, another a release.
+    let own = made.with_file_name(CONSUMER);
+    let mut signing = SigningOptions::default();
+    signing.out = Some(own.join("statements"));
+    agree(&made_by, &consumer, &signing, output).await?;
+    let folder = own.join("release");
+    let progress = Progress::default();
+    let report = download(&consumer, PROGRAM, &release.version, &folder, &progress).await?.report;
+    if !report.verified {
+        return Err(Failure::refused(format!("the release: {}", report.to_text(false))));
+    }
+    let arrived = release_receipt(&report)?;
+    let (files, members) = (arrived.files, arrived.members);
+    let index = signing.sign(&consumer, arrived).await?.registered.index;
+    output.good(format_args!(
+        "{CONSUMER} downloads it, verifies {members} submissions with {files} files, and signs a \
+         receipt: entry {index}"
+    ));
+
+    let results = own.join("results.json");
+    write(&results, &evaluate(&folder)?)?;
+    let mut run = Run::new(RUN, RunKind::Evaluation, "the people who did the work");
+    run.results = Some(&results);
+    let index =
+        record_use(&consumer, PROGRAM, &release.version, run, &signing, &progress).await?.index();
+    output.good(format_args!(
+        "{CONSUMER} runs an evaluation on it, and signs a usage record: entry {index}"
+    ));
+    let found = consumer.lineage(piece.id).await?;
+    print_lineage(&found, output);
+    match found.uses.iter().any(|used| used.run == RUN) {
+        true => Ok(found),
+        false => Err(Failure::refused(
+            "the run was recorded, but is missing from the submission's lineage",
+        )),
+    }
+}
+
+/// Whoever takes a release along accepts the agreement first.
+async fn agree(
+    keeper: &Client,
+    consumer: &Client,
+    signing: &SigningOptions,
+    output: &Output,
+) -> Result<(), Failure> {
+    keeper.set_agreement(PROGRAM, None, Some(TERMS.to_owned())).await?;
+    let agreement = consumer.agreement(PROGRAM, None).await?;
+    if !agreement.due {
+        return Err(Failure::refused(
+            "the release could be downloaded without accepting the agreement",
+        ));
+    }
+    let index = signing.sign(consumer, agreement_acceptance(&agreement)?).await?.registered.index;
+    output.good(format_args!(
+        "{CONSUMER} first accepts the data use agreement that {KEEPER} set: entry {index}"
+    ));
+    Ok(())
+}
+
+/// The human baseline: what people took for each pair, as any harness would read it.
+fn evaluate(folder: &Path) -> Result<Vec<u8>, Failure> {
+    let unusable = |error: &dyn std::fmt::Display| Failure::usage(format!("tasks.jsonl: {error}"));
+    let tasks = std::fs::read_to_string(folder.join("tasks.jsonl"));
+    let tasks = tasks.map_err(|error| unusable(&error))?;
+    let tasks = tasks.lines().map(serde_json::from_str::<Value>).collect::<Result<Vec<_>, _>>();
+    let tasks = tasks.map_err(|error| unusable(&error))?;
+    let hours: f64 = tasks.iter().filter_map(|task| task["hours"].as_f64()).sum();
+    let results = json!({ "run": RUN, "pairs": tasks.len(), "hours": hours });
+    serde_json::to_vec_pretty(&results).map_err(Failure::usage)
+}

@@ -1,0 +1,12 @@
+//! Turns answers and scan reports into payloads. Clients and the service share this logic, so that both get the same result.
+//! It does no I/O.
+
+#![forbid(unsafe_code)]
+
+pub mod common;
+pub mod envelopes;
+pub mod flags;
+pub mod interview;
+pub mod removals;
+pub mod scan_rules;
+pub mod uses;

@@ -1,0 +1,150 @@
+//! What people and other programs read beside the evidence: data card and checksums.
+
+use std::{
+    collections::HashMap,
+    fs::{self, File},
+    io::{self, BufWriter, Write as _},
+    path::Path,
+};
+
+use attestry_export::{
+    card::Card,
+    croissant::{Listing, with_tasks},
+    provenance::provenance,
+};
+use attestry_proof::{
+    cose::statement::MAX_STATEMENT_BYTES, manifest::Manifest, release::MemberOpenings,
+};
+use attestry_verify::release::{
+    ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT,
+    MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements, TASKS, front_matter,
+    is_litter, place_in, read_whole,
+};
+use uuid::Uuid;
+
+use crate::scan::files::sha256_of;
+
+const README: &str = "README.md";
+const CROISSANT: &str = "croissant.json";
+const PROVENANCE: &str = "provenance.json";
+const SUMS: &str = "SHA256SUMS";
+
+/// Writes the documents of a directory whose files are those of its lists.
+pub fn write(directory: &Path) -> io::Result<Card> {
+    let mut card = Card::default();
+    let mut statements = names(&directory.join(STATEMENTS))?;
+    statements.sort_unstable();
+    for name in &statements {
+        card.add_statement(&read_whole(
+            &directory.join(STATEMENTS).join(name),
+            MAX_STATEMENT_BYTES,
+        )?);
+    }
+    let mut stated: HashMap<Uuid, StatedFacts> = HashMap::new();
+    for statement in Statements::open(&directory.join(ATTESTATIONS))? {
+        let statement = statement?;
+        card.add_statement(&statement);
+        if let Some((submission, facts)) = StatedFacts::facts_in(&statement) {
+            stated.entry(submission).or_default().add(&facts);
+        }
+    }
+    let set = EvaluationSet::open(directory);
+    let purpose = card.release.as_ref().map(|release| release.purpose);
+    card.unavailable = purpose.map(|purpose| set.unavailable(purpose)).unwrap_or_default();
+    let mut sums = BufWriter::new(fresh(&directory.join(SUMS))?);
+    let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
+    let mut tasks = BufWriter::new(fresh(&directory.join(TASKS))?);
+    let mut files = BufWriter::new(fresh(&directory.join(FILE_LIST))?);
+    let mut line = Vec::new();
+    while openings.read(&mut line)? {
+        let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
+        card.add_files(&member);
+        for manifest in [&member.request, &member.deliverable] {
+            for (file, path) in
+                manifest.files().iter().zip(paths(directory, member.submission, manifest))
+            {
+                writeln!(sums, "{}  {path}", file.sha256)?;
+            }
+        }
+        if card.unavailable.binary_search_by_key(&member.submission, |(id, _)| *id).is_ok() {
+            continue;
+        }
+        let row = set.row(&member, &stated.remove(&member.submission).unwrap_or_default());
+        for purpose in row.permitted_purposes() {
+            *card.permitted.entry(*purpose).or_default() += 1;
+        }
+        tasks.write_all(&row.to_line())?;
+        list_files(directory, &member, &mut files)?;
+    }
+    tasks.flush()?;
+    files.flush()?;
+    let readme =
+        format!("{}\n{}", front_matter(sha256_of(&directory.join(TASKS))?), card.to_markdown());
+    fresh(&directory.join(README))?.write_all(readme.as_bytes())?;
+    fresh(&directory.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
+    let listing = |name: &'static str| {
+        let path = directory.join(name);
+        io::Result::Ok(Listing {
+            name,
+            size: fs::metadata(&path)?.len(),
+            sha256: sha256_of(&path)?,
+        })
+    };
+    let listings = [listing(MEMBERS)?, listing(TASKS)?, listing(FILE_LIST)?];
+    fresh(&directory.join(CROISSANT))?
+        .write_all(&with_tasks(&card, &listings).unwrap_or_default())?;
+    for Listing { name, sha256, .. } in listings {
+        writeln!(sums, "{sha256}  {name}")?;
+    }
+    for name in [ATTESTATIONS, CHECKPOINT, CROISSANT, OPENINGS, PROVENANCE, README] {
+        writeln!(sums, "{}  {name}", sha256_of(&directory.join(name))?)?;
+    }
+    for name in statements {
+        let path = directory.join(STATEMENTS).join(&name);
+        writeln!(sums, "{}  {STATEMENTS}/{name}", sha256_of(&path)?)?;
+    }
+    sums.flush()?;
+    // The consumer may have added rules of their own, such as for Git LFS.
+    if directory.join(GIT_ATTRIBUTES).symlink_metadata().is_err() {
+        fs::write(directory.join(GIT_ATTRIBUTES), GIT_ATTRIBUTES_TEXT)?;
+    }
+    Ok(card)
+}
+
+/// The lines of `files.jsonl` for one member.
+fn list_files(
+    directory: &Path,
+    member: &MemberOpenings,
+    list: &mut impl io::Write,
+) -> io::Result<()> {
+    for side in [&member.request, &member.deliverable] {
+        for (file, path) in side.files().iter().zip(paths(directory, member.submission, side)) {
+            let row = serde_json::json!({
+                "path": path, "submission": member.submission, "role": side.role().as_str(),
+                "media_type": file.media_type,
+            });
+            writeln!(list, "{row}")?;
+        }
+    }
+    Ok(())
+}
+
+/// A new file in the place of the one before: a link there, which may lead anywhere, is not written through.
+fn fresh(path: &Path) -> io::Result<File> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+        _ => File::create_new(path),
+    }
+}
+
+/// Where files of a submission are.
+fn paths(directory: &Path, submission: Uuid, side: &Manifest) -> impl Iterator<Item = String> {
+    side.files().iter().map(move |file| place_in(directory, submission, side.role(), &file.path))
+}
+
+/// Names in a directory, without litter.
+fn names(directory: &Path) -> io::Result<Vec<String>> {
+    let entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
+    let names = entries.iter().map(fs::DirEntry::file_name).filter(|name| !is_litter(name));
+    Ok(names.map(|name| name.to_string_lossy().into_owned()).collect())
+}

@@ -1,0 +1,119 @@
+//! Connecting to a service with a key file.
+
+use std::{
+    env, fs, io,
+    path::{Path, PathBuf},
+};
+
+use attestry_client::{Client, failure::Failure, pin::Pin, write};
+use attestry_platform::{
+    entropy::OsEntropy,
+    keys::{
+        LocalSigner,
+        file::{self, KeyFileError},
+        passphrase::PASSPHRASE_CHARACTERS_MIN,
+    },
+};
+use serde::{Deserialize, Serialize};
+
+use crate::Error;
+
+pub use attestry_platform::keys::passphrase::Passphrase;
+
+/// Connects with a key file that has no passphrase. The service must be the log that enrolling pinned next to the key.
+///
+/// # Errors
+/// An unusable key or pin, or a service that cannot be reached or is another log.
+pub async fn connect(server: &str, key: impl AsRef<Path>) -> Result<Client, Error> {
+    connect_with(server, key.as_ref(), None, None).await
+}
+
+/// As [`connect`], with the key's passphrase and with a trust policy in place of the pin.
+///
+/// # Errors
+/// As [`connect`].
+pub async fn connect_with(
+    server: &str,
+    key: &Path,
+    passphrase: Option<&Passphrase>,
+    trust: Option<&Path>,
+) -> Result<Client, Error> {
+    let signer = read_key(key, passphrase)?;
+    Ok(Client::pinned(server, signer, Pin::of_key(server, key, trust)?).await?)
+}
+
+/// Reads a key file. The passphrase is used only if the file is encrypted.
+///
+/// # Errors
+/// [`Error::PassphraseRequired`], a wrong passphrase or an unusable file.
+pub fn read_key(key: &Path, passphrase: Option<&Passphrase>) -> Result<LocalSigner, Error> {
+    let signer = match (file::read(key), passphrase) {
+        (Err(KeyFileError::Protected { .. }), Some(passphrase)) => {
+            file::read_protected(key, passphrase)
+        }
+        (Err(KeyFileError::Protected { .. }), None) => {
+            return Err(Error::PassphraseRequired { key: key.to_owned() });
+        }
+        (result, _) => result,
+    };
+    Ok(signer.map_err(Failure::usage)?)
+}
+
+/// Generates a key and writes it to a new file.
+///
+/// # Errors
+/// A passphrase that is too short, or a file that exists or cannot be written.
+pub fn create_key(key: &Path, passphrase: Option<&Passphrase>) -> Result<LocalSigner, Error> {
+    if passphrase.is_some_and(|it| !it.is_long_enough()) {
+        let message =
+            format!("the passphrase must have at least {PASSPHRASE_CHARACTERS_MIN} characters");
+        return Err(Failure::usage(message).into());
+    }
+    let signer = file::generate(&OsEntropy).map_err(Failure::usage)?;
+    file::write(key, &signer, passphrase, &OsEntropy).map_err(Failure::usage)?;
+    Ok(signer)
+}
+
+/// A saved login. It names the key file, and holds no secret.
+#[derive(Serialize, Deserialize)]
+pub struct Login {
+    pub server: String,
+    pub key: PathBuf,
+}
+
+/// Where the login is saved.
+#[doc(hidden)]
+pub fn login_file() -> Option<PathBuf> {
+    let named = env::var_os("XDG_STATE_HOME").map(PathBuf::from).filter(|it| it.is_absolute());
+    let state = named.or_else(|| Some(env::home_dir()?.join(".local/state")))?;
+    Some(state.join("attestry/login.json"))
+}
+
+impl Login {
+    /// The saved login, if there is one.
+    pub fn read() -> Result<Option<Self>, String> {
+        let Some(file) = login_file() else { return Ok(None) };
+        let read = match fs::read(&file) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            Err(error) => Err(error.to_string()),
+            Ok(bytes) => serde_json::from_slice(&bytes).map_err(|error| error.to_string()),
+        };
+        read.map(Some).map_err(|reason| {
+            format!(
+                "the saved login {} cannot be read ({reason}); remove it with: attestry logout",
+                file.display()
+            )
+        })
+    }
+
+    /// Replaces the saved login.
+    pub fn save(server: &str, key: &Path) -> Result<Self, Failure> {
+        let file = login_file().ok_or_else(|| {
+            Failure::usage("there is no home directory to save the login in; set XDG_STATE_HOME")
+        })?;
+        let key = std::path::absolute(key).map_err(Failure::usage)?;
+        let login = Self { server: server.trim_end_matches('/').to_owned(), key };
+        write(&file, &serde_json::to_vec_pretty(&login).map_err(Failure::usage)?)?;
+        Ok(login)
+    }
+}

@@ -1,0 +1,219 @@
+//! Progress events and cancellation.
+
+use std::{
+    fmt,
+    path::PathBuf,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+use attestry_proof::payload::flags::Flag;
+use tokio::sync::Notify;
+use uuid::Uuid;
+
+use crate::{Error, purge::Purged, selection::LeftOut, signing::Logged};
+
+/// Receives the events of workflows, and can cancel them. Clones share both. The default ignores all events.
+#[derive(Clone, Default)]
+pub struct Progress {
+    listener: Option<Arc<Listener>>,
+    pub(crate) is_cancelled: Arc<AtomicBool>,
+    on_cancel: Arc<Notify>,
+}
+
+type Listener = dyn Fn(Event<'_>) + Send + Sync;
+
+/// Something that a workflow did.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum Event<'a> {
+    /// A stage began.
+    Started {
+        /// Which stage.
+        stage: Stage,
+        /// The bytes that it will process, if that is known.
+        bytes: Option<u64>,
+    },
+    /// The current stage processed this many more bytes.
+    Advanced(u64),
+    /// The verifier's counters, ten times a second.
+    Verifying(&'a attestry_verify::release::Progress),
+    /// The current stage ended, with or without success.
+    Finished,
+    /// The files were selected, and these were left out.
+    Selected(&'a LeftOut),
+    /// A deny list with this many terms was read.
+    DenyListRead(usize),
+    /// The scan of a submission found nothing that blocks it.
+    Scanned(&'a attestry_scrub::Report),
+    /// This submission was signed by an earlier call, and is resumed.
+    Resumed(Uuid),
+    /// Recalled submissions were deleted. Nothing is signed yet.
+    Purged(&'a Purged),
+    /// A statement was logged, and its receipt verified.
+    Logged(&'a Logged),
+    /// Something that the user should know.
+    Warning(&'a Warning),
+}
+
+/// A step that can take long.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Stage {
+    /// Scanning files.
+    Scanning,
+    /// Making an anonymization plan.
+    Planning,
+    /// Writing anonymized copies.
+    Copying,
+    /// Hashing files.
+    Hashing,
+    /// Uploading files.
+    Uploading,
+    /// Downloading a release.
+    Downloading,
+    /// Verifying files on disk.
+    Verifying,
+}
+
+/// A problem that does not stop the workflow.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Warning {
+    /// This exclusion matches no file.
+    UnusedExclusion(String),
+    /// This deny list has no terms.
+    EmptyDenyList(PathBuf),
+    /// The name of the employer or client cannot be scanned for.
+    PartyNotScanned {
+        /// The name.
+        party: String,
+        /// Why not.
+        reason: String,
+    },
+    /// The name model skipped text in these languages.
+    LanguagesSkipped(Vec<&'static str>),
+    /// The name model failed, for this reason.
+    NameModelFailed(String),
+    /// The answers raise these flags, which block clearance.
+    BlockingFlags(Vec<Flag>),
+    /// This many purged files were links, so their content still exists.
+    LinksRemoved(usize),
+    /// The history of this git repository may contain purged files.
+    InRepository(PathBuf),
+}
+
+impl fmt::Display for Warning {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::UnusedExclusion(pattern) => {
+                write!(f, "--exclude {pattern} matches none of the files")
+            }
+            Self::EmptyDenyList(path) => {
+                write!(f, "the deny list {} has 0 terms, so it finds nothing", path.display())
+            }
+            Self::PartyNotScanned { party, reason } => {
+                write!(f, "the files are not scanned for {party}: {reason}")
+            }
+            Self::LanguagesSkipped(languages) => write!(
+                f,
+                "the name model reads only English, so names may be missed in text in {}",
+                languages.join(", ")
+            ),
+            Self::NameModelFailed(reason) => write!(f, "names may be missed: {reason}"),
+            Self::BlockingFlags(flags) => {
+                writeln!(f, "your answers say that")?;
+                for flag in flags {
+                    writeln!(f, "  - {} ({flag})", flag.meaning())?;
+                }
+                f.write_str(
+                    "This work will not be cleared unless you correct a mistaken answer or a \
+                     legal officer waives the flag. If the answers are true, uploading may itself \
+                     breach your obligations. Nothing has been uploaded yet.",
+                )
+            }
+            Self::LinksRemoved(count) => write!(
+                f,
+                "{count} removed files were links, so their content still exists elsewhere"
+            ),
+            Self::InRepository(path) => write!(
+                f,
+                "the git history in {} may still contain the removed files",
+                path.display()
+            ),
+        }
+    }
+}
+
+impl Progress {
+    /// Passes each event to `listener`, on whichever thread does the work.
+    pub fn new(listener: impl Fn(Event<'_>) + Send + Sync + 'static) -> Self {
+        Self { listener: Some(Arc::new(listener)), ..Self::default() }
+    }
+
+    /// Stops every workflow that uses this value or a clone, now or later. Each returns [`Error::Cancelled`].
+    /// A request that has already reached the service may still take effect.
+    pub fn cancel(&self) {
+        self.is_cancelled.store(true, Ordering::SeqCst);
+        self.on_cancel.notify_waiters();
+    }
+
+    /// Runs `work` until it ends or is cancelled.
+    ///
+    /// # Errors
+    /// Those of `work`, or [`Error::Cancelled`].
+    pub async fn cancellable<T>(
+        &self,
+        work: impl Future<Output = Result<T, Error>>,
+    ) -> Result<T, Error> {
+        let cancelled = self.on_cancel.notified();
+        self.check()?;
+        tokio::select! {
+            biased;
+            () = cancelled => Err(Error::Cancelled),
+            // Blocking steps see a cancellation as a failure of their own.
+            result = work => result.map_err(|error| self.check().err().unwrap_or(error)),
+        }
+    }
+
+    pub(crate) fn check(&self) -> Result<(), Error> {
+        if self.is_cancelled.load(Ordering::SeqCst) { Err(Error::Cancelled) } else { Ok(()) }
+    }
+
+    pub(crate) fn emit(&self, event: Event<'_>) {
+        if let Some(listener) = &self.listener {
+            listener(event);
+        }
+    }
+
+    pub(crate) fn warn(&self, warning: &Warning) {
+        self.emit(Event::Warning(warning));
+    }
+
+    /// Starts a stage, which ends when the result is dropped.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn start(&self, stage: Stage, bytes: Option<u64>) -> Meter {
+        self.emit(Event::Started { stage, bytes });
+        Meter(self.clone())
+    }
+}
+
+/// Counts the bytes of one stage.
+pub struct Meter(Progress);
+
+impl Meter {
+    /// Reports more bytes, or fails if the workflow was cancelled.
+    pub fn add(&self, bytes: u64) -> Result<(), Error> {
+        self.0.emit(Event::Advanced(bytes));
+        self.0.check()
+    }
+}
+
+impl Drop for Meter {
+    fn drop(&mut self) {
+        self.0.emit(Event::Finished);
+    }
+}

@@ -1,0 +1,103 @@
+//! What a consumer signs once submissions are gone: that they are, and what is left elsewhere.
+
+use attestry_client::{Client, failure::Failure};
+use attestry_proof::payload::{
+    consumer::{Leftover, MAX_NAMED, PurgeConfirmed, Remains, Removed},
+    fields::{Digest, SubmissionId},
+};
+use uuid::Uuid;
+
+use super::folder::ReleaseFolder;
+use crate::signing::now;
+
+/// Reads `none`, `gone`, `WHAT: WHY` or `WHAT until DATE: WHY`.
+pub fn parse_leftover(text: &str) -> Result<Leftover, String> {
+    match text {
+        "none" => return Ok(Leftover::None),
+        "gone" => return Ok(Leftover::Gone),
+        _ => {}
+    }
+    let (what, why) = text.split_once(": ").ok_or("use none, gone, or 'WHAT: WHY'")?;
+    let (what, until) = match what.rsplit_once(" until ") {
+        Some((what, date)) => (what, Some(date.parse().map_err(|error| format!("{error}"))?)),
+        None => (what, None),
+    };
+    let unusable = |error: &dyn std::fmt::Display| error.to_string();
+    Ok(Leftover::Remains(Remains {
+        what: what.parse().map_err(|error| unusable(&error))?,
+        why: why.parse().map_err(|error| unusable(&error))?,
+        until,
+    }))
+}
+
+/// What remains of the deleted files outside the release's directory.
+#[derive(Clone, Debug)]
+pub struct Leftovers {
+    /// Other copies.
+    pub copies: Leftover,
+    /// Backups.
+    pub backups: Leftover,
+    /// Derived data, such as indexes, features and models.
+    pub derived: Leftover,
+}
+
+impl Leftovers {
+    /// The statements that confirm a deletion. There are none if it was confirmed before and no case waits for it.
+    pub(super) async fn confirmations(
+        &self,
+        client: &Client,
+        folder: &ReleaseFolder,
+        deleted: &[Uuid],
+        is_unsigned: bool,
+    ) -> Result<Vec<PurgeConfirmed>, Failure> {
+        let (Self { copies, backups, derived }, (release, leaf)) = (self, folder.release());
+        let mut waiting = client.removals().await?;
+        waiting.retain(|it| it.asked.release == release && it.asked.confirmed_index.is_none());
+        // A consumer who finds a copy later must be able to declare it.
+        let remains =
+            [copies, backups, derived].iter().any(|it| matches!(it, Leftover::Remains(_)));
+        if waiting.is_empty() && !is_unsigned && !remains {
+            return Ok(Vec::new());
+        }
+        let case = match &waiting[..] {
+            [one] => Some(SubmissionId(one.case)),
+            _ => None,
+        };
+        let purged_at = now()?;
+        let confirmation = |named: &[Uuid]| PurgeConfirmed {
+            release: SubmissionId(release),
+            stated: Digest(leaf),
+            case,
+            removed: Removed::Submissions(named.iter().copied().map(SubmissionId).collect()),
+            copies: copies.clone(),
+            backups: backups.clone(),
+            derived: derived.clone(),
+            purged_at,
+        };
+        Ok(deleted.chunks(MAX_NAMED).map(confirmation).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_left_is_read_in_words() {
+        assert_eq!(parse_leftover("none"), Ok(Leftover::None));
+        assert_eq!(parse_leftover("gone"), Ok(Leftover::Gone));
+        let Ok(Leftover::Remains(tape)) =
+            parse_leftover("a tape until 2027-01-31: it is overwritten: then")
+        else {
+            panic!("something remains")
+        };
+        assert_eq!(tape.to_string(), "a tape, until 2027-01-31. Why: it is overwritten: then");
+        let Ok(Leftover::Remains(laptop)) = parse_leftover("a laptop: it is abroad") else {
+            panic!("something remains")
+        };
+        assert_eq!(laptop.until, None);
+        for unclear in ["", "some", "a tape:", "a tape until soon: why", ": why", "a tape: "] {
+            assert!(parse_leftover(unclear).is_err(), "{unclear:?}");
+        }
+    }
+}

@@ -1,0 +1,314 @@
+//! A release on disk: its members, which of them were taken back, and its lists without them.
+
+use std::{
+    collections::BTreeSet,
+    fs::{self, File},
+    io::{self, BufReader, BufWriter, Read as _, Write as _},
+    path::{Path, PathBuf},
+};
+
+use attestry_client::failure::Failure;
+use attestry_proof::{
+    cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
+    hash::Hash,
+    payload::{Payload, recall::Disposition, release::Release},
+    release::{LINE_BYTES, MemberList, MemberOpenings},
+    size::LeafIndex,
+};
+use attestry_verify::{
+    follow::Follower,
+    release::{
+        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
+        Statements, read_whole, taken_along_at,
+    },
+};
+use uuid::Uuid;
+
+use super::{
+    plan::{Affected, PurgePlan},
+    staging::Staging,
+};
+use crate::download::reinstated::status_file_name;
+
+/// Parts that make a directory a release.
+const PARTS: [&str; 6] = [MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT, STATEMENTS, SUBMISSIONS];
+
+/// A directory with a release in it.
+pub(super) struct ReleaseFolder {
+    path: PathBuf,
+    members: Vec<Uuid>,
+    commitment: Hash,
+    /// The release statement, which nobody looked into yet.
+    stated: SignedStatement,
+    said: Release,
+}
+
+impl ReleaseFolder {
+    /// Reads what a directory says that it is. Nothing is followed out of it: neither it nor a part of it
+    /// may be a symbolic link.
+    pub(super) fn open(directory: &Path) -> Result<Self, Failure> {
+        // Without a slash at the end, which would lead through a link.
+        let path: PathBuf = directory.components().collect();
+        let unusable = |reason: &dyn std::fmt::Display| unusable(&path, reason);
+        let kind = fs::symlink_metadata(&path).map_err(|error| unusable(&error))?.file_type();
+        if !kind.is_dir() {
+            return Err(unusable(&"not a directory; pass the directory that contains the release"));
+        }
+        for part in PARTS {
+            let is_folder = [STATEMENTS, SUBMISSIONS].contains(&part);
+            match fs::symlink_metadata(path.join(part)) {
+                Ok(found) if is_folder && found.is_dir() => {}
+                Ok(found) if !is_folder && found.is_file() => {}
+                Ok(_) => {
+                    return Err(unusable(&format_args!(
+                        "{part} is a link, or is not a valid part of a release"
+                    )));
+                }
+                Err(_) => {
+                    return Err(unusable(&format_args!(
+                        "not a release: {part} is missing; nothing was changed"
+                    )));
+                }
+            }
+        }
+        let path = fs::canonicalize(&path).map_err(|error| unusable(&error))?;
+        let (stated, said) = release_statement(&path)?;
+        let (members, commitment) = members(&path).map_err(|error| unusable(&error))?;
+        Ok(Self { path, members, commitment, stated, said })
+    }
+
+    pub(super) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Id of the release, and leaf hash of the statement that made it.
+    pub(super) fn release(&self) -> (Uuid, Hash) {
+        (self.said.release.0, self.stated.leaf_hash())
+    }
+
+    /// The newest checkpoint that the release came with.
+    pub(super) fn checkpoint(&self) -> Result<Vec<u8>, Failure> {
+        let path = self.path.join(CHECKPOINT);
+        read_whole(&path, MAX_STATEMENT_BYTES).map_err(|error| unusable(&path, &error))
+    }
+
+    /// Where the published word at a position lies, if it does.
+    pub(super) fn status_path(&self, index: LeafIndex) -> PathBuf {
+        self.path.join(STATEMENTS).join(status_file_name(index))
+    }
+
+    pub(super) fn members(&self) -> &[Uuid] {
+        &self.members
+    }
+
+    pub(super) fn unusable(&self, reason: &dyn std::fmt::Display) -> Failure {
+        unusable(&self.path, reason)
+    }
+
+    /// Members that the log took back since they were judged, by what was read of it. The release is the
+    /// log's, and its members are those listed.
+    pub(super) fn plan(&self, known: &Follower, origin: &str) -> Result<PurgePlan, Failure> {
+        let header = self.stated.header();
+        let key = known.service_key_with(header.issuer);
+        let is_theirs = key.is_some_and(|key| self.stated.verify(key).is_ok());
+        if !is_theirs || !known.admits(&header.audience) {
+            return Err(Failure::refused(format!(
+                "the release in {} is not from the log {origin}; nothing was changed",
+                self.path.display()
+            )));
+        }
+        if self.commitment != self.said.commitment.0 {
+            return Err(Failure::refused(format!(
+                "{MEMBERS} in {} does not list the members of the release; nothing was changed",
+                self.path.display()
+            )));
+        }
+        let (purpose, from) = (self.said.purpose, LeafIndex(self.said.judged_at));
+        let came_at = taken_along_at(&self.path);
+        let (mut plan, listed) = (PurgePlan::default(), self.listed()?);
+        for submission in self.members.iter().copied() {
+            let Some(status) = known.words().get(&submission) else { continue };
+            let disposition = known.disposition(submission, purpose, from.0);
+            if let Some(disposition) = disposition.filter(|_| status.index >= from.0) {
+                let among = match disposition {
+                    Disposition::Suspended => &mut plan.suspended,
+                    Disposition::Recalled => &mut plan.recalled,
+                };
+                among.push(Affected { submission, status_entry: LeafIndex(status.index) });
+                continue;
+            }
+            let Some(status_entry) = status.taken_back(purpose, from) else { continue };
+            if status.is_cleared_before(purpose, came_at)
+                && !self.status_path(status_entry).exists()
+            {
+                continue;
+            }
+            // A download brings the word that clears a member only if that is for other files.
+            let is_usable = !self.status_path(LeafIndex(status.index)).exists();
+            let among = match (is_usable, self.has(submission)) {
+                (true, true) => &mut plan.cleared_again,
+                // One that an earlier attempt moved out is still listed, and is taken out to the end.
+                (true, false) if !listed.contains(&submission) => &mut plan.returned,
+                _ => &mut plan.recalled,
+            };
+            among.push(Affected { submission, status_entry });
+        }
+        Ok(plan)
+    }
+
+    /// Whether anything lies where the files of a member are.
+    pub(super) fn has(&self, submission: Uuid) -> bool {
+        let path = self.path.join(SUBMISSIONS).join(submission.to_string());
+        path.symlink_metadata().is_ok()
+    }
+
+    /// Members whose files are listed.
+    pub(super) fn listed(&self) -> Result<BTreeSet<Uuid>, Failure> {
+        let mut listed = BTreeSet::new();
+        let read = self.each_opening(|submission, _| {
+            listed.insert(submission);
+            Ok(())
+        });
+        read.map_err(|error| self.unusable(&format_args!("{OPENINGS}: {error}")))?;
+        Ok(listed)
+    }
+
+    fn each_opening(&self, mut take: impl FnMut(Uuid, &[u8]) -> io::Result<()>) -> io::Result<()> {
+        let (mut lines, mut line) = (OpeningsLines::open(&self.path.join(OPENINGS))?, Vec::new());
+        while lines.read(&mut line)? {
+            let openings = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
+            take(openings.submission, &line)?;
+        }
+        Ok(())
+    }
+
+    /// Whatever is to be moved is a folder, and no way out of the directory.
+    pub(super) fn require_folders(&self, ids: &[Uuid]) -> Result<(), Failure> {
+        for id in ids {
+            let path = self.path.join(SUBMISSIONS).join(id.to_string());
+            match fs::symlink_metadata(&path) {
+                Ok(found) if !found.is_dir() => {
+                    let reason = "a link, or no folder; nothing was moved. Remove it yourself";
+                    return Err(unusable(&path, &reason));
+                }
+                Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                    return Err(unusable(&path, &error));
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Takes members out of the lists of files and of what contractors stated. The lines go to the staging
+    /// folder before a list without them takes the place of the one with them.
+    pub(super) fn unlist(&self, ids: &[Uuid], staging: &Staging) -> Result<(), Failure> {
+        let ids: BTreeSet<Uuid> = ids.iter().copied().collect();
+        let done = self
+            .unlist_openings(&ids, staging)
+            .and_then(|()| self.unlist_attestations(&ids, staging));
+        done.map_err(|error| self.unusable(&error))
+    }
+
+    fn unlist_openings(&self, ids: &BTreeSet<Uuid>, staging: &Staging) -> io::Result<()> {
+        let mut lists = staging.lists(OPENINGS)?;
+        self.each_opening(|submission, line| lists.write(ids.contains(&submission), line))?;
+        lists.replace(&self.path.join(OPENINGS))
+    }
+
+    fn unlist_attestations(&self, ids: &BTreeSet<Uuid>, staging: &Staging) -> io::Result<()> {
+        let mut lists = staging.lists(ATTESTATIONS)?;
+        for statement in Statements::open(&self.path.join(ATTESTATIONS))? {
+            let bytes = statement?;
+            let (said, _) = SignedStatement::parse(&bytes).map_err(io::Error::other)?;
+            let is_taken_out = match said.header().subject {
+                Subject::Submission(id) => ids.contains(&id),
+                Subject::Key(_) => false,
+            };
+            lists.write(is_taken_out, &bytes)?;
+        }
+        lists.replace(&self.path.join(ATTESTATIONS))
+    }
+}
+
+fn unusable(path: &Path, reason: &dyn std::fmt::Display) -> Failure {
+    Failure::usage(format!("{}: {reason}", path.display()))
+}
+
+/// The one statement of the directory that makes a release.
+fn release_statement(path: &Path) -> Result<(SignedStatement, Release), Failure> {
+    let folder = path.join(STATEMENTS);
+    let mut found = None;
+    let entries = fs::read_dir(&folder).map_err(|error| unusable(&folder, &error))?;
+    for entry in entries {
+        let file = entry.map_err(|error| unusable(&folder, &error))?.path();
+        let is_short = |found: fs::Metadata| found.is_file() && found.len() <= LONGEST_STATEMENT;
+        if !fs::symlink_metadata(&file).is_ok_and(is_short) {
+            continue;
+        }
+        let bytes = fs::read(&file).map_err(|error| unusable(&file, &error))?;
+        let Ok((statement, attachments)) = SignedStatement::parse(&bytes) else { continue };
+        let payload = attachments.payload.as_deref().map(|bytes| Payload::parse(bytes, false));
+        let Some(Ok(payload)) = payload else { continue };
+        let Payload::Release(said) = &payload else { continue };
+        if payload.check(statement.header()).is_err() {
+            continue;
+        }
+        let said = said.body().clone();
+        if found.replace((statement, said)).is_some() {
+            return Err(unusable(
+                &folder,
+                &"it contains several releases; a directory must contain one",
+            ));
+        }
+    }
+    found.ok_or_else(|| unusable(&folder, &"no release statement, so nothing was changed"))
+}
+
+/// With all that is attached.
+const LONGEST_STATEMENT: u64 = MAX_STATEMENT_BYTES as u64;
+
+/// Members, and the commitment over them.
+fn members(path: &Path) -> io::Result<(Vec<Uuid>, Hash)> {
+    let mut file = BufReader::new(File::open(path.join(MEMBERS))?);
+    let (mut list, mut members) = (MemberList::default(), Vec::new());
+    let mut line = Vec::with_capacity(LINE_BYTES);
+    loop {
+        line.clear();
+        if file.by_ref().take(LINE_BYTES as u64).read_to_end(&mut line)? == 0 {
+            break;
+        }
+        members.push(list.push_line(&line).map_err(io::Error::other)?.submission);
+    }
+    Ok((members, list.commitment().map_err(io::Error::other)?))
+}
+
+/// A list that is written anew without some lines, which are kept beside it.
+pub(super) struct ListRewrite {
+    kept: BufWriter<File>,
+    kept_path: PathBuf,
+    taken_out: BufWriter<File>,
+}
+
+impl ListRewrite {
+    pub(super) fn new(kept_path: PathBuf, taken_out: &Path) -> io::Result<Self> {
+        let kept = BufWriter::new(File::create(&kept_path)?);
+        // What an earlier attempt took out stays there.
+        let taken_out = File::options().create(true).append(true).open(taken_out)?;
+        Ok(Self { kept, kept_path, taken_out: BufWriter::new(taken_out) })
+    }
+
+    fn write(&mut self, is_taken_out: bool, bytes: &[u8]) -> io::Result<()> {
+        let list = if is_taken_out { &mut self.taken_out } else { &mut self.kept };
+        list.write_all(bytes)
+    }
+
+    /// Puts the new list in the place of the old one, once both parts are on disk.
+    fn replace(mut self, path: &Path) -> io::Result<()> {
+        for list in [&mut self.taken_out, &mut self.kept] {
+            list.flush()?;
+            list.get_ref().sync_all()?;
+        }
+        fs::rename(&self.kept_path, path)
+    }
+}

@@ -1,0 +1,337 @@
+//! Deleting recalled submissions from a downloaded release, and confirming the deletion. Suspended ones are preserved.
+//!
+//! Recalls are read from the log under the trust policy, so the service alone can neither force nor prevent a deletion. Files
+//! are first moved to a staging folder, and deleted only if the rest of the release verifies. No step depends on a clock.
+
+mod confirm;
+mod folder;
+mod plan;
+mod staging;
+
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use attestry_client::{Client, failure::Failure, write};
+use attestry_proof::{
+    cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
+    log::{
+        tree::verify_consistency,
+        trust::{TrustError, TrustedCheckpoint},
+    },
+};
+use attestry_verify::{
+    Arguments as Verification,
+    follow::Follower,
+    release::{SUBMISSIONS, read_whole, taken_along_at},
+};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use serde::Serialize;
+use uuid::Uuid;
+
+use self::{
+    folder::ReleaseFolder,
+    plan::{PurgePlan, ids},
+    staging::Staging,
+};
+use crate::{
+    Error, Event, Progress, Warning,
+    download::documents,
+    signing::{Logged, SigningOptions},
+    sync::follow::{follow_log, read_state, save_state},
+    verify::verify,
+};
+
+pub use self::{
+    confirm::{Leftovers, parse_leftover},
+    plan::Affected,
+};
+
+/// Statements fetched at once.
+const REQUESTS_AT_ONCE: usize = 8;
+/// How often, and after which pause, a log is asked again whose checkpoint is older than that of the release.
+const CHECKPOINT_RETRIES: usize = 10;
+const CHECKPOINT_RETRY_DELAY: Duration = Duration::from_millis(500);
+
+/// Which release to purge, and whether to confirm the deletion.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Purge {
+    /// The downloaded release.
+    pub directory: PathBuf,
+    /// The state file of [`crate::sync::sync`], which is updated. Without it, the whole log is read.
+    pub state: Option<PathBuf>,
+    /// What is left elsewhere. A deletion confirmation is signed only if this is set.
+    pub leftovers: Option<Leftovers>,
+    /// How the confirmation is signed.
+    pub signing: SigningOptions,
+}
+
+impl Purge {
+    /// A purge that signs nothing.
+    pub fn new(directory: impl Into<PathBuf>) -> Self {
+        Self { directory: directory.into(), ..Self::default() }
+    }
+}
+
+/// What a purge did.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Purged {
+    /// The release's directory.
+    pub directory: PathBuf,
+    /// The log size up to which recalls were read.
+    pub size: u64,
+    /// The number of members of the release.
+    #[serde(skip)]
+    pub members: usize,
+    /// All recalled members, which are no longer on disk.
+    #[serde(rename = "taken_back")]
+    pub recalled: Vec<Affected>,
+    /// Suspended members, which were preserved and must not be used.
+    pub suspended: Vec<Affected>,
+    /// Members that were cleared again, possibly with other files. They were not deleted.
+    #[serde(rename = "cleared_anew")]
+    pub cleared_again: Vec<Affected>,
+    /// Members that were preserved for a legal hold.
+    pub held: Vec<Affected>,
+    /// The members that this call deleted.
+    pub removed: Vec<Uuid>,
+    /// The confirmations that this call signed.
+    pub confirmed: Vec<Logged>,
+}
+
+/// Deletes the recalled members of a release, and confirms that if [`Purge::leftovers`] is set.
+///
+/// # Errors
+/// [`Error::LegalHold`], [`Error::NotVerified`] if the rest of the release is damaged, or a directory that is no release of this
+/// log. Nothing is deleted in these cases.
+pub async fn purge(client: &Client, request: &Purge, progress: &Progress) -> Result<Purged, Error> {
+    progress.cancellable(delete_and_confirm(client, request, progress)).await
+}
+
+async fn delete_and_confirm(
+    client: &Client,
+    request: &Purge,
+    progress: &Progress,
+) -> Result<Purged, Error> {
+    let folder = ReleaseFolder::open(&request.directory)?;
+    let staging = Staging::beside(folder.path())?;
+    let known = follow(client, &folder, request.state.as_deref()).await?;
+    let mut plan = folder.plan(&known, client.origin())?;
+    let still_requested = plan.apply_cases(client, folder.release().0).await?;
+    plan.apply_holds(client, &staging).await?;
+    plan.require_none_staged(&staging)?;
+    let affected = [&plan.recalled[..], &plan.suspended, &plan.held].concat();
+    save_status_entries(client, &folder, &affected).await?;
+    progress.check()?;
+    let removed = stage_recalled(&folder, &staging, &plan.recalled)?;
+    if !affected.is_empty() {
+        documents::write(folder.path()).map_err(|error| folder.unusable(&error))?;
+    }
+    verify_remainder(client, &folder, &staging, &plan, progress)?;
+    if !removed.is_empty() {
+        warn_of_copies(&folder, &staging, progress);
+    }
+    staging.delete()?;
+    let PurgePlan { recalled, suspended, cleared_again, held, .. } = plan;
+    let mut purged = Purged {
+        directory: folder.path().to_owned(),
+        size: known.size().0,
+        members: folder.members().len(),
+        recalled,
+        suspended,
+        cleared_again,
+        held,
+        removed,
+        confirmed: Vec::new(),
+    };
+    progress.emit(Event::Purged(&purged));
+    let deleted = ids(&purged.recalled);
+    staging.require_none_beside(&deleted)?;
+    if let Some(leftovers) = request.leftovers.as_ref().filter(|_| !deleted.is_empty()) {
+        progress.check()?;
+        let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
+        for body in leftovers.confirmations(client, &folder, &deleted, is_unsigned).await? {
+            let logged = request.signing.sign(client, body).await?;
+            progress.emit(Event::Logged(&logged));
+            purged.confirmed.push(logged);
+        }
+    }
+    if !purged.confirmed.is_empty() {
+        staging.signed()?;
+    }
+    if let Some(submission) = still_requested {
+        return Err(Failure::refused(format!(
+            "a case asks you to delete {submission}, which has been cleared again: export the \
+             release again to check whether your files are the cleared ones, then rerun this \
+             command"
+        ))
+        .into());
+    }
+    Ok(purged)
+}
+
+/// Warns of copies that deleting cannot reach, before the consumer declares what is left.
+fn warn_of_copies(folder: &ReleaseFolder, staging: &Staging, progress: &Progress) {
+    let links = staging.count_links();
+    if links > 0 {
+        progress.warn(&Warning::LinksRemoved(links));
+    }
+    if let Some(repository) = folder.path().ancestors().find(|it| it.join(".git").exists()) {
+        progress.warn(&Warning::InRepository(repository.to_owned()));
+    }
+}
+
+/// Requires that the release verifies without the staged members.
+fn verify_remainder(
+    client: &Client,
+    folder: &ReleaseFolder,
+    staging: &Staging,
+    plan: &PurgePlan,
+    progress: &Progress,
+) -> Result<(), Error> {
+    let trust = client.pin()?.path().to_owned();
+    let mut report = verify(&Verification::of(vec![folder.path().into()], trust), false, progress)?;
+    plan.drop_expected_findings(&mut report);
+    staging.drop_expected_findings(&mut report);
+    if report.verified {
+        return Ok(());
+    }
+    let staged = staging
+        .exists()
+        .then(|| format!(": the removed files are in {}", staging.path().display()));
+    let message = format!(
+        "the rest of {} does not verify, so nothing was deleted{}; repair it, then rerun this \
+         command",
+        folder.path().display(),
+        staged.unwrap_or_default()
+    );
+    Err(Error::NotVerified { report: Box::new(report), message })
+}
+
+async fn follow(
+    client: &Client,
+    folder: &ReleaseFolder,
+    state: Option<&Path>,
+) -> Result<Follower, Failure> {
+    let before = match state {
+        Some(path) => read_state(path, client)?,
+        None => Follower::new(client.pin()?.origin()).without_subjects(),
+    };
+    let (mut known, mut trusted) = follow_log(client, before).await?;
+    // A download has its checkpoint at once, everybody else within a second.
+    for _ in 0..CHECKPOINT_RETRIES {
+        if known.size() >= taken_along_at(folder.path()) {
+            break;
+        }
+        tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
+        (known, trusted) = follow_log(client, known).await?;
+    }
+    require_consistent(client, folder, &trusted).await?;
+    if let Some(path) = state {
+        save_state(path, &known)?;
+    }
+    Ok(known)
+}
+
+/// The log goes on from what the release came with: one with another past decides about nothing here.
+async fn require_consistent(
+    client: &Client,
+    folder: &ReleaseFolder,
+    now: &TrustedCheckpoint,
+) -> Result<(), Failure> {
+    let refused = |reason: &dyn std::fmt::Display| {
+        Failure::refused(format!(
+            "the log is inconsistent with the one that {} came from, so nothing was changed: \
+             {reason}",
+            folder.path().display()
+        ))
+    };
+    let then = client.pin()?.policy().evaluate(&folder.checkpoint()?);
+    let then = then.map_err(|error| match error {
+        TrustError::QuorumNotMet { .. } => Failure::refused(format!(
+            "{} was downloaded before the witnesses cosigned, so nothing was changed: {error}; \
+             export the release again, then rerun this command",
+            folder.path().display()
+        )),
+        error => refused(&error),
+    })?;
+    let (then, now) = (then.checkpoint(), now.checkpoint());
+    if client.pin()?.policy().lineage().is_lost(then.origin(), then.size().0.saturating_sub(1)) {
+        return Err(refused(
+            &"its download is among the entries that a restore lost; export the release into a \
+              new directory, delete this one, then rerun this command there",
+        ));
+    }
+    if now.size() < then.size() {
+        let (found, required) = (now.size(), then.size());
+        return Err(refused(&format_args!("it has {found} entries, but had {required}")));
+    }
+    let path = match now.size() == then.size() {
+        true => Vec::new(),
+        false => client.consistency(then.size().0, now.size().0).await?,
+    };
+    verify_consistency(then.size(), &then.root(), now.size(), &now.root(), &path)
+        .map_err(|error| refused(&error))
+}
+
+/// Puts the published words among the statements: they say why a member is not here.
+async fn save_status_entries(
+    client: &Client,
+    folder: &ReleaseFolder,
+    recalled: &[Affected],
+) -> Result<(), Failure> {
+    let missing = recalled.iter().filter_map(|it| {
+        let path = folder.status_path(it.status_entry);
+        // An earlier attempt may have written a part of it.
+        let is_whole = read_whole(&path, MAX_STATEMENT_BYTES)
+            .is_ok_and(|bytes| SignedStatement::parse(&bytes).is_ok());
+        (!is_whole).then_some((*it, path))
+    });
+    let fetched =
+        stream::iter(missing.collect::<Vec<_>>())
+            .map(|(it, path)| async move {
+                Ok::<_, Failure>((status_statement(client, it).await?, path))
+            })
+            .buffered(REQUESTS_AT_ONCE);
+    fetched.try_for_each(|(status, path)| async move { write(&path, &status) }).await
+}
+
+/// Moves what was taken back out of the directory; answers with what was still there.
+fn stage_recalled(
+    folder: &ReleaseFolder,
+    staging: &Staging,
+    recalled: &[Affected],
+) -> Result<Vec<Uuid>, Failure> {
+    let listed = folder.listed()?;
+    let is_here = |id: &Uuid| listed.contains(id) || folder.has(*id);
+    let ids = ids(recalled);
+    let here: Vec<Uuid> = ids.iter().copied().filter(is_here).collect();
+    if here.is_empty() && !staging.exists() {
+        return Ok(here);
+    }
+    folder.require_folders(&here)?;
+    staging.begin()?;
+    for id in &here {
+        staging.take(&folder.path().join(SUBMISSIONS), *id)?;
+    }
+    // An earlier attempt may have come to an end between any two of these.
+    folder.unlist(&ids, staging)?;
+    Ok(here)
+}
+
+/// The published word by which a member was taken back, with its payload and what proves it.
+async fn status_statement(client: &Client, it: Affected) -> Result<Vec<u8>, Failure> {
+    let other = || {
+        Failure::refused(format!("entry {} is no longer the same status entry", it.status_entry))
+    };
+    let bytes = client.transparent_statement(it.status_entry).await?;
+    let (statement, mut attachments) = SignedStatement::parse(&bytes).map_err(|_| other())?;
+    if statement.header().subject != Subject::Submission(it.submission) {
+        return Err(other());
+    }
+    attachments.payload = Some(client.public_payload(statement.payload_digest()).await?);
+    attachments.encode(&statement).map_err(|_| other())
+}

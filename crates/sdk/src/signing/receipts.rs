@@ -1,0 +1,158 @@
+//! Saves statements with their receipts, and verifies them offline before success is reported.
+
+use std::path::{Path, PathBuf};
+
+use attestry_api::registration::statements::Registered;
+use attestry_client::{
+    Client,
+    failure::{Failure, REFUSED},
+    pin::Pin,
+    write,
+};
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    keys::Signer as _,
+};
+use attestry_proof::{
+    cose::{Attachments, SignedStatement, Subject, key::encode_key_set},
+    hash::Hash,
+    payload::Payload,
+    size::LeafIndex,
+};
+use attestry_verify::{Arguments, Report, Verdict};
+
+use super::sign;
+
+/// Runs the offline verifier over files: every statement must be proven under the pin's policy.
+///
+/// # Errors
+/// A [`Failure`] that names each statement that is not verified, and why.
+pub fn require_verified(paths: Vec<PathBuf>, pin: &Pin) -> Result<(), Failure> {
+    let arguments = Arguments::of(paths, pin.path().to_owned());
+    let report = attestry_verify::run(&arguments).map_err(|error| {
+        Failure::refused(format!("the service's response cannot be verified: {error}"))
+    })?;
+    if report.verified { Ok(()) } else { Err(refusal(&report, pin)) }
+}
+
+fn refusal(report: &Report, pin: &Pin) -> Failure {
+    let failed: Vec<String> = report
+        .statements
+        .iter()
+        .filter(|statement| statement.verdict != Verdict::Verified)
+        .map(|statement| format!("{}: {}", statement.file, statement.reasons.join("; ")))
+        .collect();
+    let found = if failed.is_empty() { report.to_text(false) } else { failed.join("\n  ") };
+    Failure::refused(format!(
+        "the service's response does not verify under {}, so there is no proof that it is in the \
+         log:\n  {found}\nContact the operator",
+        pin.path().display()
+    ))
+}
+
+/// Fetches the transparent statement of what was sent and writes it below `out`; answers where.
+pub(crate) async fn keep_statement(
+    client: &Client,
+    index: LeafIndex,
+    kind: &str,
+    sent: &SignedStatement,
+    out: &Path,
+) -> Result<PathBuf, Failure> {
+    let bytes = fetch(client, index, Some(sent)).await?;
+    let file = statement_path(out, index, kind);
+    write(&file, &bytes)?;
+    Ok(file)
+}
+
+fn statement_path(out: &Path, LeafIndex(index): LeafIndex, kind: &str) -> PathBuf {
+    out.join("statements").join(format!("{index:08}-{kind}.cose"))
+}
+
+/// Fetches a transparent statement and checks that it is the one that was sent.
+async fn fetch(
+    client: &Client,
+    index: LeafIndex,
+    sent: Option<&SignedStatement>,
+) -> Result<Vec<u8>, Failure> {
+    let bytes = client.transparent_statement(index).await?;
+    let (received, _) = SignedStatement::parse(&bytes).map_err(|error| {
+        Failure::service(format!("the service returned a malformed statement: {error}"))
+    })?;
+    if sent.is_some_and(|sent| sent.entry_bytes() != received.entry_bytes()) {
+        return Err(Failure::service(format!(
+            "the statement at entry {index} is not the one that was sent"
+        )));
+    }
+    Ok(bytes)
+}
+
+/// Adds what an offline verifier derives the keys from: genesis, the enrolment of the caller's key,
+/// and a key set. Answers with the files of statements and payloads.
+pub async fn write_context(client: &Client, out: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let own = client.signer()?.public_key();
+    let enrolled =
+        client.keys().await?.into_iter().find(|key| key.thumbprint == own.thumbprint().to_string());
+    let enrolled = enrolled.map(|key| (key.enrolled_index, "key-enrolled"));
+    let mut keys = vec![own];
+    let mut written = Vec::new();
+    let lineage = client.pin().map(|pin| pin.policy().lineage().clone()).unwrap_or_default();
+    // A pin also keeps the successions that a later restore lost.
+    let kept = lineage.successions().iter().filter(|it| !lineage.is_lost(it.new_origin(), it.size));
+    let context = [(0, "genesis"), (1, "policy")].into_iter().chain(enrolled);
+    for (index, kind) in context.chain(kept.map(|it| (it.size, "genesis"))).collect::<Vec<_>>() {
+        let bytes = fetch(client, LeafIndex(index), None).await?;
+        let (statement, _) = SignedStatement::parse(&bytes).map_err(Failure::service)?;
+        let digest = statement.payload_digest();
+        let payload = client.public_payload(digest).await?;
+        if let Ok(Payload::Genesis(genesis)) = Payload::parse(&payload, false)
+            && (index == 0 || genesis.succeeds().is_some_and(|it| it.new_keys().is_some()))
+        {
+            keys.push(genesis.body().service_key.public_key.0);
+            keys.push(genesis.body().receipt_key.public_key.0);
+        }
+        let file = statement_path(out, LeafIndex(index), kind);
+        write(&file, &bytes)?;
+        let payload_file = out.join("payloads").join(format!("{digest}.json"));
+        write(&payload_file, &payload)?;
+        written.extend([file, payload_file]);
+    }
+    write(&out.join("keys.cbor"), &encode_key_set(&keys))?;
+    Ok(written)
+}
+
+/// Where a payload is kept.
+pub fn payload_path(out: &Path, payload: &Payload) -> PathBuf {
+    out.join("payloads").join(format!("{}.json", Hash::of(&payload.to_bytes())))
+}
+
+/// Signs and registers it, keeps what proves it below `out`, and verifies that it does. Answers with
+/// its place and the file of the transparent statement.
+///
+/// # Errors
+/// A [`Failure`] if the service refuses, or what it answers does not verify.
+pub async fn register(
+    client: &Client,
+    subject: Subject,
+    payload: &Payload,
+    out: &Path,
+) -> Result<(Registered, PathBuf), Failure> {
+    let issued_at = SystemClock.now().timestamp();
+    let statement = sign(client.signer()?, client.origin(), subject, issued_at, payload)?;
+    let payload_file = payload_path(out, payload);
+    write(&payload_file, &payload.to_bytes())?;
+    let attachments = Attachments { payload: Some(payload.to_bytes()), ..Attachments::default() };
+    let whole = attachments.encode(&statement).map_err(Failure::usage)?;
+    let registered = client.register(whole).await.inspect_err(|failure| {
+        // What was refused is in no log, and beside evidence it would be in the way. Without an
+        // answer it may be in the log, and then only this file opens it.
+        if failure.code() == REFUSED {
+            let _left = std::fs::remove_file(&payload_file);
+        }
+    })?;
+    let (index, kind) = (LeafIndex(registered.index), payload.kind().as_str());
+    let file = keep_statement(client, index, kind, &statement, out).await?;
+    let mut held = write_context(client, out).await?;
+    held.extend([file.clone(), payload_file]);
+    require_verified(held, client.pin()?)?;
+    Ok((registered, file))
+}

@@ -1,0 +1,168 @@
+//! The steps before signing. They are separate so that an interactive client can ask its questions between them.
+
+use attestry_client::{Client, failure::Failure};
+use attestry_drafting::interview::{
+    declare::ScanFacts, earlier::Newest, questions::Interview, replies::Checked,
+    report::SearchReport,
+};
+use attestry_platform::{
+    entropy::{OsEntropy, random_bytes},
+    keys::Signer as _,
+};
+use attestry_policy::clauses::ClauseCatalogue;
+use attestry_scrub::RuleSet;
+
+use super::{
+    Submission,
+    draft::{self, Draft, Prepared},
+    files::LocalFile,
+    findings::{self, CheckedScan},
+    history::newest_about,
+    resume::Resumed,
+};
+use crate::{
+    Error, Event, Progress,
+    answers::Answers,
+    scan::{files::is_plan, record::CopyRecord, setup::fetch_rules},
+    selection::LeftOut,
+    signing::preview::{Preview, catalogue},
+};
+
+/// A submission whose files are selected, with the service's clause texts and scanner rules.
+pub struct Preparation<'a> {
+    client: &'a Client,
+    pub(super) submission: &'a Submission,
+    pub(super) progress: &'a Progress,
+    pub(super) answers: Option<Answers>,
+    pub(super) rules: RuleSet,
+    pub(super) copies: CopyRecord,
+    /// The statements that an amendment supersedes.
+    pub amends: Option<Newest>,
+    /// The clause texts in force.
+    pub catalogue: ClauseCatalogue,
+    /// The files of the request and of the deliverable.
+    pub files: [Vec<LocalFile>; 2],
+    /// The files that were left out.
+    pub left_out: LeftOut,
+}
+
+impl<'a> Preparation<'a> {
+    /// Selects the files. Without `answers`, the statements come from an interview.
+    pub async fn begin(
+        client: &'a Client,
+        submission: &'a Submission,
+        answers: Option<&Answers>,
+        progress: &'a Progress,
+    ) -> Result<Self, Error> {
+        let amends = match submission.amend {
+            Some(id) => Some(newest_about(client, id).await?),
+            None => None,
+        };
+        let (catalogue, rules) = (catalogue(client).await?, fetch_rules(client).await?);
+        let mut left_out = LeftOut::default();
+        let files = draft::select_files(submission, answers.is_none(), &mut left_out)?;
+        submission.selection.report(&left_out, progress);
+        let all = || files.iter().flatten().take_while(|_| progress.check().is_ok());
+        if let Some(plan) = all().find(|file| is_plan(&file.path)) {
+            return Err(Failure::usage(format!(
+                "{} is an anonymization plan, which holds the original values; move it out of \
+                 the submission",
+                plan.path.display()
+            ))
+            .into());
+        }
+        let copies = CopyRecord::of_files(all().map(|file| (file.path.as_path(), file.size)));
+        let answers = answers.map(|it| it.clone().with_removals(&copies.done.removed));
+        progress.check()?;
+        Ok(Self {
+            client,
+            submission,
+            progress,
+            answers,
+            rules,
+            copies,
+            amends,
+            catalogue,
+            files,
+            left_out,
+        })
+    }
+
+    /// What an earlier run signed in the same directory, if it equals this run. `None` if this run has to sign.
+    pub async fn resume(&self) -> Result<Option<Prepared>, Error> {
+        let issuer = self.client.signer()?.public_key().thumbprint();
+        let Some((mut signed, manifests)) =
+            Prepared::read(&self.submission.out, issuer, self.client.origin())?
+        else {
+            self.client.require_clock()?;
+            return Ok(None);
+        };
+        let sides = draft::hash_sides(&self.files, self.progress)?;
+        let resumed = Resumed::read(self.client, self, &signed).await?;
+        resumed.require_unchanged(&manifests, &sides)?;
+        resumed.require_current()?;
+        if self.answers.is_some() {
+            resumed.require_accepted(&self.scan(None)?.accepted)?;
+        }
+        self.progress.emit(Event::Resumed(signed.id));
+        signed.sources.extend(sides.into_iter().flat_map(|side| side.sources));
+        Ok(Some(signed))
+    }
+
+    /// Scans the files, also for the name of the employer or client. Each blocking finding must be accepted.
+    pub fn scan(&self, party: Option<&str>) -> Result<CheckedScan, Error> {
+        findings::scan_and_check(self, party)
+    }
+
+    /// Resumes, or scans and signs the statements of the answers file.
+    pub async fn sign_answers(
+        &self,
+        approve: impl FnOnce(&Preview<'_>) -> Result<(), Failure>,
+    ) -> Result<Prepared, Error> {
+        if let Some(signed) = self.resume().await? {
+            return Ok(signed);
+        }
+        let answers =
+            self.answers.as_ref().ok_or_else(|| Failure::usage("no answers were given"))?;
+        let draft = Draft::new(self, &self.scan(None)?, |context, sides| {
+            answers.statements(context, sides, salt)
+        })?;
+        self.sign(draft, approve).await
+    }
+
+    /// Builds the statements from the replies to an interview.
+    pub fn draft_replies(
+        &self,
+        scan: &CheckedScan,
+        interview: &Interview,
+        replies: &Checked,
+    ) -> Result<Draft, Error> {
+        let report = SearchReport::parse(scan.report()).map_err(Failure::usage)?;
+        let facts = ScanFacts {
+            removed: self.copies.done.removed.clone(),
+            channels: report.channels(&Vec::from_iter(self.copies.done.cleaned.iter().copied())),
+        };
+        Ok(Draft::new(self, scan, |context, sides| {
+            interview.statements((replies, &facts), context, sides, salt)
+        })?)
+    }
+
+    /// Signs a draft that has no banned file and that `approve` accepts, and saves it.
+    pub async fn sign(
+        &self,
+        draft: Draft,
+        approve: impl FnOnce(&Preview<'_>) -> Result<(), Failure>,
+    ) -> Result<Prepared, Error> {
+        let (client, out) = (self.client, &self.submission.out);
+        draft.refuse_banned(client).await?;
+        let preview = Preview::new(&draft.payloads, &self.catalogue)?.in_program_of(client).await;
+        approve(&preview)?;
+        self.progress.check()?;
+        preview.keep_texts(out)?;
+        Ok(draft.sign(client.signer()?, client.origin(), out)?)
+    }
+}
+
+fn salt() -> [u8; 32] {
+    random_bytes(&OsEntropy)
+}

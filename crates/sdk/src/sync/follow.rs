@@ -1,0 +1,145 @@
+//! Reads log entries up to a trusted checkpoint, and keeps the state file.
+
+use std::{fs::File, io, path::Path};
+
+use attestry_client::{Client, failure::Failure};
+use attestry_platform::keys::file::create_private_directory;
+use attestry_proof::log::{tile::parse_bundle, trust::TrustedCheckpoint};
+use attestry_verify::follow::{FollowError, Follower, Published};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+
+/// Requests under way at once.
+pub const REQUESTS_AT_ONCE: usize = 8;
+/// How often, and after which pause, a checkpoint that is behind the log is fetched again.
+pub const CHECKPOINT_RETRIES: usize = 12;
+pub const CHECKPOINT_RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(250);
+
+/// Writes what is known of a log, as a whole or not at all: cut short, it would begin again from nothing.
+pub fn save_state(path: &Path, known: &Follower) -> Result<(), Failure> {
+    replace_file(path, |file| known.write(file))
+}
+
+/// Replaces a file atomically.
+pub fn replace_file(
+    path: &Path,
+    write: impl FnOnce(&File) -> io::Result<()>,
+) -> Result<(), Failure> {
+    let unusable = |error: io::Error| Failure::usage(format!("{}: {error}", path.display()));
+    let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty());
+    folder.map_or(Ok(()), create_private_directory).map_err(unusable)?;
+    // Beside its place, under a name that nobody has, and for its owner alone.
+    let folder = folder.unwrap_or_else(|| Path::new("."));
+    let fresh = tempfile::Builder::new().prefix(".attestry-").suffix(".state").tempfile_in(folder);
+    let fresh = fresh.map_err(unusable)?;
+    write(fresh.as_file()).map_err(unusable)?;
+    fresh.as_file().sync_all().map_err(unusable)?;
+    fresh.persist(path).map_err(|error| unusable(error.error))?;
+    Ok(())
+}
+
+/// What is known of a log; nothing before the first time.
+pub fn read_state(path: &Path, client: &Client) -> Result<Follower, Failure> {
+    let unusable =
+        |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
+    match File::open(path) {
+        Ok(file) => {
+            let known = Follower::read(file).map_err(|error| unusable(&error))?;
+            Ok(known.continued_in(client.pin()?.policy().lineage()))
+        }
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {
+            Ok(Follower::new(client.pin()?.origin()))
+        }
+        Err(error) => Err(unusable(&error)),
+    }
+}
+
+/// Reads everything from what is known up to the newest checkpoint.
+pub async fn follow_log(
+    client: &Client,
+    known: Follower,
+) -> Result<(Follower, TrustedCheckpoint), Failure> {
+    follow_until(client, known, |known| known.key_ends().is_some()).await
+}
+
+/// As [`follow_log`]. A state from an earlier version that lacks something is rebuilt from entry 0.
+pub(super) async fn follow_until(
+    client: &Client,
+    known: Follower,
+    is_full: fn(&Follower) -> bool,
+) -> Result<(Follower, TrustedCheckpoint), Failure> {
+    let lineage = client.pin()?.policy().lineage();
+    let known = known.continued_in(lineage);
+    let (note, trusted) = trusted_checkpoint(client, &known).await?;
+    let mut known = read_to(client, known, (&note, &trusted), |_| Ok(())).await?;
+    if !is_full(&known) {
+        let nothing = Follower::new(known.origin()).continued_in(lineage);
+        known = read_to(client, nothing, (&note, &trusted), |_| Ok(())).await?;
+    }
+    Ok((known, trusted))
+}
+
+/// The newest checkpoint that meets the trust policy, with its signed note.
+pub async fn trusted_checkpoint(
+    client: &Client,
+    known: &Follower,
+) -> Result<(Vec<u8>, TrustedCheckpoint), Failure> {
+    let policy = client.pin()?.policy();
+    let note = client.checkpoint_for(policy, known.size()).await?;
+    let trusted = policy.evaluate(&note);
+    let trusted = trusted.map_err(|error| Failure::refused(format!("the checkpoint: {error}")))?;
+    Ok((note, trusted))
+}
+
+/// Reads everything from what is known up to a checkpoint, and checks it against that. `copy` gets each bundle
+/// and payload in order.
+pub(super) async fn read_to(
+    client: &Client,
+    mut known: Follower,
+    (note, trusted): (&[u8], &TrustedCheckpoint),
+    mut copy: impl FnMut(&[u8]) -> Result<(), Failure>,
+) -> Result<Follower, Failure> {
+    let refused = |error: FollowError| Failure::refused(error.to_string());
+    let bundles = known.bundles_to(trusted).map_err(refused)?;
+    let mut bundles = stream::iter(bundles)
+        .map(|id| async move { Ok::<_, Failure>((id, client.entry_bundle(id).await?)) })
+        .buffered(REQUESTS_AT_ONCE);
+    while let Some((id, bytes)) = bundles.try_next().await? {
+        copy(&bytes)?;
+        let entries = parse_bundle(&bytes, id.width).map_err(Failure::refused)?;
+        let published = known.take(id, &entries).map_err(refused)?;
+        let payloads = Vec::from_iter(
+            published.iter().map(|entry: &Published| client.public_payload(entry.payload_digest())),
+        );
+        let payloads: Vec<Vec<u8>> =
+            stream::iter(payloads).buffered(REQUESTS_AT_ONCE).try_collect().await?;
+        for (said, payload) in published.iter().zip(&payloads) {
+            known.hear(said, payload).map_err(refused)?;
+            copy(payload)?;
+        }
+    }
+    known.settle(note, client.pin()?.policy()).map_err(refused)?;
+    Ok(known)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn what_is_kept_of_one_log_touches_no_other_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let at = |name: &str| folder.path().join(name);
+        fs::write(at("log.new"), "mine").unwrap();
+        for name in ["log.a", "log.b", "log.a"] {
+            save_state(&at(name), &Follower::new(name)).unwrap();
+        }
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 3);
+        assert_eq!(fs::read(at("log.new")).unwrap(), b"mine");
+        for name in ["log.a", "log.b"] {
+            let kept = Follower::read(File::open(at(name)).unwrap()).unwrap();
+            assert_eq!(kept.origin(), name);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Following a log, to learn which submissions are suspended or recalled.
+//!
+//! Every new entry is checked against a trusted checkpoint. A service can therefore neither hide a withdrawal that it logged
+//! nor rewrite its history.
+
+#[doc(hidden)]
+pub mod follow;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io::{self, BufWriter, Write as _},
+    path::Path,
+};
+
+use attestry_client::{Client, failure::Failure};
+use attestry_proof::{
+    log::trust::TrustedCheckpoint,
+    payload::{fields::Timestamp, recall::Disposition, withdrawal::Purpose},
+};
+use attestry_verify::follow::{Follower, Word, export};
+use serde::Serialize;
+use uuid::Uuid;
+
+use self::follow::{
+    CHECKPOINT_RETRIES, CHECKPOINT_RETRY_DELAY, follow_until, read_state, read_to, save_state,
+    trusted_checkpoint,
+};
+use crate::{Error, Progress};
+
+/// What the log says now.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Synced {
+    /// The log size that was known before.
+    pub from: u64,
+    /// The log size that is known now.
+    pub size: u64,
+    /// The submissions whose status changed in between.
+    pub changed: BTreeMap<Uuid, StatusChange>,
+    /// How many submissions are not cleared for the purpose.
+    pub not_usable: usize,
+    /// Submissions to stop using and to preserve.
+    pub suspended: Vec<Uuid>,
+    /// Submissions to delete.
+    pub recalled: Vec<Uuid>,
+    /// When a witness last cosigned the checkpoint. Without one, nothing proves that it is recent.
+    pub witnessed_at: Option<Timestamp>,
+}
+
+/// A submission's new status.
+#[derive(Debug, Serialize)]
+#[serde(transparent)]
+#[non_exhaustive]
+pub struct StatusChange {
+    /// The status and its log index.
+    pub status: Word,
+    /// What to do with copies, and the purposes of the releases to which that applies.
+    #[serde(skip)]
+    pub dispositions: BTreeMap<Disposition, Vec<Purpose>>,
+}
+
+/// Reads the new entries into the file `state`, which is created on the first call. The result counts submissions that are
+/// not cleared for `purpose`, or without one, for any purpose.
+///
+/// # Errors
+/// An unusable state file, or a log that does not extend it. The file is then unchanged.
+pub async fn sync(
+    client: &Client,
+    state: &Path,
+    purpose: Option<Purpose>,
+    progress: &Progress,
+) -> Result<Synced, Error> {
+    let before = read_state(state, client)?;
+    let from = before.size().0;
+    let (known, trusted) = progress.cancellable(catch_up(client, before)).await?;
+    save_state(state, &known)?;
+    let statuses = known.words();
+    let change = |(id, status): (&Uuid, &Word)| {
+        let with_purposes = |disposition| {
+            let applies =
+                |purpose: &Purpose| known.disposition(*id, *purpose, 0) == Some(disposition);
+            (disposition, Purpose::ALL.iter().copied().filter(applies).collect())
+        };
+        let dispositions =
+            dispositions(&known, *id, purpose).into_iter().map(with_purposes).collect();
+        (*id, StatusChange { status: *status, dispositions })
+    };
+    let having = |disposition| {
+        statuses
+            .keys()
+            .copied()
+            .filter(|id| dispositions(&known, *id, purpose).contains(&disposition))
+            .collect()
+    };
+    Ok(Synced {
+        from,
+        size: known.size().0,
+        changed: statuses.iter().filter(|(_, status)| status.index >= from).map(change).collect(),
+        not_usable: statuses.values().filter(|status| !status.allows(purpose)).count(),
+        suspended: having(Disposition::Suspended),
+        recalled: having(Disposition::Recalled),
+        witnessed_at: witnessed_at(&trusted),
+    })
+}
+
+async fn catch_up(
+    client: &Client,
+    before: Follower,
+) -> Result<(Follower, TrustedCheckpoint), Error> {
+    let is_full = |known: &Follower| known.key_ends().is_some() && known.lists_subjects();
+    let logged = client.about().await?.size;
+    let (mut known, mut trusted) = follow_until(client, before, is_full).await?;
+    // The checkpoint follows the log by up to a second. Witnesses take longer, and are not waited for.
+    for _ in 0..CHECKPOINT_RETRIES {
+        if known.size().0 >= logged || client.pin()?.policy().asks_for_witnesses() {
+            break;
+        }
+        tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
+        (known, trusted) = follow_until(client, known, is_full).await?;
+    }
+    Ok((known, trusted))
+}
+
+/// Writes all entries and their checkpoint to the new file `out`, for an outside party's verifier. Returns the log size.
+///
+/// # Errors
+/// A file that exists or cannot be written, or a log that does not verify.
+pub async fn export_log(client: &Client, out: &Path, progress: &Progress) -> Result<u64, Error> {
+    let unusable = |error: io::Error| Failure::usage(format!("{}: {error}", out.display()));
+    if out.exists() {
+        return Err(
+            unusable(io::Error::other("it already exists and will not be overwritten")).into()
+        );
+    }
+    let folder = out.parent().filter(|parent| !parent.as_os_str().is_empty());
+    let folder = folder.unwrap_or_else(|| Path::new("."));
+    let fresh = tempfile::Builder::new().prefix(".attestry-").tempfile_in(folder);
+    let fresh = fresh.map_err(unusable)?;
+    let size = progress
+        .cancellable(async {
+            let (pin, mut file) = (client.pin()?, BufWriter::new(fresh.as_file()));
+            let lineage = pin.policy().lineage();
+            let nothing = Follower::new(pin.origin()).continued_in(lineage).without_subjects();
+            let (note, trusted) = trusted_checkpoint(client, &nothing).await?;
+            export::write_start(&mut file, lineage, &note).map_err(unusable)?;
+            let copy = |bytes: &[u8]| export::write_frame(&mut file, bytes).map_err(unusable);
+            let known = read_to(client, nothing, (&note, &trusted), copy).await?;
+            file.flush().map_err(unusable)?;
+            Ok(known.size().0)
+        })
+        .await?;
+    fresh.as_file().sync_all().map_err(unusable)?;
+    fresh.persist_noclobber(out).map_err(|error| unusable(error.error))?;
+    Ok(size)
+}
+
+/// What holds for copies of a submission from its earliest releases, for one purpose or for any. A purpose that it is
+/// merely not cleared for counts as suspended only if it was asked about, or if none is cleared.
+fn dispositions(known: &Follower, id: Uuid, purpose: Option<Purpose>) -> BTreeSet<Disposition> {
+    let is_usable = known.words().get(&id).is_some_and(|word| word.allows(purpose));
+    let purposes = Purpose::ALL.iter().filter(|it| purpose.is_none_or(|asked| asked == **it));
+    let found = purposes.filter_map(|purpose| known.disposition(id, *purpose, 0));
+    found.filter(|it| *it == Disposition::Recalled || !is_usable).collect()
+}
+
+/// When the last witness cosigned the checkpoint: a service may serve the same one again and again.
+fn witnessed_at(trusted: &TrustedCheckpoint) -> Option<Timestamp> {
+    let newest = trusted.cosigners().iter().map(|cosigner| cosigner.timestamp).max()?;
+    i64::try_from(newest).ok().and_then(Timestamp::from_unix_seconds)
+}

@@ -1,0 +1,122 @@
+//! Recording that a run used a release, so that a claimant can be told where work went.
+
+pub use attestry_drafting::uses::named_members;
+pub use attestry_proof::payload::consumer::{RunKind, UsedMembers};
+
+use std::path::Path;
+
+use attestry_api::releases::uses::UseInfo;
+use attestry_client::{Client, failure::Failure};
+use attestry_platform::keys::Signer as _;
+use attestry_proof::payload::{
+    consumer::Use,
+    fields::{Digest, SubmissionId, Timestamp},
+};
+
+use crate::{
+    Error, Event, Progress,
+    scan::files::sha256_of,
+    signing::{Logged, SigningOptions},
+    statements::parse_field,
+};
+
+/// An evaluation or training run.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Run<'a> {
+    /// The consumer's name for it.
+    pub name: &'a str,
+    /// Evaluation or training.
+    pub kind: RunKind,
+    /// The model that was evaluated or trained.
+    pub model: &'a str,
+    /// A file of results. Only its SHA-256 is recorded.
+    pub results: Option<&'a Path>,
+    /// The submissions that it used.
+    pub members: UsedMembers,
+    /// When it used them; now if unset.
+    pub used_at: Option<Timestamp>,
+}
+
+impl<'a> Run<'a> {
+    /// A run that uses a whole release now.
+    #[must_use]
+    pub const fn new(name: &'a str, kind: RunKind, model: &'a str) -> Self {
+        Self { name, kind, model, results: None, members: UsedMembers::All, used_at: None }
+    }
+}
+
+/// A usage record in the log.
+#[derive(Debug)]
+pub enum RecordedUse {
+    /// This call signed it.
+    New(Logged),
+    /// The same key had already recorded the same use.
+    Existing(UseInfo),
+}
+
+impl RecordedUse {
+    /// Its log index.
+    #[must_use]
+    pub const fn index(&self) -> u64 {
+        match self {
+            Self::New(logged) => logged.registered.index,
+            Self::Existing(used) => used.index,
+        }
+    }
+}
+
+/// Signs that a run used a release. Repeating the call records nothing new.
+///
+/// # Errors
+/// An unusable name or results file, or a refusal.
+pub async fn record_use(
+    client: &Client,
+    program: &str,
+    version: &str,
+    run: Run<'_>,
+    signing: &SigningOptions,
+    progress: &Progress,
+) -> Result<RecordedUse, Error> {
+    let hash = |file: &Path| {
+        sha256_of(file).map_err(|error| Failure::usage(format!("{}: {error}", file.display())))
+    };
+    let results = run.results.map(hash).transpose()?.map(Digest);
+    progress
+        .cancellable(async {
+            let release = client.release(program, version).await?;
+            let body = Use {
+                release: SubmissionId(release.id),
+                stated: parse_field("the release", &release.leaf)?,
+                run: parse_field("--run", run.name)?,
+                kind: run.kind,
+                model: parse_field("--model", run.model)?,
+                used_at: run.used_at.map_or_else(crate::signing::now, Ok)?,
+                results,
+                members: run.members,
+            };
+            if let Some(existing) = find_recorded(client, &body).await? {
+                return Ok(RecordedUse::Existing(existing));
+            }
+            let logged = signing.sign(client, body).await?;
+            progress.emit(Event::Logged(&logged));
+            Ok(RecordedUse::New(logged))
+        })
+        .await
+}
+
+/// The same use by this key, if it was stated before.
+async fn find_recorded(client: &Client, body: &Use) -> Result<Option<UseInfo>, Failure> {
+    let own = client.signer()?.public_key().thumbprint().to_string();
+    let named = body.members.named();
+    let only = (!named.is_empty()).then(|| named.iter().map(|id| id.0).collect::<Vec<_>>());
+    let results = body.results.map(|digest| digest.to_string());
+    let same = |used: &UseInfo| {
+        used.key == own
+            && used.release.id == body.release.0
+            && used.kind == body.kind.as_str()
+            && used.model == body.model.as_str()
+            && (&used.results, &used.only) == (&results, &only)
+    };
+    Ok(client.uses(body.run.as_str()).await?.into_iter().find(same))
+}

@@ -1,0 +1,17 @@
+//! Terminal output for the command line, the demo and the benchmarks. This crate is internal.
+
+#![forbid(unsafe_code)]
+
+mod capture;
+mod output;
+mod progress;
+mod reports;
+mod runtime;
+
+pub use self::{
+    capture::{Outcome, capture, captured},
+    output::{Output, plain},
+    progress::{set_progress_note, show_event, show_progress},
+    reports::{describe_release, describe_use, print_decision, print_lineage},
+    runtime::{block_on, stop_signal},
+};

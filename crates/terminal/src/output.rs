@@ -1,0 +1,110 @@
+//! What commands print: text for people, one JSON object for programs, errors that say what to do
+//! next.
+
+use std::{
+    fmt::Display,
+    io::{IsTerminal as _, Write as _},
+    process::ExitCode,
+};
+
+use attestry_client::failure::Failure;
+use serde::Serialize;
+
+use crate::capture::capture;
+
+/// Where a command prints.
+#[derive(Clone, Copy, Debug)]
+pub struct Output {
+    json: bool,
+    color: bool,
+}
+
+impl Output {
+    /// Colour only on a terminal, and not if `NO_COLOR` is set.
+    #[must_use]
+    pub fn new(json: bool) -> Self {
+        let color = std::io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none();
+        Self { json, color: color && !json }
+    }
+
+    /// Whether JSON was asked for.
+    #[must_use]
+    pub const fn is_json(&self) -> bool {
+        self.json
+    }
+
+    /// Whether colours are on.
+    #[must_use]
+    pub const fn has_color(&self) -> bool {
+        self.color
+    }
+
+    /// A line for people; nothing in JSON mode.
+    pub fn line(&self, text: impl Display) {
+        if !self.json {
+            print(&format!("{text}\n"));
+        }
+    }
+
+    /// A name and a number with so many decimals, in columns.
+    pub fn row(&self, name: &str, number: impl Display, decimals: usize) {
+        self.line(format_args!("  {name:<44}{number:>14.decimals$}"));
+    }
+
+    /// A line of good news.
+    pub fn good(&self, text: impl Display) {
+        self.line(format_args!("{} {text}", self.paint("✓", 32)));
+    }
+
+    /// A warning on standard error, in JSON mode too.
+    #[doc(hidden)]
+    pub fn caution(&self, text: impl Display) {
+        if !capture(|outcome| outcome.warnings.push(text.to_string())) {
+            let _gone = writeln!(std::io::stderr().lock(), "{} {text}", self.paint("warning:", 33));
+        }
+    }
+
+    /// A heading.
+    pub fn heading(&self, text: impl Display) {
+        self.line(format_args!("\n{}", self.paint(&text.to_string(), 1)));
+    }
+
+    /// The result, in JSON mode only.
+    pub fn json(&self, value: &impl Serialize) {
+        if self.json && !capture(|outcome| outcome.result = serde_json::to_value(value).ok()) {
+            let text = serde_json::to_string_pretty(value)
+                .unwrap_or_else(|error| format!("{{\"error\":\"{error}\"}}"));
+            print(&format!("{text}\n"));
+        }
+    }
+
+    /// Text in an ANSI style, if colours are on.
+    #[must_use]
+    pub fn paint(&self, text: &str, style: u8) -> String {
+        if self.color { format!("\u{1b}[{style}m{text}\u{1b}[0m") } else { text.to_owned() }
+    }
+
+    /// Prints a failure to standard error, in JSON mode as an object on standard output too.
+    pub fn fail(&self, failure: &Failure) -> ExitCode {
+        if self.json {
+            self.json(
+                &serde_json::json!({ "error": failure.to_string(), "exit_code": failure.code() }),
+            );
+        } else {
+            let mut stderr = std::io::stderr().lock();
+            let _gone = writeln!(stderr, "error: {failure}");
+        }
+        ExitCode::from(failure.code())
+    }
+}
+
+/// Prints; a reader that went away is no error of ours.
+fn print(text: &str) {
+    let mut stdout = std::io::stdout().lock();
+    let _gone = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
+}
+
+/// Removes control characters.
+pub fn plain(text: &str) -> String {
+    text.chars().filter(|letter| !letter.is_control()).collect()
+}

@@ -1,0 +1,52 @@
+//! Results that both the commands and the demo print.
+
+use attestry_api::{
+    clearance::ClearAnswer,
+    releases::uses::{LineageInfo, ReleaseLineage, ReleaseName, UseInfo},
+};
+
+use crate::output::{Output, plain};
+
+/// One decision, in lines.
+pub fn print_decision(decision: &ClearAnswer, output: &Output) {
+    let rules = decision.deciding.join(", ");
+    let (purpose, index) = (&decision.purpose, decision.registered.index);
+    if decision.granted {
+        output.good(format_args!("cleared for {purpose}: entry {index} (rule: {rules})"));
+    } else {
+        output.line(format_args!("✗ not cleared for {purpose}: entry {index} (rule: {rules})"));
+        // The code `other` adds nothing to the rule's name.
+        if decision.missing.iter().any(|reason| reason != "other") {
+            output.line(format_args!("  reason codes: {}", decision.missing.join(", ")));
+        }
+    }
+}
+
+/// A submission with its releases and runs, in lines.
+pub fn print_lineage(lineage: &LineageInfo, output: &Output) {
+    output.heading(format_args!("submission {}", lineage.submission));
+    if lineage.releases.is_empty() {
+        output.line("  it is not in any release");
+    }
+    for ReleaseLineage { release, arrivals } in &lineage.releases {
+        output.line(format_args!("  → {}", describe_release(release)));
+        for arrival in arrivals {
+            let (key, index) = (&arrival.key, arrival.index);
+            output.line(format_args!("      received and verified by {key}, entry {index}"));
+        }
+        for used in lineage.uses.iter().filter(|used| used.release == *release) {
+            output.line(format_args!("      → {}", describe_use(used)));
+        }
+    }
+}
+
+pub fn describe_release(release: &ReleaseName) -> String {
+    let ReleaseName { program, version, purpose, .. } = release;
+    format!("release {version} of {program}, for {purpose}")
+}
+
+/// A use, in a line.
+pub fn describe_use(used: &UseInfo) -> String {
+    let UseInfo { run, kind, model, used_at, key, index, .. } = used;
+    format!("run {}: {kind} of {}, {used_at}, by {key}, entry {index}", plain(run), plain(model))
+}
