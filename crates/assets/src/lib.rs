@@ -1,4 +1,4 @@
-//! Files built into the program, so that one binary is enough. The folders are links, which `cargo package` follows.
+//! Files embedded in the binary to make it self-contained. The folders are links, which `cargo package` follows.
 
 #![forbid(unsafe_code)]
 

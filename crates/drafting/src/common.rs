@@ -40,7 +40,7 @@ pub fn is_common(path: &str) -> bool {
     let path = path.to_lowercase();
     let (folders, name) = path.rsplit_once('/').unwrap_or(("", &path));
     let mut folders = folders.split('/');
-    // Of git's own files only a pack is distinctive. A loose object may hold a license, under no telling name.
+    // Of git's own files only a pack is distinctive. A loose object may be a license, named by its hash.
     let is_git = folders.clone().any(|folder| folder.ends_with(".git")) && !name.ends_with(".pack");
     let is_hook = name.ends_with(".sample") && folders.clone().next_back() == Some("hooks");
     let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
@@ -73,7 +73,7 @@ mod tests {
     use super::is_common;
 
     #[test]
-    fn what_every_repository_has_is_common_and_the_work_is_not() {
+    fn boilerplate_is_common_and_the_work_is_not() {
         for path in [
             "repo/.git/hooks/fsmonitor-watchman.sample",
             "tool.git/objects/26/1eeb9e9f8b2b4b0d119366dda99c6fd7d35c64",

@@ -1,5 +1,5 @@
-//! What statements by people have besides what they say: the text in force, answers to its clauses,
-//! consent to the electronic form. Programs and pages fill it in with this; people sign it.
+//! Builds the envelopes of statements that people sign: the current clause text, the answers to its clauses, and
+//! consent to electronic signatures.
 
 use attestry_policy::clauses::{ClauseCatalogue, ClauseText};
 use attestry_proof::{
@@ -23,7 +23,7 @@ pub const DEFAULT_LOCALE: &str = "en";
 /// Clause set of the disclosures for electronic signatures.
 const ESIGN_SET: &str = "e-sign";
 
-/// Why an envelope cannot be filled in.
+/// Why an envelope cannot be built.
 #[derive(Debug, thiserror::Error)]
 pub enum EnvelopeError {
     /// No text in this language.
@@ -37,9 +37,9 @@ pub enum EnvelopeError {
     /// An exception to a clause that the text does not have.
     #[error("{clause}: the clauses are {known}")]
     UnknownClause {
-        /// What was named.
+        /// The unknown clause.
         clause: String,
-        /// What there is.
+        /// The valid clauses.
         known: String,
     },
     /// An identifier that statements cannot carry.
@@ -47,7 +47,7 @@ pub enum EnvelopeError {
     Name(#[from] ValueError),
 }
 
-/// The text of a set that is shown now.
+/// The current text of a clause set.
 ///
 /// # Errors
 /// [`EnvelopeError::NoText`].
@@ -73,7 +73,7 @@ pub fn reference(text: &ClauseText) -> Result<ClauseReference, EnvelopeError> {
     })
 }
 
-/// Yes to each clause of a text, but to those that are named with what differs.
+/// Answers yes to every clause that is not in `exceptions`.
 ///
 /// # Errors
 /// [`EnvelopeError::UnknownClause`], [`EnvelopeError::Name`].
@@ -97,7 +97,7 @@ pub fn answers(
     clauses.iter().map(answer).collect()
 }
 
-/// Consent to the electronic form, under the current disclosures.
+/// Consent to electronic signatures, under the current disclosures.
 ///
 /// # Errors
 /// As [`text`].
@@ -112,16 +112,16 @@ pub fn electronic_signature(
     })
 }
 
-/// What somebody in an office signs besides what they say.
+/// Envelope inputs for a signer in an official role.
 #[derive(Clone, Copy, Debug)]
 pub struct Office<'a> {
     /// Texts in force.
     pub catalogue: &'a ClauseCatalogue,
     /// Language of the texts.
     pub locale: &'a str,
-    /// The role in which they speak.
+    /// The signer's role.
     pub capacity: MemberRole,
-    /// Clauses that are not answered yes, with what differs.
+    /// Clauses with an exception, and its text.
     pub exceptions: &'a [(String, Passage)],
     /// Now.
     pub stated_at: Timestamp,
@@ -145,10 +145,10 @@ impl Office<'_> {
     }
 }
 
-/// A part of this program, as payloads name it.
+/// A tool name with this crate's version.
 ///
 /// # Errors
-/// [`EnvelopeError::Name`] for a name that is no line.
+/// [`EnvelopeError::Name`] if it is not a valid [`Line`].
 pub fn tool(name: &str) -> Result<Tool, EnvelopeError> {
     Ok(Tool { name: Line::new(name)?, version: Line::new(env!("CARGO_PKG_VERSION"))? })
 }

@@ -8,20 +8,19 @@ use attestry_scrub::{RuleError, RuleSet, Severity};
 /// Severity from which a finding has to be removed, or accepted with a reason.
 pub const THRESHOLD: Severity = Severity::High;
 
-/// Folder of the rules that files are searched by.
+/// Folder of the scanner rules in a bundle.
 pub const SCAN_FOLDER: &str = "scrub/";
 
 /// A policy file: its path with `/` between names, and its bytes.
 pub type PolicyFileBytes = (String, Vec<u8>);
 
-/// Rules are known by their names within their folder, so that a folder of them alone gives the same
-/// digest.
+/// Loads the scanner rules. Names are relative to their folder, so that a standalone copy has the same digest.
 ///
 /// # Errors
 /// [`RuleError`], with the file and rule of the first fault.
 pub fn load_scan_rules(files: &[PolicyFileBytes]) -> Result<RuleSet, RuleError> {
     let named = scan_files(files);
-    // Most bundles differ in other files, and trying every example takes a while.
+    // Cached: most bundles differ in other files, and testing every example is slow.
     static LAST: Mutex<Option<(Hash, RuleSet)>> = Mutex::new(None);
     let parts = named.iter().flat_map(|(name, bytes)| [name.as_bytes(), bytes]);
     let digests: Vec<u8> = parts.flat_map(|part| Hash::of(part).0).collect();

@@ -6,10 +6,10 @@ use attestry_proof::payload::{
     text::ValueError,
 };
 
-/// Why a text names nothing that a run can have used.
+/// Why a list of submissions is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NamedError {
-    /// A line is no id.
+    /// A line is not an ID.
     #[error("line {line}: {reason}")]
     Line {
         /// Counted from 1.
@@ -17,7 +17,7 @@ pub enum NamedError {
         /// What is wrong with it.
         reason: ValueError,
     },
-    /// There is no id.
+    /// The list is empty.
     #[error("it lists no submissions")]
     Nothing,
     /// More than fit into a statement.
@@ -31,7 +31,7 @@ pub enum NamedError {
     },
 }
 
-/// Reads which submissions a run used: ids, a line each.
+/// Parses the submissions that a run used, one ID per line.
 ///
 /// # Errors
 /// [`NamedError`].

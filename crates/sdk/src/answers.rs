@@ -11,10 +11,10 @@ use toml::{
 
 pub use attestry_drafting::interview::Answers;
 
-/// Most bytes of an answers file.
+/// Size limit of an answers file.
 pub const MAX_ANSWERS_BYTES: usize = 1 << 20;
 
-/// Why a file holds no answers.
+/// Why an answers file is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
     /// Too many bytes.
@@ -22,7 +22,7 @@ pub enum FileError {
     TooLarge {
         /// Bytes found.
         found: usize,
-        /// Most bytes allowed.
+        /// The limit in bytes.
         limit: usize,
     },
     /// Not TOML, or not of the form of docs/samples/answers.example.toml.
@@ -109,24 +109,24 @@ mod tests {
 
     const EXAMPLE: &str = include_str!("../../../docs/samples/answers.example.toml");
 
-    fn fault(from: &str, to: &str) -> String {
+    fn parse_error(from: &str, to: &str) -> String {
         assert!(EXAMPLE.contains(from), "{from}");
         parse(&EXAMPLE.replacen(from, to, 1)).unwrap_err().to_string()
     }
 
     #[test]
-    fn what_is_no_answer_is_named() {
+    fn errors_name_the_invalid_answer() {
         parse(EXAMPLE).unwrap();
-        let missing = fault("authorship_percent = 100\n", "");
+        let missing = parse_error("authorship_percent = 100\n", "");
         assert!(missing.contains("authorship_percent"), "{missing}");
-        let unknown = fault("locale = \"en\"", "locale = \"en\"\nhidden = 1");
+        let unknown = parse_error("locale = \"en\"", "locale = \"en\"\nhidden = 1");
         assert!(unknown.contains("hidden"), "{unknown}");
-        let typo = fault("authorship = \"yes\"", "authorship = \"yess\"");
+        let typo = parse_error("authorship = \"yes\"", "authorship = \"yess\"");
         assert!(typo.contains("\"exception\""), "{typo}");
     }
 
     #[test]
-    fn answers_are_read_as_people_write_and_save_them() {
+    fn bare_dates_and_editor_encodings_are_accepted() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("answers.toml");
         let of = |bytes: &[u8]| {

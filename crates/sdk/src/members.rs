@@ -27,7 +27,7 @@ pub struct Enrollment {
 /// Splits an invitation link into the service's URL and the code.
 ///
 /// # Errors
-/// A text that is no invitation link.
+/// Text that is not an invitation link.
 pub fn parse_link(link: &str) -> Result<(&str, &str), Error> {
     const FORM: &str =
         "the link must look like https://log.example.com/enroll#CODE; quote it in a shell";

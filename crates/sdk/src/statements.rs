@@ -34,7 +34,7 @@ use crate::{
     submit::newest_about,
 };
 
-/// Reads a text of a payload, or says which option it is unusable in.
+/// Parses a payload field. The error names `option`.
 pub fn parse_field<T: std::str::FromStr<Err: std::fmt::Display>>(
     option: &str,
     text: &str,
@@ -42,15 +42,15 @@ pub fn parse_field<T: std::str::FromStr<Err: std::fmt::Display>>(
     text.parse().map_err(|error| Failure::usage(format!("{option} {text}: {error}")))
 }
 
-/// What a review says, besides what it rests on.
+/// A reviewer's decision.
 pub struct ReviewDecision {
-    /// Why it is sent back; accepted if there is none.
+    /// Reasons for sending the work back; empty to accept.
     pub reasons: Vec<SendBackReason>,
-    /// Findings that may stay.
+    /// Accepted findings.
     pub findings: Vec<ReviewedFinding>,
 }
 
-/// Fills in a review that rests on everything that counts now.
+/// Drafts a review of the current attestations.
 pub async fn draft_review(
     client: &Client,
     catalogue: &ClauseCatalogue,
@@ -73,7 +73,7 @@ pub async fn draft_review(
     Ok(Official::new(salt, envelope, body).map_err(Failure::usage)?.into())
 }
 
-/// Fills in a withdrawal: who the signer is comes from what was attested before.
+/// Drafts a withdrawal, with the signer's details from an earlier attestation.
 pub async fn draft_withdrawal(
     client: &Client,
     catalogue: &ClauseCatalogue,
@@ -120,19 +120,19 @@ pub async fn draft_withdrawal(
     payload.without_answers(&unanswered.split(' ').collect::<Vec<_>>()).map_err(Failure::usage)
 }
 
-/// What an officer decides, besides what follows from where the case is.
+/// An officer's input to a case step.
 pub struct StepDecision<'a> {
     pub to: CaseState,
     pub reason: Name,
-    /// What whoever is told may read.
+    /// Text that notified parties may read.
     pub statement: Option<Passage>,
-    /// What the case concerns from now on; as before if there is none.
+    /// The new list of affected content; unchanged if empty.
     pub lines: Vec<String>,
     pub evidence: Vec<Digest>,
     pub ground: Option<&'a str>,
 }
 
-/// Fills in a step from where the case is.
+/// Drafts a step from the case's current state.
 ///
 /// # Errors
 /// A [`Failure`] if the service refuses the list, or does not show the case.
@@ -150,16 +150,16 @@ pub async fn next_step(
         to,
         ground: parse_field("--ground", ground.unwrap_or(&shown.ground))?,
         reason,
-        concerned: named(client, case, lines).await?,
+        concerned: store_case_list(client, case, lines).await?,
         evidence,
         statement,
     })
 }
 
-/// Fills in the agreement to the decision that a case is at.
+/// Drafts the approval of a case's current decision.
 ///
 /// # Errors
-/// A [`Failure`] if nobody has named what the case concerns.
+/// A [`Failure`] if no affected content has been identified.
 pub fn case_approval(shown: &CaseDetails, note: Option<Passage>) -> Result<CaseApproval, Failure> {
     let list = shown.list.as_ref();
     let list = list.ok_or_else(|| {
@@ -179,7 +179,7 @@ pub fn digest(hex: &str) -> Result<Digest, Failure> {
     Hash::from_hex(hex).map(Digest).ok_or_else(unusable)
 }
 
-/// What whoever accepts an agreement signs.
+/// Drafts the acceptance of a data use agreement.
 pub fn agreement_acceptance(agreement: &AgreementInfo) -> Result<AgreementAccepted, Failure> {
     Ok(AgreementAccepted {
         subject: SubmissionId(agreement.number),
@@ -189,7 +189,7 @@ pub fn agreement_acceptance(agreement: &AgreementInfo) -> Result<AgreementAccept
     })
 }
 
-/// What is stated of a release that verified.
+/// Drafts the receipt for a verified release.
 pub fn release_receipt(report: &Report) -> Result<ReleaseReceived, Failure> {
     let [release] = &report.releases[..] else {
         let found = report.releases.len();
@@ -211,7 +211,7 @@ pub fn release_receipt(report: &Report) -> Result<ReleaseReceived, Failure> {
     })
 }
 
-/// The path that a pack is fetched by, but for the purpose.
+/// The request path of an audit pack, without the purpose.
 pub fn pack_path(subject: Uuid, natives: bool, reader: Option<&str>, at: Option<u64>) -> String {
     let mut path = format!("/api/v1/submissions/{subject}/pack?natives={natives}");
     if let Some(reader) = reader {
@@ -224,7 +224,7 @@ pub fn pack_path(subject: Uuid, natives: bool, reader: Option<&str>, at: Option<
     path
 }
 
-async fn named(
+async fn store_case_list(
     client: &Client,
     case: Uuid,
     lines: Vec<String>,

@@ -1,4 +1,4 @@
-//! Recording that a run used a release, so that a claimant can be told where work went.
+//! Recording that a run used a release, so that lineage can be reported to a claimant.
 
 pub use attestry_drafting::uses::named_members;
 pub use attestry_proof::payload::consumer::{RunKind, UsedMembers};
@@ -105,7 +105,7 @@ pub async fn record_use(
         .await
 }
 
-/// The same use by this key, if it was stated before.
+/// This key's earlier record of the same use, if any.
 async fn find_recorded(client: &Client, body: &Use) -> Result<Option<UseInfo>, Failure> {
     let own = client.signer()?.public_key().thumbprint().to_string();
     let named = body.members.named();

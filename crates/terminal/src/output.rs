@@ -46,12 +46,12 @@ impl Output {
         }
     }
 
-    /// A name and a number with so many decimals, in columns.
+    /// Prints a name and a number in columns.
     pub fn row(&self, name: &str, number: impl Display, decimals: usize) {
         self.line(format_args!("  {name:<44}{number:>14.decimals$}"));
     }
 
-    /// A line of good news.
+    /// Prints a success line.
     pub fn good(&self, text: impl Display) {
         self.line(format_args!("{} {text}", self.paint("✓", 32)));
     }
@@ -98,7 +98,7 @@ impl Output {
     }
 }
 
-/// Prints; a reader that went away is no error of ours.
+/// Prints, ignoring errors such as a broken pipe.
 fn print(text: &str) {
     let mut stdout = std::io::stdout().lock();
     let _gone = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());

@@ -7,7 +7,7 @@ use attestry_api::{
 
 use crate::output::{Output, plain};
 
-/// One decision, in lines.
+/// Prints a clearance decision.
 pub fn print_decision(decision: &ClearAnswer, output: &Output) {
     let rules = decision.deciding.join(", ");
     let (purpose, index) = (&decision.purpose, decision.registered.index);
@@ -22,7 +22,7 @@ pub fn print_decision(decision: &ClearAnswer, output: &Output) {
     }
 }
 
-/// A submission with its releases and runs, in lines.
+/// Prints a submission's releases and runs.
 pub fn print_lineage(lineage: &LineageInfo, output: &Output) {
     output.heading(format_args!("submission {}", lineage.submission));
     if lineage.releases.is_empty() {
@@ -45,7 +45,7 @@ pub fn describe_release(release: &ReleaseName) -> String {
     format!("release {version} of {program}, for {purpose}")
 }
 
-/// A use, in a line.
+/// A usage record on one line.
 pub fn describe_use(used: &UseInfo) -> String {
     let UseInfo { run, kind, model, used_at, key, index, .. } = used;
     format!("run {}: {kind} of {}, {used_at}, by {key}, entry {index}", plain(run), plain(model))

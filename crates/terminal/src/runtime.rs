@@ -21,8 +21,8 @@ fn run_boxed(future: LocalBoxFuture<'_, Result<(), Failure>>) -> Result<(), Fail
         .block_on(future)
 }
 
-/// SIGINT or SIGTERM. They are caught from this call on, not only once the future is polled: whoever reads the
-/// announcement may ask to stop at once.
+/// Resolves on SIGINT or SIGTERM. Handlers are installed by this call, not on the first poll, because a signal may
+/// immediately follow the startup message.
 #[cfg(unix)]
 pub fn stop_signal() -> Result<impl Future<Output = ()> + Send, Failure> {
     use tokio::signal::unix::{SignalKind, signal};

@@ -1,5 +1,4 @@
-//! Certification and time-stamping authorities made by OpenSSL in a folder of their own. The tests of
-//! the service use them too.
+//! Certificate and time-stamping authorities for tests, created by OpenSSL in a temporary folder.
 
 use std::fs;
 use std::path::PathBuf;
@@ -8,9 +7,9 @@ use std::process::{Command, Output};
 use attestry_timestamp::{Certificate, Response, request};
 use tempfile::TempDir;
 
-/// What is stamped in every test.
+/// The message imprint of every test.
 pub const IMPRINT: [u8; 32] = [0x5a; 32];
-/// The highest bit is set, so that the number needs a sign.
+/// The high bit is set, so DER needs a leading zero byte.
 pub const NONCE: [u8; 16] = [0xc3; 16];
 
 pub const STAMPS: &str = "extendedKeyUsage=critical,timeStamping\n";
@@ -53,7 +52,7 @@ pub enum Key {
     P521,
 }
 
-/// How a certificate is made.
+/// Certificate parameters.
 #[derive(Clone, Copy)]
 pub struct Wanted<'a> {
     pub name: &'a str,
@@ -62,25 +61,25 @@ pub struct Wanted<'a> {
     pub extensions: &'a str,
     /// First and last second, as `YYYYMMDDhhmmssZ`.
     pub validity: (&'a str, &'a str),
-    /// More arguments for the one that issues it.
+    /// Extra OpenSSL arguments for issuing it.
     pub arguments: &'a [&'a str],
 }
 
 impl<'a> Wanted<'a> {
-    /// On P-256, valid for longer than anybody runs this.
+    /// A P-256 certificate, valid from 2020 to 2100.
     pub const fn new(name: &'a str, issuer: &'a str, extensions: &'a str) -> Self {
         let validity = ("20200101000000Z", "21000101000000Z");
         Self { name, issuer, key: Key::P256, extensions, validity, arguments: &[] }
     }
 }
 
-/// A folder with keys (`NAME.key`), certificates (`NAME.pem`) and what OpenSSL keeps beside them.
+/// A folder with keys (`NAME.key`), certificates (`NAME.pem`) and OpenSSL's state.
 pub struct Workshop {
     folder: TempDir,
 }
 
 impl Workshop {
-    /// With a root authority named `root`, and `stamper`, which it lets stamp.
+    /// Creates the root CA `root` and its time-stamping authority `stamper`.
     pub fn new() -> Self {
         Self::with_keys(Key::P256, Key::P256)
     }
@@ -122,7 +121,7 @@ impl Workshop {
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
-    /// Makes a key and a certificate for it; whose issuer is itself, signs itself.
+    /// Creates a key and its certificate, self-signed if it is its own issuer.
     pub fn issue(&self, wanted: Wanted<'_>) {
         let name = wanted.name;
         let (key, certificate) = (format!("{name}.key"), format!("{name}.pem"));
@@ -160,12 +159,12 @@ impl Workshop {
         Certificate::parse_pem(&text).expect("a certificate").remove(0)
     }
 
-    /// What `signer` answers to our request; `arguments` are more of them for OpenSSL.
+    /// The response of `signer` to the standard request, with extra OpenSSL `arguments`.
     pub fn answer(&self, signer: &str, arguments: &[&str]) -> Vec<u8> {
         self.reply(signer, &request(&IMPRINT, &NONCE), arguments)
     }
 
-    /// What `signer` answers to a request.
+    /// The response of `signer` to a request.
     pub fn reply(&self, signer: &str, query: &[u8], arguments: &[&str]) -> Vec<u8> {
         self.write("query", query);
         let (key, certificate) = (format!("{signer}.key"), format!("{signer}.pem"));

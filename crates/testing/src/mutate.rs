@@ -3,7 +3,7 @@
 /// Longer inputs are cut, so that rounds stay short.
 const MAX_INPUT_BYTES: usize = 64 << 10;
 
-/// Bytes at which formats change their mind: CBOR heads, text separators, extremes.
+/// Bytes that are significant to parsers: CBOR heads, text separators, extremes.
 const INTERESTING: [u8; 24] = [
     0x00, 0x01, 0x17, 0x18, 0x19, 0x1b, 0x20, 0x40, 0x58, 0x5f, 0x7f, 0x80, 0x84, 0x9f, 0xa0, 0xbf,
     0xd2, 0xf6, 0xfb, 0xff, b'\n', b' ', b'+', b'"',

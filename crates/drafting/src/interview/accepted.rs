@@ -8,12 +8,12 @@ use attestry_proof::payload::{
     text::{Line, MAX_PASSAGE_CHARS, Passage},
 };
 
-/// What stands for a rule in the case of content that was not read.
+/// Pseudo-rule for content that was not scanned.
 pub const NOT_READ: &str = "not-read";
 
 const GROUP_PREFIX: &str = "all:";
 
-/// Most bytes of reasons, which leaves room for the rest of the statement.
+/// Size limit of all reasons, leaving room for the rest of the statement.
 const REASONS_BYTES_MAX: usize = 40 << 10;
 
 /// The reasons are too long or too varied for one statement.
@@ -80,7 +80,7 @@ fn fits<'e>(entries: impl ExactSizeIterator<Item = &'e AcceptedFinding>) -> bool
         && entries.map(|entry| entry.reason.as_str().len()).sum::<usize>() <= REASONS_BYTES_MAX
 }
 
-/// Reasons, one on each line of as few passages as they fit into.
+/// Packs reasons into passages, one per line.
 fn passages(reasons: Vec<String>) -> Vec<String> {
     let mut passages: Vec<String> = Vec::new();
     for reason in reasons {

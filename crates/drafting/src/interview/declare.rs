@@ -49,7 +49,7 @@ impl Interview {
         sides: &[&Manifest],
         mut salt: impl FnMut() -> [u8; 32],
     ) -> Result<Vec<Payload>, AnswersError> {
-        let said = Said(checked.replies());
+        let said = BodyBuilder(checked.replies());
         let locale = self.texts().first().map_or("", ClauseText::locale);
         let notice = |set| -> Result<Value, AnswersError> {
             Ok(json!({ "shown": reference(envelopes::text(context.catalogue, set, locale)?)? }))
@@ -113,9 +113,9 @@ pub fn with_originals(
 }
 
 /// Checked answers. A question that was not asked gives `null`, which schema 2 reads as omitted.
-struct Said<'a>(&'a Replies);
+struct BodyBuilder<'a>(&'a Replies);
 
-impl Said<'_> {
+impl BodyBuilder<'_> {
     fn get(&self, id: &str) -> Option<&str> {
         Some(self.0.get(id)).filter(|value| !value.is_empty())
     }

@@ -1,5 +1,4 @@
-//! Stating something anew: what was said before about a submission, what takes the place of it, and the
-//! answers that it came of.
+//! Amendments: finds the attestations to supersede, and recovers the answers behind them.
 
 use std::collections::BTreeMap;
 
@@ -20,8 +19,7 @@ use uuid::Uuid;
 
 use super::Notice;
 
-/// What a contractor stated last about a submission: of each kind, and about each side for lists of
-/// files.
+/// A submission's newest attestation of each kind, and newest manifest of each side.
 #[derive(Clone, Debug)]
 pub struct Newest {
     /// The submission.
@@ -31,13 +29,13 @@ pub struct Newest {
 }
 
 impl Newest {
-    /// About this submission, before anything was stated.
+    /// An empty history for this submission.
     #[must_use]
     pub const fn about(submission: Uuid) -> Self {
         Self { submission, leaves: Vec::new(), originals: None }
     }
 
-    /// Takes in a statement; they come in the order of the log. What is not made anew does not count.
+    /// Adds a statement; call it in log order. Ignores kinds that an amendment does not supersede.
     pub fn add(&mut self, kind: StatementKind, side: Option<Role>, leaf: Hash) {
         if kind.is_contractor() && kind != StatementKind::Withdrawal {
             self.leaves.retain(|(known, _)| *known != (kind, side));
@@ -67,21 +65,21 @@ impl Newest {
         }
     }
 
-    /// All leaf hashes, in the order of the log.
+    /// All leaf hashes, in log order.
     #[must_use]
     pub fn leaves(&self) -> Vec<Digest> {
         self.leaves.iter().map(|(_, leaf)| *leaf).collect()
     }
 
-    /// The leaf hash of the statement of this kind, and about this side for a list of files.
+    /// The leaf hash of the statement of this kind and, for a manifest, side.
     #[must_use]
     pub fn of(&self, kind: StatementKind, side: Option<Role>) -> Option<Digest> {
         self.leaves.iter().find(|(known, _)| *known == (kind, side)).map(|(_, leaf)| *leaf)
     }
 }
 
-/// The answers that statements came of, in the form in which [`super::Answers`] are read, as far as
-/// these say them. Clauses whose text changed since have none.
+/// Recovers the answers that statements record, in the format of [`super::Answers`]. Omits clauses whose text has
+/// changed.
 #[must_use]
 pub fn answers_of(said: &[Payload], catalogue: &ClauseCatalogue) -> Value {
     let mut answers = Map::new();
@@ -122,7 +120,7 @@ const fn notice(is_shown: bool) -> Notice {
     if is_shown { Notice::Shown } else { Notice::NotApplicable }
 }
 
-/// Whether the clauses that were answered are those that are asked now.
+/// Whether the answered clause text is still current.
 fn is_current(envelope: &Envelope, catalogue: &ClauseCatalogue) -> bool {
     let answered = &envelope.clauses;
     let text = catalogue.current(answered.set.as_str(), answered.locale.as_str());
@@ -137,7 +135,7 @@ fn replies(answers: &[ClauseAnswer]) -> Value {
     answers.iter().map(|said| (said.clause.to_string(), reply(said))).collect()
 }
 
-/// What only one kind of statement says.
+/// The answers specific to one kind.
 fn section(payload: &Payload) -> Option<Value> {
     Some(match payload {
         Payload::OwnWork(said) => json!(said.body()),
@@ -186,7 +184,7 @@ mod tests {
     };
 
     #[test]
-    fn what_was_said_last_is_replaced_of_each_kind_and_side() {
+    fn the_newest_statement_of_each_kind_and_side_is_kept() {
         let mut newest = Newest::about(Uuid::from_u128(7));
         let leaf = |number: u8| Hash::of(&[number]);
         newest.add(StatementKind::Manifest, Some(Role::Request), leaf(1));
@@ -204,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn statements_give_the_answers_that_they_came_of() {
+    fn answers_round_trip_through_statements() {
         for (name, text) in samples() {
             let answers: Answers = toml::from_str(&text).unwrap();
             let said = attested(&answers, &commitments()).unwrap();
@@ -214,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn clauses_that_read_differently_now_are_answered_anew() {
+    fn answers_to_changed_clauses_are_dropped() {
         let (_, text) = samples().remove(0);
         let answers: Answers = toml::from_str(&text).unwrap();
         let mut said = attested(&answers, &commitments()).unwrap();

@@ -125,10 +125,10 @@ struct ClauseReply {
     text: Option<Passage>,
 }
 
-/// Leaf hash of what was said before and is said anew: by kind, and by side for a manifest.
+/// Looks up the leaf hash of a superseded statement: by kind, and by side for a manifest.
 pub type Earlier<'a> = &'a dyn Fn(StatementKind, Option<Role>) -> Option<Digest>;
 
-/// The facts that answers are joined with.
+/// Payload inputs other than the answers.
 #[derive(Clone, Copy)]
 pub struct Context<'a> {
     /// The submission.
@@ -137,22 +137,22 @@ pub struct Context<'a> {
     pub manifests: &'a [ManifestCommitment],
     /// The texts that are shown.
     pub catalogue: &'a ClauseCatalogue,
-    /// How the files were searched.
+    /// How the files were scanned.
     pub scan: &'a Scan,
-    /// What the search found and is left in place.
+    /// The accepted findings.
     pub accepted: &'a [AcceptedFinding],
     /// Now.
     pub now: Timestamp,
-    /// The program that the signer uses.
+    /// The signer's tool.
     pub tool: &'a Tool,
-    /// What each statement takes the place of.
+    /// What each statement supersedes.
     pub earlier: Earlier<'a>,
 }
 
-/// Why answers make no payloads.
+/// Why payloads cannot be built.
 #[derive(Debug, thiserror::Error)]
 pub enum AnswersError {
-    /// A question that has to be answered is not.
+    /// A required answer is missing.
     #[error("[{section}] does not answer `{key}`; add a line for it")]
     Unanswered {
         /// Section of the answers.
@@ -170,13 +170,13 @@ pub enum AnswersError {
         /// The clause.
         clause: String,
     },
-    /// No text in the language wanted, or one that a payload cannot name.
+    /// No text in this language, or one that a payload cannot cite.
     #[error("{0}; set the language with `locale`")]
     Text(#[from] EnvelopeError),
     /// A clause whose identifier a payload cannot carry.
     #[error("the clause catalog contains an identifier that is not valid in a statement: {0}")]
     Catalogue(#[from] ValueError),
-    /// The submission has no deliverable to speak about.
+    /// The submission has no deliverable.
     #[error("the submission has no deliverable manifest")]
     NoDeliverable,
     /// The answers contradict each other or break a rule of their statement.
@@ -190,19 +190,19 @@ pub enum AnswersError {
 }
 
 impl Answers {
-    /// What is said of each hidden channel.
+    /// The answer for each hidden channel.
     #[must_use]
     pub const fn hidden_channels(&self) -> &BTreeMap<HiddenChannel, ChannelResult> {
         &self.redaction_check.hidden_channels
     }
 
-    /// Findings that are left in place.
+    /// The accepted findings.
     #[must_use]
     pub fn accepted_findings(&self) -> &[AcceptedFinding] {
         &self.redaction_check.accepted_findings
     }
 
-    /// The same with the removals that a tool counted. They take the place of typed ones of the same category.
+    /// Adds the removals that a tool counted, replacing manual entries of the same category.
     #[must_use]
     pub fn with_removals(mut self, counted: &[Removal]) -> Self {
         let removed = &mut self.redaction_check.removed;
@@ -384,7 +384,7 @@ impl Answers {
     }
 }
 
-/// By hand, since an untagged enum would not say which words are allowed.
+/// Not derived: an untagged enum's error would not list the valid values.
 impl<'de> Deserialize<'de> for ClauseReply {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
@@ -447,7 +447,7 @@ pub(crate) mod tests {
         ClauseCatalogue::parse(&borrowed).unwrap()
     }
 
-    fn by_reading() -> Scan {
+    fn manual_scan() -> Scan {
         Scan::Manual("Read from end to end.".parse().unwrap())
     }
 
@@ -476,7 +476,7 @@ pub(crate) mod tests {
             subject: Uuid::from_u128(7),
             manifests,
             catalogue: &catalogue,
-            scan: &by_reading(),
+            scan: &manual_scan(),
             accepted: &[],
             now: Timestamp::from_unix_seconds(1_772_366_400).unwrap(),
             tool: &tool,
@@ -517,7 +517,7 @@ pub(crate) mod tests {
         }
     }
 
-    /// Answers that come with the program, by the path of the file.
+    /// Path and text of each sample answers file.
     pub(crate) fn samples() -> Vec<(String, String)> {
         let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/samples");
         let paths = std::fs::read_dir(root).unwrap().map(|entry| entry.unwrap().path());
@@ -554,7 +554,7 @@ pub(crate) mod tests {
             subject: Uuid::from_u128(7),
             manifests: &[ManifestCommitment::of(&deliverable)],
             catalogue: &catalogue,
-            scan: &by_reading(),
+            scan: &manual_scan(),
             accepted: &[],
             now: Timestamp::from_unix_seconds(0).unwrap(),
             tool: &tool,
@@ -569,7 +569,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn what_is_missing_is_named() {
+    fn errors_name_the_missing_answer() {
         let error = fault("nda = \"none\"\n", "").to_string();
         assert!(error.contains("[nda-check.agreements]") && error.contains("`nda`"), "{error}");
         let error = fault("tracked-changes = \"removed\"\n", "").to_string();
@@ -581,7 +581,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn what_is_unknown_or_contradictory_is_refused() {
+    fn unknown_or_contradictory_answers_are_refused() {
         let unknown = fault("authorship = \"yes\"\n", "authorship = \"yes\"\npay = \"yes\"\n");
         assert!(matches!(
             unknown,

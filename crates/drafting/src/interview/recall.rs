@@ -1,4 +1,4 @@
-//! The answers that signed statements hold: the reverse of `declare`. It also reads schema 1, as far as that answers today's
+//! Recovers answers from signed statements: the reverse of `declare`. It also reads schema 1, where that maps to the
 //! questions without loss.
 
 use attestry_proof::payload::{
@@ -54,7 +54,7 @@ pub fn replies_of<'a>(said: impl IntoIterator<Item = &'a Payload>) -> Replies {
 #[derive(Default)]
 struct Reader {
     replies: Replies,
-    /// Members that the current payload omits.
+    /// Fields that the current payload omits.
     unanswered: Vec<&'static str>,
     bodies: usize,
 }

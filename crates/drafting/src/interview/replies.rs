@@ -1,4 +1,4 @@
-//! Answers to the questions of an [`Interview`], and what is wrong with them.
+//! Answers to the questions of an [`Interview`], and their validation.
 
 use std::collections::BTreeMap;
 
@@ -91,7 +91,7 @@ pub struct Fault {
 pub struct Checked(Replies);
 
 impl Checked {
-    /// The answers to the questions that apply, in their standard spelling.
+    /// The normalized answers to the questions that apply.
     #[must_use]
     pub const fn replies(&self) -> &Replies {
         &self.0
@@ -126,7 +126,7 @@ impl Interview {
 }
 
 impl Question {
-    /// An answer in its standard spelling, given the answers to the questions before it.
+    /// Validates and normalizes an answer, given the earlier ones.
     ///
     /// # Errors
     /// The [`Problem`].

@@ -1,5 +1,5 @@
-//! What the report of a search means for whoever signs: what is in the way, what is left in place for a
-//! reason, and in which hidden places something was found.
+//! Interprets a scan report for the signer: blocking findings, accepted findings, and the hidden channels that have
+//! findings.
 
 use std::collections::BTreeMap;
 
@@ -22,8 +22,8 @@ use serde::Deserialize;
 use super::accepted;
 use crate::scan_rules::THRESHOLD;
 
-/// Where in files each hidden place is that a `redaction-check` speaks of.
-const PLACES: [(HiddenChannel, &[Channel]); 12] = [
+/// The scanner channels for each hidden channel of a `redaction-check`.
+const HIDDEN_CHANNELS: [(HiddenChannel, &[Channel]); 12] = [
     (
         HiddenChannel::TrackedChanges,
         &[Channel::TrackedDeletion, Channel::TrackedInsertion, Channel::TrackedChange],
@@ -60,28 +60,28 @@ const PLACES: [(HiddenChannel, &[Channel]); 12] = [
     (HiddenChannel::NotebookOutputs, &[Channel::Output]),
 ];
 
-/// Why a report is none to sign by.
+/// Why a report prevents signing.
 #[derive(Debug, thiserror::Error)]
 pub enum ReportError {
-    /// Not a report of a search, or one of a later form.
+    /// Not a scan report, or one in a newer format.
     #[error("this is not a scan report: {0}")]
     Form(#[from] serde_json::Error),
-    /// It says what somebody's own words found, which the service could not find again.
+    /// It used a private deny list, so the service could not reproduce it.
     #[error("the scan report was created with a custom deny list; scan again without it")]
     DenyList,
-    /// A file was not searched, or is not what it was.
+    /// A file was not scanned, or has changed.
     #[error("{name} is not in the scan report, or has changed since; scan again")]
     Unsearched {
         /// Name of the file.
         name: String,
     },
-    /// Findings are in the way.
+    /// Blocking findings remain.
     #[error("{found} findings must be redacted, or kept with a reason")]
     Open {
         /// How many.
         found: usize,
     },
-    /// The reasons for what is left in place do not fit into a statement.
+    /// The reasons for accepted findings do not fit into a statement.
     #[error(
         "the reasons for keeping {found} findings do not fit into the {limit} entries of an attestation; \
          give findings of the same kind the same, shorter reason"
@@ -89,20 +89,20 @@ pub enum ReportError {
     TooMany {
         /// How many.
         found: usize,
-        /// Most allowed.
+        /// The limit.
         limit: usize,
     },
-    /// Somebody says that there is nothing where something was found.
+    /// A channel with findings is declared empty.
     #[error("you answered {result} for {channel}, but the scan has findings there")]
     Contradiction {
-        /// The hidden place.
+        /// The hidden channel.
         channel: HiddenChannel,
-        /// What was said of it.
+        /// The declared result.
         result: ChannelResult,
     },
 }
 
-/// A report, as far as statements speak of it.
+/// The parts of a scan report that statements use.
 #[derive(Debug)]
 pub struct SearchReport {
     sha256: Hash,
@@ -160,7 +160,7 @@ impl SearchReport {
         }
     }
 
-    /// The search, as a `redaction-check` names it.
+    /// The scan, as a `redaction-check` cites it.
     #[must_use]
     pub fn scan(&self) -> Scan {
         let Says { tool, version, rules_digest, .. } = &self.says;
@@ -171,23 +171,22 @@ impl SearchReport {
         }
     }
 
-    /// Requires that every file of these lists was searched as it is.
+    /// Requires that every listed file was scanned with its current content.
     ///
     /// # Errors
     /// [`ReportError::Unsearched`].
     pub fn require_files(&self, sides: &[&Manifest]) -> Result<(), ReportError> {
         let inputs = self.says.inputs.iter();
-        let searched: std::collections::BTreeSet<(&str, Hash)> =
+        let scanned: std::collections::BTreeSet<(&str, Hash)> =
             inputs.filter_map(|input| Some((input.name.as_str(), input.sha256?.0))).collect();
         let mut files = sides.iter().flat_map(|side| side.files());
-        match files.find(|file| !searched.contains(&(file.path.as_str(), file.sha256))) {
+        match files.find(|file| !scanned.contains(&(file.path.as_str(), file.sha256))) {
             Some(file) => Err(ReportError::Unsearched { name: file.path.clone() }),
             None => Ok(()),
         }
     }
 
-    /// What is left in place: everything that is in the way, by its id in `reasons`. Reasons for
-    /// what is not in the way count for nothing.
+    /// Accepts each blocking finding with the reason under its ID in `reasons`. Other reasons are ignored.
     ///
     /// # Errors
     /// [`ReportError::Open`], [`ReportError::TooMany`].
@@ -215,7 +214,7 @@ impl SearchReport {
             .map_err(|error| ReportError::TooMany { found: error.found, limit })
     }
 
-    /// Each id that needs a decision, with its rule and category.
+    /// Each ID that needs a decision, with its rule and category.
     #[doc(hidden)]
     pub fn blocking(&self) -> impl Iterator<Item = (&Line, &str, RedactionCategory)> {
         let Says { findings, not_read, .. } = &self.says;
@@ -245,11 +244,10 @@ impl SearchReport {
                 ChannelResult::Clean
             }
         };
-        PLACES.iter().map(|(place, channels)| (*place, result(channels))).collect()
+        HIDDEN_CHANNELS.iter().map(|(place, channels)| (*place, result(channels))).collect()
     }
 
-    /// Requires that nobody says of a hidden place that nothing is in it where something was found,
-    /// however harmless.
+    /// Requires that no hidden channel with a finding, of any severity, is declared empty.
     ///
     /// # Errors
     /// [`ReportError::Contradiction`].
@@ -265,7 +263,7 @@ impl SearchReport {
     }
 }
 
-/// The category of a finding in the words of a `redaction-check`.
+/// The `redaction-check` category of a finding.
 #[must_use]
 pub fn category_of(category: Category, rule: &str) -> RedactionCategory {
     match category {
@@ -287,8 +285,7 @@ pub fn category_of(category: Category, rule: &str) -> RedactionCategory {
     }
 }
 
-/// Where something was found, however harmless, nobody says that there is nothing: the hidden place, and what
-/// is said of it, if somebody does.
+/// The hidden channel and declared result that a finding in `found_in` contradicts, whatever its severity.
 #[must_use]
 pub fn denied(
     found_in: Channel,
@@ -299,18 +296,21 @@ pub fn denied(
     Some((place, result))
 }
 
-/// The hidden place that a finding is in, in the words of a `redaction-check`.
+/// The hidden channel that a scanner channel belongs to.
 fn hidden_channel(channel: Channel) -> Option<HiddenChannel> {
-    PLACES.iter().find(|(_, channels)| channels.contains(&channel)).map(|(place, _)| *place)
+    HIDDEN_CHANNELS
+        .iter()
+        .find(|(_, channels)| channels.contains(&channel))
+        .map(|(place, _)| *place)
 }
 
-/// Where in files a hidden place is.
+/// The scanner channels of a hidden channel.
 #[must_use]
 pub fn channels_of(place: HiddenChannel) -> &'static [Channel] {
-    PLACES.iter().find(|(known, _)| *known == place).map_or(&[], |(_, channels)| channels)
+    HIDDEN_CHANNELS.iter().find(|(known, _)| *known == place).map_or(&[], |(_, channels)| channels)
 }
 
-/// Whether this says of a hidden place that nothing is in it.
+/// Whether this result declares a hidden channel empty.
 #[must_use]
 pub fn denies(result: ChannelResult) -> bool {
     [ChannelResult::Clean, ChannelResult::NotApplicable, ChannelResult::Removed].contains(&result)
@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_in_the_way_needs_a_reason_each() {
+    fn each_blocking_finding_needs_a_reason() {
         let bytes = report(&[("key.txt", KEY), ("mail.txt", "Please write it.\n")]);
         let read = SearchReport::parse(&bytes).unwrap();
         let none = BTreeMap::new();
@@ -365,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn a_report_is_about_the_files_as_they_were_searched() {
+    fn files_must_match_the_scan_report() {
         let read = SearchReport::parse(&report(&[("mail.txt", "Please.\n")])).unwrap();
         assert!(read.require_files(&[&listed("mail.txt", "Please.\n")]).is_ok());
         for (name, text) in [("mail.txt", "Please!\n"), ("letter.txt", "Please.\n")] {
@@ -376,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_denies_what_was_found_however_harmless() {
+    fn a_channel_with_any_finding_cannot_be_declared_empty() {
         let finding = json!({
             "id": "f-1", "rule": "notes", "category": Category::PersonalData,
             "severity": Severity::Low, "location": { "channel": Channel::Notes },
@@ -397,7 +397,7 @@ mod tests {
     }
 
     #[test]
-    fn each_hidden_place_is_somewhere_in_files() {
+    fn each_hidden_channel_has_scanner_channels() {
         for place in HiddenChannel::ALL {
             let channels = channels_of(*place);
             assert!(!channels.is_empty(), "{place}");

@@ -1,4 +1,4 @@
-//! The questions of an interview and their answers in words, for the submit page, the command line and audit reports.
+//! Localized text of interview questions and answers, for the submit page, the command line and audit reports.
 
 use std::{collections::HashMap, sync::LazyLock};
 
@@ -20,7 +20,7 @@ fn messages(source: &'static str) -> Messages {
     lines.filter_map(|line| line.split_once(" = ")).collect()
 }
 
-/// Puts an interview into words.
+/// Localizes an interview.
 #[derive(Clone, Copy)]
 pub struct Wording<'a> {
     messages: &'static Messages,
@@ -35,13 +35,13 @@ pub struct Row {
     pub section: Section,
     /// ID of the question.
     pub question: String,
-    /// The question in a few words.
+    /// The question's short label.
     pub label: String,
     /// The answer.
     pub value: String,
 }
 
-/// What a question is about, where several questions share their words.
+/// A question's subject, since several questions can share a message.
 enum About<'q> {
     Itself(&'q str),
     Agreement(&'q str),
@@ -87,7 +87,7 @@ impl<'a> Wording<'a> {
         self.messages.get(id).map(|text| (*text).to_owned())
     }
 
-    fn say(&self, id: &str) -> String {
+    fn message(&self, id: &str) -> String {
         self.find(id).unwrap_or_else(|| id.to_owned())
     }
 
@@ -95,9 +95,9 @@ impl<'a> Wording<'a> {
     #[must_use]
     pub fn label(&self, question: &Question) -> String {
         match About::of(question) {
-            About::Itself(id) => self.say(&format!("q-{id}")),
+            About::Itself(id) => self.message(&format!("q-{id}")),
             About::Agreement(_) => {
-                self.say("q-agreement").replace("{ $name }", &self.short_label(question))
+                self.message("q-agreement").replace("{ $name }", &self.short_label(question))
             }
             About::Clause(clause) => self.clause_title(clause),
         }
@@ -105,8 +105,8 @@ impl<'a> Wording<'a> {
 
     fn short_label(&self, question: &Question) -> String {
         match About::of(question) {
-            About::Itself(id) => self.say(&format!("q-{id}-short")),
-            About::Agreement(kind) => self.say(&format!("a-agreements-{kind}")),
+            About::Itself(id) => self.message(&format!("q-{id}-short")),
+            About::Agreement(kind) => self.message(&format!("a-agreements-{kind}")),
             About::Clause(clause) => self.clause_title(clause),
         }
     }

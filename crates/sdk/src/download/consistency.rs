@@ -1,5 +1,5 @@
-//! Parts of a release that came at different times, each under a checkpoint of its own: proofs that the newest one
-//! continues those before it. So witnesses who signed the newest vouch for every part.
+//! Consistency proofs from the checkpoints of earlier downloads to the newest one. With them, cosignatures on the
+//! newest checkpoint cover every part of the release.
 
 use std::{fs, io, path::Path};
 
@@ -13,15 +13,15 @@ use super::unusable;
 /// Writes a proof for each earlier checkpoint of a directory.
 ///
 /// # Errors
-/// A [`Failure`] if the service does not answer, or the directory cannot be read or written.
+/// A [`Failure`] if a request fails, or the directory cannot be read or written.
 pub(super) async fn write_consistency_proofs(
     client: &Client,
     directory: &Path,
 ) -> Result<(), Failure> {
     let unusable = |error: io::Error| unusable(directory, &error);
-    let newest = size_at(&directory.join(CHECKPOINT)).map_err(unusable)?;
+    let newest = checkpoint_size(&directory.join(CHECKPOINT)).map_err(unusable)?;
     let folder = directory.join(STATEMENTS);
-    for earlier in sizes_in(&folder).map_err(unusable)? {
+    for earlier in checkpoint_sizes(&folder).map_err(unusable)? {
         if earlier < newest {
             let path = client.consistency(earlier, newest).await?;
             let proof = consistency_json(earlier, newest, &path);
@@ -31,38 +31,37 @@ pub(super) async fn write_consistency_proofs(
     remove_obsolete_proofs(&folder, newest).map_err(unusable)
 }
 
-/// Removes proofs that lead to a checkpoint before the newest. Who takes a release along before each use would have
-/// more of them each time, and nobody needs them.
+/// Removes proofs to checkpoints older than `newest`, which would accumulate with repeated downloads.
 fn remove_obsolete_proofs(folder: &Path, newest: u64) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
-        if leads_to(&path).is_some_and(|size| size < newest) {
+        if proof_target_size(&path).is_some_and(|size| size < newest) {
             fs::remove_file(path)?;
         }
     }
     Ok(())
 }
 
-/// Size of the checkpoint that a proof leads to, as its name says.
-fn leads_to(path: &Path) -> Option<u64> {
+/// The target tree size in a proof's file name.
+fn proof_target_size(path: &Path) -> Option<u64> {
     let name = path.file_name()?.to_str()?.strip_suffix(".json")?;
     name.split_once('-')?.1.parse().ok()
 }
 
-/// Sizes of the checkpoints that lie among statements.
-fn sizes_in(folder: &Path) -> io::Result<Vec<u64>> {
+/// Tree sizes of the checkpoints in `folder`.
+fn checkpoint_sizes(folder: &Path) -> io::Result<Vec<u64>> {
     let mut sizes = Vec::new();
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
         let is_checkpoint = path.extension().is_some_and(|extension| extension == CHECKPOINT);
         if is_checkpoint && !path.file_name().is_some_and(is_litter) {
-            sizes.push(size_at(&path)?);
+            sizes.push(checkpoint_size(&path)?);
         }
     }
     Ok(sizes)
 }
 
-fn size_at(path: &Path) -> io::Result<u64> {
+fn checkpoint_size(path: &Path) -> io::Result<u64> {
     let signed = SignedCheckpoint::parse(&read_whole(path, MAX_STATEMENT_BYTES)?)
         .map_err(io::Error::other)?;
     Ok(signed.checkpoint().size().0)
@@ -73,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn proofs_that_newer_ones_replaced_are_removed_and_nothing_else() {
+    fn only_obsolete_proofs_are_removed() {
         let folder = tempfile::tempdir().unwrap();
         let there = |name: &&str| folder.path().join(name).exists();
         let names = ["3-5.json", "3-9.json", "4-12.json", "00000003-5.cose", "5.checkpoint"];

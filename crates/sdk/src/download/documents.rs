@@ -1,4 +1,4 @@
-//! What people and other programs read beside the evidence: data card and checksums.
+//! Generates a release's data card, metadata and checksums.
 
 use std::{
     collections::HashMap,
@@ -29,7 +29,7 @@ const CROISSANT: &str = "croissant.json";
 const PROVENANCE: &str = "provenance.json";
 const SUMS: &str = "SHA256SUMS";
 
-/// Writes the documents of a directory whose files are those of its lists.
+/// Writes the documents. The files on disk must match the manifests.
 pub fn write(directory: &Path) -> io::Result<Card> {
     let mut card = Card::default();
     let mut statements = names(&directory.join(STATEMENTS))?;
@@ -51,10 +51,10 @@ pub fn write(directory: &Path) -> io::Result<Card> {
     let set = EvaluationSet::open(directory);
     let purpose = card.release.as_ref().map(|release| release.purpose);
     card.unavailable = purpose.map(|purpose| set.unavailable(purpose)).unwrap_or_default();
-    let mut sums = BufWriter::new(fresh(&directory.join(SUMS))?);
+    let mut sums = BufWriter::new(recreate(&directory.join(SUMS))?);
     let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
-    let mut tasks = BufWriter::new(fresh(&directory.join(TASKS))?);
-    let mut files = BufWriter::new(fresh(&directory.join(FILE_LIST))?);
+    let mut tasks = BufWriter::new(recreate(&directory.join(TASKS))?);
+    let mut files = BufWriter::new(recreate(&directory.join(FILE_LIST))?);
     let mut line = Vec::new();
     while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
@@ -80,8 +80,8 @@ pub fn write(directory: &Path) -> io::Result<Card> {
     files.flush()?;
     let readme =
         format!("{}\n{}", front_matter(sha256_of(&directory.join(TASKS))?), card.to_markdown());
-    fresh(&directory.join(README))?.write_all(readme.as_bytes())?;
-    fresh(&directory.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
+    recreate(&directory.join(README))?.write_all(readme.as_bytes())?;
+    recreate(&directory.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
     let listing = |name: &'static str| {
         let path = directory.join(name);
         io::Result::Ok(Listing {
@@ -91,7 +91,7 @@ pub fn write(directory: &Path) -> io::Result<Card> {
         })
     };
     let listings = [listing(MEMBERS)?, listing(TASKS)?, listing(FILE_LIST)?];
-    fresh(&directory.join(CROISSANT))?
+    recreate(&directory.join(CROISSANT))?
         .write_all(&with_tasks(&card, &listings).unwrap_or_default())?;
     for Listing { name, sha256, .. } in listings {
         writeln!(sums, "{sha256}  {name}")?;
@@ -129,15 +129,15 @@ fn list_files(
     Ok(())
 }
 
-/// A new file in the place of the one before: a link there, which may lead anywhere, is not written through.
-fn fresh(path: &Path) -> io::Result<File> {
+/// Removes and recreates a file, to avoid writing through a link.
+fn recreate(path: &Path) -> io::Result<File> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         _ => File::create_new(path),
     }
 }
 
-/// Where files of a submission are.
+/// Relative paths of a side's files.
 fn paths(directory: &Path, submission: Uuid, side: &Manifest) -> impl Iterator<Item = String> {
     side.files().iter().map(move |file| place_in(directory, submission, side.role(), &file.path))
 }

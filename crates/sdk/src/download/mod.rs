@@ -74,7 +74,7 @@ pub async fn download(
         .cancellable(async {
             let release = client.release(program, version).await?;
             client.witnessed(TreeSize(client.about().await?.size)).await?;
-            begin(client, &release, directory).await?;
+            fetch_member_list(client, &release, directory).await?;
             let (query, begun) =
                 resume_point(directory).map_err(|error| unusable(directory, &error))?;
             let content = format!("{}/content{query}", path(&release.program, &release.version));
@@ -111,7 +111,7 @@ pub async fn download_link(
     finish(&client, directory, trust, usable_again, progress).await
 }
 
-/// Makes the directory, unless a release began to arrive in it.
+/// Creates the directory. An existing one must be empty or hold a download.
 pub(super) fn prepare_directory(directory: &Path) -> Result<(), Failure> {
     let is_begun =
         [release::MEMBERS, PARTIAL_MEMBERS].iter().any(|name| directory.join(name).exists());
@@ -122,12 +122,16 @@ pub(super) fn prepare_directory(directory: &Path) -> Result<(), Failure> {
     create_private_directory(directory).map_err(|error| unusable(directory, &error))
 }
 
-/// Writes the list of members, or makes sure that the one that is there is of this release.
-async fn begin(client: &Client, release: &ReleaseInfo, directory: &Path) -> Result<(), Failure> {
+/// Writes the member list, or checks that the existing one matches this release.
+async fn fetch_member_list(
+    client: &Client,
+    release: &ReleaseInfo,
+    directory: &Path,
+) -> Result<(), Failure> {
     let listed = directory.join(release::MEMBERS);
     let is_new = !listed.exists();
     prepare_directory(directory)?;
-    // Beside its place, so that what is in place is whole.
+    // Write and rename, so the list is never partial.
     let arriving = directory.join(PARTIAL_MEMBERS);
     let file = File::create(&arriving).map_err(|error| unusable(&arriving, &error))?;
     let mut file = BufWriter::new(file);
@@ -188,7 +192,7 @@ async fn receive(
     };
     let into = directory.to_owned();
     let unpacked =
-        tokio::task::spawn_blocking(move || Unpacker::new(&into, begun)?.take(body)).await;
+        tokio::task::spawn_blocking(move || Unpacker::new(&into, begun)?.unpack(body)).await;
     progress.check()?;
     Ok(unpacked.map_err(|error| broke_off(&error))?.map_err(|error| broke_off(&error))?)
 }
@@ -218,7 +222,7 @@ async fn finish(
     })
 }
 
-/// An answer, read as it comes by a thread that may wait.
+/// A blocking reader over a response body.
 struct BlockingBody {
     response: Response,
     chunk: Bytes,

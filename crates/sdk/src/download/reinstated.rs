@@ -1,8 +1,8 @@
-//! Members that were taken back for a while, as by a hold, and are cleared again with the released files.
+//! Members that were suspended, as by a legal hold, and are cleared again with the released files.
 //!
-//! Each download brings the published words about every member that is not. So a word that lies in the directory and
-//! did not come again is over, and a new directory would not have it. Only a status that leaves a member cleared for the
-//! release and for fewer other purposes comes just once, and stays.
+//! Each download includes the status statements of all members that are not cleared, so a saved status that is not sent
+//! again has ended. The exception is a status that still clears the member for the release, but for fewer other
+//! purposes: it is sent once, and kept.
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -18,16 +18,16 @@ use attestry_proof::{
 use attestry_verify::release::{STATEMENTS, SUBMISSIONS, read_whole, taken_along_at};
 use uuid::Uuid;
 
-/// End of the name of a published word.
+/// File name suffix of a status statement.
 const STATUS_SUFFIX: &str = "-status.cose";
 
-/// Under which name the word at a position lies among the statements.
+/// File name of the status statement at a log index.
 pub fn status_file_name(index: LeafIndex) -> String {
     format!("{:08}{STATUS_SUFFIX}", index.0)
 }
 
-/// Removes words that are over about members that are here, after a download that `brought` these statements. Answers
-/// with the returned members that are not here: their words stay, and say why.
+/// Removes the ended statuses of members on disk, given the statements that a download `brought`. Returns the
+/// reinstated members that are absent; their statuses stay, to explain why.
 pub(super) fn remove_ended_statuses(
     directory: &Path,
     brought: &HashSet<String>,
@@ -38,7 +38,7 @@ pub(super) fn remove_ended_statuses(
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
         let index = name.strip_suffix(STATUS_SUFFIX).and_then(|index| index.parse::<u64>().ok());
-        // Of what is newer than its checkpoint, the download could say nothing.
+        // The download does not cover entries after its checkpoint.
         if brought.contains(&name) || index.is_none_or(|index| index >= size.0) {
             continue;
         }
@@ -53,7 +53,7 @@ pub(super) fn remove_ended_statuses(
     Ok(absent)
 }
 
-/// What the release is for, by its statement among those that came.
+/// The purpose in the downloaded release statement.
 fn purpose_of(directory: &Path, brought: &HashSet<String>) -> io::Result<Option<Purpose>> {
     let Some(name) = brought.iter().find(|name| name.ends_with("-release.cose")) else {
         return Ok(None);
@@ -68,8 +68,8 @@ fn payload(statement: &[u8]) -> Option<Payload> {
     Payload::parse(&SignedStatement::parse(statement).ok()?.1.payload?, false).ok()
 }
 
-/// What a word is about, unless it is final or clears it for the purpose. That any other is over is the service's word, as it would be in a new
-/// directory; `--status` holds it against the log.
+/// The subject of a status, unless that is final or clears it for `purpose`. As in a fresh download, the service is trusted that other statuses
+/// have ended; `--status` checks this against the log.
 fn temporary_status_subject(word: &[u8], purpose: Option<Purpose>) -> Option<Uuid> {
     let Payload::Status(said) = payload(word)? else { return None };
     let said = said.body();

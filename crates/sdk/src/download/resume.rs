@@ -1,5 +1,5 @@
-//! Where a download goes on: after the last member that is there whole, and within the files of the one that was
-//! arriving. What is there of a file is read again first, so that its digest is one over the whole file.
+//! Finds where to resume a download: after the last complete member, within the files of the partial one. A partial
+//! file is rehashed first, so that its digest covers the whole file.
 
 use std::{
     fs::{self, File},
@@ -14,17 +14,17 @@ use uuid::Uuid;
 
 use super::unpack::{CHUNK_BYTES, last_complete};
 
-/// File lists of the member that is arriving, until it is there whole.
+/// Openings of the member being downloaded, until it is complete.
 pub(super) const PARTIAL_OPENINGS: &str = "openings.jsonl.part";
 
-/// A member whose files began to arrive.
+/// A partly downloaded member.
 pub(super) struct PartialMember {
     pub(super) submission: Uuid,
-    /// Its line of file lists.
+    /// Its openings line.
     pub(super) line: Vec<u8>,
-    /// Files that are there whole: the first of the lists.
+    /// The number of complete files, in manifest order.
     pub(super) whole: usize,
-    /// What is there of the next one.
+    /// The downloaded part of the next file.
     pub(super) part: Option<PartialFile>,
 }
 
@@ -34,11 +34,11 @@ pub(super) struct PartialFile {
     pub(super) hasher: ContentHasher,
 }
 
-/// Where a download goes on in a directory: the query that asks for it, and what is there of the member that comes
-/// next. What came after the last whole member is cut off from the lists.
+/// Returns the query string that resumes a download, and the partial member. Truncates the openings and attestations
+/// after the last complete member.
 pub(super) fn resume_point(directory: &Path) -> io::Result<(String, Option<PartialMember>)> {
     let after = last_complete(directory)?;
-    let begun = begun(directory, after)?;
+    let begun = partial_member(directory, after)?;
     let after = after.map(|after| format!("after={after}"));
     let within = begun.as_ref().map(|PartialMember { submission, whole, part, .. }| {
         let bytes = part.as_ref().map_or(0, |part| part.bytes);
@@ -49,7 +49,7 @@ pub(super) fn resume_point(directory: &Path) -> io::Result<(String, Option<Parti
     Ok((query, begun))
 }
 
-fn begun(directory: &Path, after: Option<Uuid>) -> io::Result<Option<PartialMember>> {
+fn partial_member(directory: &Path, after: Option<Uuid>) -> io::Result<Option<PartialMember>> {
     let arriving = directory.join(PARTIAL_OPENINGS);
     if !arriving.exists() {
         return Ok(None);
@@ -59,14 +59,14 @@ fn begun(directory: &Path, after: Option<Uuid>) -> io::Result<Option<PartialMemb
         Err(error) if error.kind() == io::ErrorKind::InvalidData => return Ok(None),
         read => read?,
     };
-    // A crash may have left a part of it.
+    // A crash may have truncated the line.
     let Ok(openings) = MemberOpenings::parse_line(&line) else { return Ok(None) };
     let submission = openings.submission;
     if Some(submission) <= after {
         return Ok(None);
     }
     let files = files(directory, &openings);
-    // What is there is written on or removed, and a link may lead anywhere: then the member comes anew.
+    // Resuming would append or delete through the link, so download the member again.
     if files.iter().any(|(path, _)| is_behind_link(directory, path)) {
         return Ok(None);
     }
@@ -84,7 +84,7 @@ fn begun(directory: &Path, after: Option<Uuid>) -> io::Result<Option<PartialMemb
     Ok(is_any.then_some(PartialMember { submission, line, whole, part }))
 }
 
-/// Files of a member in the order in which they arrive, and where they are put.
+/// A member's files in archive order, with their destinations.
 pub(super) fn files(directory: &Path, openings: &MemberOpenings) -> Vec<(PathBuf, FileRecord)> {
     let mut files = Vec::new();
     for side in [&openings.request, &openings.deliverable] {
@@ -96,12 +96,12 @@ pub(super) fn files(directory: &Path, openings: &MemberOpenings) -> Vec<(PathBuf
     files
 }
 
-/// Whether a file of the directory, or a folder on the way to it, is a link.
+/// Whether `path` or an ancestor below `directory` is a symbolic link.
 fn is_behind_link(directory: &Path, path: &Path) -> bool {
     path.ancestors().take_while(|place| *place != directory).any(Path::is_symlink)
 }
 
-/// What is there of a file; `None` if that is nothing, or no ordinary file.
+/// Hashes a file on disk; `None` if it is missing or not a regular file.
 fn read_part(path: &Path) -> io::Result<Option<PartialFile>> {
     if !fs::symlink_metadata(path).is_ok_and(|found| found.is_file()) {
         return Ok(None);
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn it_goes_on_at_the_first_byte_that_is_missing() {
+    fn resumes_at_the_first_missing_byte() {
         let directory = tempfile::tempdir().unwrap();
         let directory = directory.path();
         let openings = MemberOpenings {
@@ -161,7 +161,7 @@ mod tests {
         let at = |files: u32, bytes: u32| format!("?within={ID}&files={files}&bytes={bytes}");
         for (place, content, expected) in [
             (0, "ask", at(0, 3)),
-            // Of the right length, and another content: that file comes anew.
+            // Right length, wrong content: the file is downloaded again.
             (0, "asker", String::new()),
             (0, "asked", at(1, 0)),
             (1, "", at(2, 0)),
@@ -172,12 +172,12 @@ mod tests {
             fs::write(&places[place], content).unwrap();
             assert_eq!(query(), expected, "{content}");
         }
-        // Nothing is written on, or removed, where a link leads.
+        // Nothing is appended or deleted through a link.
         let (side, elsewhere) = (places[0].parent().unwrap(), directory.join("elsewhere"));
         fs::rename(side, &elsewhere).unwrap();
         std::os::unix::fs::symlink(&elsewhere, side).unwrap();
         assert_eq!(query(), "");
-        // Once its line is among the others, it is whole.
+        // A member is complete once its openings are listed.
         fs::write(directory.join("openings.jsonl"), openings.to_line()).unwrap();
         assert_eq!(query(), format!("?after={ID}"));
     }

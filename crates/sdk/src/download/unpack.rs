@@ -1,5 +1,5 @@
-//! Members of a release as they arrive. Names come from the file lists, never from the archive, and
-//! a member counts as there once its line in `openings.jsonl` is.
+//! Unpacks a release archive as it streams in. Members' file names come from the manifests, never from the archive. A
+//! member is complete once its line is in `openings.jsonl`.
 
 use std::{
     collections::{BTreeSet, HashSet, VecDeque},
@@ -30,29 +30,29 @@ use super::{
     resume::{PARTIAL_OPENINGS, PartialFile, PartialMember, files},
 };
 
-/// The list of members, until it is there whole.
+/// The member list, until it is complete.
 pub(super) const PARTIAL_MEMBERS: &str = "members.jsonl.part";
-/// Most bytes of that.
+/// Size limit of the member list.
 const LIST_BYTES_MAX: u64 = (MAX_MEMBERS * LINE_BYTES) as u64;
-/// End of the name of the statement that made a release.
-const RELEASE: &str = "-release.cose";
+/// File name suffix of the release statement.
+const RELEASE_SUFFIX: &str = "-release.cose";
 
-/// Most bytes of what a contractor says about one submission.
+/// Size limit of one submission's attestations.
 const ATTESTATIONS_MAX: usize = 8 * MAX_STATEMENT_BYTES;
 /// Bytes copied at once.
 pub(super) const CHUNK_BYTES: usize = 256 << 10;
 
-/// The last member that is there whole; what came after it is cut off.
+/// Returns the last complete member, and truncates both lists after it.
 pub(super) fn last_complete(directory: &Path) -> io::Result<Option<Uuid>> {
     let (openings, attestations) = (directory.join(OPENINGS), directory.join(ATTESTATIONS));
-    let last = if openings.exists() { last_line(&openings)? } else { None };
+    let last = if openings.exists() { truncate_openings(&openings)? } else { None };
     if attestations.exists() {
-        cut_attestations(&attestations, last)?;
+        truncate_attestations(&attestations, last)?;
     }
     Ok(last)
 }
 
-fn last_line(path: &Path) -> io::Result<Option<Uuid>> {
+fn truncate_openings(path: &Path) -> io::Result<Option<Uuid>> {
     let (mut whole, mut last) = (0, None);
     let (mut lines, mut line) = (OpeningsLines::open(path)?, Vec::new());
     while lines.read(&mut line)? && line.ends_with(b"\n") {
@@ -63,9 +63,9 @@ fn last_line(path: &Path) -> io::Result<Option<Uuid>> {
     Ok(last)
 }
 
-/// Leaves the statements about members up to the last one that is there whole. After them may be those
-/// about one that is not, or a part of one where a disk was full.
-fn cut_attestations(path: &Path, last: Option<Uuid>) -> io::Result<()> {
+/// Truncates the attestations after those of `last`. The rest belong to an incomplete member, or were cut short by a
+/// full disk.
+fn truncate_attestations(path: &Path, last: Option<Uuid>) -> io::Result<()> {
     let mut whole = 0;
     for statement in Statements::open(path)? {
         let statement = match statement {
@@ -82,21 +82,21 @@ fn cut_attestations(path: &Path, last: Option<Uuid>) -> io::Result<()> {
     OpenOptions::new().write(true).open(path)?.set_len(whole)
 }
 
-/// A release on its way into a directory.
+/// Unpacks a release into a directory.
 pub(super) struct Unpacker {
     directory: PathBuf,
     openings: File,
     attestations: File,
-    /// What the contractor of the next member said.
-    said: Vec<u8>,
+    /// The next member's attestations.
+    pending_attestations: Vec<u8>,
     /// The member whose files are arriving.
     member: Option<(Uuid, Vec<u8>)>,
     due: VecDeque<(PathBuf, FileRecord)>,
-    /// What is there of the member that comes next.
+    /// The partial member to resume.
     begun: Option<PartialMember>,
-    /// What is there of the file that comes next.
+    /// The partial file to append to.
     part: Option<PartialFile>,
-    /// Folders that its files lie in.
+    /// The member's folders, to sync.
     folders: BTreeSet<PathBuf>,
 }
 
@@ -109,7 +109,7 @@ impl Unpacker {
             directory: directory.to_owned(),
             openings: append(OPENINGS)?,
             attestations: append(ATTESTATIONS)?,
-            said: Vec::new(),
+            pending_attestations: Vec::new(),
             member: None,
             due: VecDeque::new(),
             begun,
@@ -118,8 +118,8 @@ impl Unpacker {
         })
     }
 
-    /// Writes everything that the archive has; answers with members that may be used again and are not here.
-    pub(super) fn take(mut self, archive: impl Read) -> io::Result<BTreeSet<Uuid>> {
+    /// Unpacks the archive. Returns the reinstated members that are not on disk.
+    pub(super) fn unpack(mut self, archive: impl Read) -> io::Result<BTreeSet<Uuid>> {
         let (mut brought, mut has_checkpoint) = (HashSet::new(), false);
         let mut archive = tar::Archive::new(archive);
         for entry in archive.entries()? {
@@ -127,10 +127,10 @@ impl Unpacker {
             let name = entry.path_bytes().into_owned();
             let name = String::from_utf8(name).map_err(io::Error::other)?;
             match name.split_once('/') {
-                None if name == MEMBERS => self.list(&mut entry)?,
+                None if name == MEMBERS => self.write_member_list(&mut entry)?,
                 None if name == CHECKPOINT => {
                     let note = read(&mut entry, MAX_STATEMENT_BYTES)?;
-                    self.checkpoint(&note)?;
+                    self.write_checkpoint(&note)?;
                     has_checkpoint = true;
                 }
                 Some((STATEMENTS, name)) if is_statement(name) => {
@@ -139,12 +139,14 @@ impl Unpacker {
                     fs::write(self.directory.join(STATEMENTS).join(name), statement)?;
                     brought.insert(name.to_owned());
                 }
-                Some(("attestations", _)) => self.said = read(&mut entry, ATTESTATIONS_MAX)?,
+                Some(("attestations", _)) => {
+                    self.pending_attestations = read(&mut entry, ATTESTATIONS_MAX)?
+                }
                 Some(("openings", _)) => {
                     let line = read(&mut entry, MAX_OPENINGS_LINE_BYTES)?;
-                    self.begin(line)?;
+                    self.begin_member(line)?;
                 }
-                Some((SUBMISSIONS, _)) => self.file(&mut entry)?,
+                Some((SUBMISSIONS, _)) => self.write_file(&mut entry)?,
                 _ => return Err(unexpected(&name)),
             }
             if self.due.is_empty() {
@@ -157,7 +159,7 @@ impl Unpacker {
         if let Some((path, _)) = self.due.front() {
             return Err(unexpected(&format!("an archive that ends before {}", path.display())));
         }
-        // Taken back before it was whole, and nothing came after it.
+        // The partial member is no longer cleared, and none followed it.
         if let Some(begun) = self.begun.take() {
             remove_folder(&self.folder(begun.submission))?;
         }
@@ -169,8 +171,8 @@ impl Unpacker {
         self.directory.join(SUBMISSIONS).join(submission.to_string())
     }
 
-    /// What is there is that of the same release, or nothing.
-    fn list(&self, lines: &mut impl Read) -> io::Result<()> {
+    /// Writes the member list, which must match any existing one.
+    fn write_member_list(&self, lines: &mut impl Read) -> io::Result<()> {
         let (arriving, listed) =
             (self.directory.join(PARTIAL_MEMBERS), self.directory.join(MEMBERS));
         io::copy(&mut lines.take(LIST_BYTES_MAX), &mut File::create(&arriving)?)?;
@@ -183,20 +185,23 @@ impl Unpacker {
 
     /// Members of two releases are never mixed.
     fn require_same_release(&self, name: &str) -> io::Result<()> {
-        if !name.ends_with(RELEASE) {
+        if !name.ends_with(RELEASE_SUFFIX) {
             return Ok(());
         }
         for entry in fs::read_dir(self.directory.join(STATEMENTS))? {
             let other = entry?.file_name();
-            if other.to_string_lossy().ends_with(RELEASE) && other != name && !is_litter(&other) {
+            if other.to_string_lossy().ends_with(RELEASE_SUFFIX)
+                && other != name
+                && !is_litter(&other)
+            {
                 return Err(unexpected("a different release than the one in this directory"));
             }
         }
         Ok(())
     }
 
-    /// The one before stays among the statements: what came with it is proven by no other.
-    fn checkpoint(&self, note: &[u8]) -> io::Result<()> {
+    /// Writes the checkpoint. The previous one is kept, because earlier downloads' proofs need it.
+    fn write_checkpoint(&self, note: &[u8]) -> io::Result<()> {
         let path = self.directory.join(CHECKPOINT);
         if let Ok(before) = read_whole(&path, MAX_STATEMENT_BYTES)
             && before != note
@@ -208,7 +213,7 @@ impl Unpacker {
         fs::write(path, note)
     }
 
-    fn begin(&mut self, line: Vec<u8>) -> io::Result<()> {
+    fn begin_member(&mut self, line: Vec<u8>) -> io::Result<()> {
         let openings = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
         let id = openings.submission;
         self.due.extend(files(&self.directory, &openings));
@@ -218,11 +223,11 @@ impl Unpacker {
             let folders = folders.take_while(|folder| folder.starts_with(&submissions));
             self.folders.extend(folders.map(Path::to_owned));
         }
-        // They come in the order of their ids.
+        // Members arrive in ID order.
         match self.begun.take_if(|begun| begun.submission <= id) {
             Some(begun) if begun.line == line => self.resume_member(begun)?,
             begun => {
-                // What a broken connection left of it, or of one that was taken back since.
+                // Remove partial files of this member, or of one that is no longer cleared.
                 for left in begun.map(|begun| begun.submission).into_iter().chain([id]) {
                     remove_folder(&self.folder(left))?;
                 }
@@ -233,7 +238,7 @@ impl Unpacker {
         Ok(())
     }
 
-    /// Leaves what is there of a member: the service sends the rest.
+    /// Keeps the downloaded part of a member; the service sends the rest.
     fn resume_member(
         &mut self,
         PartialMember { whole, part, .. }: PartialMember,
@@ -246,20 +251,20 @@ impl Unpacker {
         Ok(())
     }
 
-    /// Nobody sends again what the list names: whatever a crash leaves of the line, the rest is on disk before
-    /// it.
+    /// A listed member is never sent again. For crash safety, everything else is synced before its openings line is
+    /// written.
     fn end_member(&mut self) -> io::Result<()> {
         let Some((_, line)) = self.member.take() else { return Ok(()) };
         for folder in std::mem::take(&mut self.folders) {
             sync_directory(&folder)?;
         }
-        self.attestations.write_all(&std::mem::take(&mut self.said))?;
+        self.attestations.write_all(&std::mem::take(&mut self.pending_attestations))?;
         self.attestations.sync_all()?;
         self.openings.write_all(&line)?;
         remove_file(&self.directory.join(PARTIAL_OPENINGS))
     }
 
-    fn file(&mut self, content: &mut impl Read) -> io::Result<()> {
+    fn write_file(&mut self, content: &mut impl Read) -> io::Result<()> {
         let Some((path, record)) = self.due.pop_front() else {
             return Err(unexpected("a file that is not in any list"));
         };
@@ -293,24 +298,24 @@ impl Unpacker {
     }
 }
 
-/// Removes a file, if it is there.
+/// Removes a file, if it exists.
 fn remove_file(path: &Path) -> io::Result<()> {
-    unless_gone(fs::remove_file(path))
+    ignore_not_found(fs::remove_file(path))
 }
 
-/// Removes a folder with all that is in it, if it is there.
+/// Removes a folder recursively, if it exists.
 fn remove_folder(path: &Path) -> io::Result<()> {
-    unless_gone(fs::remove_dir_all(path))
+    ignore_not_found(fs::remove_dir_all(path))
 }
 
-fn unless_gone(removed: io::Result<()>) -> io::Result<()> {
+fn ignore_not_found(removed: io::Result<()>) -> io::Result<()> {
     match removed {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         removed => removed,
     }
 }
 
-/// `<position>-<kind>.cose`, or `<SHA-256>.checkpoint`.
+/// `<index>-<kind>.cose`, or `<SHA-256>.checkpoint`.
 fn is_statement(name: &str) -> bool {
     let stem = name.strip_suffix(".cose").or_else(|| name.strip_suffix(".checkpoint"));
     stem.is_some_and(|stem| {

@@ -1,4 +1,4 @@
-//! What a consumer signs once submissions are gone: that they are, and what is left elsewhere.
+//! The consumer's deletion confirmation, which also declares remaining copies.
 
 use attestry_client::{Client, failure::Failure};
 use attestry_proof::payload::{
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_left_is_read_in_words() {
+    fn leftovers_are_parsed() {
         assert_eq!(parse_leftover("none"), Ok(Leftover::None));
         assert_eq!(parse_leftover("gone"), Ok(Leftover::Gone));
         let Ok(Leftover::Remains(tape)) =

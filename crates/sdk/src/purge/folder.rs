@@ -1,4 +1,4 @@
-//! A release on disk: its members, which of them were taken back, and its lists without them.
+//! A release on disk: finds its recalled members and removes them from its lists.
 
 use std::{
     collections::BTreeSet,
@@ -38,16 +38,15 @@ pub(super) struct ReleaseFolder {
     path: PathBuf,
     members: Vec<Uuid>,
     commitment: Hash,
-    /// The release statement, which nobody looked into yet.
+    /// The release statement, not yet verified.
     stated: SignedStatement,
     said: Release,
 }
 
 impl ReleaseFolder {
-    /// Reads what a directory says that it is. Nothing is followed out of it: neither it nor a part of it
-    /// may be a symbolic link.
+    /// Reads a release without verifying it. Neither the directory nor its top-level parts may be symbolic links.
     pub(super) fn open(directory: &Path) -> Result<Self, Failure> {
-        // Without a slash at the end, which would lead through a link.
+        // Drop any trailing slash, which would dereference a link.
         let path: PathBuf = directory.components().collect();
         let unusable = |reason: &dyn std::fmt::Display| unusable(&path, reason);
         let kind = fs::symlink_metadata(&path).map_err(|error| unusable(&error))?.file_type();
@@ -81,18 +80,18 @@ impl ReleaseFolder {
         &self.path
     }
 
-    /// Id of the release, and leaf hash of the statement that made it.
+    /// The release's ID and the leaf hash of its statement.
     pub(super) fn release(&self) -> (Uuid, Hash) {
         (self.said.release.0, self.stated.leaf_hash())
     }
 
-    /// The newest checkpoint that the release came with.
+    /// The newest downloaded checkpoint.
     pub(super) fn checkpoint(&self) -> Result<Vec<u8>, Failure> {
         let path = self.path.join(CHECKPOINT);
         read_whole(&path, MAX_STATEMENT_BYTES).map_err(|error| unusable(&path, &error))
     }
 
-    /// Where the published word at a position lies, if it does.
+    /// Path for the status statement at a log index.
     pub(super) fn status_path(&self, index: LeafIndex) -> PathBuf {
         self.path.join(STATEMENTS).join(status_file_name(index))
     }
@@ -105,8 +104,8 @@ impl ReleaseFolder {
         unusable(&self.path, reason)
     }
 
-    /// Members that the log took back since they were judged, by what was read of it. The release is the
-    /// log's, and its members are those listed.
+    /// Classifies the members that lost clearance since the release was evaluated. Fails unless the release is from
+    /// this log and commits to the member list.
     pub(super) fn plan(&self, known: &Follower, origin: &str) -> Result<PurgePlan, Failure> {
         let header = self.stated.header();
         let key = known.service_key_with(header.issuer);
@@ -143,11 +142,11 @@ impl ReleaseFolder {
             {
                 continue;
             }
-            // A download brings the word that clears a member only if that is for other files.
+            // A download includes a clearing status only if it is for other files.
             let is_usable = !self.status_path(LeafIndex(status.index)).exists();
             let among = match (is_usable, self.has(submission)) {
                 (true, true) => &mut plan.cleared_again,
-                // One that an earlier attempt moved out is still listed, and is taken out to the end.
+                // Still listed means that an interrupted purge staged it; finish removing it.
                 (true, false) if !listed.contains(&submission) => &mut plan.returned,
                 _ => &mut plan.recalled,
             };
@@ -156,7 +155,7 @@ impl ReleaseFolder {
         Ok(plan)
     }
 
-    /// Whether anything lies where the files of a member are.
+    /// Whether anything exists at a member's path.
     pub(super) fn has(&self, submission: Uuid) -> bool {
         let path = self.path.join(SUBMISSIONS).join(submission.to_string());
         path.symlink_metadata().is_ok()
@@ -182,7 +181,7 @@ impl ReleaseFolder {
         Ok(())
     }
 
-    /// Whatever is to be moved is a folder, and no way out of the directory.
+    /// Requires that each path to be moved is a folder, not a link.
     pub(super) fn require_folders(&self, ids: &[Uuid]) -> Result<(), Failure> {
         for id in ids {
             let path = self.path.join(SUBMISSIONS).join(id.to_string());
@@ -200,8 +199,8 @@ impl ReleaseFolder {
         Ok(())
     }
 
-    /// Takes members out of the lists of files and of what contractors stated. The lines go to the staging
-    /// folder before a list without them takes the place of the one with them.
+    /// Removes members from the openings and attestations. The removed records are saved in the staging folder before
+    /// each list is replaced.
     pub(super) fn unlist(&self, ids: &[Uuid], staging: &Staging) -> Result<(), Failure> {
         let ids: BTreeSet<Uuid> = ids.iter().copied().collect();
         let done = self
@@ -235,7 +234,7 @@ fn unusable(path: &Path, reason: &dyn std::fmt::Display) -> Failure {
     Failure::usage(format!("{}: {reason}", path.display()))
 }
 
-/// The one statement of the directory that makes a release.
+/// The directory's only release statement.
 fn release_statement(path: &Path) -> Result<(SignedStatement, Release), Failure> {
     let folder = path.join(STATEMENTS);
     let mut found = None;
@@ -265,7 +264,7 @@ fn release_statement(path: &Path) -> Result<(SignedStatement, Release), Failure>
     found.ok_or_else(|| unusable(&folder, &"no release statement, so nothing was changed"))
 }
 
-/// With all that is attached.
+/// Includes attachments.
 const LONGEST_STATEMENT: u64 = MAX_STATEMENT_BYTES as u64;
 
 /// Members, and the commitment over them.
@@ -283,7 +282,7 @@ fn members(path: &Path) -> io::Result<(Vec<Uuid>, Hash)> {
     Ok((members, list.commitment().map_err(io::Error::other)?))
 }
 
-/// A list that is written anew without some lines, which are kept beside it.
+/// Rewrites a list without some records, which go to a separate file.
 pub(super) struct ListRewrite {
     kept: BufWriter<File>,
     kept_path: PathBuf,
@@ -293,7 +292,7 @@ pub(super) struct ListRewrite {
 impl ListRewrite {
     pub(super) fn new(kept_path: PathBuf, taken_out: &Path) -> io::Result<Self> {
         let kept = BufWriter::new(File::create(&kept_path)?);
-        // What an earlier attempt took out stays there.
+        // Keep what an earlier attempt removed.
         let taken_out = File::options().create(true).append(true).open(taken_out)?;
         Ok(Self { kept, kept_path, taken_out: BufWriter::new(taken_out) })
     }
@@ -303,7 +302,7 @@ impl ListRewrite {
         list.write_all(bytes)
     }
 
-    /// Puts the new list in the place of the old one, once both parts are on disk.
+    /// Syncs both files, then replaces the old list.
     fn replace(mut self, path: &Path) -> io::Result<()> {
         for list in [&mut self.taken_out, &mut self.kept] {
             list.flush()?;

@@ -50,7 +50,7 @@ pub use self::{
 
 /// Statements fetched at once.
 const REQUESTS_AT_ONCE: usize = 8;
-/// How often, and after which pause, a log is asked again whose checkpoint is older than that of the release.
+/// Retries while the log's checkpoint is older than the release's.
 const CHECKPOINT_RETRIES: usize = 10;
 const CHECKPOINT_RETRY_DELAY: Duration = Duration::from_millis(500);
 
@@ -221,7 +221,7 @@ async fn follow(
         None => Follower::new(client.pin()?.origin()).without_subjects(),
     };
     let (mut known, mut trusted) = follow_log(client, before).await?;
-    // A download has its checkpoint at once, everybody else within a second.
+    // The public checkpoint can lag a download's by up to a second.
     for _ in 0..CHECKPOINT_RETRIES {
         if known.size() >= taken_along_at(folder.path()) {
             break;
@@ -236,7 +236,7 @@ async fn follow(
     Ok(known)
 }
 
-/// The log goes on from what the release came with: one with another past decides about nothing here.
+/// Requires that the log extends the release's checkpoint, so that a fork cannot cause a deletion.
 async fn require_consistent(
     client: &Client,
     folder: &ReleaseFolder,
@@ -277,7 +277,7 @@ async fn require_consistent(
         .map_err(|error| refused(&error))
 }
 
-/// Puts the published words among the statements: they say why a member is not here.
+/// Saves the status statements that explain why members are unavailable.
 async fn save_status_entries(
     client: &Client,
     folder: &ReleaseFolder,
@@ -285,7 +285,7 @@ async fn save_status_entries(
 ) -> Result<(), Failure> {
     let missing = recalled.iter().filter_map(|it| {
         let path = folder.status_path(it.status_entry);
-        // An earlier attempt may have written a part of it.
+        // An earlier attempt may have left a partial file.
         let is_whole = read_whole(&path, MAX_STATEMENT_BYTES)
             .is_ok_and(|bytes| SignedStatement::parse(&bytes).is_ok());
         (!is_whole).then_some((*it, path))
@@ -299,7 +299,7 @@ async fn save_status_entries(
     fetched.try_for_each(|(status, path)| async move { write(&path, &status) }).await
 }
 
-/// Moves what was taken back out of the directory; answers with what was still there.
+/// Moves recalled members to staging. Returns those that were still present.
 fn stage_recalled(
     folder: &ReleaseFolder,
     staging: &Staging,
@@ -317,12 +317,12 @@ fn stage_recalled(
     for id in &here {
         staging.take(&folder.path().join(SUBMISSIONS), *id)?;
     }
-    // An earlier attempt may have come to an end between any two of these.
+    // An earlier attempt may have stopped between any two steps.
     folder.unlist(&ids, staging)?;
     Ok(here)
 }
 
-/// The published word by which a member was taken back, with its payload and what proves it.
+/// Fetches a member's status statement with its payload and receipt.
 async fn status_statement(client: &Client, it: Affected) -> Result<Vec<u8>, Failure> {
     let other = || {
         Failure::refused(format!("entry {} is no longer the same status entry", it.status_entry))

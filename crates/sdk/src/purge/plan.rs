@@ -1,4 +1,4 @@
-//! Which of the members that the log took back go, and which stay for now.
+//! Decides which members a purge deletes and which it preserves.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +11,9 @@ use uuid::Uuid;
 use super::staging::Staging;
 use crate::Error;
 
-/// Findings about a member that is here and may not be used.
-const STILL_HERE: [&str; 5] = ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];
+/// Finding codes for a member that is on disk but not cleared.
+const NOT_CLEARED_CODES: [&str; 5] =
+    ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];
 
 /// A member whose status has changed since the release. It is serialized as its ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -25,29 +26,29 @@ pub struct Affected {
     pub status_entry: LeafIndex,
 }
 
-/// The submissions alone.
+/// The submission IDs.
 pub(super) fn ids(members: &[Affected]) -> Vec<Uuid> {
     members.iter().map(|it| it.submission).collect()
 }
 
-/// Members about which the log said that they may not be used, since they were judged.
+/// Members that lost clearance after the release was evaluated.
 #[derive(Default)]
 pub(super) struct PurgePlan {
-    /// Those that are recalled: they go, or are not here any more.
+    /// To be deleted, or already deleted.
     pub(super) recalled: Vec<Affected>,
-    /// Those that are suspended: they stay, and may not be used.
+    /// To be preserved, but not used.
     pub(super) suspended: Vec<Affected>,
-    /// Those that are here and may be used again, as after a hold; the files that were cleared may be others.
+    /// On disk and cleared again, as after a legal hold, possibly with other files.
     pub(super) cleared_again: Vec<Affected>,
-    /// Those that may be used again and are not here. Nobody says that they are gone: another directory may have them.
+    /// Cleared again but absent. Their deletion is not confirmed, since another directory may have them.
     pub(super) returned: Vec<Affected>,
-    /// Those that a hold has the caller keep.
+    /// To be preserved under a legal hold.
     pub(super) held: Vec<Affected>,
 }
 
 impl PurgePlan {
-    /// A case may still wait for what is cleared again, with other files. What is gone of that is confirmed. Answers
-    /// with one that is here, if there is any: the service's word alone deletes nothing.
+    /// A case may await the deletion of members since cleared with other files. Absent ones count as recalled. Returns
+    /// one that is on disk, if any: the service's request alone deletes nothing.
     pub(super) async fn apply_cases(
         &mut self,
         client: &Client,
@@ -65,7 +66,7 @@ impl PurgePlan {
         Ok(ids(&self.cleared_again).into_iter().find(|id| asked.contains(id)))
     }
 
-    /// Nothing that an interrupted attempt moved out is deleted once it is suspended.
+    /// Refuses if an interrupted purge staged a member that is now suspended.
     pub(super) fn require_none_staged(&self, staging: &Staging) -> Result<(), Failure> {
         let Some(staged) = self.suspended.iter().find(|it| staging.has(it.submission)) else {
             return Ok(());
@@ -78,8 +79,8 @@ impl PurgePlan {
         )))
     }
 
-    /// A custodian of a hold keeps
-    /// what it lists, whatever the log says; and all they have if it has no list, as one on a contractor, whose work they cannot tell.
+    /// A custodian preserves what a legal hold lists, whatever the log says. A hold without a list covers everything:
+    /// it may be on a contractor, whose work the custodian cannot identify.
     pub(super) async fn apply_holds(
         &mut self,
         client: &Client,
@@ -101,17 +102,17 @@ impl PurgePlan {
         Ok(())
     }
 
-    /// Takes out of a report that the members which stay may not be used: that keeps no other from going.
+    /// Drops the findings about preserved members, so that they do not block the deletion of others.
     pub(super) fn drop_expected_findings(&self, report: &mut Report) {
         let staying = (self.cleared_again.len() + self.suspended.len() + self.held.len()) as u64;
         for release in &mut report.releases {
             let found: u64 =
-                STILL_HERE.iter().filter_map(|code| release.finding_counts.get(code)).sum();
+                NOT_CLEARED_CODES.iter().filter_map(|code| release.finding_counts.get(code)).sum();
             if found == 0 || found > staying {
                 continue;
             }
-            release.findings.retain(|finding| !STILL_HERE.contains(&finding.code));
-            release.finding_counts.retain(|code, _| !STILL_HERE.contains(code));
+            release.findings.retain(|finding| !NOT_CLEARED_CODES.contains(&finding.code));
+            release.finding_counts.retain(|code, _| !NOT_CLEARED_CODES.contains(code));
             if release.finding_counts.is_empty() && release.status.proven {
                 release.verdict = Verdict::Verified;
             }

@@ -1,5 +1,5 @@
-//! Where what is taken out of a release waits, beside it, until what remains verifies. Nothing can be moved
-//! out of a mount point, such as a volume of a container: there it waits inside.
+//! Holds removed files next to the release until the rest verifies. If the release is a mount point, such as a
+//! container volume, files cannot be renamed out of it and are staged inside.
 
 use std::{
     fs::{self, File},
@@ -17,15 +17,15 @@ use uuid::Uuid;
 
 use super::folder::ListRewrite;
 
-/// What is added to the name of the release's directory.
+/// Suffix of the staging folder's name.
 const SUFFIX: &str = ".purge";
 /// Name of the folder inside a mount point.
 const INSIDE: &str = ".purge";
-/// Where Linux lists what is mounted, a mount a line (proc(5)).
+/// Linux's mount table, one mount per line (proc(5)).
 const MOUNTS: &str = "/proc/self/mountinfo";
-/// What is added to it for the mark that something was removed and nobody signed that yet.
+/// Suffix of the marker file for an unconfirmed deletion.
 const UNSIGNED: &str = ".unsigned";
-/// What is added to the name of a list that is being written.
+/// Suffix of a list that is being rewritten.
 const NEW: &str = ".new";
 
 /// The folder beside a release, or inside it.
@@ -36,7 +36,7 @@ pub(super) struct Staging {
 }
 
 impl Staging {
-    /// The staging folder of a directory: there by an earlier attempt, or not there.
+    /// Locates the staging folder, which an earlier attempt may have left.
     pub(super) fn beside(directory: &Path) -> Result<Self, Failure> {
         let beside = |suffix: &str| {
             let mut name = directory.file_name().unwrap_or_default().to_owned();
@@ -56,7 +56,7 @@ impl Staging {
         }
     }
 
-    /// Whether nothing is there, or only what an earlier attempt left.
+    /// Whether the path is unused or holds only staged files.
     fn is_ours(&self) -> io::Result<bool> {
         match fs::symlink_metadata(&self.path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(true),
@@ -85,15 +85,15 @@ impl Staging {
 
     /// Whether an earlier attempt moved this member here.
     pub(super) fn has(&self, id: Uuid) -> bool {
-        waits_in(&self.path, id)
+        is_staged_in(&self.path, id)
     }
 
-    /// Nobody signs that members are gone while an unfinished purge of a directory beside this one still has them.
+    /// Refuses to confirm a deletion while a sibling directory's unfinished purge holds copies.
     pub(super) fn require_none_beside(&self, gone: &[Uuid]) -> Result<(), Failure> {
         let beside = self.unsigned.parent().and_then(|parent| fs::read_dir(parent).ok());
         let paths = beside.into_iter().flatten().flatten().map(|entry| entry.path());
         let mut others = paths.filter(|path| path.to_string_lossy().ends_with(SUFFIX));
-        match others.find(|other| gone.iter().any(|id| waits_in(other, *id))) {
+        match others.find(|other| gone.iter().any(|id| is_staged_in(other, *id))) {
             None => Ok(()),
             Some(other) => Err(Failure::refused(format!(
                 "an unfinished purge left copies in {}, so nothing was signed; finish it or \
@@ -103,7 +103,7 @@ impl Staging {
         }
     }
 
-    /// Takes the folder itself out of what was found about the release that it is in.
+    /// Drops the finding that a staging folder inside the release causes.
     pub(super) fn drop_expected_findings(&self, report: &mut Report) {
         for release in &mut report.releases {
             let [one] = &release.findings[..] else { continue };
@@ -118,22 +118,22 @@ impl Staging {
         report.decide();
     }
 
-    /// Makes the folder, and marks that something is to be signed: a crash from here on leaves the mark.
+    /// Creates the folder and the unconfirmed-deletion marker, which outlasts a crash from here on.
     pub(super) fn begin(&self) -> Result<(), Failure> {
         let made = create_private_directory(&self.path.join(SUBMISSIONS));
         made.map_err(|error| self.unusable(&error))?;
-        // It may be there already. Without it, only a case that waits has it signed later.
+        // It may exist. Without it, a later run confirms only for a waiting case or declared leftovers.
         let _marked = File::create_new(&self.unsigned);
         Ok(())
     }
 
-    /// Whether something was removed and nobody signed that yet.
+    /// Whether a deletion is still unconfirmed.
     pub(super) fn is_unsigned(&self) -> bool {
-        // Whatever else goes by that name is left alone.
+        // Anything but an empty file is not our marker.
         fs::symlink_metadata(&self.unsigned).is_ok_and(|it| it.is_file() && it.len() == 0)
     }
 
-    /// Takes the mark away, once it is signed.
+    /// Removes the marker after signing.
     pub(super) fn signed(&self) -> Result<(), Failure> {
         match self.is_unsigned() {
             true => fs::remove_file(&self.unsigned).map_err(|error| self.unusable(&error)),
@@ -141,8 +141,7 @@ impl Staging {
         }
     }
 
-    /// Moves the folder of a member here. One that an interrupted attempt moved, and that came back since,
-    /// takes nothing's place.
+    /// Moves a member's folder here, without overwriting a copy that an interrupted attempt staged.
     pub(super) fn take(&self, submissions: &Path, id: Uuid) -> Result<(), Failure> {
         let folder = self.path.join(SUBMISSIONS);
         let free = (0_u32..).map(|attempt| match attempt {
@@ -152,7 +151,7 @@ impl Staging {
         let target = free.into_iter().find(|path| fs::symlink_metadata(path).is_err());
         let target = target.unwrap_or_else(|| folder.join(id.to_string()));
         match fs::rename(submissions.join(id.to_string()), target) {
-            // An interrupted attempt moved it, and its lists still name it.
+            // An interrupted attempt moved it, but left it listed.
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
             moved => moved.map_err(|error| self.unusable(&error)),
         }
@@ -162,18 +161,18 @@ impl Staging {
         ListRewrite::new(self.path.join(format!("{name}{NEW}")), &self.path.join(name))
     }
 
-    /// Files here whose content outlives their deletion, because they are links or have other names.
+    /// Counts staged symbolic and hard links, whose content outlives their deletion.
     pub(super) fn count_links(&self) -> usize {
         let entries = walkdir::WalkDir::new(self.path.join(SUBMISSIONS)).into_iter().flatten();
         let is_link = |entry: &walkdir::DirEntry| {
-            let has_other_names =
-                entry.metadata().is_ok_and(|it| it.is_file() && has_other_names(&it));
-            entry.path_is_symlink() || has_other_names
+            let has_hard_links =
+                entry.metadata().is_ok_and(|it| it.is_file() && has_hard_links(&it));
+            entry.path_is_symlink() || has_hard_links
         };
         entries.filter(|entry| is_link(entry) && !is_litter(entry.file_name())).count()
     }
 
-    /// Deletes everything that was taken out. Links in it are deleted, and never followed.
+    /// Deletes the staging folder without following links.
     pub(super) fn delete(&self) -> Result<(), Failure> {
         match fs::remove_dir_all(&self.path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(self.unusable(&error)),
@@ -186,17 +185,17 @@ impl Staging {
     }
 }
 
-fn waits_in(staging: &Path, id: Uuid) -> bool {
+fn is_staged_in(staging: &Path, id: Uuid) -> bool {
     staging.join(SUBMISSIONS).join(id.to_string()).exists()
 }
 
 #[cfg(unix)]
-fn has_other_names(file: &fs::Metadata) -> bool {
+fn has_hard_links(file: &fs::Metadata) -> bool {
     std::os::unix::fs::MetadataExt::nlink(file) > 1
 }
 
 #[cfg(not(unix))]
-const fn has_other_names(_: &fs::Metadata) -> bool {
+const fn has_hard_links(_: &fs::Metadata) -> bool {
     false
 }
 
@@ -212,12 +211,12 @@ const fn device(_: &Path) -> Option<u64> {
 
 fn is_mount_point(directory: &Path) -> bool {
     directory.parent().is_none_or(|parent| device(parent) != device(directory))
-        // It may be mounted from the same file system.
-        || fs::read_to_string(MOUNTS).is_ok_and(|mounts| is_among(&mounts, directory))
+        // A bind mount can have its parent's device.
+        || fs::read_to_string(MOUNTS).is_ok_and(|mounts| lists_mount_point(&mounts, directory))
 }
 
-/// Whether one of these mounts is at a directory.
-fn is_among(mounts: &str, directory: &Path) -> bool {
+/// Whether the mount table lists `directory`.
+fn lists_mount_point(mounts: &str, directory: &Path) -> bool {
     let escaped = directory.to_string_lossy().replace('\\', r"\134").replace(' ', r"\040");
     let escaped = escaped.replace('\t', r"\011").replace('\n', r"\012");
     mounts.lines().any(|mount| mount.split(' ').nth(4) == Some(escaped.as_str()))
@@ -228,13 +227,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mounts_are_known_by_their_place() {
+    fn mount_points_are_found_in_mountinfo() {
         let mounts = "21 1 254:0 / / rw - ext4 /dev/vda rw\n\
                       67 21 254:0 /srv/a /data/our\\040release rw,relatime shared:1 - ext4 /dev/vda rw\n";
-        assert!(is_among(mounts, Path::new("/")));
-        assert!(is_among(mounts, Path::new("/data/our release")));
+        assert!(lists_mount_point(mounts, Path::new("/")));
+        assert!(lists_mount_point(mounts, Path::new("/data/our release")));
         for other in ["/data", "/srv/a", "/data/our release/submissions", r"/data/our\040release"] {
-            assert!(!is_among(mounts, Path::new(other)), "{other}");
+            assert!(!lists_mount_point(mounts, Path::new(other)), "{other}");
         }
     }
 }

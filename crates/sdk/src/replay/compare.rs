@@ -1,5 +1,4 @@
-//! Whether a logged decision is the one that the rules make of the logged facts, and whether the
-//! facts are what the statements say.
+//! Checks that a logged decision follows from its rules and facts, and that the facts match the statements.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -37,10 +36,10 @@ pub struct VerifiedStatement {
     pub payload: Payload,
 }
 
-/// What people stated about a submission, and what was decided, by position.
+/// A submission's statements and decisions, by log index.
 #[derive(Debug, Default)]
 pub struct History {
-    /// What can be read.
+    /// Readable statements.
     pub statements: BTreeMap<u64, VerifiedStatement>,
     /// Statements by people whose payload was erased.
     pub erased: BTreeSet<u64>,
@@ -49,7 +48,7 @@ pub struct History {
 }
 
 impl History {
-    /// What could be read before a position.
+    /// Readable statements before a log index.
     pub(super) fn before(
         &self,
         at: u64,
@@ -57,7 +56,7 @@ impl History {
         self.statements.range(..at).map(|(index, entry)| (*index, entry))
     }
 
-    /// Positions of facts that can be held against no statement any more.
+    /// Log indices of cited statements that have been erased.
     pub fn erased_facts(&self, clearance: &Clearance) -> Vec<u64> {
         let attestations = match &clearance.facts.attestations {
             Recorded::Known(facts) => facts
@@ -87,11 +86,11 @@ impl History {
 
 /// The rules that a decision names.
 pub enum Rules {
-    /// Their files, which have the digest named.
+    /// The files, which match the cited digest.
     Archived(Bundle),
-    /// The files that the log names do not make the bundle that the log names.
+    /// The logged files do not hash to the logged bundle digest.
     Contradicted,
-    /// They cannot be had; why.
+    /// Unavailable, with the reason.
     Missing(String),
 }
 
@@ -120,7 +119,7 @@ impl Bundle {
     }
 }
 
-/// Something that is not as it was logged.
+/// A mismatch between the log and the replay.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Difference {
     /// What differs.
@@ -131,25 +130,25 @@ pub struct Difference {
     pub found: String,
 }
 
-/// What deciding again came to.
+/// The result of one replay.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The rules say the same, and the facts are what the statements say.
+    /// The rules give the same decision, and the facts match the statements.
     Agrees,
-    /// Something is not as it was logged.
+    /// The replay differs from the log.
     Differs(Vec<Difference>),
-    /// There is no verdict; why.
+    /// No verdict, with the reason.
     NotReplayed(String),
 }
 
-/// Holds one decision against the rules it names and the statements it rests on.
+/// Checks one decision against the rules and statements that it cites.
 pub fn judge(decision: (u64, &Clearance), rules: &Rules, record: &History) -> Outcome {
     let mut differences = check_facts(decision, record);
     differences.extend(flags::check(decision.0, rules, record));
     let logged = flags::logged(decision.0, record).map(policy_flags).unwrap_or_default();
     match reevaluate(decision.1, &logged, rules) {
         Ok(found) => differences.extend(found),
-        // What is known to be wrong is said, even where the rules cannot be had.
+        // Report known differences even if the rules cannot be evaluated.
         Err(reason) if differences.is_empty() => return Outcome::NotReplayed(reason),
         Err(_) => {}
     }
@@ -161,7 +160,7 @@ pub(super) fn difference(what: &str, logged: impl ToString, found: impl ToString
     Difference { what: what.to_owned(), logged, found }
 }
 
-/// What the rules say now and did not say then; or why they say nothing.
+/// Evaluates the rules again; returns the differences, or why it cannot.
 fn reevaluate(
     clearance: &Clearance,
     flags: &Flags,
@@ -176,7 +175,7 @@ fn reevaluate(
         }
     };
     let facts =
-        restored(clearance).map_err(|error| format!("its facts are not readable: {error}"))?;
+        engine_facts(clearance).map_err(|error| format!("its facts are not readable: {error}"))?;
     let engine = bundle.engine()?;
     match facts.restore() {
         Ok(facts) => Ok(compare(clearance, &engine.clear_flagged(&facts, flags))),
@@ -187,15 +186,15 @@ fn reevaluate(
     }
 }
 
-/// The facts in the engine's own form: the same JSON.
-fn restored(clearance: &Clearance) -> Result<RecordedFacts, serde_json::Error> {
+/// Converts the facts to the engine's type, via JSON.
+fn engine_facts(clearance: &Clearance) -> Result<RecordedFacts, serde_json::Error> {
     serde_json::from_value(serde_json::to_value(&clearance.facts)?)
 }
 
 fn compare(clearance: &Clearance, decision: &ClearanceDecision) -> Vec<Difference> {
     let logged_rules: Vec<&str> = clearance.deciding.iter().map(|rule| rule.as_str()).collect();
     let rules: Vec<&str> = decision.deciding.iter().map(|rule| rule.as_str()).collect();
-    // The engine sorts these words in an order of its own.
+    // The engine orders these codes differently.
     let logged_missing: BTreeSet<&str> =
         clearance.missing.iter().map(|word| word.as_str()).collect();
     let missing: BTreeSet<&str> = decision.missing.iter().map(|word| word.as_str()).collect();
@@ -215,12 +214,12 @@ fn compare(clearance: &Clearance, decision: &ClearanceDecision) -> Vec<Differenc
     differences
 }
 
-/// Holds the facts against the statements. What nobody but the service knows is not looked at: that
-/// two keys are of two persons, that texts are current, holds and cases.
+/// Checks the facts against the statements, except those that only the service knows: whether two keys belong to
+/// different people, whether texts are current, legal holds and cases.
 fn check_facts((at, clearance): (u64, &Clearance), record: &History) -> Vec<Difference> {
     let facts = &clearance.facts;
     let mut differences = Vec::new();
-    // An erased statement said something then, and nobody can read what.
+    // Some checks are inconclusive once a statement is erased.
     let whole = record.erased.range(..at).next().is_none();
     if let Recorded::Known(logged) = facts.withdrawn {
         let withdrawn = record.before(at).any(|(_, entry)| {
@@ -265,7 +264,7 @@ fn check_facts((at, clearance): (u64, &Clearance), record: &History) -> Vec<Diff
     differences
 }
 
-/// The word for what a contractor states, as facts have it.
+/// The name of an attestation's kind in the facts.
 pub(super) fn attestation_name(payload: &Payload) -> Option<&'static str> {
     match payload {
         Payload::Manifest(said) => Some(match said.body().role {
@@ -277,8 +276,7 @@ pub(super) fn attestation_name(payload: &Payload) -> Option<&'static str> {
     }
 }
 
-/// Whether the facts rest on the newest statement of a kind; one that was erased since may have
-/// been it.
+/// Checks that the facts cite the newest statement of a kind, which may have been erased since.
 fn check_newest(
     kind: &str,
     logged: Option<u64>,
@@ -318,7 +316,7 @@ fn check_answers(kind: &str, fact: &AttestationFact, entry: &VerifiedStatement) 
     differences
 }
 
-/// The purposes of an own-work statement, less those taken back before the decision.
+/// Checks the purposes against the `own-work` consent, less later withdrawals.
 fn check_consent(
     fact: &AttestationFact,
     (index, entry): (u64, &VerifiedStatement),
@@ -333,7 +331,7 @@ fn check_consent(
             purposes.retain(|purpose| !back.contains(purpose));
         }
     }
-    // What an erased withdrawal took back is missing among the facts, and not here.
+    // The facts reflect erased withdrawals; `purposes` does not.
     let erased = record.erased.range(index..at).next().is_some();
     let fits = if erased {
         fact.purposes.iter().all(|purpose| purposes.contains(purpose))
@@ -346,20 +344,20 @@ fn check_consent(
     (!fits).then(|| difference("facts, consent", list(&fact.purposes), list(&purposes)))
 }
 
-/// The risk that the newest scan found. One of other files counts for nothing, so that there may be
-/// none in the facts although the log has one.
+/// Checks the facts against the newest scan. A scan of other files does not count, so the facts may cite none although
+/// the log has one.
 fn check_scan(fact: Option<&ScanFact>, record: &History, at: u64, whole: bool) -> Vec<Difference> {
     let newest = record.before(at).rfind(|(_, entry)| entry.payload.kind() == StatementKind::Scan);
     let found = newest.and_then(|(index, entry)| match &entry.payload {
         Payload::Scan(said) => Some((index, said.body())),
         _ => None,
     });
-    // Nobody can read any more whether an erased one was newer.
+    // An erased statement may have been a newer scan.
     if record.erased_by_service.range(..at).next().is_some() {
         return Vec::new();
     }
     let Some(fact) = fact else {
-        let current = found.filter(|(_, said)| whole && is_about_newest(said, record, at));
+        let current = found.filter(|(_, said)| whole && is_scan_current(said, record, at));
         let entry = |(index, _)| difference("facts, newest scan", "none", format!("entry {index}"));
         return current.map(entry).into_iter().collect();
     };
@@ -371,15 +369,15 @@ fn check_scan(fact: Option<&ScanFact>, record: &History, at: u64, whole: bool) -
             let (logged, found) = (fact.residual_risk, said.residual_risk);
             differences.push(difference("facts, risk that the scan found", logged, found));
         }
-        if whole && !is_about_newest(said, record, index) {
+        if whole && !is_scan_current(said, record, index) {
             differences.push(difference("facts, scan of the current files", true, false));
         }
     }
     differences
 }
 
-/// Whether a scan was held against what was said last of the redaction, before a position.
-fn is_about_newest(said: &Scan, record: &History, at: u64) -> bool {
+/// Whether a scan was compared with the newest `redaction-check` before `at`.
+fn is_scan_current(said: &Scan, record: &History, at: u64) -> bool {
     let kind = StatementKind::RedactionCheck;
     let newest = record.before(at).rfind(|(_, entry)| entry.payload.kind() == kind);
     newest.is_some_and(|(_, entry)| entry.leaf == said.compared_with.0)

@@ -1,6 +1,5 @@
-//! What the log holds about decisions: statements with their payloads, and the rules they name.
-//! Nothing is taken from the service's word: statements are proven under the trust policy, payloads
-//! and policy files have the digests that statements commit to.
+//! Fetches the statements, payloads and rules behind decisions. The service is not trusted: statements are verified
+//! under the trust policy, and payloads and policy files must match their logged digests.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,7 +26,7 @@ use uuid::Uuid;
 use super::compare::{History, Rules, VerifiedStatement};
 use crate::signing::receipts::require_verified;
 
-/// Statements that were fetched, to be verified together before anything is made of them.
+/// Fetched statements, to be verified together before use.
 pub struct Evidence<'a> {
     client: &'a Client,
     folder: TempDir,
@@ -35,10 +34,10 @@ pub struct Evidence<'a> {
 }
 
 impl<'a> Evidence<'a> {
-    /// With nothing in it.
+    /// An empty set.
     ///
     /// # Errors
-    /// A [`Failure`] if there is no place for temporary files.
+    /// A [`Failure`] if no temporary directory can be created.
     pub fn new(client: &'a Client) -> Result<Self, Failure> {
         let folder = tempfile::tempdir().map_err(|error| {
             Failure::usage(format!("cannot create a temporary directory: {error}"))
@@ -57,7 +56,7 @@ impl<'a> Evidence<'a> {
     /// A statement about the submission with its payload.
     ///
     /// # Errors
-    /// A [`Failure`] if it may not be read, or is about something else.
+    /// A [`Failure`] if access is denied, or it has another subject.
     pub async fn verified_statement(
         &mut self,
         submission: Uuid,
@@ -65,12 +64,12 @@ impl<'a> Evidence<'a> {
     ) -> Result<VerifiedStatement, Failure> {
         let statement = self.statement(index).await?;
         if statement.header().subject != Subject::Submission(submission) {
-            return Err(wrong(index, "is about a different subject"));
+            return Err(invalid_entry(index, "is about a different subject"));
         }
         let bytes = self.client.payload(LeafIndex(index)).await?;
-        // The status of a submission is public; all else about it is sealed.
+        // A submission's status is public; its other payloads are encrypted.
         let sealed = statement.header().content_type.is_sealed();
-        let payload = self.keep(index, &statement, &bytes, sealed)?;
+        let payload = self.save_payload(index, &statement, &bytes, sealed)?;
         Ok(VerifiedStatement {
             leaf: statement.leaf_hash(),
             issuer: statement.header().issuer,
@@ -82,20 +81,20 @@ impl<'a> Evidence<'a> {
     async fn published(&mut self, index: u64) -> Result<Payload, Failure> {
         let statement = self.statement(index).await?;
         let bytes = self.client.public_payload(statement.payload_digest()).await?;
-        self.keep(index, &statement, &bytes, false)
+        self.save_payload(index, &statement, &bytes, false)
     }
 
     async fn statement(&mut self, index: u64) -> Result<SignedStatement, Failure> {
         let bytes = self.client.transparent_statement(LeafIndex(index)).await?;
         let (statement, _) = SignedStatement::parse(&bytes)
-            .map_err(|error| wrong(index, &format!("is malformed: {error}")))?;
+            .map_err(|error| invalid_entry(index, &format!("is malformed: {error}")))?;
         let file = self.folder.path().join("statements").join(format!("{index:08}.cose"));
         write(&file, &bytes)?;
         self.held.insert(file);
         Ok(statement)
     }
 
-    fn keep(
+    fn save_payload(
         &mut self,
         index: u64,
         statement: &SignedStatement,
@@ -104,36 +103,36 @@ impl<'a> Evidence<'a> {
     ) -> Result<Payload, Failure> {
         let digest = statement.payload_digest();
         if Hash::of(bytes) != digest {
-            return Err(wrong(index, "has a payload that does not match the log"));
+            return Err(invalid_entry(index, "has a payload that does not match the log"));
         }
         let payload = Payload::parse(bytes, sealed)
-            .map_err(|error| wrong(index, &format!("has an invalid payload: {error}")))?;
+            .map_err(|error| invalid_entry(index, &format!("has an invalid payload: {error}")))?;
         let file = self.folder.path().join("payloads").join(format!("{digest}.json"));
         write(&file, bytes)?;
         self.held.insert(file);
         Ok(payload)
     }
 
-    /// What the log says about itself, and with it the service's key.
+    /// The genesis statement, which has the service's key.
     ///
     /// # Errors
     /// A [`Failure`] if entry 0 is something else.
     pub async fn genesis(&mut self) -> Result<Genesis, Failure> {
         match self.published(0).await? {
             Payload::Genesis(said) => Ok(said.body().clone()),
-            other => Err(wrong(0, &format!("is a {}, not the genesis", other.kind()))),
+            other => Err(invalid_entry(0, &format!("is a {}, not the genesis", other.kind()))),
         }
     }
 
-    /// Adds how the keys that spoke came into the log and left it.
+    /// Adds the enrollment and revocation of each issuer's key.
     ///
     /// # Errors
-    /// A [`Failure`] if the service does not answer.
+    /// A [`Failure`] if a request fails.
     pub async fn add_keys(&mut self, record: &History) -> Result<(), Failure> {
-        let spoke: BTreeSet<String> =
+        let issuers: BTreeSet<String> =
             record.statements.values().map(|entry| entry.issuer.to_string()).collect();
         let keys: Vec<KeyInfo> = self.client.keys().await?;
-        for key in keys.iter().filter(|key| spoke.contains(&key.thumbprint)) {
+        for key in keys.iter().filter(|key| issuers.contains(&key.thumbprint)) {
             self.published(key.enrolled_index).await?;
             if let Some(ended) = key.revoked_index {
                 self.published(ended).await?;
@@ -143,7 +142,7 @@ impl<'a> Evidence<'a> {
     }
 }
 
-fn wrong(index: u64, what: &str) -> Failure {
+fn invalid_entry(index: u64, what: &str) -> Failure {
     Failure::refused(format!("the service's response for entry {index} {what}"))
 }
 
@@ -154,7 +153,7 @@ struct Version {
     issuer: Thumbprint,
 }
 
-/// The policies that were in force, and their files as far as they were asked for.
+/// The logged policy versions, and the bundles fetched so far.
 pub struct Archive {
     versions: Vec<Version>,
     rules: BTreeMap<Hash, Rules>,
@@ -164,15 +163,16 @@ impl Archive {
     /// Reads which policies were in force.
     ///
     /// # Errors
-    /// A [`Failure`] if a position that is named for one is something else.
+    /// A [`Failure`] if a listed entry is not a `policy` statement.
     pub async fn open(evidence: &mut Evidence<'_>) -> Result<Self, Failure> {
         let mut versions = Vec::new();
         for listed in evidence.client.policies().await? {
             let statement = evidence.statement(listed.index).await?;
             let bytes = evidence.client.public_payload(statement.payload_digest()).await?;
-            let Payload::Policy(said) = evidence.keep(listed.index, &statement, &bytes, false)?
+            let Payload::Policy(said) =
+                evidence.save_payload(listed.index, &statement, &bytes, false)?
             else {
-                return Err(wrong(listed.index, "is not about policies"));
+                return Err(invalid_entry(listed.index, "is not about policies"));
             };
             let issuer = statement.header().issuer;
             versions.push(Version { index: listed.index, stated: said.body().clone(), issuer });
@@ -180,18 +180,18 @@ impl Archive {
         Ok(Self { versions, rules: BTreeMap::new() })
     }
 
-    /// Requires that they are the service's own words.
+    /// Requires that each version is signed by the service.
     ///
     /// # Errors
     /// A [`Failure`] that names one that is not.
     pub fn require_by(&self, service: &[Thumbprint]) -> Result<(), Failure> {
         match self.versions.iter().find(|version| !service.contains(&version.issuer)) {
             None => Ok(()),
-            Some(version) => Err(wrong(version.index, "is not signed by the service")),
+            Some(version) => Err(invalid_entry(version.index, "is not signed by the service")),
         }
     }
 
-    /// Digest of the bundle in force at a position, as far as the log shows.
+    /// Digest of the logged bundle in force at a log index.
     pub fn in_force_at(&self, index: u64) -> Option<Hash> {
         let earlier = self.versions.iter().filter(|version| version.index < index);
         earlier.max_by_key(|version| version.index).map(|version| version.stated.bundle_sha256.0)
@@ -200,7 +200,7 @@ impl Archive {
     /// The rules of a bundle, fetched once.
     ///
     /// # Errors
-    /// A [`Failure`] if the service does not answer.
+    /// A [`Failure`] if the service is unavailable.
     pub async fn rules(&mut self, client: &Client, bundle: Hash) -> Result<&Rules, Failure> {
         if !self.rules.contains_key(&bundle) {
             let found = self.fetch(client, bundle).await?;

@@ -1,5 +1,5 @@
-//! Checks the flags of a logged decision against the attestations and waivers before it. That files are duplicates is
-//! the service's word.
+//! Checks the flags of a logged decision against the attestations and waivers before it. Duplicate-content flags are
+//! taken on trust.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use attestry_proof::payload::{
 
 use super::compare::{Difference, History, Rules, attestation_name, difference};
 
-/// The flags that the decision at this position names.
+/// The flags of the decision at this log index.
 pub(super) fn logged(at: u64, record: &History) -> Option<&FlagFacts> {
     match &record.statements.get(&at)?.payload {
         Payload::Clearance(said) => said.flags(),
@@ -26,7 +26,7 @@ pub(super) fn check(at: u64, rules: &Rules, record: &History) -> Vec<Difference>
     }
     let logged = logged(at, record);
     // Decisions of format version 1 name no flags, and an erased statement cannot be compared.
-    if logged.is_none() && !asks_for_flags(rules) || record.erased.range(..at).next().is_some() {
+    if logged.is_none() && !requires_flags(rules) || record.erased.range(..at).next().is_some() {
         return Vec::new();
     }
     let none = FlagFacts::default();
@@ -46,7 +46,7 @@ pub(super) fn check(at: u64, rules: &Rules, record: &History) -> Vec<Difference>
     }
     let mut differences = Vec::new();
     let named: BTreeSet<&str> = logged.adverse_answers.iter().map(|flag| flag.as_str()).collect();
-    if !named.contains(Flag::NotOnTheJob.as_str()) && !asks_for_real_work(at, rules, record) {
+    if !named.contains(Flag::NotOnTheJob.as_str()) && !requires_on_the_job(at, rules, record) {
         raised.remove(Flag::NotOnTheJob.as_str());
     }
     if !named.iter().eq(raised.keys()) {
@@ -65,7 +65,7 @@ pub(super) fn check(at: u64, rules: &Rules, record: &History) -> Vec<Difference>
 }
 
 /// The flag is required unless the program allows such work, or the rules are older than that choice.
-fn asks_for_real_work(at: u64, rules: &Rules, record: &History) -> bool {
+fn requires_on_the_job(at: u64, rules: &Rules, record: &History) -> bool {
     let (Rules::Archived(bundle), Some(entry)) = (rules, record.statements.get(&at)) else {
         return false;
     };
@@ -76,7 +76,7 @@ fn asks_for_real_work(at: u64, rules: &Rules, record: &History) -> bool {
         && texts.any(|(_, text)| String::from_utf8_lossy(text).contains(COMMISSIONED_POLICY))
 }
 
-fn asks_for_flags(rules: &Rules) -> bool {
+fn requires_flags(rules: &Rules) -> bool {
     let Rules::Archived(bundle) = rules else { return false };
     let schema = bundle.files.iter().find(|(path, _)| path == SCHEMA_PATH);
     schema.is_some_and(|(_, text)| String::from_utf8_lossy(text).contains("adverseAnswers"))

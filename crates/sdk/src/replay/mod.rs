@@ -38,7 +38,7 @@ pub enum ReplayResult {
     Differs,
 }
 
-/// What was found.
+/// The replay report.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
 pub struct Replay {
@@ -62,8 +62,7 @@ pub struct Decision {
     /// What differs.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<Difference>,
-    /// Positions of statements that were erased since, so that facts about them are not held
-    /// against them.
+    /// Log indices of erased statements, whose facts could not be checked.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub erased_facts: Vec<u64>,
     /// Why it is not replayed.
@@ -71,7 +70,7 @@ pub struct Decision {
     pub reason: Option<String>,
 }
 
-/// What was logged.
+/// The decision as logged.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
 pub struct LoggedDecision {
@@ -116,9 +115,9 @@ async fn replay_all(client: &Client, submission: Uuid) -> Result<Replay, Failure
     );
     let service = service.as_slice();
     let mut record = History::default();
-    // Each payload that is opened is logged, so nothing is opened in vain.
+    // Payload reads are logged, so read only what is needed.
     if events.iter().any(|event| kind(event) == Some(StatementKind::Clearance)) {
-        for event in events.iter().filter(|event| kind(event).is_some_and(counts)) {
+        for event in events.iter().filter(|event| kind(event).is_some_and(is_needed_for_replay)) {
             record
                 .statements
                 .insert(event.index, evidence.verified_statement(submission, event.index).await?);
@@ -169,13 +168,13 @@ fn kind(event: &CustodyInfo) -> Option<StatementKind> {
     event.kind.as_deref().and_then(StatementKind::parse)
 }
 
-/// Whether a decision can rest on it, or is it.
-fn counts(kind: StatementKind) -> bool {
+/// Whether this kind is a decision or an input to one.
+fn is_needed_for_replay(kind: StatementKind) -> bool {
     let of_others = [StatementKind::Review, StatementKind::Scan, StatementKind::Clearance];
     kind.is_contractor() || of_others.contains(&kind)
 }
 
-/// Whether it may have been a decision: by the service, and nobody can read it any more.
+/// Whether this is an erased service statement, and so possibly a decision.
 fn erased_decision(event: &CustodyInfo, service: &[Thumbprint]) -> bool {
     event.kind.is_none() && is_by(event, service)
 }

@@ -1,4 +1,4 @@
-//! Deciding again what a verified pack says was decided, by nothing but what is in it.
+//! Replays the decisions in a verified audit pack, using only its contents.
 
 use std::{
     collections::HashMap,
@@ -19,12 +19,12 @@ use super::compare::{History, Outcome, Rules, VerifiedStatement, judge};
 /// Replays the decisions of packs, and loads each policy bundle once.
 #[derive(Default)]
 pub struct Replayer {
-    /// Bundles whose files were found to have this digest.
+    /// Bundles by verified digest.
     bundles: Mutex<HashMap<Hash, Arc<Rules>>>,
 }
 
 impl Replayer {
-    /// Makes every decision of a pack again. Its statements must be verified.
+    /// Replays every decision in a pack. Its statements must be verified.
     pub fn replay(&self, pack: &GivenPack) -> ReplayOutcome {
         replay_pack(pack, self)
     }
@@ -46,11 +46,11 @@ fn replay_pack(pack: &GivenPack, replayer: &Replayer) -> ReplayOutcome {
     let (Some(index), Some(evidence)) = (pack.index(), pack.evidence()) else {
         return ReplayOutcome::Unreadable;
     };
-    let record = record_of(index, evidence);
+    let record = history_of(index, evidence);
     let mut worst = ReplayOutcome::NothingDecided;
     for (at, entry) in &record.statements {
         let Payload::Clearance(said) = &entry.payload else { continue };
-        let held_against_all = record.erased_facts(said.body()).is_empty();
+        let all_facts_checked = record.erased_facts(said.body()).is_empty();
         let outcome = match in_force_at(*at, evidence) == Some(said.body().policy_sha256.0) {
             true => decide(
                 *at,
@@ -61,7 +61,7 @@ fn replay_pack(pack: &GivenPack, replayer: &Replayer) -> ReplayOutcome {
             false => ReplayOutcome::Differs,
         };
         let outcome = match outcome {
-            ReplayOutcome::Agrees if !held_against_all => ReplayOutcome::Unreadable,
+            ReplayOutcome::Agrees if !all_facts_checked => ReplayOutcome::Unreadable,
             outcome => outcome,
         };
         worst = worse(worst, outcome);
@@ -90,7 +90,7 @@ const fn worse(one: ReplayOutcome, other: ReplayOutcome) -> ReplayOutcome {
     }
 }
 
-fn record_of(index: &PackIndex, evidence: &Evidence) -> History {
+fn history_of(index: &PackIndex, evidence: &Evidence) -> History {
     let mut record = History::default();
     let service_key = |payload: &Payload| match payload {
         Payload::Genesis(said) => Some(said.body().service_key.thumbprint.0),
@@ -117,7 +117,7 @@ fn record_of(index: &PackIndex, evidence: &Evidence) -> History {
     record
 }
 
-/// Digest of the bundle in force at a position, as the statements in the pack say.
+/// Digest of the bundle in force at a log index, according to the pack.
 fn in_force_at(at: u64, evidence: &Evidence) -> Option<Hash> {
     let earlier = evidence.payloads.range(..at).rev();
     let mut stated = earlier.filter_map(|(_, payload)| match payload {

@@ -1,4 +1,4 @@
-//! The files that a search is about, by the names that a manifest gives them.
+//! The files to scan, named as in a manifest.
 
 use std::{
     fs::File as OsFile,
@@ -47,7 +47,7 @@ fn find(paths: &[PathBuf]) -> Result<Vec<InputFile>, Failure> {
     Ok(entries.into_iter().map(InputFile::from).collect())
 }
 
-/// Every file below a folder, named from there.
+/// Every file below a folder, with relative names.
 pub fn files_below(folder: &Path) -> Result<Vec<InputFile>, Failure> {
     let mut found = find(&[folder.to_path_buf()])?;
     for one in &mut found {
@@ -59,7 +59,7 @@ pub fn files_below(folder: &Path) -> Result<Vec<InputFile>, Failure> {
 }
 
 impl InputFile {
-    /// As a file to be searched, which is opened when its turn comes.
+    /// A scanner input that opens the file lazily.
     #[must_use]
     pub fn open<'c>(&'c self, progress: &'c Meter) -> File<'c> {
         match &self.link {
@@ -76,7 +76,7 @@ impl InputFile {
     }
 }
 
-/// Tells how much was read.
+/// Reports the bytes read.
 struct MeteredReader<'p> {
     inner: BufReader<OsFile>,
     progress: &'p Meter,

@@ -93,7 +93,7 @@ pub fn scan_inputs(
     progress.check().map(|()| report)
 }
 
-/// Where something is, from the outside inwards, without the name of the file itself.
+/// Describes a location, outermost part first, without the file's name.
 #[must_use]
 pub fn describe_location(location: &Location) -> String {
     let mut parts: Vec<String> = location.path.iter().skip(1).cloned().collect();
@@ -101,7 +101,7 @@ pub fn describe_location(location: &Location) -> String {
     let mut add = |name: &str, value: Option<String>| {
         parts.extend(value.map(|value| format!("{name} {value}")));
     };
-    // Whatever a location says besides path, part and channel, in the words of the report.
+    // Use the field names of the JSON report.
     let value = serde_json::to_value(location).unwrap_or_default();
     let said = |name: &str| match value.get(name) {
         Some(serde_json::Value::String(text)) => Some(text.clone()),

@@ -68,7 +68,7 @@ impl CopyRecord {
         }
     }
 
-    /// Saves it. With nothing to say, an empty file marks the copy as one that `scrub` made.
+    /// Saves the record. An empty one becomes an empty file, which marks the copy as made by `scrub`.
     pub fn save(&self, size: u64, digest: Hash) -> Result<(), Failure> {
         let folder = folder().ok_or_else(|| Failure::usage("there is no home folder"))?;
         let path = folder.join(file_name(size, digest));

@@ -12,7 +12,7 @@ use attestry_scrub::{DenyList, Kind, RuleSet, Scanner};
 
 use crate::{Event, Progress, Warning};
 
-/// Most bytes of a file of words.
+/// Size limit of a deny list.
 const DENY_LIST_BYTES_MAX: u64 = 1 << 20;
 
 /// The rules of a folder, or those built in.
@@ -30,7 +30,7 @@ pub fn load_rules(folder: Option<&Path>) -> Result<RuleSet, Failure> {
     RuleSet::load(&named).map_err(|error| unusable(&error))
 }
 
-/// The terms of a file, however it was saved.
+/// Reads a plain-text deny list.
 pub fn read_deny_list(path: &Path, progress: &Progress) -> Result<DenyList, Failure> {
     let unusable =
         |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
@@ -54,7 +54,7 @@ pub fn read_deny_list(path: &Path, progress: &Progress) -> Result<DenyList, Fail
     Ok(list)
 }
 
-/// The scanner with whatever reads text in pictures on this machine.
+/// Adds the OCR engine for images, if one is installed.
 #[must_use]
 pub fn with_pictures(scanner: Scanner) -> Scanner {
     match ocr::engine() {
@@ -63,7 +63,7 @@ pub fn with_pictures(scanner: Scanner) -> Scanner {
     }
 }
 
-/// The rules that the service searches by: those built in, where they are the same.
+/// Fetches the service's scanner rules, reusing identical built-in files.
 pub(crate) async fn fetch_rules(client: &Client) -> Result<RuleSet, Failure> {
     let versions: Vec<PolicyVersionInfo> = client.get("/api/v1/policies").await?;
     let files = versions.into_iter().next().map(|newest| newest.files).unwrap_or_default();

@@ -106,7 +106,7 @@ impl Selection {
                 let excluding =
                     exclusions.iter().filter(|it| it.matches(&path, &name, kind.is_dir()));
                 let excluding: Vec<String> = excluding.map(|it| it.given.to_owned()).collect();
-                // A shell's `*` names litter too; a path that is given alone is meant.
+                // A shell's `*` matches litter too; a single path is deliberate.
                 let litter = Litter::of(name.rsplit('/').next().unwrap_or(&name));
                 let reason = match litter.filter(|_| depth > 0 || paths.len() > 1) {
                     _ if !excluding.is_empty() => Reason::Excluded,

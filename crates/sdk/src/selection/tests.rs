@@ -20,7 +20,7 @@ fn git(folder: &Path, arguments: &[&str]) -> String {
 }
 
 /// Names from inside the folder, without git's own files.
-fn taken(selection: &Selection, folder: &Path) -> (BTreeSet<String>, LeftOut) {
+fn selected(selection: &Selection, folder: &Path) -> (BTreeSet<String>, LeftOut) {
     let mut left_out = LeftOut::default();
     let found = selection.walk(&[folder.to_owned()], None, &mut left_out).unwrap();
     let top = folder.canonicalize().unwrap();
@@ -54,33 +54,33 @@ fn repository(root: &Path) -> PathBuf {
 fn a_repository_gives_the_files_that_git_lists() {
     let root = tempfile::tempdir().unwrap();
     let folder = repository(root.path());
-    let (names, left_out) = taken(&Selection::default(), &folder);
+    let (names, left_out) = selected(&Selection::default(), &folder);
     assert_eq!(names, listed_by_git(&folder));
     assert!(names.contains("build/tracked.txt") && !names.contains("private.txt"), "{names:?}");
     assert!(left_out.names[&Reason::Ignored].contains("repo/node_modules/"), "{left_out:?}");
     let inner = folder.join("src");
-    assert_eq!(taken(&Selection::default(), &inner).0, listed_by_git(&inner));
+    assert_eq!(selected(&Selection::default(), &inner).0, listed_by_git(&inner));
     for form in [["update-index", "--index-version=4"], ["update-index", "--split-index"]] {
         git(&folder, &form);
-        assert_eq!(taken(&Selection::default(), &folder).0, names, "{form:?}");
+        assert_eq!(selected(&Selection::default(), &folder).0, names, "{form:?}");
     }
     git(&folder, &["commit", "--quiet", "--message", "first"]);
     git(&folder, &["worktree", "add", "--quiet", "../linked"]);
     let linked = root.path().join("linked");
     write(&linked, &[("private.txt", ""), (".gitignore", "*.log\n"), ("new.log", "")]);
-    assert_eq!(taken(&Selection::default(), &linked).0, listed_by_git(&linked));
+    assert_eq!(selected(&Selection::default(), &linked).0, listed_by_git(&linked));
 }
 
 #[test]
-fn ignored_files_are_taken_when_they_are_asked_for() {
+fn ignored_files_are_included_on_request() {
     let root = tempfile::tempdir().unwrap();
     let folder = repository(root.path());
-    assert!(taken(&Selection::with_ignored(), &folder).0.contains("node_modules/a/index.js"));
-    assert!(taken(&Selection::default(), &folder.join("build")).0.contains("out.bin"));
-    assert_eq!(taken(&Selection::default(), &folder.join("run.log")).0.len(), 1);
+    assert!(selected(&Selection::with_ignored(), &folder).0.contains("node_modules/a/index.js"));
+    assert!(selected(&Selection::default(), &folder.join("build")).0.contains("out.bin"));
+    assert_eq!(selected(&Selection::default(), &folder.join("run.log")).0.len(), 1);
     // Without a repository a `.gitignore` is a file like any other.
     fs::remove_dir_all(folder.join(".git")).unwrap();
-    assert!(taken(&Selection::default(), &folder).0.contains("run.log"));
+    assert!(selected(&Selection::default(), &folder).0.contains("run.log"));
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn exclude_takes_patterns_and_paths() {
         absolute.to_str().unwrap(),
     ] {
         let selection = Selection { exclude: vec![given.to_owned()], include_ignored: false };
-        let (names, left_out) = taken(&selection, &folder);
+        let (names, left_out) = selected(&selection, &folder);
         assert_eq!(Vec::from_iter(names), ["a.txt", "data/c.txt"], "{given}");
         assert!(left_out.used.contains(given));
     }

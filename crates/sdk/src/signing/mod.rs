@@ -38,7 +38,7 @@ use self::{
     receipts::{payload_path, register},
 };
 
-/// Is shown what will be signed. An error stops the signing.
+/// Receives the preview before signing. An error aborts.
 pub type Approver = Box<dyn Fn(&Preview<'_>) -> Result<(), Failure> + Send + Sync>;
 
 /// How a consumer, reviewer or officer signs. By default: in English, agreeing to every clause, without asking or saving.
@@ -195,7 +195,7 @@ pub(crate) fn now() -> Result<Timestamp, Failure> {
         .ok_or_else(|| Failure::usage("the clock is outside the years 1 to 9999"))
 }
 
-/// This program, as payloads name it.
+/// The tool name and version for payloads.
 #[doc(hidden)]
 pub fn tool() -> Result<Tool, Failure> {
     envelopes::tool("attestry").map_err(Failure::usage)

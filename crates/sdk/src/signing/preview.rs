@@ -1,5 +1,5 @@
-//! What a person reads before signing: every statement in full, and the exact clause texts that it
-//! names, each once, before the first statement that names it.
+//! The preview before signing: every statement in full, and each exact clause text once, before the first statement
+//! that cites it.
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -46,7 +46,7 @@ impl<'a> Preview<'a> {
     /// Finds the texts that the payloads name.
     ///
     /// # Errors
-    /// A [`Failure`] if one is not in the catalogue, or is there with other bytes.
+    /// A [`Failure`] if one is not in the catalogue, or has a different hash.
     pub fn new(payloads: &'a [Payload], catalogue: &'a ClauseCatalogue) -> Result<Self, Failure> {
         let mut seen: HashSet<Digest> = HashSet::new();
         let mut parts = Vec::new();
@@ -130,8 +130,7 @@ impl<'a> Preview<'a> {
     /// Writes the texts below `out`, as they were shown.
     ///
     /// # Errors
-    /// A [`Failure`] if a file cannot be written, or holds another text under the same name: that one
-    /// was signed before.
+    /// A [`Failure`] if a file cannot be written, or holds a different text that was signed earlier.
     pub fn keep_texts(&self, out: &Path) -> Result<(), Failure> {
         for part in &self.parts {
             let Part::Text(text) = part else { continue };
@@ -174,10 +173,10 @@ pub(crate) fn text_path(out: &Path, set: &str, version: &str, locale: &str) -> P
     out.join("texts").join(format!("{set}-{version}-{locale}.md"))
 }
 
-/// The clause texts in force at the service: out of these are the ones that are shown and signed.
+/// Fetches the service's current clause texts.
 ///
 /// # Errors
-/// A [`Failure`] if one is not what the service announces, or would not be shown as it is written.
+/// A [`Failure`] if one does not match its published hash, or has invisible or control characters.
 pub async fn catalogue(client: &Client) -> Result<ClauseCatalogue, Failure> {
     let mut texts = Vec::new();
     for set in client.about().await?.clause_sets {
@@ -317,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn texts_that_steer_a_terminal_are_told_from_those_that_do_not() {
+    fn control_and_invisible_characters_are_detected() {
         assert!(is_shown_as_written("Überprüft: “ja” –\n\t字\n"));
         for hidden in ["\u{1b}[2J", "\r", "\u{202e}", "\u{200b}", "\u{7f}", "\0"] {
             assert!(!is_shown_as_written(&format!("I agree{hidden} to it\n")), "{hidden:?}");

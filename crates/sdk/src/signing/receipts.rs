@@ -50,7 +50,7 @@ fn refusal(report: &Report, pin: &Pin) -> Failure {
     ))
 }
 
-/// Fetches the transparent statement of what was sent and writes it below `out`; answers where.
+/// Fetches the transparent statement for `sent` and saves it below `out`. Returns its path.
 pub(crate) async fn keep_statement(
     client: &Client,
     index: LeafIndex,
@@ -86,8 +86,8 @@ async fn fetch(
     Ok(bytes)
 }
 
-/// Adds what an offline verifier derives the keys from: genesis, the enrolment of the caller's key,
-/// and a key set. Answers with the files of statements and payloads.
+/// Saves what an offline verifier derives the keys from: genesis, the caller's enrollment and a key set. Returns the
+/// paths of the statements and payloads.
 pub async fn write_context(client: &Client, out: &Path) -> Result<Vec<PathBuf>, Failure> {
     let own = client.signer()?.public_key();
     let enrolled =
@@ -125,11 +125,11 @@ pub fn payload_path(out: &Path, payload: &Payload) -> PathBuf {
     out.join("payloads").join(format!("{}.json", Hash::of(&payload.to_bytes())))
 }
 
-/// Signs and registers it, keeps what proves it below `out`, and verifies that it does. Answers with
-/// its place and the file of the transparent statement.
+/// Signs and registers a payload, saves its proofs below `out`, and verifies them. Returns the registration and the
+/// path of the transparent statement.
 ///
 /// # Errors
-/// A [`Failure`] if the service refuses, or what it answers does not verify.
+/// A [`Failure`] if the service refuses, or its response does not verify.
 pub async fn register(
     client: &Client,
     subject: Subject,
@@ -143,8 +143,8 @@ pub async fn register(
     let attachments = Attachments { payload: Some(payload.to_bytes()), ..Attachments::default() };
     let whole = attachments.encode(&statement).map_err(Failure::usage)?;
     let registered = client.register(whole).await.inspect_err(|failure| {
-        // What was refused is in no log, and beside evidence it would be in the way. Without an
-        // answer it may be in the log, and then only this file opens it.
+        // A refused payload is not in the log and would clutter the evidence. After other failures it may be logged,
+        // and only this file opens the commitment.
         if failure.code() == REFUSED {
             let _left = std::fs::remove_file(&payload_file);
         }

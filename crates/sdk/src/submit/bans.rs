@@ -7,7 +7,7 @@ use attestry_proof::manifest::FileRecord;
 use reqwest::Method;
 use uuid::Uuid;
 
-/// Banned files that a refusal names.
+/// Limit on banned files listed in an error.
 const NAMED_MAX: usize = 20;
 
 /// Refuses files that the service would refuse, by their paths. Only digests are sent.

@@ -1,4 +1,4 @@
-//! Drafting and signing a submission, and taking up one that was signed before.
+//! Drafting and signing a submission, and loading one that was signed before.
 
 use std::path::{Path, PathBuf};
 
@@ -43,7 +43,7 @@ pub struct Draft {
 /// A signed submission, on disk under the output directory.
 #[derive(Debug)]
 pub struct Prepared {
-    /// Its id.
+    /// Its ID.
     pub id: Uuid,
     /// Statements and their payloads, in order.
     pub statements: Vec<(SignedStatement, Payload)>,
@@ -53,7 +53,7 @@ pub struct Prepared {
     pub manifests: Vec<(Hash, Hash)>,
 }
 
-/// What `submission.json` says: enough to take the submission up again.
+/// The contents of `submission.json`: enough to resume.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Record {
@@ -197,7 +197,7 @@ impl Draft {
         write(&report_path(out), &self.report)?;
         sources.push(report_source(out)?);
         let issuer = signer.public_key().thumbprint().to_string();
-        // Last, so that it names only what is there.
+        // Written last, so that every file it lists exists.
         let record =
             Record { submission: self.id, origin: origin.to_owned(), issuer, signed: names };
         let record = serde_json::to_vec_pretty(&record).map_err(Failure::usage)?;
@@ -206,7 +206,7 @@ impl Draft {
     }
 }
 
-/// The report of the search, which is sent with the files.
+/// The scan report, which is uploaded with the files.
 fn report_source(out: &Path) -> Result<Source, Failure> {
     let path = report_path(out);
     let bytes = read(&path)?;
@@ -218,7 +218,7 @@ fn openings_path(out: &Path, role: Role) -> PathBuf {
 }
 
 impl Prepared {
-    /// Where the openings of its manifests are.
+    /// Paths of the manifest openings.
     pub(super) fn openings(&self, out: &Path) -> [PathBuf; 2] {
         ROLES.map(|role| openings_path(out, role))
     }

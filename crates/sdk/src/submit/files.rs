@@ -139,7 +139,7 @@ pub fn hash(
 /// One SHA-256 for each file, in the same order.
 fn hash_all(files: &[LocalFile], progress: &Meter) -> Result<Vec<Hash>, Failure> {
     let next = AtomicUsize::new(0);
-    // Takes the next file that nobody took, until there is none or somebody failed.
+    // Each worker claims the next file, until none is left or one fails.
     let work = || {
         let mut buffer = vec![0; READ_BYTES];
         let mut hashed = Vec::new();
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn names_that_no_manifest_can_hold_are_named() {
+    fn errors_name_invalid_manifest_paths() {
         for (names, said) in [
             (["notes.txt", "NOTES.txt"], ["/notes.txt", "/NOTES.txt"]),
             (["plan", "Plan/a.txt"], ["/plan ", "/Plan/a.txt"]),

@@ -1,5 +1,5 @@
-//! The search before signing: by the rules of the service, over all files of both sides. What it
-//! finds is fixed or accepted with a reason before anything is signed.
+//! Scans the files of both sides with the service's rules. Blocking findings must be redacted, or accepted with a
+//! reason, before anything is signed.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -33,16 +33,16 @@ use crate::{
     scan::{describe_location, files::InputFile, new_scanner, setup::read_deny_list},
 };
 
-/// Where the report is kept below the output directory, and sent from.
+/// Path of the report to upload, below the output directory.
 const REPORT: &str = "scrub/report.json";
-/// Where the page about what is in the way is.
+/// Path of the HTML report on blocking findings.
 const PAGE: &str = "scrub/report.html";
-/// Most bytes of a file of accepted findings.
+/// Size limit of an accepted-findings file.
 const ACCEPT_BYTES_MAX: usize = 64 << 20;
-/// Characters of an id of a report.
+/// Length of a finding ID.
 const ID_CHARS: usize = 32;
 
-/// What the page writes.
+/// Saved from the HTML report.
 #[derive(Debug, Deserialize)]
 struct AcceptFile {
     acceptances: Vec<Acceptance>,
@@ -54,21 +54,21 @@ struct Acceptance {
     reason: Passage,
 }
 
-/// What a `redaction-check` says of a search.
+/// A scan, as a `redaction-check` records it.
 #[derive(Clone, Debug)]
 pub struct CheckedScan {
-    /// The search.
+    /// The scan.
     pub scan: Scan,
-    /// What is left in place.
+    /// The accepted findings.
     pub accepted: Vec<AcceptedFinding>,
-    /// The report, as its digest is signed; empty if the files were searched by reading.
+    /// The report bytes whose digest is signed; empty for a manual check.
     report: Vec<u8>,
-    /// SHA-256 of the files as they were searched, by name.
+    /// Name and SHA-256 of each scanned file.
     files: BTreeSet<(String, Hash)>,
 }
 
 impl CheckedScan {
-    /// A search of these files, each by its name and SHA-256.
+    /// A scan of these files, given by name and SHA-256.
     #[must_use]
     pub fn new(
         scan: Scan,
@@ -85,14 +85,14 @@ impl CheckedScan {
         &self.report
     }
 
-    /// Whether a file is just as it was searched.
+    /// Whether exactly this file was scanned.
     #[must_use]
     pub fn contains(&self, name: &str, sha256: Hash) -> bool {
         self.files.contains(&(name.to_owned(), sha256))
     }
 }
 
-/// Where the report of a search is.
+/// Path of the scan report.
 #[must_use]
 pub fn report_path(out: &Path) -> PathBuf {
     out.join(REPORT)
@@ -122,12 +122,12 @@ pub(super) fn scan_and_check(
     let (whole, kept) = scan_sides(&scanner, job);
     progress.check()?;
     let kept = kept.iter().map(|kept| (kept.id.as_str(), plan.rows[kept.row].reason.as_str()));
-    // The words of the deny-list are nobody's business, so the service could not find them again.
+    // The deny list is private, so the service could not reproduce its findings.
     let report = whole.without_deny_list();
     let json = report.to_canonical_json();
     let accepted = accepted(job, &whole, kept.collect())?;
     if let Some(answers) = &job.answers {
-        contradictions(&whole, answers.hidden_channels())?;
+        check_hidden_channels(&whole, answers.hidden_channels())?;
     }
     progress.emit(Event::Scanned(&whole));
     let line = |text: &str| Line::new(text).map_err(Failure::usage);
@@ -158,7 +158,7 @@ fn scan_sides(scanner: &Scanner, job: &Preparation<'_>) -> (Report, Vec<Kept>) {
     scanner.scan_with_plan(files.iter().map(|file| file.open(&meter)).collect(), &job.copies.kept)
 }
 
-/// What is left in place, each with its reason; an error shows what has none.
+/// The accepted findings with their reasons. Fails if a blocking one has none.
 fn accepted(
     job: &Preparation<'_>,
     report: &Report,
@@ -203,7 +203,7 @@ fn accepted(
     let mut accepted = Vec::new();
     for (id, (category, reason)) in reasons {
         let (rule, derived) = known.get(id.as_str()).copied().unzip();
-        // What has no id of a report is somebody's own word for what they left in place.
+        // Anything but a finding ID is the contractor's own description of what they kept.
         let Some(category) = category.filter(|_| derived.is_some() || !is_id(&id)).or(derived)
         else {
             return Err(Failure::usage(format!(
@@ -225,7 +225,7 @@ fn accepted(
     Ok(listed(accepted).map_err(Failure::usage)?)
 }
 
-/// Whether a text has the form of an id.
+/// Whether a text looks like a finding ID.
 fn is_id(text: &str) -> bool {
     text.len() == ID_CHARS && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
@@ -270,8 +270,8 @@ impl OpenFindings {
     }
 }
 
-/// Nobody signs that nothing is in a hidden place in which the search found something.
-fn contradictions(
+/// Refuses answers that declare a hidden channel empty if the scan has findings there.
+fn check_hidden_channels(
     report: &Report,
     said: &BTreeMap<HiddenChannel, ChannelResult>,
 ) -> Result<(), Failure> {

@@ -1,4 +1,4 @@
-//! What a submission's contractor stated last, as the service tells it.
+//! A submission's newest attestations, as the service reports them.
 
 use attestry_api::intake::submissions::CustodyInfo;
 use attestry_client::{Client, failure::Failure};
@@ -10,13 +10,13 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-/// Label of the line that says which side a manifest is of.
+/// Label of the summary line that gives a manifest's side.
 const SIDE: &str = "Side of the submission";
 
-/// Reads the record of a submission.
+/// Reads a submission's chain of custody.
 ///
 /// # Errors
-/// A [`Failure`] if it is not for this key, or nothing was attested about it.
+/// A [`Failure`] if this key has no access, or there is no attestation.
 pub async fn newest_about(client: &Client, submission: Uuid) -> Result<Newest, Failure> {
     let mut newest = Newest::about(submission);
     for event in &client.custody(submission).await? {

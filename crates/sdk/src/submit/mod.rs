@@ -86,7 +86,7 @@ impl Submission {
 pub struct LoggedAttestation {
     /// Kind of statement.
     pub kind: String,
-    /// Its position.
+    /// Its log index.
     pub index: u64,
     /// SHA-256 of its payload, hex.
     pub payload: String,
@@ -197,7 +197,7 @@ pub async fn send(
         .await
 }
 
-/// Sends files and statements; returns the position of each statement.
+/// Sends files and statements; returns each statement's log index.
 #[doc(hidden)]
 pub async fn deliver(
     client: &Client,

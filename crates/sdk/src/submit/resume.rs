@@ -78,7 +78,7 @@ impl<'a> Resumed<'a> {
         self.refuse(&ids.into_iter().map(change).collect::<Vec<_>>())
     }
 
-    /// Refuses if what was signed is in the log but no longer stands as the contractor's last word.
+    /// Refuses if the signed statements are logged but no longer current.
     pub(super) fn require_current(&self) -> Result<(), Failure> {
         let own =
             self.signed.statements.iter().map(|(statement, _)| statement.leaf_hash().to_hex());
@@ -139,7 +139,7 @@ impl<'a> Resumed<'a> {
         }
     }
 
-    /// Makes the statements again from today's answers, and compares what both sets say.
+    /// Rebuilds the statements from this run's answers, and lists the differences.
     fn answers(
         &self,
         sides: &[Manifest],

@@ -1,5 +1,5 @@
-//! Sending files: small ones together, large ones in parts that resume. What is there is not sent
-//! again. The size of a request follows the speed of the link and the limit of any proxy.
+//! Uploads small files in batches and large ones in resumable parts, skipping those already stored. The request size
+//! adapts to the connection's speed and any proxy limit.
 
 use std::{
     collections::HashMap,
@@ -23,18 +23,18 @@ use uuid::Uuid;
 
 use crate::{Meter, Progress, Stage};
 
-/// Digests in one question, and the bytes that each takes in it.
-const DIGESTS_PER_QUESTION: usize = 10_000;
+/// Digests per missing-files query, and the encoded size of each.
+const DIGESTS_PER_QUERY: usize = 10_000;
 const DIGEST_BYTES: u64 = 68;
-/// Bytes around each file of a pack.
+/// Framing bytes per packed file.
 const FRAME_BYTES: u64 = 40;
 /// Failures in a row, without any progress, before giving up.
 const ATTEMPTS: u32 = 5;
-const FIRST_PAUSE: Duration = Duration::from_millis(250);
+const INITIAL_BACKOFF: Duration = Duration::from_millis(250);
 /// Size of the first request: below the 1 MiB that nginx allows by default.
-const FIRST_BYTES: u64 = 512 << 10;
+const INITIAL_REQUEST_BYTES: u64 = 512 << 10;
 /// Size below which requests do not shrink.
-const LEAST_BYTES: u64 = 16 << 10;
+const REQUEST_BYTES_MIN: u64 = 16 << 10;
 /// A request that is quicker than this doubles the next one; one that is slower than `SLOW` halves it.
 const QUICK: Duration = Duration::from_secs(4);
 const SLOW: Duration = Duration::from_secs(16);
@@ -81,7 +81,7 @@ impl Upload<'_> {
     async fn missing(&mut self, mut digests: &[Hash]) -> Result<Vec<Hash>, Failure> {
         let mut missing = Vec::new();
         while !digests.is_empty() {
-            let room = DIGESTS_PER_QUESTION.min((self.pace.bytes / DIGEST_BYTES) as usize);
+            let room = DIGESTS_PER_QUERY.min((self.pace.bytes / DIGEST_BYTES) as usize);
             let (question, rest) = digests.split_at(room.min(digests.len()));
             match self.client.missing_files(self.id, question).await {
                 Ok(answer) => {
@@ -125,7 +125,7 @@ impl Upload<'_> {
     }
 
     async fn large(&mut self, (digest, path, size): &Source) -> Result<(), Failure> {
-        // Half of the parts that a file may have are left for requests that break off.
+        // Reserve half of a file's part limit for interrupted requests.
         let least = size.div_ceil(u64::from(PARTS_MAX / 2));
         let (mut reached, mut conflict) = (0, None);
         loop {
@@ -163,14 +163,14 @@ impl Upload<'_> {
 /// How large the next request is, and how often requests have failed since bytes last arrived.
 struct Pace {
     bytes: u64,
-    /// What no proxy has refused as too large.
+    /// Upper bound, lowered after each HTTP 413.
     bytes_max: u64,
     failures: u32,
 }
 
 impl Default for Pace {
     fn default() -> Self {
-        Self { bytes: FIRST_BYTES, bytes_max: PART_BYTES_MAX, failures: 0 }
+        Self { bytes: INITIAL_REQUEST_BYTES, bytes_max: PART_BYTES_MAX, failures: 0 }
     }
 }
 
@@ -180,28 +180,28 @@ impl Pace {
         if took < QUICK {
             self.bytes = self.bytes.max(length * 2).min(self.bytes_max);
         } else if took > SLOW {
-            self.bytes = (self.bytes / 2).max(LEAST_BYTES);
+            self.bytes = (self.bytes / 2).max(REQUEST_BYTES_MIN);
         }
     }
 
-    /// Gets ready to try again after a request of `length` bytes, or gives the failure back if it is final.
+    /// Backs off after a failed request of `length` bytes, or returns the failure if it is final.
     async fn failed(&mut self, failure: Failure, length: u64) -> Result<(), Failure> {
-        if length > LEAST_BYTES {
-            self.bytes = (length / 2).clamp(LEAST_BYTES, self.bytes);
+        if length > REQUEST_BYTES_MIN {
+            self.bytes = (length / 2).clamp(REQUEST_BYTES_MIN, self.bytes);
             if is_too_large(&failure) {
                 self.bytes_max = self.bytes;
                 return Ok(());
             }
         }
         let later = [StatusCode::REQUEST_TIMEOUT, StatusCode::TOO_MANY_REQUESTS];
-        let is_passing = failure.code() == SERVICE
+        let is_transient = failure.code() == SERVICE
             || failure.status().is_some_and(|status| later.contains(&status));
         self.failures += 1;
-        if !is_passing || self.failures == ATTEMPTS {
+        if !is_transient || self.failures == ATTEMPTS {
             return Err(failure);
         }
         tracing::warn!(%failure, "retrying");
-        tokio::time::sleep(FIRST_PAUSE * 2_u32.pow(self.failures - 1)).await;
+        tokio::time::sleep(INITIAL_BACKOFF * 2_u32.pow(self.failures - 1)).await;
         Ok(())
     }
 }

@@ -8,13 +8,13 @@ use attestry_proof::log::{tile::parse_bundle, trust::TrustedCheckpoint};
 use attestry_verify::follow::{FollowError, Follower, Published};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 
-/// Requests under way at once.
+/// Limit on concurrent requests.
 pub const REQUESTS_AT_ONCE: usize = 8;
-/// How often, and after which pause, a checkpoint that is behind the log is fetched again.
+/// Retries while the checkpoint lags the log.
 pub const CHECKPOINT_RETRIES: usize = 12;
 pub const CHECKPOINT_RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(250);
 
-/// Writes what is known of a log, as a whole or not at all: cut short, it would begin again from nothing.
+/// Saves the state atomically: a truncated file would mean starting over.
 pub fn save_state(path: &Path, known: &Follower) -> Result<(), Failure> {
     replace_file(path, |file| known.write(file))
 }
@@ -27,7 +27,7 @@ pub fn replace_file(
     let unusable = |error: io::Error| Failure::usage(format!("{}: {error}", path.display()));
     let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty());
     folder.map_or(Ok(()), create_private_directory).map_err(unusable)?;
-    // Beside its place, under a name that nobody has, and for its owner alone.
+    // In the same folder, with a unique name and owner-only permissions.
     let folder = folder.unwrap_or_else(|| Path::new("."));
     let fresh = tempfile::Builder::new().prefix(".attestry-").suffix(".state").tempfile_in(folder);
     let fresh = fresh.map_err(unusable)?;
@@ -37,7 +37,7 @@ pub fn replace_file(
     Ok(())
 }
 
-/// What is known of a log; nothing before the first time.
+/// Loads the state, which is empty on the first run.
 pub fn read_state(path: &Path, client: &Client) -> Result<Follower, Failure> {
     let unusable =
         |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
@@ -53,7 +53,7 @@ pub fn read_state(path: &Path, client: &Client) -> Result<Follower, Failure> {
     }
 }
 
-/// Reads everything from what is known up to the newest checkpoint.
+/// Reads the new entries up to the newest checkpoint.
 pub async fn follow_log(
     client: &Client,
     known: Follower,
@@ -90,8 +90,8 @@ pub async fn trusted_checkpoint(
     Ok((note, trusted))
 }
 
-/// Reads everything from what is known up to a checkpoint, and checks it against that. `copy` gets each bundle
-/// and payload in order.
+/// Reads the new entries up to a checkpoint, and verifies them against it. `copy` gets each bundle and payload in
+/// order.
 pub(super) async fn read_to(
     client: &Client,
     mut known: Follower,
@@ -128,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_kept_of_one_log_touches_no_other_file() {
+    fn saving_state_touches_no_other_file() {
         let folder = tempfile::tempdir().unwrap();
         let at = |name: &str| folder.path().join(name);
         fs::write(at("log.new"), "mine").unwrap();

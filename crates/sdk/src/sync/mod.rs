@@ -27,7 +27,7 @@ use self::follow::{
 };
 use crate::{Error, Progress};
 
-/// What the log says now.
+/// The result of a sync.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
 pub struct Synced {
@@ -154,8 +154,8 @@ pub async fn export_log(client: &Client, out: &Path, progress: &Progress) -> Res
     Ok(size)
 }
 
-/// What holds for copies of a submission from its earliest releases, for one purpose or for any. A purpose that it is
-/// merely not cleared for counts as suspended only if it was asked about, or if none is cleared.
+/// The dispositions for copies from a submission's earliest releases, for one purpose or for any. A purpose that is
+/// merely not cleared counts as suspended only if it was requested, or if none is cleared.
 fn dispositions(known: &Follower, id: Uuid, purpose: Option<Purpose>) -> BTreeSet<Disposition> {
     let is_usable = known.words().get(&id).is_some_and(|word| word.allows(purpose));
     let purposes = Purpose::ALL.iter().filter(|it| purpose.is_none_or(|asked| asked == **it));
@@ -163,7 +163,7 @@ fn dispositions(known: &Follower, id: Uuid, purpose: Option<Purpose>) -> BTreeSe
     found.filter(|it| *it == Disposition::Recalled || !is_usable).collect()
 }
 
-/// When the last witness cosigned the checkpoint: a service may serve the same one again and again.
+/// Time of the newest cosignature, which exposes a service that keeps serving a stale checkpoint.
 fn witnessed_at(trusted: &TrustedCheckpoint) -> Option<Timestamp> {
     let newest = trusted.cosigners().iter().map(|cosigner| cosigner.timestamp).max()?;
     i64::try_from(newest).ok().and_then(Timestamp::from_unix_seconds)

@@ -1,4 +1,4 @@
-//! A decision that is as it was logged, and every way in which it is not.
+//! Replays of a valid decision, and of each kind of mismatch.
 
 use attestry_proof::payload::{
     Attestation, Official,
@@ -12,7 +12,7 @@ use attestry_proof::payload::{
 use super::*;
 use attestry_assets as assets;
 
-/// An example of a payload, as `tests/fuzz` keeps them.
+/// An example payload from the fuzz corpus.
 macro_rules! example {
     ($name:literal) => {
         include_str!(concat!(
@@ -24,9 +24,9 @@ macro_rules! example {
     };
 }
 
-/// Position of the decision.
+/// Log index of the decision.
 const AT: u64 = 1200;
-/// Positions of what it rests on, as the example names them.
+/// Log indices of the statements that the example cites.
 const OWN_WORK: u64 = 1103;
 const REDACTION: u64 = 1105;
 const SCAN: u64 = 1108;
@@ -42,16 +42,16 @@ fn payload(json: &str) -> Payload {
     Payload::parse(json.as_bytes(), true).unwrap_or_else(|error| panic!("{error}: {json}"))
 }
 
-fn told(by: KeyId, payload: Payload) -> VerifiedStatement {
+fn verified(by: KeyId, payload: Payload) -> VerifiedStatement {
     VerifiedStatement { leaf: Hash::of(&payload.to_bytes()), issuer: by.0, payload }
 }
 
-/// The same, with the clause that the example refuses answered by an exception.
-fn unrefused(json: &str) -> String {
+/// Turns the example's refused clause into an exception.
+fn without_refusal(json: &str) -> String {
     json.replace("\"answer\":\"no\"", "\"answer\":\"exception\"")
 }
 
-/// What the example of a decision rests on.
+/// The statements behind the example decision.
 fn record() -> History {
     let manifest = example!("manifest");
     let [request, deliverable] = ["\"request\"", "\"deliverable\""];
@@ -68,15 +68,15 @@ fn record() -> History {
     ];
     let mut record = History::default();
     for (position, json) in (1101..).zip(stated) {
-        record.statements.insert(position, told(CONTRACTOR, payload(&unrefused(json))));
+        record.statements.insert(position, verified(CONTRACTOR, payload(&without_refusal(json))));
     }
-    record.statements.insert(REVIEW, told(REVIEWER, review(&record, |_| {})));
+    record.statements.insert(REVIEW, verified(REVIEWER, review(&record, |_| {})));
     let redaction = Digest(record.statements[&REDACTION].leaf);
-    record.statements.insert(SCAN, told(SERVICE, scan(redaction, ResidualRisk::Low)));
+    record.statements.insert(SCAN, verified(SERVICE, scan(redaction, ResidualRisk::Low)));
     record
 }
 
-/// A scan that found nothing that is left, held against a statement about redaction.
+/// A scan without unaccepted findings, compared with a `redaction-check`.
 fn scan(compared_with: Digest, residual_risk: ResidualRisk) -> Payload {
     let Payload::Scan(said) = payload(example!("scan")) else { panic!("a scan") };
     let nothing = (0, Vec::new());
@@ -86,14 +86,14 @@ fn scan(compared_with: Digest, residual_risk: ResidualRisk) -> Payload {
     attestry_proof::payload::Record::new(Salt([6; 32]), body).unwrap().into()
 }
 
-/// An accepting review of all that is there, changed.
+/// A review that accepts all statements, after `change`.
 fn review(record: &History, change: fn(&mut Review)) -> Payload {
     let Payload::Review(said) = payload(example!("review")) else { panic!("a review") };
     let mut body = said.body().clone();
     body.verdict = ReviewVerdict::Accepted;
     body.redaction_countersigned = true;
     body.reasons = Vec::new();
-    body.rests_on = record.statements.values().map(|told| Digest(told.leaf)).collect();
+    body.rests_on = record.statements.values().map(|verified| Digest(verified.leaf)).collect();
     change(&mut body);
     Official::new(Salt([8; 32]), said.envelope().clone(), body).unwrap().into()
 }
@@ -102,10 +102,10 @@ fn withdrawal(scope: Scope) -> VerifiedStatement {
     let Payload::Withdrawal(said) = payload(example!("withdrawal")) else { panic!("one") };
     let body = Withdrawal { scope, ..said.body().clone() };
     let whole = Attestation::new(Salt([7; 32]), said.envelope().clone(), body).unwrap();
-    told(CONTRACTOR, whole.into())
+    verified(CONTRACTOR, whole.into())
 }
 
-/// A decision to clear, on the facts of the record, by the rules that are built in.
+/// A clearance granted on that history under the built-in rules.
 fn cleared() -> Clearance {
     let Payload::Clearance(said) = payload(example!("clearance")) else { panic!("a decision") };
     let mut clearance = said.body().clone();
@@ -137,7 +137,7 @@ fn differing(clearance: &Clearance, record: &History) -> Vec<String> {
 }
 
 #[test]
-fn what_is_as_it_was_logged_agrees() {
+fn an_unchanged_decision_agrees() {
     assert_eq!(judge((AT, &cleared()), &rules(), &record()), Outcome::Agrees);
 }
 
@@ -147,7 +147,7 @@ fn a_forged_decision_differs_in_what_was_forged() {
         (|it| it.granted = false, &["decision"]),
         (|it| it.deciding[0] = Line::new("clearance-reviewed").unwrap(), &["deciding rules"]),
         (|it| it.missing.push(Name::new("scan").unwrap()), &["missing"]),
-        // Facts under which the rules say something else: granted in spite of a hold.
+        // Facts that change the outcome: granted despite a legal hold.
         (
             |it| it.facts.holds = Recorded::Known(Some(1)),
             &["decision", "deciding rules", "missing"],
@@ -198,22 +198,22 @@ fn statements_that_the_facts_leave_out_differ() {
         record.statements.insert(position, added);
         differing(&cleared(), &record)
     };
-    let own_work = || told(CONTRACTOR, payload(&unrefused(example!("own-work"))));
-    let refusing = told(CONTRACTOR, payload(example!("own-work")));
+    let own_work = || verified(CONTRACTOR, payload(&without_refusal(example!("own-work"))));
+    let refusing = verified(CONTRACTOR, payload(example!("own-work")));
     let found = with(OWN_WORK, refusing);
     assert_eq!(found, ["facts, clauses of own-work answered no", "facts, review current"]);
     assert_eq!(with(1150, own_work()), ["facts, newest own-work", "facts, review current"]);
     assert_eq!(with(1150, withdrawal(Scope::Everything)), ["facts, withdrawn"]);
     let training = || withdrawal(Scope::Purposes(vec![Purpose::Training]));
     assert_eq!(with(1150, training()), ["facts, consent"]);
-    let sent_back = || told(REVIEWER, payload(example!("review")));
+    let sent_back = || verified(REVIEWER, payload(example!("review")));
     assert_eq!(with(1150, sent_back()), ["facts, newest review"]);
     let instead = sent_back();
     assert_eq!(with(REVIEW, instead), ["facts, verdict", "facts, review current"]);
-    let own = told(CONTRACTOR, review(&record(), |_| {}));
+    let own = verified(CONTRACTOR, review(&record(), |_| {}));
     assert_eq!(with(REVIEW, own), ["facts, reviewer", "facts, reviewer is the contractor"]);
 
-    // What came after the decision, or before the statement that it is about, has no part in it.
+    // Withdrawals after the decision, or before the consent, do not affect it.
     let unaffected = |position: u64, added: VerifiedStatement| {
         let mut record = record();
         record.statements.insert(position, added);
@@ -224,17 +224,17 @@ fn statements_that_the_facts_leave_out_differ() {
 }
 
 #[test]
-fn a_review_that_passed_over_a_statement_is_not_current() {
+fn a_review_that_omits_a_statement_is_not_current() {
     let mut record = record();
     let passed_over = review(&record, |body| {
         body.rests_on.remove(2);
     });
-    record.statements.insert(REVIEW, told(REVIEWER, passed_over));
+    record.statements.insert(REVIEW, verified(REVIEWER, passed_over));
     assert_eq!(differing(&cleared(), &record), ["facts, review current"]);
 }
 
 #[test]
-fn what_is_gone_gives_no_verdict() {
+fn redacted_facts_or_missing_rules_give_no_verdict() {
     let mut clearance = cleared();
     clearance.facts.open_cases = Recorded::Redacted;
     let redacted = judge((AT, &clearance), &rules(), &record());
@@ -245,7 +245,7 @@ fn what_is_gone_gives_no_verdict() {
     let broken = Rules::Archived(vec![("access.cedar".into(), b"permit".to_vec())].into());
     let refused = judge((AT, &cleared()), &broken, &record());
     assert!(matches!(refused, Outcome::NotReplayed(reason) if reason.contains("rejected")));
-    // What is known to be wrong is said all the same.
+    // Known differences are still reported.
     let mut forged = cleared();
     forged.facts.withdrawn = Recorded::Known(true);
     assert!(matches!(judge((AT, &forged), &missing, &record()), Outcome::Differs(_)));
@@ -268,19 +268,21 @@ fn other_rules_make_another_decision() {
 }
 
 #[test]
-fn the_scan_of_the_facts_is_the_newest_and_says_what_they_say() {
+fn facts_must_match_the_newest_scan() {
     let mut clearance = cleared();
     let mut other = record();
     let redaction = Digest(other.statements[&REDACTION].leaf);
-    other.statements.insert(SCAN, told(SERVICE, scan(redaction, ResidualRisk::High)));
+    other.statements.insert(SCAN, verified(SERVICE, scan(redaction, ResidualRisk::High)));
     assert_eq!(differing(&clearance, &other), ["facts, risk that the scan found"]);
-    other.statements.insert(SCAN, told(SERVICE, scan(Digest(Hash([9; 32])), ResidualRisk::Low)));
+    other
+        .statements
+        .insert(SCAN, verified(SERVICE, scan(Digest(Hash([9; 32])), ResidualRisk::Low)));
     assert_eq!(differing(&clearance, &other), ["facts, scan of the current files"]);
-    other.statements.insert(SCAN + 2, told(SERVICE, scan(redaction, ResidualRisk::Low)));
+    other.statements.insert(SCAN + 2, verified(SERVICE, scan(redaction, ResidualRisk::Low)));
     assert!(differing(&clearance, &other).contains(&"facts, newest scan".to_owned()));
     clearance.facts.scan = Recorded::Known(None);
     assert!(differing(&clearance, &record()).contains(&"facts, newest scan".to_owned()));
-    // One that was erased can be held against nothing.
+    // An erased scan cannot be checked.
     let mut erased = record();
     erased.statements.remove(&SCAN);
     assert_eq!(differing(&cleared(), &erased), ["facts, newest scan"]);
@@ -296,7 +298,7 @@ fn facts_about_erased_statements_are_not_checked_and_named() {
     record.erased.insert(OWN_WORK);
     assert_eq!(judge((AT, &cleared()), &rules(), &record), Outcome::Agrees);
     assert_eq!(record.erased_facts(&cleared()), [OWN_WORK]);
-    // Without a trace of it, somebody made it up.
+    // Without an erased entry, the fact is forged.
     record.erased.clear();
     assert_eq!(differing(&cleared(), &record), ["facts, newest own-work"]);
     assert!(record.erased_facts(&cleared()).is_empty());
@@ -308,12 +310,12 @@ fn flags_that_a_decision_leaves_out_or_calls_waived_differ() {
         let logged = attestry_proof::payload::Record::new(Salt([7; 32]), cleared()).unwrap();
         let logged = logged.with_flags(serde_json::from_value(flags).unwrap()).unwrap();
         let mut record = record();
-        record.statements.insert(AT, told(SERVICE, logged.into()));
+        record.statements.insert(AT, verified(SERVICE, logged.into()));
         let found = flags::check(AT, &rules(), &record).into_iter();
         found.map(|difference| difference.what).collect::<Vec<_>>()
     };
     let facts = |raised: &[&str], waived: &[&str]| serde_json::json!({ "adverse_answers": raised, "duplicate_content": [], "waived": waived });
-    // What the examples of attestations admit.
+    // Flags that the example attestations raise.
     let raised = [
         "agreement-not-read",
         "clause-exception",
