@@ -99,7 +99,7 @@ impl Backends {
         Bucket::new(setting, url, &settings)
     }
 
-    /// A prefix for backups, apart from the vault and the guard.
+    /// A backup prefix, disjoint from the vault and the guard.
     ///
     /// # Errors
     /// The URL or the `AWS_*` variables are invalid.
@@ -129,7 +129,7 @@ impl Backends {
         self.database.as_ref()
     }
 
-    /// Hands over the database, to open it.
+    /// Takes the database, to open it.
     pub const fn take_database(&mut self) -> Option<Database> {
         self.database.take()
     }
@@ -179,7 +179,7 @@ impl Backends {
         local_objects(&path).map_err(|source| StartError::Vault { path, source })
     }
 
-    /// The guard of the log that was founded as `origin`. A directory is created if it is missing, and locked.
+    /// The guard of the log whose first origin is `origin`. A directory is created if missing, and locked.
     ///
     /// # Errors
     /// See [`GuardError`].
@@ -190,7 +190,7 @@ impl Backends {
         })
     }
 
-    /// The head that the guard holds, for a log of this origin or of any. Nothing is written or locked.
+    /// The guard's recorded head, for this origin or for any. Nothing is written or locked.
     ///
     /// # Errors
     /// See [`GuardError`].

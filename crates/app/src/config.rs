@@ -8,7 +8,7 @@ use attestry_connectors::{
 };
 use attestry_http::{EntriesAccess, oidc::settings::OidcSettings, server::TlsFiles};
 
-/// Where things are kept.
+/// Storage directories.
 #[derive(Clone, Debug)]
 pub struct Storage {
     /// Ledger, keyring, keys and vault.
@@ -47,13 +47,13 @@ impl Storage {
         self.data.join("kek")
     }
 
-    /// The log's own keys.
+    /// The log's signing keys.
     #[must_use]
     pub fn log_keys(&self) -> PathBuf {
         self.data.join("keys")
     }
 
-    /// Sealed objects.
+    /// Encrypted objects.
     #[must_use]
     pub fn vault(&self) -> PathBuf {
         self.data.join("vault")
@@ -63,40 +63,40 @@ impl Storage {
 /// How the service listens.
 #[derive(Clone, Debug)]
 pub struct Listen {
-    /// Address; port 0 takes any free one.
+    /// Address; port 0 picks a free port.
     pub address: SocketAddr,
     /// Certificate and key.
     pub tls: Option<TlsFiles>,
-    /// Whether a proxy in front ends TLS.
+    /// Whether a proxy terminates TLS.
     pub trusted_proxy: bool,
-    /// Address that callers use, if it is not the one listened on.
+    /// Public URL, if it differs from the listen address.
     pub public_url: Option<String>,
     /// Identity provider to sign in through.
     pub oidc: Option<OidcSettings>,
-    /// Server that takes mail over.
+    /// Outgoing mail server.
     pub mail: Option<MailSettings>,
-    /// Where recipients can be called.
+    /// Allowed webhook destinations.
     pub webhooks: Reach,
-    /// Authority that stamps checkpoints.
+    /// Checkpoint timestamp authority.
     pub timestamp: Option<TimestampSettings>,
-    /// Who cosigns checkpoints.
+    /// Checkpoint witnesses.
     pub witnesses: Option<WitnessSettings>,
 }
 
-/// What the service is.
+/// Origin and features.
 #[derive(Clone, Debug)]
 pub struct Identity {
-    /// Name of the log; `None` takes the one in the data directory, or the default for a new log.
+    /// The log's origin; `None` uses the one in the data directory, or the default for a new log.
     pub origin: Option<String>,
     /// Who may read entry bundles.
     pub entries: EntriesAccess,
-    /// Policies and clause texts; `None` takes those built in.
+    /// Policies and clause texts; `None` uses the built-ins.
     pub policies: Option<PathBuf>,
-    /// Whether what is received is searched for what must not leave.
+    /// Whether submissions are scanned for sensitive information.
     pub scan: bool,
-    /// Program that makes PDF files of Office documents, so that reviewers see their pages.
+    /// Program that converts Office documents to PDF, for reviewers' page previews.
     pub office_program: Option<PathBuf>,
 }
 
-/// Name of a log that was given none.
+/// The default origin of a new log.
 pub const DEFAULT_ORIGIN: &str = "attestry.localhost/log";

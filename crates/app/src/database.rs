@@ -37,7 +37,7 @@ pub enum DatabaseError {
     /// They do not belong together.
     #[error("{0}")]
     Mismatch(String),
-    /// A migration failed part of the way.
+    /// A migration failed partway.
     #[error("{0}")]
     Copy(String),
     /// The data directory is in use.
@@ -141,7 +141,7 @@ pub(super) async fn claim(
 pub struct Migrated {
     /// What was copied; `None` if an earlier run had done that.
     pub imported: Option<Imported>,
-    /// The directory that now has the SQLite files, if there were any.
+    /// Where the SQLite files were moved, if there were any.
     pub set_aside: PathBuf,
 }
 

@@ -40,7 +40,7 @@ pub enum StartError {
     /// The key-encryption keys cannot be used.
     #[error(transparent)]
     Kek(#[from] KekError),
-    /// Keyring and key-encryption keys do not fit.
+    /// Keyring and key-encryption keys mismatch.
     #[error(transparent)]
     Keys(#[from] KeysError),
     /// The vault's directory cannot be used.
@@ -48,7 +48,7 @@ pub enum StartError {
     Vault {
         /// Its directory.
         path: PathBuf,
-        /// What is wrong.
+        /// The cause.
         source: object_store::Error,
     },
     /// The policies cannot be read.
@@ -56,7 +56,7 @@ pub enum StartError {
     Policies {
         /// Their folder.
         path: PathBuf,
-        /// What is wrong.
+        /// The cause.
         reason: String,
     },
     /// The keys belong to a log whose database is gone.
@@ -78,54 +78,54 @@ pub enum StartError {
     OtherOrigin {
         /// Origin in the data directory.
         found: String,
-        /// Origin asked for.
+        /// Requested origin.
         required: String,
     },
-    /// The first statements could not be made.
+    /// The service failed to initialize.
     #[error(transparent)]
     Service(#[from] ServiceError),
     /// The service cannot listen.
     #[error(transparent)]
     Listen(#[from] ListenError),
-    /// The file about the identity provider cannot be used.
+    /// The OIDC settings are invalid.
     #[error(transparent)]
     OidcSettings(#[from] SettingsError),
-    /// Signing in through the identity provider cannot be offered.
+    /// OIDC sign-in cannot be set up.
     #[error("cannot set up sign-in through the identity provider: {0}")]
     Oidc(#[from] OidcSetupError),
-    /// The file about the mail server cannot be used.
+    /// The mail settings are invalid.
     #[error(transparent)]
     MailSettings(#[from] MailSettingsError),
-    /// Mail cannot be sent.
+    /// Mail setup failed.
     #[error("cannot set up e-mail: {0}")]
     Mail(#[from] MailSetupError),
-    /// What is said about the time-stamping authority cannot be used.
+    /// The timestamp authority settings are invalid.
     #[error(transparent)]
     TimestampSettings(#[from] TimestampSettingsError),
-    /// No time-stamping authority can be asked.
+    /// Timestamp client setup failed.
     #[error("cannot set up the timestamp authority: {0}")]
     Timestamp(reqwest::Error),
-    /// The file about witnesses cannot be used.
+    /// The witness settings are invalid.
     #[error(transparent)]
     WitnessSettings(#[from] WitnessSettingsError),
-    /// No witness can be asked.
+    /// Witness setup failed.
     #[error("cannot set up witnesses: {0}")]
     Witnesses(reqwest::Error),
-    /// Nobody can be called.
+    /// Webhook setup failed.
     #[error("cannot set up webhooks: {0}")]
     Webhooks(reqwest::Error),
-    /// Documents cannot be made PDF files.
+    /// The PDF converter is unusable.
     #[error(transparent)]
     Office(#[from] OfficeError),
     /// Metrics cannot be recorded.
     #[error("metrics cannot be recorded: {0}")]
     Metrics(#[from] metrics_exporter_prometheus::BuildError),
-    /// A directory cannot be made.
+    /// Directory creation failed.
     #[error("cannot create the directory {path}: {source}")]
     Directory {
-        /// Which one.
+        /// Its path.
         path: PathBuf,
-        /// What the system reported.
+        /// The OS error.
         source: std::io::Error,
     },
 }

@@ -1,4 +1,4 @@
-//! A log begins only once: a second one with the same keys would fork the history.
+//! A log is created only once: a second with the same keys would fork the history.
 
 use attestry_log::{
     OpenError,
@@ -10,7 +10,7 @@ use attestry_proof::size::TreeSize;
 use super::{StartError, backends::Backends};
 use crate::config::Storage;
 
-/// Refuses to begin a log where there was one, before any file is made.
+/// Refuses to create a log where one existed, before writing any file.
 pub(super) fn refuse_second_log(
     storage: &Storage,
     backends: &Backends,
@@ -19,7 +19,7 @@ pub(super) fn refuse_second_log(
     let is_local = !backends.has_remote_guard();
     if let Some(head) = backends.remembered(storage, origin)? {
         if is_local {
-            // Another service's guard is in use, not ahead.
+            // Report another service's guard as locked, not ahead.
             DirectoryLock::acquire(&storage.guard)?;
         }
         return Err(OpenError::Rollback { remembered: head.size, found: TreeSize(0) }.into());
@@ -31,8 +31,8 @@ pub(super) fn refuse_second_log(
     }
 }
 
-/// A new log begins once with its keys. An empty database beside keys that are in use is a lost
-/// database, unless the guard shows that the first start was interrupted.
+/// Keys initialize only one log. An empty database beside keys that are in use is a lost database,
+/// unless the guard shows that the first start was interrupted.
 pub(super) fn begin(storage: &Storage, guard: &dyn Guard) -> Result<(), StartError> {
     if guard.read()?.is_some() {
         return Ok(());

@@ -1,4 +1,4 @@
-//! Opens a data directory for checking: locked like the service locks it, read and never repaired.
+//! Opens a data directory for `fsck`: takes the service's lock, reads, and never repairs.
 
 use std::{
     path::{Path, PathBuf},
@@ -33,7 +33,7 @@ use object_store::{ObjectStore, memory::InMemory};
 use super::backends::{Backends, Kek, has_key_file};
 use crate::config::Storage;
 
-/// Entries that may tell the log's name, should the first be damaged.
+/// Entries to try for the origin, in case the first is damaged.
 const ORIGIN_ENTRIES: i64 = 16;
 
 /// Why a directory cannot be checked at all.
@@ -42,7 +42,7 @@ pub enum FsckError {
     /// There is no ledger in it.
     #[error("there is no ledger at {path}; specify the service's data directory with --data DIR")]
     NoLedger {
-        /// Where it was looked for.
+        /// The expected path.
         path: PathBuf,
     },
     /// The service, or another check, is using it.
@@ -51,7 +51,7 @@ pub enum FsckError {
     /// A database file cannot be opened for checking.
     #[error("{path}: {source}")]
     Database {
-        /// Which file.
+        /// Its path.
         path: PathBuf,
         /// Why.
         source: AuditError,
@@ -61,13 +61,13 @@ pub enum FsckError {
 /// What a check found.
 #[derive(Debug, Default)]
 pub struct Report {
-    /// Name of the log, if it could be read.
+    /// The log's origin, if readable.
     pub origin: Option<String>,
     /// Entries of the log.
     pub size: u64,
-    /// What was gone through.
+    /// What was checked.
     pub checked: Checked,
-    /// What is wrong, and what is worth knowing.
+    /// Problems and notes.
     pub findings: Findings,
 }
 
@@ -189,7 +189,7 @@ async fn run(scope: Scope<'_>, stores: Stores<'_>, report: &mut Report) -> Resul
     let Scope { storage, backends, open_files, with_guard, progress } = scope;
     let ledger = stores.ledger;
     report.origin = origin(ledger).await;
-    // Its findings are made again by the check itself.
+    // The main check reports these findings again.
     report.size = extent(ledger, &mut Findings::default()).await.map_or(0, |extent| extent.size);
     let guard = if with_guard { open_guard(storage, backends, report)? } else { None };
     let remembered = remembered(guard.as_deref(), ledger, report).await;
@@ -216,7 +216,7 @@ async fn run(scope: Scope<'_>, stores: Stores<'_>, report: &mut Report) -> Resul
     Ok(())
 }
 
-/// Whether the engine says that the file is not what it should be, rather than out of reach.
+/// Whether SQLite reports the file as corrupt, as opposed to inaccessible.
 fn is_damage(error: &sqlx::Error) -> bool {
     const ERROR: u32 = 1;
     const CORRUPT: u32 = 11;
@@ -225,7 +225,7 @@ fn is_damage(error: &sqlx::Error) -> bool {
     code.is_some_and(|code| matches!(code & 0xff, ERROR | CORRUPT | NOT_A_DATABASE))
 }
 
-/// The log's name, from the first entry that can be read.
+/// The log's origin, from the first readable entry.
 async fn origin(ledger: &dyn LedgerAudit) -> Option<String> {
     let first = ledger.entries(0, ORIGIN_ENTRIES).await.ok()?;
     let mut statements =
@@ -239,7 +239,7 @@ fn open_guard(
     report: &mut Report,
 ) -> Result<Option<Arc<dyn Guard>>, FsckError> {
     let place = Place::whole("guard");
-    // Opening a guard would make its directory.
+    // Opening a guard creates its directory.
     if !backends.has_remote_guard() && !backends.has_guard(storage)? {
         if report.size > 0 {
             let problem = format!(
@@ -279,7 +279,7 @@ async fn remembered(
             return None;
         }
     }
-    // A crash during genesis leaves one batch that nobody was told of.
+    // A crash during genesis leaves one unacknowledged batch.
     let batches = ledger.batches(0, 2).await.map_or(0, |batches| batches.len());
     if !(guard.is_armed() && batches <= 1) {
         report
@@ -321,7 +321,7 @@ impl Keyring {
         let path = storage.keyring();
         let none = Self { audit: None, keys: None };
         if !path.is_file() {
-            // A log that only just began has none yet.
+            // A new log has no keyring yet.
             if anything_sealed(ledger).await.unwrap_or(true) {
                 report.findings.report(
                     Place::whole("keyring.db"),
@@ -366,7 +366,7 @@ async fn vault(
     let (audit, keys) = (stores.keyring?, stores.keys.as_ref()?);
     let place = || Place::whole("kek");
     if matches!(backends.kek_or_default(storage), Kek::Directory(it) if !has_key_file(&it)) {
-        // Opening a vault would make the first key-encryption key.
+        // Opening a vault creates the first key-encryption key.
         if audit.submission_keys(None, 1).await.map_or(true, |keys| !keys.is_empty()) {
             report.findings.report(place(), "is missing; encrypted content cannot be decrypted");
         }

@@ -1,4 +1,4 @@
-//! The composition root: alone in naming concrete stores, keys, clocks and randomness.
+//! The composition root: only it names concrete stores, keys, clocks and entropy.
 //!
 //! This crate is internal. Its stable items are re-exported as `attestry::app` and `attestry::config`.
 
@@ -63,7 +63,7 @@ use crate::config::{DEFAULT_ORIGIN, Identity, Listen, Storage};
 
 pub use self::error::{StartError, start_failure};
 
-/// Time that running jobs have to finish once the service closes.
+/// Grace period for running jobs at shutdown.
 const JOBS_END_WITHIN: Duration = Duration::from_secs(10);
 
 /// Binds the socket and then opens everything, so that a service that cannot listen leaves no new log behind.
@@ -112,7 +112,7 @@ pub struct Application {
 }
 
 impl Application {
-    /// Opens everything under the data directory, making what is missing.
+    /// Opens everything in the data directory, creating what is missing.
     ///
     /// # Errors
     /// See [`StartError`].
@@ -162,7 +162,7 @@ impl Application {
         }
         let mut stores = Stores::open(storage, backends.take_database()).await?;
         let service = Self::service_on(&mut stores, storage, &backends, &identity, policies).await;
-        // A further node's directory is paired only now that the stores have proved to fit.
+        // An additional node's directory is paired only after the stores are known to match.
         match service.and_then(|it| record(storage, &backends, database.as_deref()).map(|()| it)) {
             Ok(service) => {
                 let service = Arc::new(service.with_office_program(office));
@@ -217,8 +217,8 @@ impl Application {
         Ok(service.with_page_drawer(PageDrawer::of_this_program()))
     }
 
-    /// Does what comes before anything is served; if it cannot be done, closes every file, so that the
-    /// next start finds nothing locked.
+    /// Runs start-up work before serving. On failure, closes every file, so that the next start
+    /// finds nothing locked.
     async fn prepared(mut self, for_stores: [Option<Job>; 2]) -> Result<Self, StartError> {
         if let Err(error) = self.service.prepare().await {
             self.close().await;
@@ -245,7 +245,7 @@ impl Application {
         &self.service
     }
 
-    /// Binds the socket and puts the router on it.
+    /// Binds the socket and attaches the router.
     ///
     /// # Errors
     /// [`StartError::Listen`] or [`StartError::Metrics`].
@@ -294,7 +294,7 @@ impl Application {
         Ok(Listening { application: self, listener, base_url, state, limits })
     }
 
-    /// Finishes what is queued and closes every file.
+    /// Drains queued work and closes every file.
     pub async fn close(self) {
         let Self { service, stores, jobs, .. } = self;
         service.end_rounds();
@@ -316,7 +316,7 @@ pub struct Listening {
 }
 
 impl Listening {
-    /// Address that callers use.
+    /// The public base URL.
     #[must_use]
     pub fn base_url(&self) -> &str {
         &self.base_url
@@ -328,10 +328,10 @@ impl Listening {
         self.application.service()
     }
 
-    /// Counts e-mail addresses from the identity provider as verified unless it says that they are not.
+    /// Treats the identity provider's e-mail addresses as verified unless it marks them unverified.
     #[must_use]
     pub fn trusting_provider_addresses(mut self) -> Self {
-        // Nothing shares the provider before the service serves.
+        // The `Arc` is not shared until serving starts.
         if let Some(oidc) = self.state.oidc.as_mut().and_then(Arc::get_mut) {
             oidc.trust_addresses();
         }
@@ -376,7 +376,7 @@ impl Listening {
     }
 }
 
-/// Records in the data directory where everything else is.
+/// Records the other stores' locations in the data directory.
 fn record(
     storage: &Storage,
     backends: &Backends,
@@ -388,7 +388,7 @@ fn record(
     backends.record(storage)
 }
 
-/// Opens the vault of a process that has it to itself, or of a node, whose objects are in a bucket.
+/// Opens the vault, either exclusively or as a node whose objects are in a bucket.
 async fn open_vault(
     storage: &Storage,
     backends: &Backends,
@@ -406,7 +406,7 @@ async fn open_vault(
     Ok(Vault::open(parts).await?)
 }
 
-/// The bundle in this program, read when it is first asked for.
+/// The built-in policy bundle, loaded on first use.
 static BUILT_IN: LazyLock<Result<Arc<Policies>, String>> = LazyLock::new(|| {
     Policies::load_trusted(assets::policies()).map(Arc::new).map_err(|error| error.to_string())
 });
@@ -422,14 +422,14 @@ fn load_policies(identity: &Identity) -> Result<Arc<Policies>, StartError> {
 fn read_policies(folder: &Path) -> Result<Policies, String> {
     let files = assets::read_folder(folder).map_err(|error| error.to_string())?;
     let policies = Policies::load(files).map_err(|error| error.to_string())?;
-    // Those built in are tried when they are first used.
+    // Built-in scan rules are checked on first use.
     if policies.has_scan_rules() {
         policies.scan_rules().map_err(|error| error.to_string())?;
     }
     Ok(policies)
 }
 
-/// The name that the log was founded under, or the one asked for if it is new. A successor answers to its current name.
+/// The log's first origin, or `asked` if the log is new. For a successor, `asked` must match the current origin.
 async fn origin(ledger: &dyn Ledger, asked: Option<&str>) -> Result<String, StartError> {
     use attestry_proof::{cose::SignedStatement, size::LeafIndex};
     let genesis = ledger.entries(LeafIndex(0), 1).await?.into_iter().next();

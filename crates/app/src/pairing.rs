@@ -21,10 +21,10 @@ use super::{
 use crate::config::Storage;
 
 const FILE: &str = "backends.toml";
-/// Tells a Transit key from a directory in that file.
+/// Marks a Transit key, not a directory, in that file.
 const TRANSIT: &str = "the Transit key ";
 
-/// What is not in its default directory. It holds no credentials.
+/// Non-default store locations, without credentials.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Locations {
@@ -78,7 +78,7 @@ impl Locations {
     }
 }
 
-/// What a prefix says about its owner: its role, and the log by its note key.
+/// A prefix's owner marker: its role and the log's note key thumbprint.
 pub(super) fn owner(role: &str, signers: &LogSigners) -> String {
     format!("attestry {role} {}", signers.note.public_key().thumbprint())
 }
@@ -116,8 +116,8 @@ impl Backends {
         buckets.into_iter().filter_map(|(role, bucket)| Some((role, bucket.as_ref()?))).collect()
     }
 
-    /// Checks that the buckets and the key service answer, and that they belong to this data directory. Nothing is
-    /// written.
+    /// Checks that the buckets and the key service are reachable and belong to this data directory.
+    /// Nothing is written.
     ///
     /// # Errors
     /// See [`DatabaseError`].
@@ -198,7 +198,7 @@ impl Backends {
         Ok(())
     }
 
-    /// For a directory that is new to its database: what is not specified must be here.
+    /// For a directory that is new to its database: unspecified stores must be local.
     pub(super) fn check_further_node(&self, storage: &Storage) -> Result<(), DatabaseError> {
         let missing = [
             ("--vault", self.vault.is_none() && !storage.vault().is_dir()),
@@ -214,8 +214,8 @@ impl Backends {
         }
     }
 
-    /// Tests what the service depends on in each bucket, with objects of its own. Deletion is tested only for a new log:
-    /// later, a bucket that refuses it holds up erasures and nothing else.
+    /// Probes each bucket for the required features, using test objects. Deletion is tested only
+    /// for a new log: later, a bucket that refuses it blocks only erasures.
     pub(super) async fn probe(&self, has_log: bool) -> Result<(), RemoteError> {
         if let Some(guard) = &self.guard {
             guard.check_conditions().await?;
@@ -226,7 +226,7 @@ impl Backends {
         }
     }
 
-    /// Takes the recorded stores for a log that is about to begin. After a crash here, the next start finds them its own.
+    /// Claims the recorded stores for a new log. After a crash here, the next start recognizes them as its own.
     pub(super) async fn claim(&self, storage: &Storage) -> Result<(), StartError> {
         for (role, bucket) in self.buckets() {
             let owner = owner(role, &LogSigners::create(&storage.log_keys(), &OsEntropy)?);
@@ -251,7 +251,7 @@ impl Backends {
         if given == recorded { Ok(()) } else { given.write(storage) }
     }
 
-    /// Makes the stores belong to the keys in the data directory, whoever owned them. It is for a restore.
+    /// For a restore: transfers the stores to the data directory's keys, regardless of their owner.
     ///
     /// # Errors
     /// See [`DatabaseError`].

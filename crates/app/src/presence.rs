@@ -1,7 +1,8 @@
 //! How a running service shows that it uses its stores, so that a restore leaves them alone.
 //!
-//! Directories and the database are locked, and buckets answer a challenge. A Transit key can show nothing, so the
-//! guard stands for it, and a guard's directory names itself: a copy then leads to the original.
+//! Directories and the database are locked, and buckets answer a challenge. A Transit key cannot
+//! signal use, so the guard is its proxy. A guard directory records its path, so a copy leads to
+//! the original.
 
 use std::{
     fs::{self, File, TryLockError},
@@ -17,7 +18,7 @@ use super::backends::Backends;
 /// In the guard's directory: the path at which a service last used it.
 const SERVED_AT: &str = "served-at";
 
-/// The job that answers for these stores' buckets, if there are any.
+/// The job that answers these buckets' challenges, if any.
 pub(super) fn job(backends: &Backends) -> Option<Job> {
     let buckets: Vec<Bucket> = backends.vault.iter().chain(&backends.guard).cloned().collect();
     (!buckets.is_empty()).then(|| {
@@ -31,7 +32,7 @@ pub(super) fn job(backends: &Backends) -> Option<Job> {
     })
 }
 
-/// Records in a guard's directory where it is. A service starts even if that fails, as it does on a full disk.
+/// Records a guard directory's path inside it. A failure, such as a full disk, does not prevent start-up.
 pub(super) fn mark_guard(directory: &Path) {
     let marked = fs::canonicalize(directory).and_then(|path| {
         if served_at(directory).as_ref() == Some(&path) {

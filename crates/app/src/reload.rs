@@ -1,4 +1,4 @@
-//! Policies read again while the service runs.
+//! Reloads policies while the service runs.
 
 use std::sync::{Arc, Weak};
 
@@ -8,23 +8,22 @@ use attestry_service::{Service, ServiceError};
 use super::{Listening, StartError, load_policies};
 use crate::config::Identity;
 
-/// Reads the folder of policies that the service was started with again. It does not keep the
-/// service alive.
+/// Reloads the policy folder that the service was started with. It does not keep the service alive.
 pub struct Reloader {
     service: Weak<Service>,
     identity: Identity,
 }
 
-/// What reading again came to.
+/// The outcome of a reload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reloaded {
-    /// The folder holds what is in force.
+    /// The policies have not changed.
     Unchanged(Hash),
-    /// A new version was logged, and decides from now on.
+    /// A new version was logged and is in force.
     InForce(Hash),
 }
 
-/// Why the policies in force stay.
+/// Why a reload failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ReloadError {
     /// There is no folder to read.
@@ -36,13 +35,13 @@ pub enum ReloadError {
     /// They cannot be put in force.
     #[error(transparent)]
     Service(#[from] ServiceError),
-    /// The service stops.
+    /// Shutdown has begun.
     #[error("the service is shutting down")]
     Stopping,
 }
 
 impl Listening {
-    /// What reads the policies of this service again.
+    /// A handle to reload this service's policies.
     #[must_use]
     pub fn reloader(&self) -> Reloader {
         let identity = self.application.identity.clone();
@@ -51,8 +50,8 @@ impl Listening {
 }
 
 impl Reloader {
-    /// Reads the folder again and puts what it holds in force, as a new version in the log. On an
-    /// error what is in force stays.
+    /// Reloads the folder and activates its policies as a new version in the log. On error, the
+    /// current ones stay in force.
     ///
     /// # Errors
     /// See [`ReloadError`].
@@ -72,7 +71,7 @@ impl Reloader {
             return Err(ReloadError::BuiltIn);
         }
         let identity = self.identity.clone();
-        // Rules are checked against the schema, which takes longer than a request should wait.
+        // Schema validation is slow, and must not block requests.
         let read = tokio::task::spawn_blocking(move || load_policies(&identity));
         let policies = read.await.map_err(|_| ReloadError::Stopping)??;
         let service = self.service.upgrade().ok_or(ReloadError::Stopping)?;

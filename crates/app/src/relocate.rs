@@ -24,7 +24,7 @@ use super::{
 };
 use crate::config::Storage;
 
-/// Is told what is being copied, and how many so far.
+/// Callback: what is being copied, and the count so far.
 pub type Progress<'a> = &'a (dyn Fn(&str, u64) + Sync);
 
 /// What [`migrate`] did. A store that was not named, or was already in place, is `None`.
@@ -141,7 +141,7 @@ async fn reserve(storage: &Storage, bucket: &Bucket, role: &str) -> Result<(), D
     }
 }
 
-/// Lets services use a prefix. It follows the record in the data directory, so that no copy is repeated afterwards.
+/// Lets services use a prefix. Called after the data directory records it, so that the copy is never repeated.
 async fn release(storage: &Storage, bucket: &Bucket, role: &str) -> Result<(), DatabaseError> {
     Ok(bucket.transfer(&owner(storage, role)?).await?)
 }

@@ -1,4 +1,4 @@
-//! What a bucket and a Transit key need from time to time.
+//! Periodic upkeep of a bucket and a Transit key.
 
 use std::{sync::Arc, time::Duration};
 

@@ -20,23 +20,23 @@ use attestry_terminal::{Output, block_on};
 use serde::Serialize;
 
 use super::{
-    child::{ServiceProcess, Subject},
+    child::{ServiceOptions, ServiceProcess},
     fill::fill,
-    load::{self, Load, Shape, Taken},
+    load::{self, Load, RequestMode, Timings},
     machine::{self, Machine, StrictVerification, median},
-    members::Join,
-    receipts::{Receipts, Signatures},
-    search::unsearched,
+    members::Enroller,
+    receipts::{ReceiptVerifier, Signatures},
+    search::wait_for_index,
     statements::{self, Batch, Prepared},
 };
 
-/// Contractors who sign in turn.
+/// Contractors, who sign round-robin.
 const CONTRACTORS: usize = 8;
-/// Time for which strict verification is measured.
+/// Duration of each strict-verification baseline.
 pub(super) const STRICT_TIME: Duration = Duration::from_millis(700);
 const KEY_SET_PATH: &str = "/.well-known/scitt-keys";
 
-/// How much to send.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of statements. They are sent twice: verifying each receipt's signature, then
@@ -59,10 +59,10 @@ pub struct Arguments {
     #[arg(long, value_name = "N", default_value_t = 0)]
     prefill: u32,
     #[command(flatten)]
-    subject: Subject,
+    subject: ServiceOptions,
 }
 
-/// What was found.
+/// The results.
 #[derive(Debug, Serialize)]
 struct Report {
     entries: usize,
@@ -76,11 +76,11 @@ struct Report {
     latency_ms_p50: f64,
     latency_ms_p99: f64,
     latency_ms_max: f64,
-    /// With equal signatures over equal roots verified once.
+    /// With each distinct root signature verified once.
     entries_per_second_shared_roots: f64,
     latency_ms_p50_shared_roots: f64,
     latency_ms_p99_shared_roots: f64,
-    /// The same, until the search index has them too.
+    /// The same, including search indexing.
     entries_per_second_indexed: f64,
     /// Measured only on SQLite.
     bytes_per_entry: Option<f64>,
@@ -97,8 +97,7 @@ struct Report {
 /// Measures and prints.
 ///
 /// # Errors
-/// A service that does not start, refuses a statement or answers with a receipt that does not
-/// verify.
+/// The service fails to start, rejects a statement or returns an invalid receipt.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let temporary = tempfile::tempdir().map_err(Failure::service)?;
     let data = arguments.data.clone().unwrap_or_else(|| temporary.path().join("data"));
@@ -112,7 +111,7 @@ async fn measure(arguments: &Arguments, data: &Path, trust: &Path) -> Result<Rep
     let per_submission = usize::from(arguments.per_submission);
     let entries = (arguments.entries as usize).next_multiple_of(per_submission);
     let connections = usize::from(arguments.connections);
-    let shape = arguments.bulk.map_or(Shape::Single, |bulk| Shape::Bulk(bulk.into()));
+    let shape = arguments.bulk.map_or(RequestMode::Single, |bulk| RequestMode::Bulk(bulk.into()));
     let service = arguments.subject.start(data)?;
     let (about, contractors, officer) = set_up(&service, trust, arguments.prefill).await?;
     let size = (2 * entries, per_submission);
@@ -123,21 +122,21 @@ async fn measure(arguments: &Arguments, data: &Path, trust: &Path) -> Result<Rep
     let strict = StrictVerification::of(signed_bytes)?;
     let strict = || strict.per_second(1, STRICT_TIME);
 
-    let drive = Drive { address: address_of(service.url())?, about: &about, connections, shape };
+    let driver = Driver { address: address_of(service.url())?, about: &about, connections, shape };
     let shared = statements.split_off(entries);
     // Indexing is part of the cost, and would slow the measurement of the bound.
     let indexed = async || {
         let started = Instant::now();
-        unsearched(&officer, Duration::MAX).await.map(|_| started.elapsed())
+        wait_for_index(&officer, Duration::MAX).await.map(|_| started.elapsed())
     };
     indexed().await?;
     let strict_before = strict()?;
     let processor_before = service.processor_seconds();
-    let each = drive.run(statements, Signatures::Each).await?;
+    let each = driver.run(statements, Signatures::Each).await?;
     indexed().await?;
     let processor = service.processor_seconds().zip(processor_before);
     let strict_between = strict()?;
-    let shared = drive.run(shared, Signatures::Shared).await?;
+    let shared = driver.run(shared, Signatures::Shared).await?;
     let indexed_rate = entries as f64 / (shared.elapsed + indexed().await?).as_secs_f64();
     let strict_after = strict()?;
     let memory_peak_bytes = service.memory_peak_bytes();
@@ -145,12 +144,12 @@ async fn measure(arguments: &Arguments, data: &Path, trust: &Path) -> Result<Rep
 
     let stored = arguments.subject.database.is_none().then(|| stored_bytes(data)).transpose()?;
     let machine = Machine::this();
-    let per_second = |taken: &Taken| entries as f64 / taken.elapsed.as_secs_f64();
+    let per_second = |timings: &Timings| entries as f64 / timings.elapsed.as_secs_f64();
     let (each_rate, shared_rate) = (per_second(&each), per_second(&shared));
     let requests = each.latencies.count();
     let [p50, p99, max] = each.latencies.percentiles_ms([500, 990, 1000]);
     let [shared_p50, shared_p99] = shared.latencies.percentiles_ms([500, 990]);
-    // The machine drifts: each rate is set against what surrounds it.
+    // Machine speed drifts, so each rate uses its adjacent baselines.
     let ratio =
         |rate: f64, strict: [f64; 2]| rate * 2.0 / (strict[0] + strict[1]) / machine.cores as f64;
     Ok(Report {
@@ -195,14 +194,14 @@ async fn set_up(
     trust: &Path,
     prefill: u32,
 ) -> Result<(About, Vec<LocalSigner>, Client), Failure> {
-    let (join, admin) = Join::first(service, trust).await?;
-    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let (enroller, admin) = Enroller::first(service, trust).await?;
+    let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
     let contractors = contractors(&admin, service.url()).await?;
     fill(prefill as usize, &admin, &contractors).await?;
     Ok((admin.about().await?, contractors, officer))
 }
 
-/// Invites and enrols those who sign in turn.
+/// Invites and enrolls the contractors.
 ///
 /// # Errors
 /// The service refuses.
@@ -218,26 +217,30 @@ pub async fn contractors(admin: &Client, url: &str) -> Result<Vec<LocalSigner>, 
     Ok(contractors)
 }
 
-/// Sends statements over several connections and verifies what comes back.
-pub struct Drive<'a> {
+/// Sends statements over several connections and verifies the receipts.
+pub struct Driver<'a> {
     /// The service.
     pub address: SocketAddr,
-    /// What it says of itself.
+    /// The log's metadata.
     pub about: &'a About,
     /// Connections.
     pub connections: usize,
     /// Statements in each request.
-    pub shape: Shape,
+    pub shape: RequestMode,
 }
 
-impl Drive<'_> {
+impl Driver<'_> {
     /// Sends everything.
     ///
     /// # Errors
-    /// The first refusal, or receipt that does not verify.
-    pub async fn run(&self, sent: Vec<Prepared>, signatures: Signatures) -> Result<Taken, Failure> {
+    /// The first rejection or invalid receipt.
+    pub async fn run(
+        &self,
+        sent: Vec<Prepared>,
+        signatures: Signatures,
+    ) -> Result<Timings, Failure> {
         let key_set = load::get(self.address, KEY_SET_PATH).await?;
-        let receipts = Arc::new(Receipts::new(&key_set, &self.about.origin, signatures)?);
+        let receipts = Arc::new(ReceiptVerifier::new(&key_set, &self.about.origin, signatures)?);
         let count = sent.len();
         let load = Load {
             address: self.address,
@@ -246,22 +249,22 @@ impl Drive<'_> {
             shape: self.shape,
             receipts: Arc::clone(&receipts),
         };
-        let taken = load.run().await?;
+        let timings = load.run().await?;
         receipts.require_distinct(count)?;
-        Ok(taken)
+        Ok(timings)
     }
 }
 
-/// The address in the URL of a service on this machine.
+/// The socket address in a local service's URL.
 ///
 /// # Errors
-/// It is none.
+/// Not `http://IP:PORT`.
 pub fn address_of(url: &str) -> Result<SocketAddr, Failure> {
     let address = url.strip_prefix("http://").and_then(|address| address.parse().ok());
     address.ok_or_else(|| Failure::service(format!("{url} is not an address on this machine")))
 }
 
-/// Bytes of both databases, with whatever is still in their write-ahead logs.
+/// Size of both databases, including their write-ahead logs.
 fn stored_bytes(data: &Path) -> Result<u64, Failure> {
     let mut bytes = 0;
     for name in ["ledger.db", "keyring.db"] {

@@ -1,4 +1,4 @@
-//! The service as a process of its own, so that its memory and its end are its own too.
+//! The service as a child process, so that it is measured and stopped separately.
 
 use std::{
     fs,
@@ -11,13 +11,13 @@ use std::{
 use attestry_client::failure::Failure;
 use serde::Deserialize;
 
-/// How long the service may take to stop once it was told to.
-const STOP_WITHIN: Duration = Duration::from_secs(60);
+/// Timeout for a graceful shutdown.
+const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 const STOP_POLL: Duration = Duration::from_millis(20);
 
-/// Which service is measured.
+/// The service under test.
 #[derive(clap::Args)]
-pub struct Subject {
+pub struct ServiceOptions {
     /// Empty PostgreSQL database to fill instead of SQLite. Its password is read from ATTESTRY_DATABASE_PASSWORD.
     #[arg(long, value_name = "URL")]
     pub database: Option<String>,
@@ -26,7 +26,7 @@ pub struct Subject {
     service: Option<PathBuf>,
 }
 
-impl Subject {
+impl ServiceOptions {
     /// Starts it on this data directory.
     ///
     /// # Errors
@@ -35,7 +35,7 @@ impl Subject {
         self.start_with(data, &[])
     }
 
-    /// The same, with further flags of `serve`.
+    /// The same, with extra `serve` flags.
     pub(super) fn start_with(
         &self,
         data: &Path,
@@ -48,23 +48,23 @@ impl Subject {
     }
 }
 
-/// A running service; killed when dropped before it was stopped.
+/// A running service; killed on drop unless it was stopped.
 pub struct ServiceProcess {
     process: Child,
-    announced: Announced,
-    /// Held so that the service can go on printing.
+    ready: ReadyMessage,
+    /// Kept open so that the service can print.
     _stdout: BufReader<ChildStdout>,
 }
 
 /// What `serve --json` prints when it is ready.
 #[derive(Debug, Deserialize)]
-struct Announced {
+struct ReadyMessage {
     url: String,
     admin_link: Option<String>,
 }
 
 impl ServiceProcess {
-    /// Starts this program as a service on any free port of the loopback address.
+    /// Starts this executable as a service on a free loopback port.
     ///
     /// # Errors
     /// The service does not start; its reasons are on standard error.
@@ -80,7 +80,7 @@ impl ServiceProcess {
         Self::start_with(data, database, &[])
     }
 
-    /// As [`ServiceProcess::start_on`], with further flags of `serve`.
+    /// As [`ServiceProcess::start_on`], with extra `serve` flags.
     ///
     /// # Errors
     /// See [`ServiceProcess::start`].
@@ -103,7 +103,7 @@ impl ServiceProcess {
             .args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"])
             .arg(data)
             .args(flags);
-        // A few keys stand for many people.
+        // A few keys simulate many users.
         if !flags.contains(&"--max-requests-per-second") {
             command.args(["--max-requests-per-second", "0"]);
         }
@@ -124,17 +124,17 @@ impl ServiceProcess {
         };
         let mut stdout = BufReader::new(stdout);
         let first = serde_json::Deserializer::from_reader(&mut stdout).into_iter().next();
-        let Some(Ok(announced)) = first else {
+        let Some(Ok(ready)) = first else {
             let _killed = process.kill();
             let _reaped = process.wait();
             return Err(Failure::service("the service stopped before it was ready"));
         };
-        Ok(Self { process, announced, _stdout: stdout })
+        Ok(Self { process, ready, _stdout: stdout })
     }
 
-    /// Where it listens.
+    /// The base URL.
     pub fn url(&self) -> &str {
-        &self.announced.url
+        &self.ready.url
     }
 
     /// The one-time code of the first administrator.
@@ -142,40 +142,40 @@ impl ServiceProcess {
     /// # Errors
     /// The data directory holds a log that has members already.
     pub fn admin_code(&self) -> Result<&str, Failure> {
-        let link = self.announced.admin_link.as_deref();
+        let link = self.ready.admin_link.as_deref();
         let code = link.and_then(|link| link.split_once('#')).map(|(_, code)| code);
         code.ok_or_else(|| {
             Failure::usage("the data directory already holds a log; specify a new one with --data")
         })
     }
 
-    /// Most memory it ever had resident; `None` where the system does not say.
+    /// Peak resident memory; `None` if the OS does not report it.
     pub fn memory_peak_bytes(&self) -> Option<u64> {
         let status = fs::read_to_string(format!("/proc/{}/status", self.process.id())).ok()?;
         peak_of(&status)
     }
 
-    /// Memory that it has resident now.
+    /// Current resident memory.
     pub fn memory_bytes(&self) -> Option<u64> {
         let status = fs::read_to_string(format!("/proc/{}/status", self.process.id())).ok()?;
         bytes_of(&status, "VmRSS:")
     }
 
-    /// Processor time it has used; `None` where the system does not say.
+    /// CPU time used; `None` if the OS does not report it.
     pub fn processor_seconds(&self) -> Option<f64> {
         let stat = fs::read_to_string(format!("/proc/{}/stat", self.process.id())).ok()?;
         processor_seconds_of(&stat)
     }
 
-    /// Tells it to stop and waits until everything is on disk.
+    /// Sends SIGTERM and waits until everything is on disk.
     ///
     /// # Errors
-    /// It does not stop, or not in good order.
+    /// Shutdown times out or fails.
     pub fn stop(mut self) -> Result<(), Failure> {
         let told = Command::new("kill").arg("-TERM").arg(self.process.id().to_string()).status();
         told.map_err(|error| Failure::service(format!("the service cannot be stopped: {error}")))?;
         let started = Instant::now();
-        while started.elapsed() < STOP_WITHIN {
+        while started.elapsed() < STOP_TIMEOUT {
             match self.process.try_wait().map_err(Failure::service)? {
                 Some(status) if status.success() => return Ok(()),
                 Some(status) => {
@@ -208,7 +208,7 @@ fn bytes_of(status: &str, name: &str) -> Option<u64> {
     Some(kibibytes * 1024)
 }
 
-/// User and system time of `/proc/PID/stat`: fields 14 and 15, in ticks of a hundredth of a second.
+/// User and system time from `/proc/PID/stat`: fields 14 and 15, in 10 ms ticks.
 fn processor_seconds_of(stat: &str) -> Option<f64> {
     let (_, fields) = stat.rsplit_once(')')?;
     let mut fields = fields.split_whitespace().skip(11);

@@ -1,4 +1,4 @@
-//! `attestry bench combined-pack`: one pack of many submissions, and of many times as many.
+//! `attestry bench combined-pack`: one audit pack of many submissions, at two sizes.
 
 use std::{
     fs,
@@ -35,18 +35,18 @@ use uuid::Uuid;
 use super::{
     child::{ServiceProcess, peak_of},
     machine::Machine,
-    members::{Join, state},
+    members::{Enroller, sign_and_register},
     pack::submit_all,
     statements::value,
 };
 
-/// Submissions under way at once. Each waits for a checkpoint, and a key may have 64 drafts.
+/// Submissions in flight. Each waits for a checkpoint, and a key may have 64 drafts.
 const CONCURRENCY: usize = 48;
 const POLL: Duration = Duration::from_millis(200);
 /// Longest wait for the next submission to be cleared.
-const CLEARED_WITHIN: Duration = Duration::from_secs(120);
+const CLEARANCE_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// How many submissions there are.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of submissions in the first pack.
@@ -89,18 +89,18 @@ async fn measure(
     output: &Output,
 ) -> Result<Vec<Measured>, Failure> {
     let (trust, pack) = (directory.join("trust.policy"), directory.join("pack.zip"));
-    let (join, admin) = Join::first(service, &trust).await?;
-    let contractor = join.member(&admin, "contractor", "cara").await?;
-    let reviewer = join.member(&admin, "reviewer", "rosa").await?.for_purpose("review");
-    let keeper = join.member(&admin, "admin", "eve").await?;
-    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let contractor = enroller.member(&admin, "contractor", "cara").await?;
+    let reviewer = enroller.member(&admin, "reviewer", "rosa").await?.for_purpose("review");
+    let release_admin = enroller.member(&admin, "admin", "eve").await?;
+    let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
     let mut sizes = vec![arguments.submissions, arguments.submissions * arguments.times];
     sizes.dedup();
     let (mut packs, mut submitted) = (Vec::new(), 0);
     for size in sizes {
         submit_cleared(submitted..size, (&contractor, &reviewer), directory).await?;
         submitted = size;
-        let of = PackSubject::Release(release_all(&keeper, size).await?);
+        let of = PackSubject::Release(release_all(&release_admin, size).await?);
         let request = CombinedPackRequest { of, reader: "legal".into(), natives: false, at: None };
         let file = fs::File::create(&pack).map_err(Failure::service)?;
         let started = Instant::now();
@@ -131,7 +131,7 @@ async fn measure(
     Ok(packs)
 }
 
-/// The seconds that it takes to place a legal hold on the contractor, with the preview of its scope.
+/// Seconds to place a legal hold on the contractor, including the scope preview.
 async fn hold_and_release(officer: &Client, contractor: &Client) -> Result<f64, Failure> {
     let (catalogue, signing) = (catalogue(officer).await?, SigningOptions::default());
     let hold = SubmissionId(own_id(random_bytes(&OsEntropy)));
@@ -146,14 +146,14 @@ async fn hold_and_release(officer: &Client, contractor: &Client) -> Result<f64, 
     };
     let started = Instant::now();
     officer.inventory("main", Some(("person", &key.to_string()))).await?;
-    state(officer, hold.0, &signing.draft(&catalogue, body)?).await?;
+    sign_and_register(officer, hold.0, &signing.draft(&catalogue, body)?).await?;
     let seconds = started.elapsed().as_secs_f64();
     let body = HoldRelease { hold, reason: value("Settled.")? };
-    state(officer, hold.0, &signing.draft(&catalogue, body)?).await?;
+    sign_and_register(officer, hold.0, &signing.draft(&catalogue, body)?).await?;
     Ok(seconds)
 }
 
-/// Submits and accepts work of one small file, and waits until each is scanned and cleared.
+/// Submits and accepts single-file submissions, and waits until each is scanned and cleared.
 async fn submit_cleared(
     numbers: Range<u32>,
     (client, reviewer): (&Client, &Client),
@@ -166,7 +166,7 @@ async fn submit_cleared(
         let verdict = ReviewDecision { reasons: Vec::new(), findings: Vec::new() };
         let review =
             draft_review(reviewer, &catalogue, id, &SigningOptions::default(), verdict).await?;
-        state(reviewer, id, &review).await?;
+        sign_and_register(reviewer, id, &review).await?;
         fs::remove_dir_all(&folder).map_err(Failure::service)?;
         Ok(id)
     };
@@ -174,7 +174,7 @@ async fn submit_cleared(
     for id in submitted.try_collect::<Vec<Uuid>>().await? {
         let started = Instant::now();
         while client.submission(id).await?.cleared_for.is_empty() {
-            if started.elapsed() > CLEARED_WITHIN {
+            if started.elapsed() > CLEARANCE_TIMEOUT {
                 return Err(Failure::service(format!("submission {id} was not cleared")));
             }
             tokio::time::sleep(POLL).await;
@@ -185,15 +185,15 @@ async fn submit_cleared(
 
 /// Releases `size` submissions and returns the version. A submission shows as cleared after its first purpose, but stays
 /// out of releases until all of its purposes are decided.
-async fn release_all(keeper: &Client, size: u32) -> Result<String, Failure> {
+async fn release_all(release_admin: &Client, size: u32) -> Result<String, Failure> {
     let (started, mut version, mut attempt) = (Instant::now(), size.to_string(), 0);
     loop {
         let purpose = "evaluation".to_owned();
         let request =
             ReleaseRequest { version, purpose, name: None, select: None, submissions: None };
-        let created = keeper.create_release("main", &request).await;
+        let created = release_admin.create_release("main", &request).await;
         if created.as_ref().is_ok_and(|it| it.count == u64::from(size))
-            || started.elapsed() > CLEARED_WITHIN
+            || started.elapsed() > CLEARANCE_TIMEOUT
         {
             return Ok(created?.version);
         }

@@ -1,4 +1,4 @@
-//! `attestry bench content`: searching the text of many documents, and what the index takes.
+//! `attestry bench content`: full-text search latency and index size for many documents.
 
 use std::{
     cell::Cell,
@@ -25,21 +25,21 @@ use serde::Serialize;
 use super::{
     child::ServiceProcess,
     machine::Machine,
-    members::Join,
-    search::{Searched, time},
+    members::Enroller,
+    search::{SearchLatency, time},
     statements::Template,
 };
 
-/// Distinct words that documents are made of.
+/// Distinct words in the corpus.
 const VOCABULARY: f64 = 50_000.0;
-/// Words of a document.
+/// Words per document.
 const WORDS: usize = 1_500;
-/// Submissions under way at once, and files in one request.
-const AT_ONCE: usize = 8;
-const FILES_AT_ONCE: usize = 100;
+/// Submissions in flight, and files per request.
+const CONCURRENCY: usize = 8;
+const FILES_PER_REQUEST: usize = 100;
 const INDEX_POLL: Duration = Duration::from_millis(200);
 
-/// How much there is.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of documents, each of 1,500 invented words.
@@ -62,21 +62,21 @@ struct Report {
     submit_seconds: f64,
     /// Until everything is indexed too.
     fill_seconds: f64,
-    searches: Vec<Searched>,
+    searches: Vec<SearchLatency>,
     machine: Machine,
 }
 
-/// The same sequence of numbers in every run.
-pub(super) struct Draws(pub u64);
+/// A deterministic pseudorandom generator.
+pub(super) struct Prng(pub u64);
 
-impl Draws {
-    /// The next number, at least 0 and below 1.
+impl Prng {
+    /// The next number in `[0, 1)`.
     pub(super) fn unit(&mut self) -> f64 {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (self.0 >> 11) as f64 / (1_u64 << 53) as f64
     }
 
-    /// The next invented word.
+    /// The next random word.
     pub(super) fn word(&mut self) -> &'static str {
         static BY_RANK: LazyLock<Vec<String>> =
             LazyLock::new(|| (0..=VOCABULARY as u32).map(word).collect());
@@ -116,9 +116,9 @@ async fn measure(
 ) -> Result<Report, Failure> {
     let Arguments { documents, files, queries } = *arguments;
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
-    let contractor = join.member(&admin, "contractor", "cara").await?;
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let contractor = enroller.member(&admin, "contractor", "cara").await?;
     let about = contractor.about().await?;
     let template = Template::under("manifest", &about.clause_sets, &about.origin)?;
     let (started, submitted) = (Instant::now(), Cell::new(None));
@@ -126,11 +126,11 @@ async fn measure(
         let groups = (0..documents).step_by(files as usize);
         let groups = groups.map(|first| first..documents.min(first.saturating_add(files)));
         let sent = stream::iter(groups).map(|group| submit(&contractor, &template, group));
-        let sizes: Vec<u64> = sent.buffer_unordered(AT_ONCE).try_collect().await?;
+        let sizes: Vec<u64> = sent.buffer_unordered(CONCURRENCY).try_collect().await?;
         submitted.set(Some(started.elapsed().as_secs_f64()));
         Ok::<u64, Failure>(sizes.iter().sum())
     };
-    // A search indexes what is due, without the pauses of the background job.
+    // A search indexes the backlog, without the background job's pauses.
     let indexing = async {
         let nowhere = request("nowhere".into());
         loop {
@@ -149,7 +149,7 @@ async fn measure(
         Ok(officer.search_content(&request(words)).await?.search.found.len())
     };
     let one_of = |query: usize| (query as u64 * 7_919 % u64::from(documents)) as u32;
-    let rare = |query: usize| own_word(one_of(query));
+    let rare = |query: usize| unique_word(one_of(query));
     let like = async |query: usize| -> Result<usize, Failure> {
         let text = format!("Another heading\n{}", document(one_of(query)));
         let file = Some(Hash::of(text.as_bytes()).to_hex());
@@ -176,7 +176,7 @@ async fn measure(
     })
 }
 
-/// Uploads these documents and signs their list, which is all that the index needs; returns their size.
+/// Uploads these documents and signs their manifest, which suffices for indexing; returns their size.
 async fn submit(
     contractor: &Client,
     template: &Template,
@@ -194,7 +194,7 @@ async fn submit(
     let openings = list.to_openings();
     let (id, openings_sha256) = (random_uuid(&OsEntropy), Hash::of(&openings));
     files.push((openings_sha256, openings));
-    for some in files.chunks_mut(FILES_AT_ONCE) {
+    for some in files.chunks_mut(FILES_PER_REQUEST) {
         let mut body = Vec::new();
         for (sha256, content) in some {
             for item in [sha256.0.to_vec(), std::mem::take(content)] {
@@ -213,21 +213,21 @@ fn request(words: String) -> ContentSearchRequest {
     ContentSearchRequest::new(search, None)
 }
 
-/// Words as frequent as Zipf's law has it, and one that no other document has.
+/// Zipf-distributed words, plus one that is unique to this document.
 fn document(number: u32) -> String {
-    let (mut text, mut draws) = (String::new(), Draws(u64::from(number)));
+    let (mut text, mut prng) = (String::new(), Prng(u64::from(number)));
     for at in 1..=WORDS {
-        text.push_str(draws.word());
+        text.push_str(prng.word());
         text.push(if at % 12 == 0 { '\n' } else { ' ' });
     }
-    text + &own_word(number)
+    text + &unique_word(number)
 }
 
-fn own_word(number: u32) -> String {
+fn unique_word(number: u32) -> String {
     word(number.saturating_add(VOCABULARY as u32))
 }
 
-/// A word of its own for each rank; rarer ones are longer.
+/// A distinct word for each rank; rarer ones are longer.
 fn word(mut rank: u32) -> String {
     const SYLLABLES: [&str; 16] = [
         "ba", "de", "fi", "go", "hu", "ka", "le", "mi", "no", "pu", "ra", "se", "ti", "vo", "wu",

@@ -27,7 +27,7 @@ use chrono::Utc;
 use coset::cbor::{Value, ser::into_writer};
 use uuid::Uuid;
 
-use super::{content::Draws, statements::Prepared};
+use super::{content::Prng, statements::Prepared};
 
 const ANSWERS: [(&str, &str); 15] = [
     ("hours", "6"),
@@ -47,7 +47,7 @@ const ANSWERS: [(&str, &str); 15] = [
     ("consent-redistribution", "refused"),
 ];
 
-/// What all submissions to one service have in common.
+/// State shared by all submissions to one service.
 pub(super) struct Declaration {
     catalogue: ClauseCatalogue,
     interview: Interview,
@@ -68,8 +68,8 @@ impl Declaration {
         number: u32,
         is_earlier_client: bool,
     ) -> Result<Vec<Prepared>, Failure> {
-        let (id, mut draws) = (random_uuid(&OsEntropy), Draws(number.into()));
-        let mut words = |count| Vec::from_iter((0..count).map(|_| draws.word())).join(" ");
+        let (id, mut prng) = (random_uuid(&OsEntropy), Prng(number.into()));
+        let mut words = |count| Vec::from_iter((0..count).map(|_| prng.word())).join(" ");
         let (mut sides, mut uploads, mut scanned) = (Vec::new(), Vec::new(), Vec::new());
         for (role, path) in [
             (Role::Request, "prompt/request.txt".to_owned()),

@@ -11,12 +11,12 @@ use attestry_terminal::{Output, block_on};
 use reqwest::Method;
 use serde::Serialize;
 
-use super::{child::ServiceProcess, machine::Machine, members::Join};
+use super::{child::ServiceProcess, machine::Machine, members::Enroller};
 use crate::child::run_command;
 
 const CONTRACTORS: u32 = 100;
 
-/// How much there is.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of drafts, each with a request of 2 KB and a deliverable.
@@ -88,7 +88,7 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (_, admin) = Join::first(service, &trust).await?;
+    let (_, admin) = Enroller::first(service, &trust).await?;
     for number in 0..CONTRACTORS.min(drafts) {
         let person = PersonRequest { name: format!("Contractor {number}"), email: email(number) };
         admin.invite(&["contractor".to_owned()], "main", Some(person)).await?;

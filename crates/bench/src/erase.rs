@@ -11,14 +11,14 @@ use super::{
     child::ServiceProcess,
     fill::fill,
     machine::{Machine, median},
-    members::Join,
-    takedown::{Office, store_files},
+    members::Enroller,
+    takedown::{Officers, store_files},
 };
 
-/// The shortest pause between job runs. With the default, the time would be that of waiting for the next run.
+/// The minimum job interval. With the default, waiting for the next run would dominate the result.
 const JOB_INTERVAL_MS: &str = "10";
 
-/// How much there is.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of submissions in the large log.
@@ -50,7 +50,7 @@ struct Report {
 /// Measures and prints.
 ///
 /// # Errors
-/// Sizes that do not fit together, or a service that does not start or refuses.
+/// Inconsistent sizes, or a service that does not start or refuses.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let Arguments { entries, baseline, rounds, database } = arguments;
     if rounds > baseline || entries.saturating_sub(*baseline) < *rounds {
@@ -81,8 +81,8 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let office = Office::join(&join, &admin, directory).await?;
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let officers = Officers::join(&enroller, &admin, directory).await?;
     let mut medians = [0.0; 2];
     let added = [arguments.baseline, arguments.entries - arguments.baseline];
     for (added, median_ms) in added.into_iter().zip(&mut medians) {
@@ -96,10 +96,10 @@ async fn measure(
         let erased: Vec<_> =
             submissions.into_iter().step_by(spacing).take(arguments.rounds as usize).collect();
         store_files(&owners, &erased).await?;
-        office.await_index().await?;
+        officers.await_index().await?;
         let mut times = Vec::with_capacity(erased.len());
         for (_, id) in erased {
-            let (elapsed, count) = office.erase(&[id]).await?;
+            let (elapsed, count) = officers.erase(&[id]).await?;
             if count != 1 {
                 return Err(Failure::refused(format!("{id} was not erased")));
             }

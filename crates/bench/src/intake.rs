@@ -21,21 +21,21 @@ use tokio::sync::mpsc;
 use uuid::Uuid;
 
 use super::{
-    child::{ServiceProcess, Subject},
-    content::Draws,
+    child::{ServiceOptions, ServiceProcess},
+    content::Prng,
     machine::Machine,
-    members::{Join, state},
+    members::{Enroller, sign_and_register},
     office::reworded,
     pack::{ANSWERS, REQUEST},
 };
 
-/// Contractors, each of whom sends one submission at a time, and reviews under way at once.
-const AT_ONCE: usize = 8;
+/// Concurrent reviews, and contractors, who each send one submission at a time.
+const CONCURRENCY: usize = 8;
 const POLL: Duration = Duration::from_millis(100);
 /// Longest wait for one scan or decision.
-const PATIENCE: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(300);
 
-/// How much to submit.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of submissions, each with a workbook and a presentation.
@@ -45,7 +45,7 @@ pub struct Arguments {
     #[arg(long, value_name = "N", default_value_t = 4)]
     memo_every: u32,
     #[command(flatten)]
-    subject: Subject,
+    subject: ServiceOptions,
 }
 
 #[derive(Debug, Serialize)]
@@ -97,11 +97,11 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let reviewer = join.member(&admin, "reviewer", "rosa").await?.for_purpose("review");
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let reviewer = enroller.member(&admin, "reviewer", "rosa").await?.for_purpose("review");
     let mut contractors = Vec::new();
-    for number in 0..AT_ONCE {
-        contractors.push(join.member(&admin, "contractor", &format!("cara{number}")).await?);
+    for number in 0..CONCURRENCY {
+        contractors.push(enroller.member(&admin, "contractor", &format!("cara{number}")).await?);
     }
     // Contractors scan, hash and sign on their own machines, so that is done before the clock starts.
     let mut all = Vec::new();
@@ -121,20 +121,20 @@ async fn measure(
             deliver(client, prepared, &quiet).await?;
             submitted.send((*client, prepared.id)).map_err(Failure::service)
         });
-        sent.buffer_unordered(AT_ONCE).try_collect::<()>().await?;
+        sent.buffer_unordered(CONCURRENCY).try_collect::<()>().await?;
         Ok::<_, Failure>(started.elapsed().as_secs_f64())
     };
     let has = async |(owner, id): (&Client, Uuid), kind: &str| -> Result<(), Failure> {
         let begun = Instant::now();
         while !owner.custody(id).await?.iter().any(|event| event.kind.as_deref() == Some(kind)) {
-            if begun.elapsed() > PATIENCE {
+            if begun.elapsed() > TIMEOUT {
                 return Err(Failure::service(format!("submission {id} got no {kind}")));
             }
             tokio::time::sleep(POLL).await;
         }
         Ok(())
     };
-    // Only the oldest submission is polled, so that polling takes little of the processor.
+    // Only the oldest submission is polled, to keep the CPU cost low.
     let (scanned, mut to_review) = mpsc::unbounded_channel();
     let scanning = async {
         let scanned = scanned;
@@ -146,12 +146,16 @@ async fn measure(
     };
     let review = async |work @ (_, id): (&Client, Uuid)| {
         let verdict = ReviewDecision { reasons: Vec::new(), findings: Vec::new() };
-        state(&reviewer, id, &draft_review(&reviewer, &catalogue, id, &signing, verdict).await?)
-            .await?;
+        sign_and_register(
+            &reviewer,
+            id,
+            &draft_review(&reviewer, &catalogue, id, &signing, verdict).await?,
+        )
+        .await?;
         has(work, "clearance").await
     };
     let reviews = stream::poll_fn(|context| to_review.poll_recv(context)).map(review);
-    let reviewing = reviews.buffer_unordered(AT_ONCE).try_collect();
+    let reviewing = reviews.buffer_unordered(CONCURRENCY).try_collect();
     let (submit_seconds, (), ()) = try_join3(submitting, scanning, reviewing).await?;
     let seconds = started.elapsed().as_secs_f64();
 
@@ -183,13 +187,13 @@ pub(super) async fn prepare(
 ) -> Result<Prepared, Failure> {
     let (request, work) = ([folder.join("request.txt")], [folder.join("work")]);
     write(&request[0], REQUEST)?;
-    let (samples, mut draws) = (assets::samples(), Draws(number.into()));
+    let (samples, mut prng) = (assets::samples(), Prng(number.into()));
     let sample = |end: &str| {
         let found = samples.iter().find(|(path, _)| path.ends_with(end));
         found.map(|(_, bytes)| bytes).ok_or_else(|| Failure::usage("a sample is missing"))
     };
     for kind in [".xlsx", ".pptx"].into_iter().chain(has_memo.then_some(".docx")) {
-        let file = reworded(sample(kind)?, &mut draws).map_err(Failure::service)?;
+        let file = reworded(sample(kind)?, &mut prng).map_err(Failure::service)?;
         write(&work[0].join(format!("work{kind}")), &file)?;
     }
     let mut answers = String::from_utf8_lossy(sample(ANSWERS)?).into_owned();

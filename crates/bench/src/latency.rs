@@ -1,4 +1,4 @@
-//! Latencies, kept one by one: percentiles are exact, not read from buckets.
+//! Latency samples. All are kept, so percentiles are exact, not bucketed.
 
 use std::time::Duration;
 
@@ -7,28 +7,27 @@ use std::time::Duration;
 pub struct Latencies(Vec<u32>);
 
 impl Latencies {
-    /// Room for `requests` of them.
+    /// Preallocates the samples.
     pub fn with_capacity(requests: usize) -> Self {
         Self(Vec::with_capacity(requests))
     }
 
-    /// Adds one; longer than an hour counts as an hour and some.
+    /// Adds a sample, saturating at about 71 minutes.
     pub fn add(&mut self, latency: Duration) {
         self.0.push(u32::try_from(latency.as_micros()).unwrap_or(u32::MAX));
     }
 
-    /// Takes over those of another.
+    /// Appends `other`'s samples.
     pub fn merge(&mut self, other: Self) {
         self.0.extend(other.0);
     }
 
-    /// How many there are.
+    /// The sample count.
     pub fn count(&self) -> usize {
         self.0.len()
     }
 
-    /// Milliseconds by share of requests that took no longer, nearest rank; zeros if there are
-    /// none.
+    /// Nearest-rank percentiles in milliseconds; zeros if there are no samples.
     pub fn percentiles_ms<const N: usize>(mut self, per_mille: [u32; N]) -> [f64; N] {
         self.0.sort_unstable();
         per_mille.map(|share| {

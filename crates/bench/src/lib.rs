@@ -1,7 +1,7 @@
-//! `attestry bench`: what this machine does with the whole service, and with offline verification.
+//! `attestry bench`: benchmarks of the whole service and of offline verification.
 //!
-//! Rates are compared with the rate of strict signature verification measured in the same run,
-//! since that is what an honest log cannot do without; absolute numbers drift with the machine.
+//! Absolute rates vary with the machine, so they are compared with strict signature verification in
+//! the same run: a cost that no honest log can avoid.
 
 #![forbid(unsafe_code)]
 
@@ -14,7 +14,6 @@ mod drafts;
 mod erase;
 mod fill;
 mod intake;
-mod invented;
 mod latency;
 mod load;
 mod machine;
@@ -31,6 +30,7 @@ mod similar;
 mod soak;
 mod statements;
 mod submissions;
+mod synthetic;
 mod takedown;
 mod verify;
 
@@ -76,7 +76,7 @@ pub enum Command {
     Verify(verify::Arguments),
 }
 
-/// Runs a measurement.
+/// Runs a benchmark.
 pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Append(arguments) => append::run(&arguments, output),

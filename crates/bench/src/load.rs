@@ -1,5 +1,4 @@
-//! Keep-alive HTTP/1.1 connections that each send the next statement as soon as the last is
-//! answered.
+//! A closed-loop load generator: keep-alive HTTP/1.1 connections, one request in flight on each.
 
 use std::{
     net::SocketAddr,
@@ -20,22 +19,22 @@ use hyper::client::conn::http1::{self, SendRequest};
 use hyper_util::rt::TokioIo;
 use tokio::{net::TcpStream, task::JoinSet};
 
-use super::{latency::Latencies, receipts::Receipts, statements::Prepared};
+use super::{latency::Latencies, receipts::ReceiptVerifier, statements::Prepared};
 
 /// How statements are sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shape {
-    /// One in each request to `/entries`, answered with its receipt.
+pub enum RequestMode {
+    /// One per request to `/entries`, which returns its receipt.
     Single,
-    /// So many in each request to `/api/v1/statements`, answered with as many results.
+    /// N per request to `/api/v1/statements`, which returns N results.
     Bulk(usize),
-    /// A submission of so many in each request to `/api/v1/attestations`.
+    /// A submission of N per request to `/api/v1/attestations`.
     Atomic(usize),
-    /// A submission of so many in consecutive requests to `/api/v1/statements`.
+    /// A submission of N in consecutive requests to `/api/v1/statements`.
     Serial(usize),
 }
 
-impl Shape {
+impl RequestMode {
     const fn statements(self) -> usize {
         match self {
             Self::Single => 1,
@@ -46,25 +45,25 @@ impl Shape {
     }
 }
 
-/// What is sent where, and how its receipts are checked.
+/// A load test: target, statements and receipt verification.
 pub struct Load {
     /// The service.
     pub address: SocketAddr,
-    /// What is sent.
+    /// The workload.
     pub statements: Arc<Vec<Prepared>>,
     /// Connections.
     pub connections: usize,
-    /// How.
-    pub shape: Shape,
-    /// What checks the receipts.
-    pub receipts: Arc<Receipts>,
+    /// Statements per request.
+    pub shape: RequestMode,
+    /// The receipt verifier.
+    pub receipts: Arc<ReceiptVerifier>,
 }
 
-/// What it took.
-pub struct Taken {
+/// A run's timings.
+pub struct Timings {
     /// From the first request to the last verified receipt.
     pub elapsed: Duration,
-    /// One per request or submission: until the whole answer was there.
+    /// One per request or submission: until the response is complete.
     pub latencies: Latencies,
 }
 
@@ -72,8 +71,8 @@ impl Load {
     /// Sends everything. Ends when every receipt is verified.
     ///
     /// # Errors
-    /// The first refusal, broken connection or receipt that does not verify.
-    pub async fn run(self) -> Result<Taken, Failure> {
+    /// The first rejection, lost connection or invalid receipt.
+    pub async fn run(self) -> Result<Timings, Failure> {
         let load = Arc::new(self);
         let next = Arc::new(AtomicUsize::new(0));
         let mut connections = Vec::with_capacity(load.connections);
@@ -89,7 +88,7 @@ impl Load {
         while let Some(worked) = workers.join_next().await {
             latencies.merge(worked.map_err(Failure::service)??);
         }
-        Ok(Taken { elapsed: started.elapsed(), latencies })
+        Ok(Timings { elapsed: started.elapsed(), latencies })
     }
 
     async fn work(
@@ -107,7 +106,9 @@ impl Load {
                 return Ok(latencies);
             };
             let mut waited = Duration::ZERO;
-            for sent in sent.chunks(if matches!(self.shape, Shape::Serial(_)) { 1 } else { step }) {
+            for sent in
+                sent.chunks(if matches!(self.shape, RequestMode::Serial(_)) { 1 } else { step })
+            {
                 let request = self.request(sent)?;
                 let started = Instant::now();
                 let body = exchange(&mut sender, request).await?;
@@ -120,15 +121,15 @@ impl Load {
 
     fn request(&self, sent: &[Prepared]) -> Result<Request<Full<Bytes>>, Failure> {
         let (path, content_type, body) = match (self.shape, sent) {
-            (Shape::Single, [only]) => ("/entries", "application/cose", only.bytes.clone()),
-            (Shape::Serial(_), [only]) => {
+            (RequestMode::Single, [only]) => ("/entries", "application/cose", only.bytes.clone()),
+            (RequestMode::Serial(_), [only]) => {
                 ("/api/v1/statements", "application/cose", only.bytes.clone())
             }
             (shape, _) => {
                 let mut body =
                     BytesMut::with_capacity(sent.iter().map(|one| one.bytes.len()).sum());
                 sent.iter().for_each(|one| body.extend_from_slice(&one.bytes));
-                let path = if matches!(shape, Shape::Atomic(_)) {
+                let path = if matches!(shape, RequestMode::Atomic(_)) {
                     "/api/v1/attestations"
                 } else {
                     "/api/v1/statements"
@@ -144,16 +145,16 @@ impl Load {
     }
 
     fn check(&self, sent: &[Prepared], body: &[u8]) -> Result<(), Failure> {
-        if let (Shape::Single, [only]) = (self.shape, sent) {
+        if let (RequestMode::Single, [only]) = (self.shape, sent) {
             return self.receipts.check(body, &only.leaf);
         }
         let results: Vec<BulkResult> = match self.shape {
-            Shape::Serial(_) => {
+            RequestMode::Serial(_) => {
                 serde_json::from_slice(body).map(|one| vec![BulkResult::Registered(one)])
             }
-            Shape::Atomic(_) => serde_json::from_slice(body)
+            RequestMode::Atomic(_) => serde_json::from_slice(body)
                 .map(|all: Vec<Registered>| all.into_iter().map(BulkResult::Registered).collect()),
-            Shape::Single | Shape::Bulk(_) => serde_json::from_slice(body),
+            RequestMode::Single | RequestMode::Bulk(_) => serde_json::from_slice(body),
         }
         .map_err(Failure::service)?;
         if results.len() != sent.len() {
@@ -177,10 +178,10 @@ impl Load {
     }
 }
 
-/// What the service answers to a GET.
+/// The response body of a GET.
 ///
 /// # Errors
-/// It does not answer, or not with success.
+/// No response, or an error status.
 pub async fn get(address: SocketAddr, path: &str) -> Result<Bytes, Failure> {
     let request = Request::get(path).header(header::HOST, address.to_string());
     let request = request.body(Full::default()).map_err(Failure::service)?;
@@ -198,13 +199,13 @@ pub(super) async fn connect(address: SocketAddr) -> Result<Connection, Failure> 
     stream.set_nodelay(true).map_err(|error| failed(&error))?;
     let shaken = http1::handshake(TokioIo::new(stream)).await;
     let (sender, connection) = shaken.map_err(|error| failed(&error))?;
-    // Its failure is the failure of the request that is under way.
+    // A connection error surfaces in the request in flight.
     tokio::spawn(connection);
     Ok(sender)
 }
 
-/// The status and body of the answer.
-pub(super) async fn answer(
+/// Returns the response status and body.
+pub(super) async fn round_trip(
     sender: &mut Connection,
     request: Request<Full<Bytes>>,
 ) -> Result<(StatusCode, Bytes), Failure> {
@@ -220,7 +221,7 @@ async fn exchange(
     sender: &mut Connection,
     request: Request<Full<Bytes>>,
 ) -> Result<Bytes, Failure> {
-    let (status, body) = answer(sender, request).await?;
+    let (status, body) = round_trip(sender, request).await?;
     if status == StatusCode::CREATED || status == StatusCode::OK {
         return Ok(body);
     }

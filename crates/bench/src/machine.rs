@@ -1,4 +1,4 @@
-//! The machine: what it is, and the two costs that no log can avoid on it.
+//! The machine and its two unavoidable costs: verification and `fdatasync`.
 
 use std::{
     fmt::{self, Display, Formatter},
@@ -23,12 +23,12 @@ const SYNCS: usize = 200;
 /// Bytes of each: one page.
 const SYNC_BYTES: usize = 4096;
 
-/// What was measured on.
+/// The benchmark host.
 #[derive(Clone, Debug, Serialize)]
 pub struct Machine {
-    /// As the system calls it.
+    /// The CPU model name.
     pub cpu: String,
-    /// Threads that run at the same time.
+    /// Available hardware threads.
     pub cores: usize,
 }
 
@@ -59,7 +59,7 @@ pub struct StrictVerification {
 }
 
 impl StrictVerification {
-    /// Signs messages of so many bytes.
+    /// Signs messages of this size.
     ///
     /// # Errors
     /// A key that cannot sign.
@@ -75,10 +75,10 @@ impl StrictVerification {
         Ok(Self { key: signer.public_key(), signed })
     }
 
-    /// Verifications per second, of all threads together, over about so long.
+    /// Verifications per second across all threads, over about `time`.
     ///
     /// # Errors
-    /// A signature that does not verify: nothing can be measured then.
+    /// A signature fails to verify, which invalidates the measurement.
     pub fn per_second(&self, threads: usize, time: Duration) -> Result<f64, Failure> {
         std::thread::scope(|scope| {
             let workers: Vec<_> =
@@ -103,7 +103,7 @@ impl StrictVerification {
     }
 }
 
-/// The middle of some measurements; 0 of none.
+/// The median; 0 if there are no values.
 pub fn median(mut values: Vec<f64>) -> f64 {
     values.sort_unstable_by(f64::total_cmp);
     values.get(values.len() / 2).copied().unwrap_or_default()

@@ -1,4 +1,4 @@
-//! Members of the log that a measurement makes.
+//! Members of a benchmark's log.
 
 use std::path::Path;
 
@@ -22,7 +22,11 @@ use super::child::ServiceProcess;
 ///
 /// # Errors
 /// The service refuses.
-pub async fn state(client: &Client, subject: Uuid, payload: &Payload) -> Result<(), Failure> {
+pub async fn sign_and_register(
+    client: &Client,
+    subject: Uuid,
+    payload: &Payload,
+) -> Result<(), Failure> {
     let (signer, now) = (client.signer()?, chrono::Utc::now().timestamp());
     let statement = sign(signer, client.origin(), Subject::Submission(subject), now, payload)?;
     client
@@ -31,14 +35,14 @@ pub async fn state(client: &Client, subject: Uuid, payload: &Payload) -> Result<
         .map(drop)
 }
 
-/// How members come in.
-pub struct Join<'a> {
+/// Enrolls members.
+pub struct Enroller<'a> {
     url: &'a str,
     trust: &'a Path,
 }
 
-impl<'a> Join<'a> {
-    /// Writes the log's trust policy to `trust` and makes the first administrator.
+impl<'a> Enroller<'a> {
+    /// Writes the log's trust policy to `trust` and enrolls the first admin.
     ///
     /// # Errors
     /// The service refuses.
@@ -50,10 +54,10 @@ impl<'a> Join<'a> {
         let key = VerifierKey::parse(&about.note_vkey).map_err(Failure::service)?;
         let policy = TrustPolicy::of_log(&key, None).map_err(Failure::service)?;
         write(trust, &policy.to_bytes())?;
-        let join = Self { url: service.url(), trust };
-        let admin = join.client().await?;
+        let enroller = Self { url: service.url(), trust };
+        let admin = enroller.client().await?;
         admin.enroll(service.admin_code()?).await?;
-        Ok((join, admin))
+        Ok((enroller, admin))
     }
 
     async fn client(&self) -> Result<Client, Failure> {
@@ -61,7 +65,7 @@ impl<'a> Join<'a> {
         Client::pinned(self.url, signer, Pin::read(self.trust)?).await
     }
 
-    /// Somebody with this role in `main`.
+    /// Enrolls a `role` member in `main`.
     ///
     /// # Errors
     /// The service refuses.

@@ -1,4 +1,4 @@
-//! `attestry bench monitor`: a monitor's first run over a large log, as a process of its own.
+//! `attestry bench monitor`: a monitor's first run over a large log, as a child process.
 
 use std::{path::Path, process::ExitCode, time::Duration};
 
@@ -15,16 +15,16 @@ use super::{
     child::ServiceProcess,
     fill::{CONNECTIONS, fill},
     machine::{Machine, StrictVerification},
-    members::{Join, state},
+    members::{Enroller, sign_and_register},
 };
 use crate::child::{CommandRun, run_command};
 
 /// The service counts as idle once it uses less than a tenth of a core for this long.
 const QUIET: Duration = Duration::from_millis(500);
-/// About what a statement's signature covers.
+/// Approximate signed bytes per statement.
 const SIGNED_BYTES: usize = 300;
 
-/// How large the log is.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of attestations, each about a submission of its own.
@@ -78,12 +78,12 @@ async fn prepare(
     directory: &Path,
 ) -> Result<(), Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let lab = join.member(&admin, "consumer", "lab").await?;
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let lab = enroller.member(&admin, "consumer", "lab").await?;
     file::write(&directory.join("lab.key"), lab.signer()?, None, &OsEntropy)
         .map_err(Failure::service)?;
     fill(arguments.entries as usize, &admin, &contractors(&admin, service.url()).await?).await?;
-    let owner = join.member(&admin, "contractor", "cara").await?;
+    let owner = enroller.member(&admin, "contractor", "cara").await?;
     let signers = std::slice::from_ref(owner.signer()?);
     let catalogue = catalogue(&admin).await?;
     let withdrawn = fill(arguments.withdrawals as usize, &admin, signers).await?;
@@ -91,7 +91,7 @@ async fn prepare(
         let why = (WithdrawalReason::ChangedMind, false);
         let payload =
             draft_withdrawal(&owner, &catalogue, id, Scope::Everything, why, None).await?;
-        state(&owner, id, &payload).await
+        sign_and_register(&owner, id, &payload).await
     });
     withdrawals.buffer_unordered(CONNECTIONS).try_collect().await
 }

@@ -1,4 +1,4 @@
-//! A log made in memory, and transparent statements out of it as its members would hold them.
+//! An in-memory log and its transparent statements, as members would hold them.
 
 use std::sync::Arc;
 
@@ -33,28 +33,28 @@ use chrono::Utc;
 use super::statements::{self, Batch};
 
 pub(super) const ORIGIN: &str = "bench.attestry.localhost/log";
-/// Entries of one batch: as many receipts carry the same signature.
+/// Entries per batch; their receipts share one signature.
 const BATCH_ENTRIES: usize = 64;
-/// Contractors who sign in turn.
+/// Contractors, who sign round-robin.
 const CONTRACTORS: usize = 8;
 
-/// What a consumer holds.
-pub struct Held {
-    /// Trusts the log, asks for no witness.
+/// A consumer's evidence.
+pub struct Fixture {
+    /// Trusts the log; needs no witness.
     pub policy: TrustPolicy,
     /// The genesis statement with its proof, and the payload it commits to.
     pub genesis: (Vec<u8>, Vec<u8>),
     /// Statements with receipt, proof and issuer's key.
     pub statements: Vec<Vec<u8>>,
-    /// Bytes that the signature of each covers.
+    /// Signed bytes per statement.
     pub signed_bytes: usize,
 }
 
 /// Makes a log of `count` statements.
 ///
 /// # Errors
-/// Policies that are built in cannot be read; nothing else is expected.
-pub fn hold(count: usize) -> Result<Held, Failure> {
+/// Only expected if the built-in policies cannot be read.
+pub fn generate(count: usize) -> Result<Fixture, Failure> {
     let signers = log_signers()?;
     let contractors = (0..CONTRACTORS).map(|_| local_signer()).collect::<Result<Vec<_>, _>>()?;
     let policies = assets::policies();
@@ -74,24 +74,24 @@ pub fn hold(count: usize) -> Result<Held, Failure> {
     let genesis = SignedStatement::parse_entry(&opening.entry).map_err(Failure::service)?;
     let genesis = log.transparent(LeafIndex(0), genesis, service_key)?;
     let keys: Vec<PublicKey> = contractors.iter().map(Signer::public_key).collect();
-    let mut held = Vec::with_capacity(count);
+    let mut fixture = Vec::with_capacity(count);
     for (number, prepared) in statements.iter().enumerate() {
         let (statement, Attachments { .. }) =
             SignedStatement::parse(&prepared.bytes).map_err(Failure::service)?;
         let index = LeafIndex((first.len() + number) as u64);
-        held.push(log.transparent(index, statement, keys[number % keys.len()])?);
+        fixture.push(log.transparent(index, statement, keys[number % keys.len()])?);
     }
     let policy = TrustPolicy::of_log(&log.note_key, None).map_err(Failure::service)?;
-    Ok(Held { policy, genesis: (genesis, payload), statements: held, signed_bytes })
+    Ok(Fixture { policy, genesis: (genesis, payload), statements: fixture, signed_bytes })
 }
 
 pub(super) struct MemoryLog {
     pub(super) note_key: VerifierKey,
-    /// The whole tree at once, for proofs to the checkpoint.
+    /// The full tree, for inclusion proofs to the checkpoint.
     whole: Growth,
     pub(super) checkpoint: Vec<u8>,
     signed_root: RootSignature,
-    /// Batch after batch, for receipts.
+    /// Per-batch trees, for receipts.
     batches: Vec<(Growth, RootSignature)>,
 }
 
@@ -117,7 +117,7 @@ impl MemoryLog {
         Ok(Self { note_key, whole, signed_root, checkpoint: note.to_bytes(), batches })
     }
 
-    /// A statement as a release has it: with payload, key, and a receipt under the checkpoint.
+    /// A statement in release form: with payload, key, and a receipt under the checkpoint.
     pub(super) fn released(
         &self,
         index: LeafIndex,
@@ -173,7 +173,7 @@ pub(super) fn local_signer() -> Result<LocalSigner, Failure> {
     LocalSigner::from_seed(&random_bytes(&OsEntropy)).map_err(Failure::service)
 }
 
-/// The texts of the policies, as a service lists them.
+/// The policies' clause sets, as a service lists them.
 pub(super) fn clause_sets(policies: &[assets::NamedFile]) -> Result<Vec<ClauseSetInfo>, Failure> {
     let files: Vec<(&str, &[u8])> =
         policies.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice())).collect();
@@ -189,23 +189,23 @@ mod tests {
 
     #[test]
     fn what_is_held_verifies_and_anything_else_does_not() {
-        let held = hold(70).unwrap();
-        let mut verifier = Verifier::new(held.policy.clone());
+        let fixture = generate(70).unwrap();
+        let mut verifier = Verifier::new(fixture.policy.clone());
         let mut payloads = PayloadStore::default();
-        payloads.insert(held.genesis.1.clone(), None);
+        payloads.insert(fixture.genesis.1.clone(), None);
         let evidence = Evidence {
-            statement: &held.genesis.0,
+            statement: &fixture.genesis.0,
             payloads: Some(&payloads),
             ..Evidence::default()
         };
         verifier.adopt_genesis(&evidence).unwrap();
-        assert_eq!(held.statements.len(), 70);
-        for statement in &held.statements {
+        assert_eq!(fixture.statements.len(), 70);
+        for statement in &fixture.statements {
             let verdict = verifier.verify_statement(statement);
             assert_eq!((verdict.verdict(), verdict.receipts_verified), (Verdict::Verified, 1));
         }
-        let stranger = Verifier::new(hold(2).unwrap().policy);
-        let verdict = stranger.verify_statement(&held.statements[0]);
+        let stranger = Verifier::new(generate(2).unwrap().policy);
+        let verdict = stranger.verify_statement(&fixture.statements[0]);
         assert_ne!(verdict.verdict(), Verdict::Verified);
     }
 }

@@ -12,19 +12,19 @@ use serde::Serialize;
 use super::{
     child::ServiceProcess,
     machine::{Machine, median},
-    members::Join,
+    members::Enroller,
 };
 
 /// Answers that fit any files.
 pub(super) const ANSWERS: &str = "01-board-memo/answers.toml";
-/// The company that they name.
+/// The employer in `ANSWERS`.
 pub const EMPLOYER: &str = "Haldenbrook";
-/// What was asked for, each time.
+/// The shared task request.
 pub const REQUEST: &[u8] = b"Please make these files.\n";
-/// Statements that one submission or amendment is.
+/// Statements per submission or amendment.
 const STATEMENTS_EACH: usize = 7;
 
-/// How large the submission is.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of files in the deliverable.
@@ -38,7 +38,7 @@ pub struct Arguments {
     rounds: u32,
 }
 
-/// What was found.
+/// The results.
 #[derive(Debug, Serialize)]
 struct Report {
     files: u32,
@@ -81,9 +81,9 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let contractor = join.member(&admin, "contractor", "cara").await?;
-    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let contractor = enroller.member(&admin, "contractor", "cara").await?;
+    let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
 
     let size = (arguments.files, arguments.statements);
     let id = submit_all(size, &contractor, directory).await?;
@@ -147,7 +147,7 @@ fn require(report: &attestry_verify::Report) -> Result<(), Failure> {
     }
 }
 
-/// Submits so many small files, and states everything anew until there are statements enough.
+/// Submits `files` small files, and amends until there are at least `statements` statements.
 ///
 /// # Errors
 /// The service refuses, or nothing can be written to `directory`.
@@ -164,7 +164,7 @@ pub async fn submit_all(
     submit_work(statements, client, directory).await
 }
 
-/// The same for the files that are in the folder `work` of the directory.
+/// The same for the files in `directory/work`.
 pub(super) async fn submit_work(
     statements: u32,
     client: &Client,

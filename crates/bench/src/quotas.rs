@@ -27,7 +27,7 @@ use super::{
     child::ServiceProcess,
     intake::prepare,
     machine::{Machine, median},
-    members::Join,
+    members::Enroller,
     statements::Template,
 };
 
@@ -44,7 +44,7 @@ const WARM_UP: Duration = Duration::from_secs(14);
 const PAUSE: Duration = Duration::from_millis(300);
 const MEMORY_BYTES_MAX: u64 = 1 << 30;
 
-/// How much to submit.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of submissions in each phase: idle, loaded, and idle again.
@@ -59,7 +59,7 @@ struct Report {
     loaded_ms: f64,
     ratio: f64,
     slowest_loaded_ms: f64,
-    /// How the other contractor's requests ended, by kind and status.
+    /// The other contractor's response counts, by kind and status.
     answers: BTreeMap<String, u64>,
     memory_peak_bytes: Option<u64>,
     machine: Machine,
@@ -101,9 +101,9 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let contractor = join.member(&admin, "contractor", "cara").await?;
-    let other = join.member(&admin, "contractor", "max").await?;
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let contractor = enroller.member(&admin, "contractor", "cara").await?;
+    let other = enroller.member(&admin, "contractor", "max").await?;
     let mut prepared = Vec::new();
     for number in 0..3 * count {
         prepared.push(
@@ -123,7 +123,7 @@ async fn measure(
 
     let mut idle = phase(0).await?;
     let (stop, stopped) = oneshot::channel::<()>();
-    // On a thread of its own, so that the timed client never waits for it.
+    // On a separate thread, so that it never blocks the timed client.
     let load = std::thread::spawn(move || {
         let load = Load { client: other, answers: RefCell::default() };
         block_on(async {
@@ -154,7 +154,7 @@ async fn measure(
     })
 }
 
-/// The contractor who asks for too much of everything.
+/// The contractor who exceeds every quota.
 struct Load {
     client: Client,
     answers: RefCell<BTreeMap<String, u64>>,
@@ -177,7 +177,7 @@ impl Load {
             (anonymizer_request(256, 100_000), anonymizer_request(200_000, 10_000));
         let anonymize = async |body: &Vec<u8>| {
             let body = ("application/octet-stream", body.clone());
-            // The answer goes on after its line of JSON, so only a status is an error.
+            // The response has data after its JSON line, so only a status is an error.
             let sent =
                 client.send_bytes::<Value>(Method::POST, "/submissions/new/copies", body).await;
             sent.map(drop).or_else(|failure| failure.status().map_or(Ok(()), |_| Err(failure)))

@@ -1,4 +1,4 @@
-//! Checking every receipt that comes back, as a careful client does.
+//! Verifies every receipt, as a careful client does.
 
 use std::{
     collections::HashSet,
@@ -12,17 +12,17 @@ use attestry_proof::{
     key::PublicKey,
 };
 
-/// How signatures over roots are treated.
+/// How root signatures are verified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Signatures {
-    /// Each receipt's is verified, though its neighbours carry the same.
+    /// Once per receipt, even if receipts share a signature.
     Each,
-    /// Those that are alike in key, root, header and signature are verified once.
+    /// Once per distinct key, root, header and signature.
     Shared,
 }
 
-/// Verifies receipts of one log and keeps the positions they prove.
-pub struct Receipts {
+/// Verifies one log's receipts and records their log indexes.
+pub struct ReceiptVerifier {
     key: PublicKey,
     origin: String,
     signatures: Signatures,
@@ -30,11 +30,11 @@ pub struct Receipts {
     positions: Mutex<Vec<u64>>,
 }
 
-impl Receipts {
+impl ReceiptVerifier {
     /// Takes the log's key set, as served under `/.well-known/scitt-keys`.
     ///
     /// # Errors
-    /// A key set without a key that can be used.
+    /// The key set has no usable key.
     pub fn new(key_set: &[u8], origin: &str, signatures: Signatures) -> Result<Self, Failure> {
         let keys = parse_key_set(key_set).map_err(Failure::service)?;
         let key = keys.into_iter().next().ok_or_else(|| Failure::service("no receipt key"))?;
@@ -42,7 +42,7 @@ impl Receipts {
         Ok(Self { key, origin: origin.to_owned(), signatures, verified, positions })
     }
 
-    /// Verifies one: form, key, log, path, signature and a position under a signed size.
+    /// Verifies format, key, origin, path, signature and index within the signed size.
     ///
     /// # Errors
     /// The receipt does not prove the leaf.
@@ -69,10 +69,10 @@ impl Receipts {
         Ok(())
     }
 
-    /// Requires that so many receipts came, each for a position of its own.
+    /// Requires receipts for exactly `required` distinct log indexes.
     ///
     /// # Errors
-    /// Receipts are missing, or two are for one position.
+    /// Receipts are missing, or two have the same index.
     pub fn require_distinct(&self, required: usize) -> Result<(), Failure> {
         let mut positions = self.positions.lock().unwrap_or_else(PoisonError::into_inner).clone();
         positions.sort_unstable();
@@ -122,7 +122,7 @@ mod tests {
         let keys = encode_key_set(&[signer.public_key()]);
         let batch = batch(&signer);
         for signatures in [Signatures::Each, Signatures::Shared] {
-            let receipts = Receipts::new(&keys, ORIGIN, signatures).unwrap();
+            let receipts = ReceiptVerifier::new(&keys, ORIGIN, signatures).unwrap();
             for (receipt, leaf) in &batch {
                 receipts.check(receipt, leaf).unwrap();
             }
@@ -139,7 +139,8 @@ mod tests {
         let batch = batch(&signer);
         let other = LocalSigner::from_seed(&[4; 32]).unwrap().public_key();
         for signatures in [Signatures::Each, Signatures::Shared] {
-            let with = |key, origin| Receipts::new(&encode_key_set(&[key]), origin, signatures);
+            let with =
+                |key, origin| ReceiptVerifier::new(&encode_key_set(&[key]), origin, signatures);
             let receipts = with(signer.public_key(), ORIGIN).unwrap();
             receipts.check(&batch[0].0, &batch[0].1).unwrap();
             assert!(receipts.check(&batch[0].0, &batch[1].1).is_err());
@@ -152,6 +153,6 @@ mod tests {
             );
             assert!(with(other, ORIGIN).unwrap().check(&batch[0].0, &batch[0].1).is_err());
         }
-        assert!(Receipts::new(b"\x80", ORIGIN, Signatures::Each).is_err());
+        assert!(ReceiptVerifier::new(b"\x80", ORIGIN, Signatures::Each).is_err());
     }
 }

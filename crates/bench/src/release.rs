@@ -1,4 +1,4 @@
-//! `attestry bench release`: a release on disk verified, against `sha256sum -c` over the same files.
+//! `attestry bench release`: release verification, compared with `sha256sum -c` on the same files.
 
 use std::{
     fs,
@@ -14,16 +14,16 @@ use serde::Serialize;
 
 use super::{
     child::peak_of,
-    invented::{self, Shape},
     machine::{Machine, median},
+    synthetic::{self, Shape},
 };
 
-/// Time between two looks at a process.
+/// Poll interval for a child process.
 const POLL: Duration = Duration::from_millis(5);
-/// How long the rate of the machine is measured in each round.
+/// Duration of the hashing baseline in each round.
 const RATE_TIME: Duration = Duration::from_millis(500);
 
-/// What is measured.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     #[command(flatten)]
@@ -33,7 +33,7 @@ pub struct Arguments {
     rounds: u32,
 }
 
-/// What was found.
+/// The results.
 #[derive(Debug, Serialize)]
 struct Report {
     #[serde(flatten)]
@@ -56,7 +56,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let folder = tempfile::tempdir().map_err(Failure::service)?;
     let (trust, release) = (folder.path().join("trust.policy"), folder.path().join("release"));
     let shape = arguments.shape;
-    invented::write(shape, &release, &trust).map_err(Failure::service)?;
+    synthetic::write(shape, &release, &trust).map_err(Failure::service)?;
     let program = std::env::current_exe().map_err(Failure::service)?;
     let verify = |options: &[&str]| {
         let mut own = Command::new(&program);
@@ -98,7 +98,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-/// Runs a command that must succeed; answers with its time and the most memory it was seen with.
+/// Runs a command that must succeed; returns its seconds and observed peak memory.
 fn timed(mut command: Command) -> Result<(f64, u64), Failure> {
     let started = Instant::now();
     let mut child = command.stdout(Stdio::null()).spawn().map_err(Failure::service)?;
@@ -114,7 +114,7 @@ fn timed(mut command: Command) -> Result<(f64, u64), Failure> {
     }
 }
 
-/// Megabytes per second that all cores hash together, of what is in their caches already.
+/// Hashing throughput of all cores in MB/s, on data in the CPU cache.
 fn machine_rate() -> f64 {
     let hash = || {
         let (piece, mut hasher) = (vec![7; 16 << 10], ContentHasher::default());

@@ -19,18 +19,18 @@ use super::{
     fill::{fill, one_of},
     latency::Latencies,
     machine::Machine,
-    members::Join,
+    members::Enroller,
     pack::{self, submit_all},
 };
 
-/// Submissions with files and everything stated, among all those with a single statement.
+/// Submissions with files and all attestations; the rest have a single statement.
 const COMPLETE: u32 = 16;
-/// Longest time for one kind of search.
+/// Time limit for one kind of search.
 const KIND_TIME_MAX: Duration = Duration::from_secs(60);
-/// Time from one look whether all can be found by its words to the next.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+/// Poll interval while waiting for the search index.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// How much there is.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of log entries, each about a different submission.
@@ -45,21 +45,21 @@ pub struct Arguments {
     wait: u64,
 }
 
-/// What was found.
+/// The results.
 #[derive(Debug, Serialize)]
 struct Report {
     entries: usize,
-    /// Entries that could not be found by their words yet when measuring began.
+    /// Entries not yet indexed when the measurement began.
     entries_unsearched: u64,
     fill_seconds: f64,
-    searches: Vec<Searched>,
+    searches: Vec<SearchLatency>,
     memory_peak_bytes: Option<u64>,
     machine: Machine,
 }
 
 /// One kind of search.
 #[derive(Debug, Serialize)]
-pub(super) struct Searched {
+pub(super) struct SearchLatency {
     pub by: &'static str,
     queries: usize,
     pub latency_ms_p50: f64,
@@ -84,7 +84,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         output.line(format_args!("  {left} of them were still being indexed"));
     }
     output.line(format_args!("  {:<44}{:>10}{:>10}{:>10}", "ms", "p50", "p99", "max"));
-    for Searched { by, latency_ms_p50, latency_ms_p99, latency_ms_max, .. } in &report.searches {
+    for SearchLatency { by, latency_ms_p50, latency_ms_p99, latency_ms_max, .. } in &report.searches
+    {
         output.line(format_args!(
             "  {by:<44}{latency_ms_p50:>10.2}{latency_ms_p99:>10.2}{latency_ms_max:>10.2}"
         ));
@@ -99,10 +100,10 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
-    let reviewer = join.member(&admin, "reviewer", "rosa").await?;
-    let contractor = join.member(&admin, "contractor", "cara").await?;
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let reviewer = enroller.member(&admin, "reviewer", "rosa").await?;
+    let contractor = enroller.member(&admin, "contractor", "cara").await?;
     let first_day = today();
     for number in 0..COMPLETE {
         submit_all((1, 1), &contractor, &directory.join(number.to_string())).await?;
@@ -111,7 +112,7 @@ async fn measure(
     let started = Instant::now();
     let submissions = fill(arguments.entries as usize, &admin, &signers).await?;
     let fill_seconds = started.elapsed().as_secs_f64();
-    let entries_unsearched = unsearched(&officer, Duration::from_secs(arguments.wait)).await?;
+    let entries_unsearched = wait_for_index(&officer, Duration::from_secs(arguments.wait)).await?;
 
     let queries = arguments.queries;
     let by_id = time("id", queries, async |number| {
@@ -120,7 +121,7 @@ async fn measure(
     });
     let mut searches = vec![by_id.await?];
     for (by, mut request) in requests(first_day) {
-        // Page after page, and from the first one again.
+        // Pages through the results, then starts over.
         let page = time(by, queries, async |_| {
             let answer = officer.search(&request).await?;
             request.after = answer.next;
@@ -142,7 +143,7 @@ async fn measure(
     })
 }
 
-/// What officers look for, with what it is called in the report.
+/// Legal officers' queries, with their labels in the report.
 fn requests(first_day: String) -> [(&'static str, SearchRequest); 6] {
     let words = |text: &str| SearchRequest { words: Some(text.into()), ..SearchRequest::default() };
     let state = |word: &str| SearchRequest { state: Some(word.into()), ..SearchRequest::default() };
@@ -158,16 +159,16 @@ fn requests(first_day: String) -> [(&'static str, SearchRequest); 6] {
     ]
 }
 
-/// This day in UTC, as a search names it.
+/// Today's UTC date, in search format.
 fn today() -> String {
     Utc::now().date_naive().to_string()
 }
 
-/// Waits until everything can be found by its words, but no longer than this; answers with how many entries
-/// cannot.
-pub(super) async fn unsearched(officer: &Client, within: Duration) -> Result<u64, Failure> {
+/// Waits at most `within` for the search index to catch up; returns the number of unindexed
+/// entries.
+pub(super) async fn wait_for_index(officer: &Client, within: Duration) -> Result<u64, Failure> {
     let started = Instant::now();
-    // What finds nothing leaves no record, which would have to be read in turn.
+    // A search with no results logs no record that would itself need indexing.
     let nobodys = Some(Hash::of(b"nobody has this file").to_hex());
     let request = SearchRequest { file: nobodys, ..SearchRequest::default() };
     loop {
@@ -175,16 +176,16 @@ pub(super) async fn unsearched(officer: &Client, within: Duration) -> Result<u64
         if left == 0 || started.elapsed() >= within {
             return Ok(left);
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Times searches one after the other. Each answers with how much it found, which may not be nothing.
+/// Times sequential searches. Each returns its result count, which must not be zero.
 pub(super) async fn time(
     by: &'static str,
     queries: u32,
     mut search: impl AsyncFnMut(usize) -> Result<usize, Failure>,
-) -> Result<Searched, Failure> {
+) -> Result<SearchLatency, Failure> {
     let mut latencies = Latencies::with_capacity(queries as usize);
     let begun = Instant::now();
     for number in 0..queries as usize {
@@ -201,7 +202,7 @@ pub(super) async fn time(
     let queries = latencies.count();
     let [latency_ms_p50, latency_ms_p99, latency_ms_max] =
         latencies.percentiles_ms([500, 990, 1000]);
-    Ok(Searched { by, queries, latency_ms_p50, latency_ms_p99, latency_ms_max })
+    Ok(SearchLatency { by, queries, latency_ms_p50, latency_ms_p99, latency_ms_max })
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! `attestry bench similar`: how well an example finds its edited copy, and nothing else.
+//! `attestry bench similar`: recall and false positives of search by example.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -18,14 +18,14 @@ use attestry_terminal::Output;
 use serde::Serialize;
 use walkdir::WalkDir;
 
-use super::content::Draws;
+use super::content::Prng;
 
-/// Text of one document that is read.
+/// Text limit per document.
 const TEXT_BYTES_MAX: usize = 16 << 20;
 /// The share of words that is edited.
 const EDITED: f64 = 0.1;
 
-/// What is compared.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// A folder of unrelated documents, in any format that the scanner reads.
@@ -38,7 +38,7 @@ pub struct Arguments {
 #[derive(Debug, Serialize)]
 struct Report {
     documents: usize,
-    /// Documents with too little text for a sketch, which are not counted among the others.
+    /// Documents with too little text for a sketch; excluded from `documents`.
     too_short: usize,
     /// The share of copies that their original finds.
     recall: f64,
@@ -57,8 +57,7 @@ struct Report {
 /// A folder that cannot be read, or that has fewer than two documents.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let scanner = Scanner::new(load_rules(None)?);
-    let (mut originals, mut copies, mut too_short, mut draws) =
-        (Vec::new(), Vec::new(), 0, Draws(1));
+    let (mut originals, mut copies, mut too_short, mut prng) = (Vec::new(), Vec::new(), 0, Prng(1));
     let each = usize::from(arguments.copies);
     for entry in WalkDir::new(&arguments.folder).sort_by_file_name() {
         let entry = entry.map_err(Failure::usage)?;
@@ -73,7 +72,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             too_short += 1;
         } else {
             originals.push(original);
-            copies.extend((0..each).map(|_| Sketch::of(&derived(&text, &mut draws)).stored()));
+            copies.extend((0..each).map(|_| Sketch::of(&derived(&text, &mut prng)).stored()));
         }
     }
     let documents = originals.len();
@@ -145,16 +144,16 @@ fn candidates(
     (example, files)
 }
 
-/// Stands in for anonymizing by replacing addresses, numbers and capitalized words within sentences; then deletes,
-/// replaces or inserts a tenth of the words.
-fn derived(text: &str, draws: &mut Draws) -> String {
+/// Simulates anonymization by replacing addresses, numbers and capitalized words within sentences;
+/// then deletes, replaces or inserts a tenth of the words.
+fn derived(text: &str, prng: &mut Prng) -> String {
     let (mut words, mut begins_sentence) = (Vec::new(), true);
     for word in text.split_whitespace() {
         let is_name = !begins_sentence && word.starts_with(char::is_uppercase);
         let is_private = is_name || word.contains(|it: char| it == '@' || it.is_ascii_digit());
         begins_sentence = word.ends_with(['.', '!', '?', ':']);
         let word = if is_private { "[redacted]" } else { word };
-        match (draws.unit() / EDITED * 3.0) as u32 {
+        match (prng.unit() / EDITED * 3.0) as u32 {
             0 => {}
             1 => words.push("replaced"),
             2 => words.extend(["inserted", word]),

@@ -40,11 +40,11 @@ use uuid::Uuid;
 
 use super::{
     append::{address_of, contractors},
-    child::{ServiceProcess, Subject},
+    child::{ServiceOptions, ServiceProcess},
     fill::fill,
     load,
     machine::{Machine, median},
-    members::{Join, state},
+    members::{Enroller, sign_and_register},
     statements::{Template, value},
 };
 
@@ -53,20 +53,20 @@ const PHASE: Duration = Duration::from_secs(10);
 /// Connections below the peak, and during the overload.
 const CONNECTIONS: usize = 128;
 const OVERLOAD_CONNECTIONS: usize = 3_000;
-/// Time from one round of reads, a withdrawal and a legal hold to the next.
+/// Interval between rounds of reads, a withdrawal and a legal hold.
 const ROUND: Duration = Duration::from_secs(1);
 /// Limits past which the run fails.
 const MEMORY_GROWTH_MAX: f64 = 1.15;
 const RECOVERY_MAX: Duration = Duration::from_secs(5);
 
-/// How long it runs.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Seconds of load at 80% of the peak rate. The overload that follows opens 3,000 connections.
     #[arg(long, default_value_t = 1_200, value_parser = clap::value_parser!(u32).range(4..))]
     seconds: u32,
     #[command(flatten)]
-    subject: Subject,
+    subject: ServiceOptions,
 }
 
 #[derive(Debug, Serialize)]
@@ -77,7 +77,7 @@ struct Report {
     /// The median of the last quarter of the steady load, divided by that of the second.
     memory_growth: Option<f64>,
     memory_peak_bytes: Option<u64>,
-    /// From the end of the overload until everything is answered and a new attestation is logged.
+    /// From the end of the overload until all requests complete and a new attestation is logged.
     recovery_seconds: f64,
     machine: Machine,
 }
@@ -133,18 +133,18 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
     let about = admin.about().await?;
     let senders = Arc::new(Senders {
         address: address_of(service.url())?,
         template: Template::new(&about.clause_sets, &about.origin)?,
         signers: contractors(&admin, service.url()).await?,
     });
-    let contractor = join.member(&admin, "contractor", "cara").await?;
+    let contractor = enroller.member(&admin, "contractor", "cara").await?;
     let rounds = (time + 2 * PHASE).div_duration_f64(ROUND) as usize;
     let submissions = fill(rounds, &admin, std::slice::from_ref(contractor.signer()?)).await?;
-    let mut office = Office {
-        officer: join.member(&admin, "legal", "lena").await?.for_purpose("legal"),
+    let mut priority = PriorityTraffic {
+        officer: enroller.member(&admin, "legal", "lena").await?.for_purpose("legal"),
         catalogue: catalogue(&admin).await?,
         signing: SigningOptions::default(),
         submissions: submissions.into_iter().map(|(_, id)| id).collect(),
@@ -154,14 +154,14 @@ async fn measure(
 
     let (peak_per_second, _) = senders.send(CONNECTIONS, f64::INFINITY, PHASE).await?;
     let sending = senders.send(CONNECTIONS, 0.8 * peak_per_second, time);
-    let steady = Phase::of(try_join(sending, office.work(service, time)).await?);
-    let quarter = office.memory.len() / 4;
-    let of_quarter = |at: usize| median(office.memory[at * quarter..][..quarter].to_vec());
+    let steady = Phase::of(try_join(sending, priority.work(service, time)).await?);
+    let quarter = priority.memory.len() / 4;
+    let of_quarter = |at: usize| median(priority.memory[at * quarter..][..quarter].to_vec());
     let memory_growth = (quarter > 0).then(|| of_quarter(3) / of_quarter(1));
 
     let ends = Instant::now() + PHASE;
     let sending = senders.send(OVERLOAD_CONNECTIONS, 3.0 * peak_per_second, PHASE);
-    let overload = Phase::of(try_join(sending, office.work(service, PHASE)).await?);
+    let overload = Phase::of(try_join(sending, priority.work(service, PHASE)).await?);
     admin.register(senders.template.fresh(&senders.signers[0])?.bytes.to_vec()).await?;
     Ok(Report {
         peak_per_second,
@@ -188,7 +188,7 @@ struct Senders {
     signers: Vec<LocalSigner>,
 }
 
-/// When each request is due, whether or not earlier ones are answered.
+/// When each request is due, even if earlier ones are pending.
 struct Schedule {
     started: Instant,
     time: Duration,
@@ -250,7 +250,7 @@ impl Senders {
                 .header(header::CONTENT_TYPE, "application/cose")
                 .body(Full::new(statement.clone()))
                 .map_err(Failure::service)?;
-            match load::answer(&mut connection, request).await?.0 {
+            match load::round_trip(&mut connection, request).await?.0 {
                 StatusCode::CREATED => logged += 1,
                 StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE => {
                     (shed, again) = (shed + 1, Some(statement));
@@ -262,8 +262,8 @@ impl Senders {
     }
 }
 
-/// What must work under any load.
-struct Office {
+/// Traffic that must survive any load.
+struct PriorityTraffic {
     contractor: Client,
     officer: Client,
     catalogue: ClauseCatalogue,
@@ -274,7 +274,7 @@ struct Office {
     memory: Vec<f64>,
 }
 
-impl Office {
+impl PriorityTraffic {
     /// Does a round each second; returns the seconds that each took.
     async fn work(
         &mut self,
@@ -309,9 +309,10 @@ impl Office {
             let (contractor, why) = (&self.contractor, (WithdrawalReason::ChangedMind, false));
             let payload =
                 draft_withdrawal(contractor, &self.catalogue, id, Scope::Everything, why, None);
-            state(contractor, id, &payload.await?).await
+            sign_and_register(contractor, id, &payload.await?).await
         };
         let reading = self.officer.custody(id);
-        tokio::try_join!(state(&self.officer, hold, &held), withdrawing, reading).map(drop)
+        tokio::try_join!(sign_and_register(&self.officer, hold, &held), withdrawing, reading)
+            .map(drop)
     }
 }

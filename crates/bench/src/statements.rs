@@ -28,13 +28,12 @@ use bytes::Bytes;
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
-/// Statements that claim the same second: as many as are signed in a second where they are sent at
-/// once.
+/// Statements per `issued_at` second: about the rate of clients that sign and send immediately.
 const STATEMENTS_PER_SECOND: usize = 5000;
-/// In which occupation everybody worked, and for how long.
+/// The occupation and effort that all contractors attest.
 pub(super) const OCCUPATION: &str = "13-2051.00";
 pub(super) const MINUTES: u32 = 390;
-/// What everybody says of their work.
+/// The shared own-work attestation.
 const OWN_WORK: &str = r#"{"authorship_percent": 100, "co_authors": [], "role": "Financial analyst",
     "ownership": {"owner": "employer", "name": "Example Ltd"}, "work_for_hire": "no", "licence_chain": [],
     "third_party_content": [], "ai_assistance": "none", "moral_rights": "retained",
@@ -43,27 +42,27 @@ const OWN_WORK: &str = r#"{"authorship_percent": 100, "co_authors": [], "role": 
 /// A signed statement with its payload attached, ready to be sent.
 #[derive(Clone, Debug)]
 pub struct Prepared {
-    /// What is sent.
+    /// The encoding.
     pub bytes: Bytes,
-    /// Leaf hash of the entry it becomes.
+    /// Leaf hash of its log entry.
     pub leaf: Hash,
 }
 
-/// Statements, and the sizes that all of them have.
+/// Statements and their common sizes.
 pub struct Batch {
     /// The statements.
     pub statements: Vec<Prepared>,
     /// Bytes of each payload.
     pub payload_bytes: usize,
-    /// Bytes that each signature covers.
+    /// Signed bytes per statement.
     pub signed_bytes: usize,
 }
 
-/// Makes `count` statements, each run of `per_submission` about one new submission, signed by the contractors in turn,
-/// on every core.
+/// Signs `count` statements on all cores, `per_submission` for each new submission, rotating
+/// through the contractors.
 ///
 /// # Errors
-/// A log without a text for statements about effort.
+/// The log has no `effort` clause set.
 pub fn prepare(
     (count, per_submission): (usize, usize),
     contractors: &[LocalSigner],
@@ -102,7 +101,7 @@ pub fn prepare(
     Ok(Batch { statements, payload_bytes, signed_bytes })
 }
 
-/// What all statements have in common.
+/// Fields shared by all statements.
 pub(super) struct Template {
     envelope: Envelope,
     body: Effort,
@@ -133,7 +132,7 @@ impl Template {
         })
     }
 
-    /// A payload with a salt of its own.
+    /// A payload with a fresh salt.
     fn payload(&self, submission: Uuid) -> Result<Payload, Failure> {
         let mut envelope = self.envelope.clone();
         envelope.subject = SubmissionId(submission);
@@ -142,7 +141,7 @@ impl Template {
         attestation.map(Payload::from).map_err(Failure::service)
     }
 
-    /// What a release has of a member's contractor: both lists, own work with consent, and effort.
+    /// The attestations of a release member: both manifests, own work with consent, and effort.
     pub(super) fn about(
         &self,
         member: &MemberOpenings,
@@ -165,7 +164,7 @@ impl Template {
             .collect()
     }
 
-    /// The statement that lists one side of a submission.
+    /// The manifest statement for a request or deliverable.
     pub(super) fn listing(
         &self,
         submission: Uuid,
@@ -174,8 +173,9 @@ impl Template {
     ) -> Result<Prepared, Failure> {
         let (subject, manifests) = (SubmissionId(submission), vec![ManifestCommitment::of(side)]);
         let envelope = Envelope { subject, manifests, ..self.envelope.clone() };
-        let said = Attestation::new(Salt(random_bytes(&OsEntropy)), envelope, Manifest::of(side));
-        Ok(self.sign_payload(&said.map_err(Failure::service)?.into(), signer, 0)?.0)
+        let attested =
+            Attestation::new(Salt(random_bytes(&OsEntropy)), envelope, Manifest::of(side));
+        Ok(self.sign_payload(&attested.map_err(Failure::service)?.into(), signer, 0)?.0)
     }
 
     /// A statement about a new submission, signed now.
@@ -183,7 +183,7 @@ impl Template {
         Ok(self.sign(signer, random_uuid(&OsEntropy), self.issued_at - Utc::now().timestamp())?.0)
     }
 
-    /// A statement that claims to be `age_s` seconds old; bytes of its payload; bytes signed.
+    /// A statement backdated by `age_s` seconds, its payload size and its signed size.
     fn sign(
         &self,
         signer: &LocalSigner,

@@ -13,22 +13,22 @@ use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
 
 use super::{
-    append::{Drive, STRICT_TIME, address_of},
-    child::{ServiceProcess, Subject},
+    append::{Driver, STRICT_TIME, address_of},
+    child::{ServiceOptions, ServiceProcess},
     declaration::Declaration,
-    load::Shape,
+    load::RequestMode,
     machine::{Machine, StrictVerification},
-    members::Join,
+    members::Enroller,
     receipts::Signatures,
-    search::unsearched,
+    search::wait_for_index,
 };
 
 /// Uploads in flight before the clock starts.
-const UPLOADS_AT_ONCE: usize = 8;
-/// About as many bytes as a statement's signature covers.
+const UPLOAD_CONCURRENCY: usize = 8;
+/// Approximate signed bytes per statement.
 const SIGNED_BYTES: usize = 300;
 
-/// How much to submit.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of submissions, each with seven statements.
@@ -42,7 +42,7 @@ pub struct Arguments {
     #[arg(long)]
     one_by_one: bool,
     #[command(flatten)]
-    subject: Subject,
+    subject: ServiceOptions,
 }
 
 #[derive(Debug, Serialize)]
@@ -100,46 +100,46 @@ async fn measure(
     trust: &Path,
 ) -> Result<Report, Failure> {
     let Arguments { submissions, connections, one_by_one, .. } = *arguments;
-    let (join, admin) = Join::first(service, trust).await?;
-    let officer = join.member(&admin, "legal", "lena").await?.for_purpose("legal");
+    let (enroller, admin) = Enroller::first(service, trust).await?;
+    let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
     let mut contractors = Vec::new();
     for number in 0..submissions.div_ceil(DRAFTS_MAX) {
-        contractors.push(join.member(&admin, "contractor", &format!("cara{number}")).await?);
+        contractors.push(enroller.member(&admin, "contractor", &format!("cara{number}")).await?);
     }
     let declaration = Declaration::of(&admin).await?;
     let uploads = stream::iter((0..submissions).zip(contractors.iter().cycle()));
     let uploads = uploads
         .map(|(number, contractor)| declaration.upload_and_sign(contractor, number, one_by_one));
-    let statements = uploads.buffered(UPLOADS_AT_ONCE).try_concat().await?;
+    let statements = uploads.buffered(UPLOAD_CONCURRENCY).try_concat().await?;
     let (entries, about) = (statements.len(), admin.about().await?);
     let each = entries / submissions as usize;
-    let shape = if one_by_one { Shape::Serial(each) } else { Shape::Atomic(each) };
-    let drive = Drive {
+    let shape = if one_by_one { RequestMode::Serial(each) } else { RequestMode::Atomic(each) };
+    let driver = Driver {
         address: address_of(service.url())?,
         about: &about,
         connections: connections.into(),
         shape,
     };
 
-    unsearched(&officer, Duration::MAX).await?;
+    wait_for_index(&officer, Duration::MAX).await?;
     let strict = StrictVerification::of(SIGNED_BYTES)?;
     let (bound_before, processor) =
         (strict.per_second(1, STRICT_TIME)?, service.processor_seconds());
-    let taken = drive.run(statements, Signatures::Shared).await?;
+    let timings = driver.run(statements, Signatures::Shared).await?;
     let logged = Instant::now();
-    unsearched(&officer, Duration::MAX).await?;
-    let searchable = entries as f64 / (taken.elapsed + logged.elapsed()).as_secs_f64();
+    wait_for_index(&officer, Duration::MAX).await?;
+    let searchable = entries as f64 / (timings.elapsed + logged.elapsed()).as_secs_f64();
     let processor = service.processor_seconds().zip(processor);
     // Background work can only lower a measurement of the bound, which would flatter the share.
     let bound = strict.per_second(1, STRICT_TIME)?.max(bound_before);
     let ([latency_ms_p50, latency_ms_p99], machine) =
-        (taken.latencies.percentiles_ms([500, 990]), Machine::this());
+        (timings.latencies.percentiles_ms([500, 990]), Machine::this());
     Ok(Report {
         submissions,
         entries,
         connections,
         one_by_one,
-        entries_per_second: entries as f64 / taken.elapsed.as_secs_f64(),
+        entries_per_second: entries as f64 / timings.elapsed.as_secs_f64(),
         searchable_entries_per_second: searchable,
         searchable_share_of_bound: searchable / bound / machine.cores as f64,
         latency_ms_p50,

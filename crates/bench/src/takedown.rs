@@ -1,4 +1,4 @@
-//! `attestry bench takedown`: the custody of submissions in a large log, and many of them erased in one
+//! `attestry bench takedown`: chain-of-custody queries in a large log, and bulk erasure in one
 //! case.
 
 use std::{
@@ -30,16 +30,16 @@ use super::{
     fill::{CONNECTIONS, fill, one_of},
     latency::Latencies,
     machine::Machine,
-    members::Join,
-    search::unsearched,
+    members::Enroller,
+    search::wait_for_index,
 };
 
 /// Bytes of each submission's file.
 const FILE_BYTES: usize = 2_048;
-/// Least and most time from one look at a case to the next. In between, it is a fiftieth of the time waited so far.
-const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(2), Duration::from_millis(100)];
+/// Bounds of the case poll interval, which is a fiftieth of the time waited so far.
+const POLL_INTERVAL: [Duration; 2] = [Duration::from_millis(2), Duration::from_millis(100)];
 
-/// How much there is.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of log entries, each about a different submission.
@@ -53,7 +53,7 @@ pub struct Arguments {
     queries: u32,
 }
 
-/// What was found.
+/// The results.
 #[derive(Debug, Serialize)]
 struct Report {
     entries: usize,
@@ -61,7 +61,7 @@ struct Report {
     custody_ms_p99: f64,
     custody_ms_max: f64,
     erased: u64,
-    /// From the step that orders it until the case is closed.
+    /// From the erasure order until the case is closed.
     erase_seconds: f64,
     memory_peak_bytes: Option<u64>,
     machine: Machine,
@@ -96,8 +96,8 @@ async fn measure(
     directory: &Path,
 ) -> Result<Report, Failure> {
     let trust = directory.join("trust.policy");
-    let (join, admin) = Join::first(service, &trust).await?;
-    let office = Office::join(&join, &admin, directory).await?;
+    let (enroller, admin) = Enroller::first(service, &trust).await?;
+    let officers = Officers::join(&enroller, &admin, directory).await?;
     let signers = contractors(&admin, service.url()).await?;
     let submissions = fill(arguments.entries as usize, &admin, &signers).await?;
     let mut owners = Vec::with_capacity(signers.len());
@@ -117,8 +117,8 @@ async fn measure(
     let erased = &submissions[..submissions.len().min(arguments.submissions as usize)];
     store_files(&owners, erased).await?;
     let erased: Vec<Uuid> = erased.iter().map(|(_, id)| *id).collect();
-    office.await_index().await?;
-    let (elapsed, erased) = office.erase(&erased).await?;
+    officers.await_index().await?;
+    let (elapsed, erased) = officers.erase(&erased).await?;
     let [p50, p99, max] = latencies.percentiles_ms([500, 990, 1000]);
     Ok(Report {
         entries: submissions.len(),
@@ -132,7 +132,7 @@ async fn measure(
     })
 }
 
-/// Gives each submission a file that no other has.
+/// Uploads a unique file to each submission.
 pub(super) async fn store_files(
     owners: &[Client],
     submissions: &[(usize, Uuid)],
@@ -149,48 +149,49 @@ pub(super) async fn store_files(
     stream::iter(sent).buffer_unordered(CONNECTIONS).try_collect().await
 }
 
-/// Two officers, and where what they say is kept.
-pub(super) struct Office {
+/// Two legal officers and their output folder.
+pub(super) struct Officers {
     first: Client,
     second: Client,
     scratch: std::path::PathBuf,
 }
 
-impl Office {
+impl Officers {
     /// Enrolls both officers.
     pub(super) async fn join(
-        join: &Join<'_>,
+        enroller: &Enroller<'_>,
         admin: &Client,
         directory: &Path,
     ) -> Result<Self, Failure> {
-        let first = join.member(admin, "legal", "lena").await?.for_purpose("legal");
-        let second = join.member(admin, "legal", "otto").await?.for_purpose("legal");
+        let first = enroller.member(admin, "legal", "lena").await?.for_purpose("legal");
+        let second = enroller.member(admin, "legal", "otto").await?.for_purpose("legal");
         Ok(Self { first, second, scratch: directory.join("case") })
     }
 
     /// An erasure looks for copies of its files in the search index, and would wait for it to be complete.
     pub(super) async fn await_index(&self) -> Result<(), Failure> {
-        unsearched(&self.first, Duration::MAX).await.map(drop)
+        wait_for_index(&self.first, Duration::MAX).await.map(drop)
     }
 
-    /// Has everything erased; answers with how long it took and how many submissions that were.
+    /// Erases the submissions in one case; returns the duration and the number erased.
     pub(super) async fn erase(&self, submissions: &[Uuid]) -> Result<(Duration, u64), Failure> {
         let (ground, received) = ("gdpr-erasure".to_owned(), "A letter.".to_owned());
         let letter = OpenCaseRequest { ground, received, ..OpenCaseRequest::default() };
         let case = self.first.open_case(&letter).await?;
-        self.reaches(case, CaseState::Acknowledged).await?;
+        self.wait_for_state(case, CaseState::Acknowledged).await?;
         let lines = submissions.iter().map(Uuid::to_string).collect();
         self.step(case, (CaseState::Triaged, "content-identified"), lines).await?;
         self.step(case, (CaseState::Quarantined, "content-locked"), vec![]).await?;
         self.step(case, (CaseState::Reviewing, "review-begun"), vec![]).await?;
         self.step(case, (CaseState::Upheld, "erasure-due"), vec![]).await?;
         let agreement = case_approval(&self.second.case(case).await?, None)?;
-        self.say(&self.second, case, agreement).await?;
+        self.sign_and_register(&self.second, case, agreement).await?;
         let started = Instant::now();
-        // The officer's client goes on to wait for a checkpoint, which is no part of the erasure.
+        // The officer's client then waits for a checkpoint, which is not part of the erasure.
         let ordering = self.step(case, (CaseState::Remediating, "erasure-approved"), vec![]);
-        let closing =
-            async { self.reaches(case, CaseState::Closed).await.map(|()| started.elapsed()) };
+        let closing = async {
+            self.wait_for_state(case, CaseState::Closed).await.map(|()| started.elapsed())
+        };
         let ((), elapsed) = tokio::try_join!(ordering, closing)?;
         Ok((elapsed, self.first.case(case).await?.erased))
     }
@@ -210,10 +211,10 @@ impl Office {
             ground: None,
         };
         let body = next_step(&self.first, case, next).await?;
-        self.say(&self.first, case, body).await
+        self.sign_and_register(&self.first, case, body).await
     }
 
-    async fn say<B: OfficialBody>(
+    async fn sign_and_register<B: OfficialBody>(
         &self,
         client: &Client,
         case: Uuid,
@@ -227,15 +228,16 @@ impl Office {
         register(client, Subject::Submission(case), &payload, &self.scratch).await.map(drop)
     }
 
-    async fn reaches(&self, case: Uuid, state: CaseState) -> Result<(), Failure> {
+    async fn wait_for_state(&self, case: Uuid, state: CaseState) -> Result<(), Failure> {
         let started = Instant::now();
         loop {
-            // The list of cases, since one of them is shown with everything that it concerns.
+            // Poll the list, because fetching one case also loads all its submissions.
             let cases = self.first.cases().await?;
             if cases.iter().any(|it| it.id == case && it.state == state.as_str()) {
                 return Ok(());
             }
-            tokio::time::sleep((started.elapsed() / 50).clamp(LOOK_EVERY[0], LOOK_EVERY[1])).await;
+            tokio::time::sleep((started.elapsed() / 50).clamp(POLL_INTERVAL[0], POLL_INTERVAL[1]))
+                .await;
         }
     }
 }

@@ -13,18 +13,18 @@ use serde::Serialize;
 
 use super::{
     machine::{Machine, StrictVerification, median},
-    offline::{self, Held},
+    offline::{self, Fixture},
 };
 
 /// Statements that a thread takes at a time.
 const SHARE: usize = 64;
-/// Parts that the statements are verified in, each between measurements of strict verification:
-/// what disturbs one then disturbs the other. Medians are reported.
+/// Rounds, interleaved with strict-verification baselines so that noise affects both alike. Medians
+/// are reported.
 const ROUNDS: usize = 10;
-/// Time of each such measurement.
+/// Duration of each baseline.
 const STRICT_TIME: Duration = Duration::from_millis(200);
 
-/// How much to verify.
+/// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Number of transparent statements to generate.
@@ -35,7 +35,7 @@ pub struct Arguments {
     jobs: Option<u16>,
 }
 
-/// What was found.
+/// The results.
 #[derive(Debug, Serialize)]
 struct Report {
     statements: usize,
@@ -43,7 +43,7 @@ struct Report {
     statement_bytes: usize,
     statements_per_second: f64,
     strict_verify_per_second_per_core: f64,
-    /// As many threads as jobs: cores share caches, heat and sometimes units.
+    /// On `jobs` threads: cores share caches, thermal limits and sometimes ALUs.
     strict_verify_per_second_all_jobs: f64,
     ratio_to_strict_times_cores: f64,
     ratio_to_strict_all_jobs: f64,
@@ -57,11 +57,11 @@ struct Report {
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let machine = Machine::this();
     let jobs = arguments.jobs.map_or(machine.cores, usize::from);
-    let held = offline::hold(arguments.entries as usize)?;
-    let strict = StrictVerification::of(held.signed_bytes)?;
-    let verifier = verifier(&held)?;
+    let fixture = offline::generate(arguments.entries as usize)?;
+    let strict = StrictVerification::of(fixture.signed_bytes)?;
+    let verifier = verifier(&fixture)?;
     let mut rounds = Rounds::default();
-    for part in held.statements.chunks(held.statements.len().div_ceil(ROUNDS)) {
+    for part in fixture.statements.chunks(fixture.statements.len().div_ceil(ROUNDS)) {
         rounds.strict_one.push(strict.per_second(1, STRICT_TIME)?);
         let strict_all = strict.per_second(jobs, STRICT_TIME)?;
         let started = Instant::now();
@@ -74,9 +74,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let [rate, strict, strict_all, ratio] =
         [rounds.statements, rounds.strict_one, rounds.strict_all, rounds.ratios].map(median);
     let report = Report {
-        statements: held.statements.len(),
+        statements: fixture.statements.len(),
         jobs,
-        statement_bytes: held.statements.iter().map(Vec::len).max().unwrap_or_default(),
+        statement_bytes: fixture.statements.iter().map(Vec::len).max().unwrap_or_default(),
         statements_per_second: rate,
         strict_verify_per_second_per_core: strict,
         strict_verify_per_second_all_jobs: strict_all,
@@ -98,11 +98,11 @@ struct Rounds {
     ratios: Vec<f64>,
 }
 
-fn verifier(held: &Held) -> Result<Verifier, Failure> {
-    let mut verifier = Verifier::new(held.policy.clone());
+fn verifier(fixture: &Fixture) -> Result<Verifier, Failure> {
+    let mut verifier = Verifier::new(fixture.policy.clone());
     let mut payloads = PayloadStore::default();
-    payloads.insert(held.genesis.1.clone(), None);
-    let statement = held.genesis.0.as_slice();
+    payloads.insert(fixture.genesis.1.clone(), None);
+    let statement = fixture.genesis.0.as_slice();
     let evidence = Evidence { statement, payloads: Some(&payloads), ..Evidence::default() };
     let adopted = verifier.adopt_genesis(&evidence).map(|_| ());
     adopted
@@ -110,7 +110,7 @@ fn verifier(held: &Held) -> Result<Verifier, Failure> {
     Ok(verifier)
 }
 
-/// Every statement must come out as verified, with its receipt.
+/// Every statement and its receipt must verify.
 fn verify_all(verifier: &Verifier, statements: &[Vec<u8>], jobs: usize) -> Result<(), Failure> {
     let next = AtomicUsize::new(0);
     let work = || -> Result<(), Failure> {
@@ -158,14 +158,14 @@ mod tests {
 
     #[test]
     fn everything_is_verified_by_any_number_of_threads_and_damage_is_noticed() {
-        let mut held = offline::hold(130).unwrap();
-        let verifier = verifier(&held).unwrap();
+        let mut fixture = offline::generate(130).unwrap();
+        let verifier = verifier(&fixture).unwrap();
         for jobs in [1, 3] {
-            verify_all(&verifier, &held.statements, jobs).unwrap();
+            verify_all(&verifier, &fixture.statements, jobs).unwrap();
         }
-        let last = held.statements.last_mut().unwrap();
+        let last = fixture.statements.last_mut().unwrap();
         let end = last.len() - 1;
         last[end] ^= 1;
-        assert!(verify_all(&verifier, &held.statements, 2).is_err());
+        assert!(verify_all(&verifier, &fixture.statements, 2).is_err());
     }
 }

@@ -1,16 +1,16 @@
-//! `attestry demo`: the main job from end to end, on the samples that are built in.
+//! `attestry demo`: the main workflow, end to end, on the built-in samples.
 //!
 //! Nothing is simulated: a real service on loopback, real keys, real files, and the same offline
-//! verifier that consumers use. It exits with 0 only if every step held.
+//! verifier that consumers use. It exits with 0 only if all steps pass.
 
 #![forbid(unsafe_code)]
 
-mod doors;
+mod links;
 mod packs;
 mod release;
 mod review;
 mod samples;
-mod search;
+mod scan;
 mod steps;
 mod takedown;
 
@@ -32,7 +32,7 @@ use attestry_service::{identity::enroll::Invited, intake::browser_module::Browse
 use attestry_terminal::{Output, block_on, stop_signal};
 use tokio::{sync::oneshot, task::JoinHandle};
 
-/// Where the demonstration runs.
+/// Demo options.
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Empty directory for the demo's files. Default: a new temporary directory.
@@ -47,65 +47,70 @@ pub struct Arguments {
     keep: bool,
 }
 
-/// Name of the demonstration's log.
+/// Origin of the demo's log.
 const ORIGIN: &str = "demo.attestry.example/log";
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let data = match arguments.data {
         Some(data) => data,
         None => {
-            let made = tempfile::Builder::new().prefix("attestry-demo-").tempdir();
-            made.map_err(|error| {
-                Failure::usage(format!("cannot create a temporary directory: {error}"))
-            })?
-            .keep()
+            let created = tempfile::Builder::new().prefix("attestry-demo-").tempdir();
+            created
+                .map_err(|error| {
+                    Failure::usage(format!("cannot create a temporary directory: {error}"))
+                })?
+                .keep()
         }
     };
-    let stage = Stage { storage: Storage::new(data.clone(), None), listen: arguments.listen };
-    let earlier = if arguments.keep { stage.earlier_facts() } else { None };
+    let installation =
+        Installation { storage: Storage::new(data.clone(), None), listen: arguments.listen };
+    let earlier = if arguments.keep { installation.earlier_summary() } else { None };
     if earlier.is_none() {
-        refuse_used(&data)?;
+        require_empty(&data)?;
     }
     block_on(async {
-        let facts = match earlier {
-            Some(facts) => facts,
-            None => play(&stage, output).await?,
+        let summary = match earlier {
+            Some(summary) => summary,
+            None => run_steps(&installation, output).await?,
         };
         if !arguments.keep {
-            output.json(&facts);
+            output.json(&summary);
             return Ok(());
         }
         let stop = stop_signal()?;
-        let running = stage.start().await?;
+        let running = installation.start().await?;
         output.heading("Explore: each link signs you in with a different role");
-        let doors = doors::show(&running.url, &stage.made(), &facts, output)?;
+        let links = links::show(&running.url, &installation.out_dir(), &summary, output)?;
         output.line(format_args!(
             "\nThe service is running at {} (press Ctrl-C to stop). The API reference is at /docs.",
             running.url
         ));
-        output.json(&serde_json::json!({ "demo": facts, "url": running.url, "doors": doors }));
+        output.json(&serde_json::json!({ "demo": summary, "url": running.url, "doors": links }));
         stop.await;
         running.stop().await
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
-/// Plays all of it, and notes what it came to.
-async fn play(stage: &Stage, output: &Output) -> Result<serde_json::Value, Failure> {
-    let facts = steps::play(stage, output).await?;
-    let facts = serde_json::to_value(facts).map_err(Failure::service)?;
-    write(&stage.facts(), format!("{facts:#}\n").as_bytes())?;
+/// Runs all steps and saves the summary.
+async fn run_steps(
+    installation: &Installation,
+    output: &Output,
+) -> Result<serde_json::Value, Failure> {
+    let summary = steps::run_steps(installation, output).await?;
+    let facts = serde_json::to_value(summary).map_err(Failure::service)?;
+    write(&installation.summary_path(), format!("{facts:#}\n").as_bytes())?;
     output.heading("All steps passed.");
-    output.line(format_args!("  the demo's files are in {}", stage.made().display()));
+    output.line(format_args!("  the demo's files are in {}", installation.out_dir().display()));
     output.line(format_args!(
         "  try it yourself: attestry verify {0} --trust {0}/trust.policy",
-        stage.made().display()
+        installation.out_dir().display()
     ));
     Ok(facts)
 }
 
-/// Only an empty directory can show what the demonstration makes.
-fn refuse_used(data: &Path) -> Result<(), Failure> {
+/// The demo needs empty data and guard directories.
+fn require_empty(data: &Path) -> Result<(), Failure> {
     let storage = Storage::new(data.to_path_buf(), None);
     for path in [&storage.data, &storage.guard] {
         let used = std::fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_some())
@@ -120,37 +125,37 @@ fn refuse_used(data: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Where the service of the demonstration lives.
-struct Stage {
+/// Storage and address of the demo's service.
+struct Installation {
     storage: Storage,
     listen: SocketAddr,
 }
 
 /// A service that runs in this process.
-struct Running {
+struct RunningService {
     url: String,
     invitation: Option<Invited>,
     stop: oneshot::Sender<()>,
     task: JoinHandle<Result<(), StartError>>,
 }
 
-impl Stage {
-    /// Folder for what people would hold: statements, payloads, keys, the trust policy.
-    fn made(&self) -> PathBuf {
+impl Installation {
+    /// Folder for members' files: statements, payloads, keys, the trust policy.
+    fn out_dir(&self) -> PathBuf {
         self.storage.data.join("demo")
     }
 
-    /// Where it is noted what the whole came to.
-    fn facts(&self) -> PathBuf {
+    /// Path of the saved summary.
+    fn summary_path(&self) -> PathBuf {
         self.storage.data.join("demo.json")
     }
 
-    /// What an earlier demonstration in the same place came to; `None` if there was none, or not to its end.
-    fn earlier_facts(&self) -> Option<serde_json::Value> {
-        serde_json::from_slice(&std::fs::read(self.facts()).ok()?).ok()
+    /// The summary of an earlier demo in this directory; `None` if none ran to completion.
+    fn earlier_summary(&self) -> Option<serde_json::Value> {
+        serde_json::from_slice(&std::fs::read(self.summary_path()).ok()?).ok()
     }
 
-    async fn start(&self) -> Result<Running, Failure> {
+    async fn start(&self) -> Result<RunningService, Failure> {
         let identity = Identity {
             origin: Some(ORIGIN.to_owned()),
             entries: EntriesAccess::Public,
@@ -182,11 +187,11 @@ impl Stage {
         let task = tokio::spawn(listening.serve(async {
             let _asked = stopped.await;
         }));
-        Ok(Running { url, invitation: invitation.map(|(invited, _)| invited), stop, task })
+        Ok(RunningService { url, invitation: invitation.map(|(invited, _)| invited), stop, task })
     }
 }
 
-impl Running {
+impl RunningService {
     async fn stop(self) -> Result<(), Failure> {
         let _already_gone = self.stop.send(());
         let served = self.task.await.map_err(Failure::service)?;

@@ -1,5 +1,4 @@
-//! A pack in the demonstration: handed over before content is destroyed, and still checked by
-//! anybody afterwards.
+//! The demo's audit pack: exported before the erasure, and still verifiable afterwards.
 
 use std::path::{Path, PathBuf};
 
@@ -8,50 +7,54 @@ use attestry_sdk::{Progress, statements::pack_path};
 use attestry_terminal::Output;
 
 use super::{
-    Running,
-    steps::{Piece, client},
+    RunningService,
+    steps::{SubmittedSample, client},
 };
 
-/// Who takes packs along in the demonstration.
+/// The legal officer who exports audit packs.
 pub const COUNSEL: &str = "mara";
 
-/// What the pack showed.
+/// An exported pack.
 #[derive(serde::Serialize)]
-pub struct Handed {
-    /// Where it is.
+pub struct ExportedPack {
+    /// Its path.
     pub file: PathBuf,
     /// Statements in it.
     pub statements: usize,
 }
 
-/// Exports everything about the piece that somebody will object to, its files included.
-pub async fn hand_over(
-    running: &Running,
-    made: &Path,
-    pieces: &[Piece],
+/// Exports an audit pack, with files, for the submission that will be erased.
+pub async fn export(
+    running: &RunningService,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
     output: &Output,
-) -> Result<Handed, Failure> {
-    let piece = pieces.last();
-    let piece = piece.ok_or_else(|| Failure::usage("this build has no samples"))?;
-    let client = client(running, made, COUNSEL).await?.for_purpose("legal");
-    let file = made.join("pack.zip");
-    // For its owner alone, like all that people hold.
+) -> Result<ExportedPack, Failure> {
+    let submitted = submissions.last();
+    let submitted = submitted.ok_or_else(|| Failure::usage("this build has no samples"))?;
+    let client = client(running, out_dir, COUNSEL).await?.for_purpose("legal");
+    let file = out_dir.join("pack.zip");
+    // Owner-only permissions, like all member files.
     write(&file, b"")?;
     let pack = std::fs::File::options().write(true).open(&file);
     let pack = pack.map_err(|error| Failure::usage(format!("{}: {error}", file.display())))?;
-    let bytes = client.pack(&pack_path(piece.id, true, None, None), &pack).await?;
-    let statements = check(&file, made)?;
+    let bytes = client.pack(&pack_path(submitted.id, true, None, None), &pack).await?;
+    let statements = check(&file, out_dir)?;
     output.good(format_args!(
         "{COUNSEL} exports an audit pack for {}: {statements} statements and the files, {bytes} \
          bytes",
-        piece.sample
+        submitted.sample
     ));
-    Ok(Handed { file, statements })
+    Ok(ExportedPack { file, statements })
 }
 
-/// The pack proves what it proved.
-pub fn still_proves(handed: &Handed, made: &Path, output: &Output) -> Result<(), Failure> {
-    let statements = check(&handed.file, made)?;
+/// Verifies the pack again.
+pub fn verify_again(
+    exported: &ExportedPack,
+    out_dir: &Path,
+    output: &Output,
+) -> Result<(), Failure> {
+    let statements = check(&exported.file, out_dir)?;
     output.good(format_args!(
         "the earlier audit pack still verifies: {statements} statements, and every file by its \
          hash"
@@ -59,9 +62,9 @@ pub fn still_proves(handed: &Handed, made: &Path, output: &Output) -> Result<(),
     Ok(())
 }
 
-fn check(file: &Path, made: &Path) -> Result<usize, Failure> {
+fn check(file: &Path, out_dir: &Path) -> Result<usize, Failure> {
     let arguments =
-        attestry_verify::Arguments::of(vec![file.to_owned()], made.join("trust.policy"));
+        attestry_verify::Arguments::of(vec![file.to_owned()], out_dir.join("trust.policy"));
     let report = attestry_sdk::verify::verify(&arguments, false, &Progress::default())?;
     match report.verified && report.packs.len() == 1 {
         true => Ok(report.statements.len()),

@@ -1,4 +1,4 @@
-//! What was cleared goes to somebody who evaluates a model with it, and it stays known where it went.
+//! Releases cleared work to a consumer for an evaluation, and records its lineage.
 
 use std::path::Path;
 
@@ -16,29 +16,29 @@ use attestry_terminal::{Output, print_lineage};
 use serde_json::{Value, json};
 
 use super::{
-    Running,
-    steps::{Piece, client},
+    RunningService,
+    steps::{SubmittedSample, client},
 };
 
-/// Who releases in the demonstration.
+/// The admin who creates the release.
 pub const KEEPER: &str = "dora";
-/// Who uses what was released.
+/// The dataset consumer.
 pub const CONSUMER: &str = "lab";
 const PROGRAM: &str = "demo";
 const RUN: &str = "baseline-1";
-/// What recipients accept.
+/// The data use agreement.
 const TERMS: &str = "This dataset may be used only to evaluate models, by staff who need it for that purpose. \
      Content must be deleted when it is recalled.\n";
 
-/// Makes a release, takes it along, verifies it, uses it, and says so.
+/// Creates, downloads and verifies a release, and records its use.
 pub async fn release(
-    running: &Running,
-    made: &Path,
-    pieces: &[Piece],
+    running: &RunningService,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
     output: &Output,
 ) -> Result<LineageInfo, Failure> {
-    let piece = pieces.first();
-    let piece = piece.ok_or_else(|| Failure::usage("this build has no samples"))?;
+    let submitted = submissions.first();
+    let submitted = submitted.ok_or_else(|| Failure::usage("this build has no samples"))?;
     let new = ReleaseRequest {
         version: "1.0".into(),
         purpose: "evaluation".into(),
@@ -46,19 +46,19 @@ pub async fn release(
         select: None,
         submissions: None,
     };
-    let made_by = client(running, made, KEEPER).await?;
-    let release = made_by.create_release(PROGRAM, &new).await?;
+    let release_admin = client(running, out_dir, KEEPER).await?;
+    let release = release_admin.create_release(PROGRAM, &new).await?;
     output.good(format_args!(
         "{KEEPER} creates a release for {}: {} cleared submissions, entry {}",
         release.purpose, release.count, release.index
     ));
 
-    let consumer = client(running, made, CONSUMER).await?;
-    // What consumers have lies apart: one command verifies all that contractors hold, another a release.
-    let own = made.with_file_name(CONSUMER);
+    let consumer = client(running, out_dir, CONSUMER).await?;
+    // A separate folder: one command verifies the contractors' files, another a release.
+    let own = out_dir.with_file_name(CONSUMER);
     let mut signing = SigningOptions::default();
     signing.out = Some(own.join("statements"));
-    agree(&made_by, &consumer, &signing, output).await?;
+    accept_agreement(&release_admin, &consumer, &signing, output).await?;
     let folder = own.join("release");
     let progress = Progress::default();
     let report = download(&consumer, PROGRAM, &release.version, &folder, &progress).await?.report;
@@ -82,7 +82,7 @@ pub async fn release(
     output.good(format_args!(
         "{CONSUMER} runs an evaluation on it, and signs a usage record: entry {index}"
     ));
-    let found = consumer.lineage(piece.id).await?;
+    let found = consumer.lineage(submitted.id).await?;
     print_lineage(&found, output);
     match found.uses.iter().any(|used| used.run == RUN) {
         true => Ok(found),
@@ -92,14 +92,14 @@ pub async fn release(
     }
 }
 
-/// Whoever takes a release along accepts the agreement first.
-async fn agree(
-    keeper: &Client,
+/// The consumer must accept the agreement before downloading.
+async fn accept_agreement(
+    admin: &Client,
     consumer: &Client,
     signing: &SigningOptions,
     output: &Output,
 ) -> Result<(), Failure> {
-    keeper.set_agreement(PROGRAM, None, Some(TERMS.to_owned())).await?;
+    admin.set_agreement(PROGRAM, None, Some(TERMS.to_owned())).await?;
     let agreement = consumer.agreement(PROGRAM, None).await?;
     if !agreement.due {
         return Err(Failure::refused(
@@ -113,7 +113,7 @@ async fn agree(
     Ok(())
 }
 
-/// The human baseline: what people took for each pair, as any harness would read it.
+/// The human baseline: total hours for the tasks, read as any harness would.
 fn evaluate(folder: &Path) -> Result<Vec<u8>, Failure> {
     let unusable = |error: &dyn std::fmt::Display| Failure::usage(format!("tasks.jsonl: {error}"));
     let tasks = std::fs::read_to_string(folder.join("tasks.jsonl"));

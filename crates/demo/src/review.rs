@@ -1,4 +1,4 @@
-//! The compliance half of the demonstration: a refusal that names its rule, a review, clearance.
+//! The demo's compliance steps: a denial that names its rule, a review, and clearance.
 
 use std::path::Path;
 
@@ -18,33 +18,33 @@ use attestry_sdk::{
 use attestry_terminal::{Output, print_decision};
 
 use super::{
-    Running,
-    steps::{Piece, client},
+    RunningService,
+    steps::{SubmittedSample, client},
 };
 
-/// Who reviews in the demonstration.
+/// The demo's reviewer.
 pub const REVIEWER: &str = "rosa";
 
-/// What the reviews came to.
+/// The review results.
 #[derive(serde::Serialize)]
-pub struct Reviewed {
-    /// The refusal of a contractor who reviews their own work.
+pub struct ReviewOutcome {
+    /// The denial of a contractor's self-review.
     pub refusal: String,
     /// What the first submission was cleared for.
     pub cleared: Vec<String>,
 }
 
 pub async fn review(
-    running: &Running,
-    made: &Path,
-    pieces: &[Piece],
+    running: &RunningService,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
     output: &Output,
-) -> Result<Reviewed, Failure> {
-    let [accepted, sent_back, .., objected] = pieces else {
+) -> Result<ReviewOutcome, Failure> {
+    let [accepted, sent_back, .., to_erase] = submissions else {
         return Err(Failure::usage("this build has too few samples"));
     };
-    let refusal = own_work(running, made, accepted, output).await?;
-    let reviewer = client(running, made, REVIEWER).await?.for_purpose("review");
+    let refusal = attempt_self_review(running, out_dir, accepted, output).await?;
+    let reviewer = client(running, out_dir, REVIEWER).await?.for_purpose("review");
 
     output.line(format_args!(
         "  before any review, {REVIEWER} requests clearance for {}:",
@@ -53,7 +53,7 @@ pub async fn review(
     for decision in reviewer.clear(accepted.id, &[]).await? {
         print_decision(&decision, output);
     }
-    say(&reviewer, made, accepted, Vec::new()).await?;
+    submit_review(&reviewer, out_dir, accepted, Vec::new()).await?;
     let state = reviewer.submission(accepted.id).await?;
     if state.cleared_for.is_empty() {
         return Err(Failure::refused("the submission was accepted, but not cleared"));
@@ -70,37 +70,37 @@ pub async fn review(
         code: SendBackCode::NotRedacted,
         text: Passage::new(text).map_err(Failure::usage)?,
     };
-    say(&reviewer, made, sent_back, vec![reason]).await?;
+    submit_review(&reviewer, out_dir, sent_back, vec![reason]).await?;
     let state_of_other = reviewer.submission(sent_back.id).await?.state;
     output.good(format_args!(
         "{REVIEWER} sends {} back: its status is {state_of_other}",
         sent_back.sample
     ));
-    // Somebody will object to it once it has gone out.
-    say(&reviewer, made, objected, Vec::new()).await?;
-    output.good(format_args!("{REVIEWER} also accepts {}", objected.sample));
-    for piece in [accepted, sent_back, objected] {
-        keep_all(running, made, piece).await?;
+    // This one will be erased after its release.
+    submit_review(&reviewer, out_dir, to_erase, Vec::new()).await?;
+    output.good(format_args!("{REVIEWER} also accepts {}", to_erase.sample));
+    for submitted in [accepted, sent_back, to_erase] {
+        save_statements(running, out_dir, submitted).await?;
     }
-    Ok(Reviewed { refusal, cleared: state.cleared_for })
+    Ok(ReviewOutcome { refusal, cleared: state.cleared_for })
 }
 
-/// Nobody reviews their own work, and the refusal says by which rule.
-async fn own_work(
-    running: &Running,
-    made: &Path,
-    piece: &Piece,
+/// Self-review is denied, and the denial names the rule.
+async fn attempt_self_review(
+    running: &RunningService,
+    out_dir: &Path,
+    submitted: &SubmittedSample,
     output: &Output,
 ) -> Result<String, Failure> {
-    let owner = client(running, made, piece.owner).await?;
-    // What is refused is no evidence, and has no place among what is.
-    let nowhere = tempfile::tempdir().map_err(Failure::usage)?;
-    match say(&owner, nowhere.path(), piece, Vec::new()).await {
+    let owner = client(running, out_dir, submitted.owner).await?;
+    // Keep rejected statements out of the evidence folder.
+    let scratch = tempfile::tempdir().map_err(Failure::usage)?;
+    match submit_review(&owner, scratch.path(), submitted, Vec::new()).await {
         Ok(()) => Err(Failure::refused("a contractor could review their own work")),
         Err(refused) => {
             output.good(format_args!(
                 "{} tries to review their own work and is denied:",
-                piece.owner
+                submitted.owner
             ));
             output.line(format_args!("  {refused}"));
             Ok(refused.to_string())
@@ -108,32 +108,36 @@ async fn own_work(
     }
 }
 
-async fn say(
+async fn submit_review(
     client: &Client,
-    made: &Path,
-    piece: &Piece,
+    out_dir: &Path,
+    submitted: &SubmittedSample,
     reasons: Vec<SendBackReason>,
 ) -> Result<(), Failure> {
     let catalogue = catalogue(client).await?;
     let signing = SigningOptions::default();
     let verdict = ReviewDecision { reasons, findings: Vec::new() };
-    let payload = draft_review(client, &catalogue, piece.id, &signing, verdict).await?;
-    register(client, Subject::Submission(piece.id), &payload, made).await?;
+    let payload = draft_review(client, &catalogue, submitted.id, &signing, verdict).await?;
+    register(client, Subject::Submission(submitted.id), &payload, out_dir).await?;
     Ok(())
 }
 
-/// What the owner is entitled to hold: every statement about the submission, with its payload.
-async fn keep_all(running: &Running, made: &Path, piece: &Piece) -> Result<(), Failure> {
-    let owner = client(running, made, piece.owner).await?;
-    // Who looked is for officers and auditors to read.
-    let events = owner.custody(piece.id).await?;
+/// Saves every statement about the submission that its owner may read, with its payload.
+async fn save_statements(
+    running: &RunningService,
+    out_dir: &Path,
+    submitted: &SubmittedSample,
+) -> Result<(), Failure> {
+    let owner = client(running, out_dir, submitted.owner).await?;
+    // Only officers and auditors read access records.
+    let events = owner.custody(submitted.id).await?;
     for event in events.into_iter().filter(|event| event.summary.is_some()) {
         let (index, kind) = (LeafIndex(event.index), event.kind.as_deref().unwrap_or("erased"));
         let name = format!("{:08}-{kind}.cose", event.index);
         let statement = owner.transparent_statement(index).await?;
-        write(&made.join("statements").join(name), &statement)?;
+        write(&out_dir.join("statements").join(name), &statement)?;
         let payload = format!("{}.json", event.payload_sha256);
-        write(&made.join("payloads").join(payload), &owner.payload(index).await?)?;
+        write(&out_dir.join("payloads").join(payload), &owner.payload(index).await?)?;
     }
     Ok(())
 }

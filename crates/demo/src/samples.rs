@@ -1,4 +1,4 @@
-//! The sample submissions, unpacked from the program.
+//! Unpacks the built-in sample submissions.
 
 use std::path::{Path, PathBuf};
 
@@ -9,13 +9,13 @@ use attestry_sdk::answers::{self, Answers};
 /// A git repository cannot contain another one's `.git`, so the sample's is stored under this name.
 const STORED_GIT: &str = "dot-git";
 
-/// One sample: a piece of work and what its author says about it.
+/// A sample submission and its attestation answers.
 pub struct Sample {
     /// Folder name.
     pub name: String,
-    /// What was asked for.
+    /// The task request.
     pub request: PathBuf,
-    /// What answered it.
+    /// The deliverable.
     pub deliverable: PathBuf,
     /// The author's answers.
     pub answers: Answers,
@@ -51,7 +51,7 @@ fn sample(folder: &Path, name: String) -> Result<Sample, Failure> {
     })
 }
 
-/// git knows no empty folders, but a repository without `refs` is not one.
+/// git does not track empty folders, but a repository needs `refs`.
 fn restore_empty_folders(root: &Path) -> Result<(), Failure> {
     let repositories = walkdir::WalkDir::new(root).into_iter().filter_map(Result::ok);
     for entry in

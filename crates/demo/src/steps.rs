@@ -1,5 +1,4 @@
-//! The steps of the demonstration, in order. Each returns what the next one needs, or fails the
-//! whole.
+//! The demo's steps, in order. Each returns what the next one needs; any failure ends the demo.
 
 use std::path::{Path, PathBuf};
 
@@ -40,99 +39,100 @@ use attestry_verify::{Report, Verdict};
 use uuid::Uuid;
 
 use super::{
-    Running, Stage,
-    packs::{self, COUNSEL, Handed},
+    Installation, RunningService,
+    packs::{self, COUNSEL, ExportedPack},
     release::{self, CONSUMER, KEEPER},
-    review::{self, REVIEWER, Reviewed},
+    review::{self, REVIEWER, ReviewOutcome},
     samples::{self, Sample},
-    search,
-    takedown::{self, OFFICE, OFFICERS, Purged, TakenDown},
+    scan,
+    takedown::{self, LEGAL_PROGRAM, OFFICERS, PurgeOutcome, TakedownOutcome},
 };
 
-/// What the demonstration found, for `--json`.
+/// The demo's results, for `--json`.
 #[derive(serde::Serialize)]
-pub struct Facts {
+pub struct Summary {
     /// Entries in the log at the end.
     pub entries: u64,
-    /// Pieces of work submitted.
+    /// Number of submissions.
     pub submissions: usize,
     /// Statements verified offline.
     pub verified: usize,
-    /// What the reviews came to.
-    pub review: Reviewed,
-    /// Where the first submission went.
+    /// The review results.
+    pub review: ReviewOutcome,
+    /// The first submission's lineage.
     pub lineage: LineageInfo,
-    /// What was said of the statement with one byte changed.
+    /// Why the tampered statement was rejected.
     pub refusal: String,
     /// Sizes between which the log was proven consistent.
     pub consistent: (u64, u64),
-    /// The pack that was handed over before.
-    pub pack: Handed,
-    /// What became of the objection.
-    pub taken_down: TakenDown,
-    /// What became of the copy that was taken along before.
-    pub purged: Purged,
-    /// Folder with everything.
+    /// The pack exported before the erasure.
+    pub pack: ExportedPack,
+    /// The takedown's outcome.
+    pub taken_down: TakedownOutcome,
+    /// The purge of the consumer's downloaded copy.
+    pub purged: PurgeOutcome,
+    /// The output folder.
     pub made: PathBuf,
 }
 
-/// A submission of the demonstration.
-pub(super) struct Piece {
+/// A submitted sample.
+pub(super) struct SubmittedSample {
     pub id: Uuid,
     pub sample: String,
     pub owner: &'static str,
     statements: Vec<LoggedAttestation>,
 }
 
-pub async fn play(stage: &Stage, output: &Output) -> Result<Facts, Failure> {
-    let made = stage.made();
+pub async fn run_steps(installation: &Installation, output: &Output) -> Result<Summary, Failure> {
+    let out_dir = installation.out_dir();
     output.heading("1. The service starts with new keys and an empty log");
-    let running = stage.start().await?;
-    let trust = write_trust(&running, &made, output).await?;
+    let running = installation.start().await?;
+    let trust = write_trust(&running, &out_dir, output).await?;
 
     output.heading(
         "2. Members enroll: the administrator with a one-time link, the others by invitation",
     );
-    enroll(&running, &made, output).await?;
+    enroll(&running, &out_dir, output).await?;
 
     output.heading("3. Contractors submit real work: they scan, attest, sign and upload");
-    let pieces = submit(&running, &made, output).await?;
-    collect(&running, &made, &pieces).await?;
-    search::searched_again(&running, &made, &pieces, output).await?;
+    let submissions = submit(&running, &out_dir, output).await?;
+    collect(&running, &out_dir, &submissions).await?;
+    scan::wait_for_scans(&running, &out_dir, &submissions, output).await?;
 
     output.heading("4. The policy decides who may review, and what is cleared for which purpose");
-    let review = review::review(&running, &made, &pieces, output).await?;
+    let review = review::review(&running, &out_dir, &submissions, output).await?;
 
     output.heading("5. Cleared work is released to a consumer, and its lineage is recorded");
-    let lineage = release::release(&running, &made, &pieces, output).await?;
+    let lineage = release::release(&running, &out_dir, &submissions, output).await?;
 
     output.heading("6. The service stops. Verification needs only the files and the trust policy");
     let before = Client::new(&running.url)?.checkpoint().await?;
-    write(&made.join("checkpoint"), &before)?;
+    write(&out_dir.join("checkpoint"), &before)?;
     running.stop().await?;
-    let verified = verify(&made, output)?;
+    let verified = verify(&out_dir, output)?;
 
     output.heading("7. Tampering is detected");
-    let refusal = tamper(&made, &pieces, output)?;
+    let refusal = tamper(&out_dir, &submissions, output)?;
 
     output.heading(
         "8. The service restarts and the log grows: a contractor withdraws consent for one purpose",
     );
-    let running = stage.start().await?;
-    withdraw(&running, &made, &pieces, output).await?;
+    let running = installation.start().await?;
+    withdraw(&running, &out_dir, &submissions, output).await?;
     let consistent = prove_consistency(&running, &trust, &before, output).await?;
     running.stop().await?;
 
-    let (pack, taken_down) = object(stage, &made, &pieces, output).await?;
+    let (pack, taken_down) =
+        erase_and_restore(installation, &out_dir, &submissions, output).await?;
 
     output.heading("11. The recipient deletes their copy and confirms it, and the case closes");
-    let running = stage.start().await?;
-    let purged = takedown::purge_copy(&running, &made, &taken_down, output).await?;
+    let running = installation.start().await?;
+    let purged = takedown::purge_copy(&running, &out_dir, &taken_down, output).await?;
     let entries = Client::new(&running.url)?.about().await?.size;
     running.stop().await?;
-    Ok(Facts {
+    Ok(Summary {
         entries,
-        submissions: pieces.len(),
+        submissions: submissions.len(),
         verified,
         review,
         lineage,
@@ -141,88 +141,87 @@ pub async fn play(stage: &Stage, output: &Output) -> Result<Facts, Failure> {
         pack,
         taken_down,
         purged,
-        made,
+        made: out_dir,
     })
 }
 
-/// Content is destroyed where it is kept, and no backup brings it back.
-async fn object(
-    stage: &Stage,
-    made: &Path,
-    pieces: &[Piece],
+/// Erases content, and shows that restoring a backup does not revive it.
+async fn erase_and_restore(
+    installation: &Installation,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
     output: &Output,
-) -> Result<(Handed, TakenDown), Failure> {
+) -> Result<(ExportedPack, TakedownOutcome), Failure> {
     output.heading(
         "9. An erasure request arrives, two legal officers approve it, and the content is erased",
     );
-    let backup = takedown::back_up(stage)?;
-    let running = stage.start().await?;
-    let pack = packs::hand_over(&running, made, pieces, output).await?;
-    let taken_down = takedown::take_down(&running, made, pieces, output).await?;
+    let backup = takedown::back_up(installation)?;
+    let running = installation.start().await?;
+    let pack = packs::export(&running, out_dir, submissions, output).await?;
+    let taken_down = takedown::take_down(&running, out_dir, submissions, output).await?;
     running.stop().await?;
     output.line("  earlier proofs remain valid, even for erased content:");
-    verify(made, output)?;
-    packs::still_proves(&pack, made, output)?;
+    verify(out_dir, output)?;
+    packs::verify_again(&pack, out_dir, output)?;
 
     output.heading(
         "10. In a copy of the service, keys and files are restored from a backup made before \
              the erasure",
     );
-    let (_copy, copied) = takedown::restored(backup.path(), stage)?;
+    let (_copy, copied) = takedown::restored(backup.path(), installation)?;
     let running = copied.start().await?;
-    takedown::still_gone(&running, made, (pieces, &taken_down), output).await?;
+    takedown::check_still_erased(&running, out_dir, (submissions, &taken_down), output).await?;
     running.stop().await?;
     Ok((pack, taken_down))
 }
 
 async fn write_trust(
-    running: &Running,
-    made: &Path,
+    running: &RunningService,
+    out_dir: &Path,
     output: &Output,
 ) -> Result<TrustPolicy, Failure> {
     let about = Client::new(&running.url)?.about().await?;
     let key = VerifierKey::parse(&about.note_vkey).map_err(Failure::service)?;
     let policy = TrustPolicy::of_log(&key, None).map_err(Failure::service)?;
-    write(&made.join("trust.policy"), &policy.to_bytes())?;
+    write(&out_dir.join("trust.policy"), &policy.to_bytes())?;
     output.good(format_args!("{} is listening at {}", about.origin, running.url));
     output.line(format_args!("  entries 0 and 1 record its keys and policies; log key {key}"));
     Ok(policy)
 }
 
-/// Where a member's key is.
-pub(super) fn key_path(made: &Path, member: &str) -> PathBuf {
-    made.join("keys").join(format!("{member}.pem"))
+/// A member's key file.
+pub(super) fn key_path(out_dir: &Path, member: &str) -> PathBuf {
+    out_dir.join("keys").join(format!("{member}.pem"))
 }
 
-fn signer(made: &Path, member: &str) -> Result<LocalSigner, Failure> {
-    file::read_or_create(&key_path(made, member), &OsEntropy).map_err(Failure::usage)
+fn signer(out_dir: &Path, member: &str) -> Result<LocalSigner, Failure> {
+    file::read_or_create(&key_path(out_dir, member), &OsEntropy).map_err(Failure::usage)
 }
 
-/// A member's client. Everybody holds the service against the trust policy, not against
-/// what it says of itself.
+/// A member's client, pinned to the trust policy instead of the keys that the service reports.
 pub(super) async fn client(
-    running: &Running,
-    made: &Path,
+    running: &RunningService,
+    out_dir: &Path,
     member: &str,
 ) -> Result<Client, Failure> {
-    let pin = Pin::read(&made.join("trust.policy"))?;
-    Client::pinned(&running.url, signer(made, member)?, pin).await
+    let pin = Pin::read(&out_dir.join("trust.policy"))?;
+    Client::pinned(&running.url, signer(out_dir, member)?, pin).await
 }
 
 fn person(member: &str) -> PersonRequest {
     PersonRequest { name: member.to_owned(), email: format!("{member}@example.org") }
 }
 
-/// Who hands work in.
+/// The contractors.
 pub(super) const CONTRACTORS: [&str; 2] = ["tomas", "amara"];
 
-/// Who reads the rules, and who read what.
+/// Reads policies and access records.
 pub(super) const AUDITOR: &str = "iris";
 
-async fn enroll(running: &Running, made: &Path, output: &Output) -> Result<(), Failure> {
+async fn enroll(running: &RunningService, out_dir: &Path, output: &Output) -> Result<(), Failure> {
     let invitation = running.invitation.as_ref();
     let code = &invitation.ok_or_else(|| Failure::service("the log is not new"))?.code;
-    let admin = client(running, made, "admin").await?;
+    let admin = client(running, out_dir, "admin").await?;
     let answer = admin.enroll(code).await?;
     output.good(format_args!(
         "admin  enrolled at entry {}, key {}",
@@ -238,7 +237,7 @@ async fn enroll(running: &Running, made: &Path, output: &Output) -> Result<(), F
     };
     admin.open_program(&terms).await?;
     let contractors = CONTRACTORS.map(|member| (member, "contractor", "demo"));
-    let officers = OFFICERS.map(|member| (member, "legal", OFFICE));
+    let officers = OFFICERS.map(|member| (member, "legal", LEGAL_PROGRAM));
     let members = contractors
         .into_iter()
         .chain([(REVIEWER, "reviewer", "demo"), (COUNSEL, "legal", "demo")])
@@ -248,7 +247,7 @@ async fn enroll(running: &Running, made: &Path, output: &Output) -> Result<(), F
     for (member, role, program) in members {
         let person = person(member);
         let invited = admin.invite(&[role.to_owned()], program, Some(person)).await?;
-        let client = client(running, made, member).await?;
+        let client = client(running, out_dir, member).await?;
         let answer = client.enroll(&invited.code).await?;
         output.good(format_args!(
             "{member}  enrolled at entry {}, key {}",
@@ -258,20 +257,24 @@ async fn enroll(running: &Running, made: &Path, output: &Output) -> Result<(), F
     Ok(())
 }
 
-async fn submit(running: &Running, made: &Path, output: &Output) -> Result<Vec<Piece>, Failure> {
+async fn submit(
+    running: &RunningService,
+    out_dir: &Path,
+    output: &Output,
+) -> Result<Vec<SubmittedSample>, Failure> {
     let quiet = Progress::default();
-    let mut pieces = Vec::new();
-    let unpacked = samples::unpack(&made.join("samples"))?;
+    let mut submissions = Vec::new();
+    let unpacked = samples::unpack(&out_dir.join("samples"))?;
     if let Some(first) = unpacked.first() {
-        search::unredacted(running, made, (CONTRACTORS[0], first), output).await?;
+        scan::unredacted(running, out_dir, (CONTRACTORS[0], first), output).await?;
     }
     for (number, sample) in unpacked.into_iter().enumerate() {
         let owner = CONTRACTORS[number % CONTRACTORS.len()];
-        let client = client(running, made, owner).await?;
-        let out = made.join("submissions").join(&sample.name);
+        let client = client(running, out_dir, owner).await?;
+        let out = out_dir.join("submissions").join(&sample.name);
         let Sample { name, request, deliverable, answers } = sample;
         let mut submission = Submission::new([request], [deliverable], &out);
-        submission.unread_because = Some(search::UNREAD.to_owned());
+        submission.unread_because = Some(scan::UNREAD.to_owned());
         let prepared = prepare(&client, &submission, &answers, &quiet, |_| Ok(())).await?;
         let statements = send(&client, &out, &prepared, &quiet).await?.statements;
         let files: usize = prepared.sources.len() - prepared.manifests.len() - 1;
@@ -281,39 +284,43 @@ async fn submit(running: &Running, made: &Path, output: &Output) -> Result<Vec<P
             statements.first().map_or(0, |statement| statement.index),
             statements.last().map_or(0, |statement| statement.index),
         ));
-        pieces.push(Piece { id: prepared.id, sample: name, owner, statements });
+        submissions.push(SubmittedSample { id: prepared.id, sample: name, owner, statements });
     }
-    Ok(pieces)
+    Ok(submissions)
 }
 
 /// Gathers every statement and payload where one command verifies them all.
-async fn collect(running: &Running, made: &Path, pieces: &[Piece]) -> Result<(), Failure> {
+async fn collect(
+    running: &RunningService,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
+) -> Result<(), Failure> {
     let copy = |from: &Path, to: &Path| write(to, &read(from)?);
-    for piece in pieces {
-        let out = made.join("submissions").join(&piece.sample);
-        for statement in &piece.statements {
+    for submitted in submissions {
+        let out = out_dir.join("submissions").join(&submitted.sample);
+        for statement in &submitted.statements {
             let name = statement.file.file_name().unwrap_or_default();
-            copy(&statement.file, &made.join("statements").join(name))?;
+            copy(&statement.file, &out_dir.join("statements").join(name))?;
             let payload = format!("{}.json", statement.payload);
-            copy(&out.join("payloads").join(&payload), &made.join("payloads").join(&payload))?;
+            copy(&out.join("payloads").join(&payload), &out_dir.join("payloads").join(&payload))?;
         }
     }
     let mut keys: Vec<PublicKey> = Vec::new();
     for member in ["admin", REVIEWER].into_iter().chain(CONTRACTORS) {
-        let client = client(running, made, member).await?;
-        write_context(&client, made).await?;
+        let client = client(running, out_dir, member).await?;
+        write_context(&client, out_dir).await?;
         keys.push(client.signer()?.public_key());
     }
-    keys.extend(service_keys(made)?);
-    write(&made.join("keys.cbor"), &encode_key_set(&keys))
+    keys.extend(service_keys(out_dir)?);
+    write(&out_dir.join("keys.cbor"), &encode_key_set(&keys))
 }
 
-/// The service's keys, out of the genesis that was just written.
-fn service_keys(made: &Path) -> Result<Vec<PublicKey>, Failure> {
-    let path = made.join("statements").join(format!("{:08}-genesis.cose", 0));
+/// The service's keys, from the saved genesis statement.
+fn service_keys(out_dir: &Path) -> Result<Vec<PublicKey>, Failure> {
+    let path = out_dir.join("statements").join(format!("{:08}-genesis.cose", 0));
     let (statement, _) = SignedStatement::parse(&read(&path)?).map_err(Failure::service)?;
     let payload =
-        read(&made.join("payloads").join(format!("{}.json", statement.payload_digest())))?;
+        read(&out_dir.join("payloads").join(format!("{}.json", statement.payload_digest())))?;
     match Payload::parse(&payload, false).map_err(Failure::service)? {
         Payload::Genesis(genesis) => Ok(vec![
             genesis.body().service_key.public_key.0,
@@ -323,17 +330,17 @@ fn service_keys(made: &Path) -> Result<Vec<PublicKey>, Failure> {
     }
 }
 
-/// Runs the offline verifier over what people hold: no socket, no clock, no trust in the service.
-fn offline(paths: Vec<PathBuf>, made: &Path) -> Result<Report, Failure> {
-    let trust = made.join("trust.policy");
+/// Runs the offline verifier on members' files: no network, no clock, no trust in the service.
+fn offline(paths: Vec<PathBuf>, out_dir: &Path) -> Result<Report, Failure> {
+    let trust = out_dir.join("trust.policy");
     let arguments = attestry_verify::Arguments::of(paths, trust);
     attestry_verify::run(&arguments).map_err(Failure::usage)
 }
 
-fn verify(made: &Path, output: &Output) -> Result<usize, Failure> {
+fn verify(out_dir: &Path, output: &Output) -> Result<usize, Failure> {
     let report = offline(
-        vec![made.join("statements"), made.join("payloads"), made.join("checkpoint")],
-        made,
+        vec![out_dir.join("statements"), out_dir.join("payloads"), out_dir.join("checkpoint")],
+        out_dir,
     )?;
     if !report.verified {
         return Err(Failure::refused(format!(
@@ -349,16 +356,21 @@ fn verify(made: &Path, output: &Output) -> Result<usize, Failure> {
 }
 
 /// Changes one bit of a payload, then one of a statement. Neither may verify.
-fn tamper(made: &Path, pieces: &[Piece], output: &Output) -> Result<String, Failure> {
-    let effort =
-        pieces.first().and_then(|piece| piece.statements.iter().find(|one| one.kind == "effort"));
+fn tamper(
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
+    output: &Output,
+) -> Result<String, Failure> {
+    let effort = submissions
+        .first()
+        .and_then(|submitted| submitted.statements.iter().find(|one| one.kind == "effort"));
     let effort =
         effort.ok_or_else(|| Failure::usage("the first sample has no effort statement"))?;
-    let payload = made.join("payloads").join(format!("{}.json", effort.payload));
-    let genesis = made.join("statements").join(format!("{:08}-genesis.cose", 0));
+    let payload = out_dir.join("payloads").join(format!("{}.json", effort.payload));
+    let genesis = out_dir.join("statements").join(format!("{:08}-genesis.cose", 0));
     let forged = tempfile::tempdir().map_err(Failure::usage)?;
 
-    // The hours claimed: another digit, and still well-formed.
+    // Change one digit of the minutes; the JSON stays valid.
     let mut bytes = read(&payload)?;
     let minutes = position_after(&bytes, b"\"minutes\":")
         .ok_or_else(|| Failure::usage("the effort statement has no minutes"))?;
@@ -366,7 +378,7 @@ fn tamper(made: &Path, pieces: &[Piece], output: &Output) -> Result<String, Fail
     let name = effort.file.with_extension("json");
     let changed = forged.path().join(name.file_name().unwrap_or_default());
     write(&changed, &bytes)?;
-    refused("the time claimed in a payload", vec![changed, effort.file.clone()], made, output)?;
+    refused("the time claimed in a payload", vec![changed, effort.file.clone()], out_dir, output)?;
 
     let mut bytes = read(&effort.file)?;
     let (statement, _) = SignedStatement::parse(&bytes).map_err(Failure::service)?;
@@ -375,7 +387,7 @@ fn tamper(made: &Path, pieces: &[Piece], output: &Output) -> Result<String, Fail
     bytes[signature - 1] ^= 0x01;
     let changed = forged.path().join("statement.cose");
     write(&changed, &bytes)?;
-    refused("the signature on a statement", vec![changed, genesis], made, output)
+    refused("the signature on a statement", vec![changed, genesis], out_dir, output)
 }
 
 /// Where the first occurrence of `needle` ends.
@@ -390,10 +402,10 @@ fn read(path: &Path) -> Result<Vec<u8>, Failure> {
 fn refused(
     what: &str,
     paths: Vec<PathBuf>,
-    made: &Path,
+    out_dir: &Path,
     output: &Output,
 ) -> Result<String, Failure> {
-    let reason = match offline(paths, made) {
+    let reason = match offline(paths, out_dir) {
         Ok(report) if report.verified => {
             return Err(Failure::refused(format!(
                 "one bit of {what} was changed, and it still verified"
@@ -406,7 +418,7 @@ fn refused(
     Ok(reason)
 }
 
-/// The first thing that a report holds against its input.
+/// The first failure reason in a report.
 fn reason(report: &Report) -> String {
     let failed =
         report.statements.iter().filter(|statement| statement.verdict != Verdict::Verified);
@@ -416,24 +428,26 @@ fn reason(report: &Report) -> String {
 }
 
 async fn withdraw(
-    running: &Running,
-    made: &Path,
-    pieces: &[Piece],
+    running: &RunningService,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
     output: &Output,
 ) -> Result<(), Failure> {
-    let piece = pieces.first().ok_or_else(|| Failure::usage("this build has no samples"))?;
-    let client = client(running, made, piece.owner).await?;
+    let submitted =
+        submissions.first().ok_or_else(|| Failure::usage("this build has no samples"))?;
+    let client = client(running, out_dir, submitted.owner).await?;
     let catalogue = catalogue(&client).await?;
     let scope = Scope::Purposes(vec![Purpose::Training]);
     let details = (WithdrawalReason::ChangedMind, false);
-    let draft = draft_withdrawal(&client, &catalogue, piece.id, scope, details, None).await?;
-    let out = made.join("submissions").join(&piece.sample);
-    let (registered, _) = register(&client, Subject::Submission(piece.id), &draft, &out).await?;
+    let draft = draft_withdrawal(&client, &catalogue, submitted.id, scope, details, None).await?;
+    let out = out_dir.join("submissions").join(&submitted.sample);
+    let (registered, _) =
+        register(&client, Subject::Submission(submitted.id), &draft, &out).await?;
     output.good(format_args!(
         "{} withdraws consent to training for {}: entry {}",
-        piece.owner, piece.sample, registered.index
+        submitted.owner, submitted.sample, registered.index
     ));
-    let state = client.submission(piece.id).await?;
+    let state = client.submission(submitted.id).await?;
     output.line(format_args!(
         "  it is immediately cleared for {} only, and a public status entry records this",
         state.cleared_for.join(", ")
@@ -445,7 +459,7 @@ async fn withdraw(
 }
 
 async fn prove_consistency(
-    running: &Running,
+    running: &RunningService,
     trust: &TrustPolicy,
     before: &[u8],
     output: &Output,

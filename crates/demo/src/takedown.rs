@@ -1,5 +1,5 @@
-//! The end of the demonstration: somebody objects, two officers decide, content is destroyed, and no
-//! backup brings it back.
+//! The demo's takedown: a claimant requests erasure, two officers approve, and no backup brings the
+//! content back.
 
 use std::{collections::BTreeMap, path::Path, time::Duration};
 
@@ -25,71 +25,73 @@ use uuid::Uuid;
 use walkdir::WalkDir;
 
 use super::{
-    Running, Stage,
+    Installation, RunningService,
     release::CONSUMER,
-    steps::{Piece, client},
+    steps::{SubmittedSample, client},
 };
 
-/// Who decides in the demonstration: officers of the program that handles notices from outside.
+/// The legal officers of the program that handles external notices.
 pub const OFFICERS: [&str; 2] = ["lena", "otto"];
-/// Where they are officers.
-pub const OFFICE: &str = "operations";
+/// The officers' program.
+pub const LEGAL_PROGRAM: &str = "operations";
 
-/// Parts of a data directory that a backup of keys and content has.
+/// Data directory entries in a backup of keys and content.
 const BACKED_UP: [&str; 4] = ["keyring.db", "keyring.db-wal", "kek", "vault"];
-/// Longest wait for what the service does by itself, in tenths of a second.
-const TENTHS_MAX: u32 = 300;
+/// Timeout for automatic case transitions, in 100 ms polls.
+const POLLS_MAX: u32 = 300;
 
-/// What became of the objection.
+/// The takedown's outcome.
 #[derive(serde::Serialize)]
-pub struct TakenDown {
+pub struct TakedownOutcome {
     /// The case.
     pub case: Uuid,
-    /// Path of the page on which whoever objected follows it.
+    /// Path of the claimant's case status page.
     pub followed_at: String,
-    /// What it concerned.
+    /// The erased submission.
     pub submission: Uuid,
-    /// What somebody who asks for the content is told afterwards.
+    /// The error for a download after the erasure.
     pub refusal: String,
 }
 
-/// What became of a copy.
+/// The result of a purge.
 #[derive(serde::Serialize)]
-pub struct Purged {
-    /// What was removed from it.
+pub struct PurgeOutcome {
+    /// The deleted submissions.
     pub submissions: Vec<Uuid>,
-    /// Position of the statement that says so.
+    /// Log index of the deletion confirmation.
     pub confirmed: u64,
 }
 
-/// What is there of somebody's work, as whoever has it sees it.
+/// The submission to erase, as its owner sees it.
 struct Target<'a> {
-    piece: &'a Piece,
-    /// A stored file of it.
+    submitted: &'a SubmittedSample,
+    /// One of its files.
     file: Hash,
 }
 
 /// Copies keys and content, as an operator's backup would, while the service is off.
-pub fn back_up(stage: &Stage) -> Result<tempfile::TempDir, Failure> {
+pub fn back_up(installation: &Installation) -> Result<tempfile::TempDir, Failure> {
     let backup = tempfile::tempdir().map_err(Failure::usage)?;
-    copy_parts(&stage.storage.data, backup.path())?;
+    copy_parts(&installation.storage.data, backup.path())?;
     Ok(backup)
 }
 
-/// A second copy of the whole, in which keys and content are those of the backup; what the log and its
-/// guard know is newer.
-pub fn restored(backup: &Path, stage: &Stage) -> Result<(tempfile::TempDir, Stage), Failure> {
+/// Clones the installation with the backup's keys and content, but the current log and guard.
+pub fn restored(
+    backup: &Path,
+    installation: &Installation,
+) -> Result<(tempfile::TempDir, Installation), Failure> {
     let place = tempfile::tempdir().map_err(Failure::usage)?;
     let storage = Storage::new(place.path().join("data"), None);
-    copy_tree(&stage.storage.data, &storage.data)?;
-    copy_tree(&stage.storage.guard, &storage.guard)?;
+    copy_tree(&installation.storage.data, &storage.data)?;
+    copy_tree(&installation.storage.guard, &storage.guard)?;
     for part in BACKED_UP.map(|name| storage.data.join(name)) {
         let removed =
             if part.is_dir() { std::fs::remove_dir_all(&part) } else { remove_file(&part) };
         removed.map_err(Failure::usage)?;
     }
     copy_parts(backup, &storage.data)?;
-    Ok((place, Stage { storage, listen: stage.listen }))
+    Ok((place, Installation { storage, listen: installation.listen }))
 }
 
 fn remove_file(path: &Path) -> std::io::Result<()> {
@@ -101,7 +103,7 @@ fn copy_parts(from: &Path, to: &Path) -> Result<(), Failure> {
     parts.into_iter().try_for_each(|name| copy_tree(&from.join(name), &to.join(name)))
 }
 
-/// Copies a file, or a folder with everything in it; folders for keys stay closed to others.
+/// Copies a file or a directory tree. Directories are owner-only, since they may hold keys.
 fn copy_tree(from: &Path, to: &Path) -> Result<(), Failure> {
     for entry in WalkDir::new(from) {
         let entry = entry.map_err(Failure::usage)?;
@@ -119,63 +121,63 @@ fn copy_tree(from: &Path, to: &Path) -> Result<(), Failure> {
 
 /// From the notice to the erasure.
 pub async fn take_down(
-    running: &Running,
-    made: &Path,
-    pieces: &[Piece],
+    running: &RunningService,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
     output: &Output,
-) -> Result<TakenDown, Failure> {
-    let piece = pieces.last();
-    let piece = piece.ok_or_else(|| Failure::usage("this build has no samples"))?;
+) -> Result<TakedownOutcome, Failure> {
+    let submitted = submissions.last();
+    let submitted = submitted.ok_or_else(|| Failure::usage("this build has no samples"))?;
     let [first, second] = OFFICERS;
-    let NoticeAnswer { case, link } = object(running, piece, output).await?;
-    let office = Office { running, made, case };
-    let target = office.target(piece).await?;
-    office.reaches(CaseState::Acknowledged).await?;
+    let NoticeAnswer { case, link } = request_erasure(running, submitted, output).await?;
+    let handler = CaseHandler { running, out_dir, case };
+    let target = handler.target(submitted).await?;
+    handler.wait_for_state(CaseState::Acknowledged).await?;
 
-    office.step(first, CaseState::Triaged, "content-identified", None, Some(piece.id)).await?;
-    office.step(first, CaseState::Quarantined, "content-locked", None, None).await?;
-    let refused = target.refused(running, made).await?;
+    handler.step(first, CaseState::Triaged, "content-identified", None, Some(submitted.id)).await?;
+    handler.step(first, CaseState::Quarantined, "content-locked", None, None).await?;
+    let refused = target.refused(running, out_dir).await?;
     output.good(format_args!(
         "{first} finds {} and quarantines it: {} immediately loses access",
-        piece.sample, piece.owner
+        submitted.sample, submitted.owner
     ));
     output.line(format_args!("  {refused}"));
 
-    office.step(first, CaseState::Reviewing, "review-begun", None, None).await?;
+    handler.step(first, CaseState::Reviewing, "review-begun", None, None).await?;
     let because = "The plan names a person who did not consent.";
-    office.step(first, CaseState::Upheld, "erasure-due", Some(because), None).await?;
+    handler.step(first, CaseState::Upheld, "erasure-due", Some(because), None).await?;
     output.good(format_args!("{first} upholds the request and gives the reason: {because}"));
-    let alone = office.step(first, CaseState::Remediating, "erasure-approved", None, None).await;
+    let alone = handler.step(first, CaseState::Remediating, "erasure-approved", None, None).await;
     let Err(alone) = alone else {
         return Err(Failure::refused("one officer alone could erase content"));
     };
     output.good(format_args!("{first} cannot erase it alone:"));
     output.line(format_args!("  {alone}"));
-    office.agree(second).await?;
-    office.step(first, CaseState::Remediating, "erasure-approved", None, None).await?;
-    office.reaches(CaseState::Propagating).await?;
+    handler.approve(second).await?;
+    handler.step(first, CaseState::Remediating, "erasure-approved", None, None).await?;
+    handler.wait_for_state(CaseState::Propagating).await?;
     output.good(format_args!("{second} approves; the keys and the files are erased"));
-    let refusal = target.refused(running, made).await?;
-    output.line(format_args!("  {} requests the file: {refusal}", piece.owner));
-    // The service has another address each time it starts.
+    let refusal = target.refused(running, out_dir).await?;
+    output.line(format_args!("  {} requests the file: {refusal}", submitted.owner));
+    // The service's port may change on each start.
     let secret = link.rsplit('/').next().unwrap_or_default();
     let followed_at = format!("/notices/{secret}");
-    Ok(TakenDown { case, followed_at, submission: piece.id, refusal })
+    Ok(TakedownOutcome { case, followed_at, submission: submitted.id, refusal })
 }
 
-/// The consumer removes what was taken back from the release, and says so; only then the case is closed.
+/// The consumer deletes the recalled submission and confirms it; only then does the case close.
 pub async fn purge_copy(
-    running: &Running,
-    made: &Path,
-    taken: &TakenDown,
+    running: &RunningService,
+    out_dir: &Path,
+    taken: &TakedownOutcome,
     output: &Output,
-) -> Result<Purged, Failure> {
-    let office = Office { running, made, case: taken.case };
-    let state = office.client(OFFICERS[0]).await?.case(taken.case).await?.case.state;
+) -> Result<PurgeOutcome, Failure> {
+    let handler = CaseHandler { running, out_dir, case: taken.case };
+    let state = handler.client(OFFICERS[0]).await?.case(taken.case).await?.case.state;
     if state != CaseState::Propagating.as_str() {
         return Err(Failure::refused(format!("a copy remains, but the case is {state}")));
     }
-    let consumer = client(running, made, CONSUMER).await?;
+    let consumer = client(running, out_dir, CONSUMER).await?;
     let asked = consumer.removals().await?;
     let asked = asked.iter().find(|asked| asked.case == taken.case);
     let asked =
@@ -185,7 +187,7 @@ pub async fn purge_copy(
         asked.submissions.len(),
         asked.asked.version
     ));
-    let own = made.with_file_name(CONSUMER);
+    let own = out_dir.with_file_name(CONSUMER);
     let mut request = Purge::new(own.join("release"));
     request.leftovers = Some(Leftovers {
         copies: Leftover::Gone,
@@ -201,25 +203,25 @@ pub async fn purge_copy(
          confirmation: entry {confirmed}"
     ));
     output.line("  the rest of the release still verifies");
-    office.reaches(CaseState::Closed).await?;
+    handler.wait_for_state(CaseState::Closed).await?;
     output.good("every recipient has confirmed deletion, and the case is closed");
-    Ok(Purged { submissions: asked.submissions.clone(), confirmed })
+    Ok(PurgeOutcome { submissions: asked.submissions.clone(), confirmed })
 }
 
-/// After the restore: still refused.
-pub async fn still_gone(
-    running: &Running,
-    made: &Path,
-    (pieces, taken): (&[Piece], &TakenDown),
+/// The erasure survives the restore.
+pub async fn check_still_erased(
+    running: &RunningService,
+    out_dir: &Path,
+    (submissions, taken): (&[SubmittedSample], &TakedownOutcome),
     output: &Output,
 ) -> Result<(), Failure> {
-    for piece in pieces {
-        let owner = client(running, made, piece.owner).await?;
-        let state = owner.submission(piece.id).await?;
+    for submitted in submissions {
+        let owner = client(running, out_dir, submitted.owner).await?;
+        let state = owner.submission(submitted.id).await?;
         let file = state.manifests.first().and_then(|it| Hash::from_hex(&it.openings));
-        match (file, piece.id == taken.submission) {
+        match (file, submitted.id == taken.submission) {
             (None, true) => {}
-            (Some(file), false) => drop(owner.file(piece.id, file).await?),
+            (Some(file), false) => drop(owner.file(submitted.id, file).await?),
             (Some(_), true) => {
                 return Err(Failure::refused("a backup brought erased content back"));
             }
@@ -235,16 +237,16 @@ pub async fn still_gone(
     Ok(())
 }
 
-async fn object(
-    running: &Running,
-    piece: &Piece,
+async fn request_erasure(
+    running: &RunningService,
+    submitted: &SubmittedSample,
     output: &Output,
 ) -> Result<NoticeAnswer, Failure> {
     let fields = [
         ("claimant", "Ingrid Exempel"),
         ("contact-email", "ingrid@example.org"),
         ("relation", "It contains my name and home address."),
-        ("material", piece.sample.as_str()),
+        ("material", submitted.sample.as_str()),
         ("erasure-ground", "d"),
     ];
     let fields: BTreeMap<String, String> =
@@ -260,24 +262,24 @@ async fn object(
 }
 
 /// The officers and their case.
-struct Office<'a> {
-    running: &'a Running,
-    made: &'a Path,
+struct CaseHandler<'a> {
+    running: &'a RunningService,
+    out_dir: &'a Path,
     case: Uuid,
 }
 
-impl Office<'_> {
+impl CaseHandler<'_> {
     async fn client(&self, officer: &str) -> Result<Client, Failure> {
-        Ok(client(self.running, self.made, officer).await?.for_purpose("case"))
+        Ok(client(self.running, self.out_dir, officer).await?.for_purpose("case"))
     }
 
-    async fn target<'p>(&self, piece: &'p Piece) -> Result<Target<'p>, Failure> {
-        let owner = client(self.running, self.made, piece.owner).await?;
-        let manifests = owner.submission(piece.id).await?.manifests;
+    async fn target<'p>(&self, submitted: &'p SubmittedSample) -> Result<Target<'p>, Failure> {
+        let owner = client(self.running, self.out_dir, submitted.owner).await?;
+        let manifests = owner.submission(submitted.id).await?.manifests;
         let file = manifests.first().and_then(|manifest| Hash::from_hex(&manifest.openings));
         let file = file.ok_or_else(|| Failure::service("the submission has no files"))?;
-        owner.file(piece.id, file).await?;
-        Ok(Target { piece, file })
+        owner.file(submitted.id, file).await?;
+        Ok(Target { submitted, file })
     }
 
     async fn step(
@@ -298,33 +300,37 @@ impl Office<'_> {
             ground: None,
         };
         let body = next_step(&client, self.case, next).await?;
-        self.say(&client, body).await
+        self.sign_and_register(&client, body).await
     }
 
-    async fn agree(&self, officer: &str) -> Result<(), Failure> {
+    async fn approve(&self, officer: &str) -> Result<(), Failure> {
         let client = self.client(officer).await?;
         let body = case_approval(&client.case(self.case).await?, None)?;
-        self.say(&client, body).await
+        self.sign_and_register(&client, body).await
     }
 
-    async fn say<B: OfficialBody>(&self, client: &Client, body: B) -> Result<(), Failure>
+    async fn sign_and_register<B: OfficialBody>(
+        &self,
+        client: &Client,
+        body: B,
+    ) -> Result<(), Failure>
     where
         Payload: From<Official<B>>,
     {
-        // What is said in the case is for officers: it is not among what the owner holds.
-        let kept = self.made.join("case");
+        // Case statements are for officers, so they are kept apart from the owner's files.
+        let kept = self.out_dir.join("case");
         let catalogue = catalogue(client).await?;
         let payload = SigningOptions::default().draft(&catalogue, body)?;
-        // What is refused is no evidence, and has no place among what is.
-        let passing = tempfile::tempdir().map_err(Failure::usage)?;
+        // Keep rejected statements out of the evidence folder.
+        let scratch = tempfile::tempdir().map_err(Failure::usage)?;
         let _registered =
-            register(client, Subject::Submission(self.case), &payload, passing.path()).await?;
-        copy_tree(passing.path(), &kept)
+            register(client, Subject::Submission(self.case), &payload, scratch.path()).await?;
+        copy_tree(scratch.path(), &kept)
     }
 
-    async fn reaches(&self, state: CaseState) -> Result<(), Failure> {
+    async fn wait_for_state(&self, state: CaseState) -> Result<(), Failure> {
         let client = self.client(OFFICERS[0]).await?;
-        for _ in 0..TENTHS_MAX {
+        for _ in 0..POLLS_MAX {
             if client.case(self.case).await?.case.state == state.as_str() {
                 return Ok(());
             }
@@ -335,10 +341,10 @@ impl Office<'_> {
 }
 
 impl Target<'_> {
-    /// What the owner is told who asks for a file.
-    async fn refused(&self, running: &Running, made: &Path) -> Result<String, Failure> {
-        let owner = client(running, made, self.piece.owner).await?;
-        match owner.file(self.piece.id, self.file).await {
+    /// The error for the owner's download attempt.
+    async fn refused(&self, running: &RunningService, out_dir: &Path) -> Result<String, Failure> {
+        let owner = client(running, out_dir, self.submitted.owner).await?;
+        match owner.file(self.submitted.id, self.file).await {
             Ok(_) => Err(Failure::refused("the owner can still download the file")),
             Err(refused) => Ok(refused.to_string()),
         }

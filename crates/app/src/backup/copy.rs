@@ -1,4 +1,4 @@
-//! A copy of the ledger and keyring in a directory: on its way to a backup, or back from one.
+//! A staging copy of the ledger and keyring in a directory, for a backup or a restore.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use object_store::ObjectStore;
 
 use crate::config::Storage;
 
-/// Findings that an error message repeats.
+/// Findings shown in an error message.
 const FINDINGS_SHOWN: usize = 5;
 
 /// Wraps the copy's root key under another key-encryption key.
@@ -88,7 +88,7 @@ pub(crate) fn describe(findings: &Findings) -> Option<String> {
     (total > 0).then(|| format!("fsck has {total} findings:{}", shown.collect::<String>()))
 }
 
-/// Whether the keyring's root key does not open, so that nothing can be decrypted.
+/// Whether unwrapping the root key fails, so that nothing can be decrypted.
 pub(crate) fn lacks_root_key(findings: &Findings) -> bool {
     findings.kept().iter().any(|finding| finding.place.kind == "kek")
 }

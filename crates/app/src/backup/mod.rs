@@ -1,8 +1,9 @@
 //! Backs up a service while it runs.
 //!
-//! The ledger, the keyring and the vault cannot be read at one instant. So they are copied in the order in which they
-//! depend on each other, `fsck` checks the copy, and the copy is taken again if an erasure came in between. Damage that
-//! stays is reported, and does not stop the backup: one bad file must not leave everything else without a copy.
+//! The ledger, keyring and vault cannot be read atomically. They are copied in dependency order,
+//! `fsck` checks the copy, and the copy is retried if an erasure intervened. Persistent damage is
+//! reported but does not stop the backup: one bad file must not leave everything else without a
+//! copy.
 
 pub(super) mod copy;
 pub(super) mod manifest;
@@ -58,9 +59,9 @@ use crate::config::Storage;
 
 /// In the data directory: holds the lock, and the copy of the databases while a backup runs.
 const WORKING: &str = "backup";
-/// In each destination: says what it holds, and of which log.
+/// In each destination: records its role and its log.
 const OWNER: &str = "attestry-backup.txt";
-/// Waits before each further attempt at a consistent copy.
+/// Backoff before each retry for a consistent copy.
 const PAUSES_MS: [u64; 6] = [100, 500, 1_000, 2_000, 4_000, 8_000];
 
 /// What a backup wrote.
@@ -72,7 +73,7 @@ pub struct Written {
     pub root: Digest,
     pub objects: u64,
     pub objects_copied: u64,
-    /// By when its keys must be deleted.
+    /// Deadline for deleting its keys.
     pub delete_keys_by: Timestamp,
     /// Earlier backups that were deleted.
     pub expired: Vec<String>,
@@ -174,7 +175,7 @@ async fn write(
     }
     let vault = source.backends.objects(source.storage).map_err(Failure::usage)?;
     let vault = Place::of(vault, "the vault");
-    // The long part comes first, which leaves an erasure little time to interfere with the rest.
+    // Do the slow part first, to narrow the window for a concurrent erasure.
     pool.fill(&vault).await?;
     let mut pauses = PAUSES_MS.into_iter();
     let checked = loop {
@@ -250,8 +251,8 @@ fn empty(directory: &Path) -> Result<(), Failure> {
     make_private(directory).map_err(Failure::service)
 }
 
-/// Reserves each place for this log and for one role, since old files are deleted there. Each comes with its role, and
-/// with whether it is free of objects.
+/// Reserves each destination for this log and one role, since old files are deleted there. Each
+/// tuple is a destination, its role, and whether it has no objects.
 async fn claim(places: [(&Place, &str, bool); 2], signers: &LogSigners) -> Result<(), Failure> {
     let log = signers.service.public_key().thumbprint();
     let mut unclaimed = Vec::new();

@@ -63,7 +63,7 @@ impl Place {
         Self { store, name: name.to_string(), directory: None, bucket: None }
     }
 
-    /// Whether both are buckets that one set of credentials opens.
+    /// Whether both are buckets with the same credentials.
     pub fn has_credentials_of(&self, other: &Self) -> bool {
         self.bucket
             .as_ref()
@@ -141,8 +141,8 @@ impl Place {
         Ok(names)
     }
 
-    /// Streams a file through SHA-256, and into `target` if there is one; `None` if there is no such file. A copy
-    /// appears only once it is whole and matches `required`.
+    /// Streams a file through SHA-256, and into `target` if given; `None` if there is no such file.
+    /// A copy appears only once it is complete and matches `required`.
     pub async fn copy(
         &self,
         name: &str,
@@ -194,7 +194,7 @@ impl Place {
         read.map(Some)
     }
 
-    /// As [`Place::copy`], for a file that must be there.
+    /// As [`Place::copy`], for a file that must exist.
     pub async fn copy_existing(
         &self,
         name: &str,

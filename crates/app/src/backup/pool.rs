@@ -15,9 +15,9 @@ use uuid::Uuid;
 
 use super::place::{Checksum, Place};
 
-/// Objects copied at the same time.
+/// Objects copied concurrently.
 pub(crate) const COPIES_AT_ONCE: usize = 4;
-/// Objects that the ledger is asked about at a time.
+/// Objects per ledger query.
 const PAGE: usize = 4096;
 
 /// One part of an object.
@@ -35,7 +35,7 @@ impl Part {
     }
 }
 
-/// The lines of a list of objects, read one by one: name, size and SHA-256.
+/// Streams the lines of an object list: name, size and SHA-256.
 pub(crate) fn read_list(
     path: &Path,
 ) -> Result<impl Iterator<Item = Result<(Part, Checksum), Failure>> + use<>, Failure> {
@@ -56,7 +56,7 @@ pub(crate) fn read_list(
 /// What a destination holds.
 pub(super) struct Pool<'a> {
     place: &'a Place,
-    /// Sizes, and checksums as far as they are known.
+    /// Sizes, and checksums where known.
     parts: BTreeMap<Part, (u64, Option<Checksum>)>,
     /// Parts that the vault has too, or that a backup lists.
     needed: BTreeSet<Part>,
@@ -78,7 +78,7 @@ impl<'a> Pool<'a> {
         self.parts.is_empty()
     }
 
-    /// Takes the checksums in an earlier backup's list, so that its objects are not read again.
+    /// Reuses the checksums in an earlier backup's list, so that its objects are not reread.
     pub fn learn(&mut self, list: &Path) -> Result<(), Failure> {
         for line in read_list(list)? {
             let (part, checksum) = line?;
@@ -89,7 +89,7 @@ impl<'a> Pool<'a> {
         Ok(())
     }
 
-    /// Copies what the vault has and the pool lacks. An object that is deleted meanwhile is passed over.
+    /// Copies vault objects that the pool lacks, skipping any that are deleted concurrently.
     pub async fn fill(&mut self, vault: &Place) -> Result<(), Failure> {
         let mut missing = Vec::new();
         let mut listed = vault.store.list(None);

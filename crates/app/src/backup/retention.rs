@@ -1,4 +1,4 @@
-//! Deletes old backups. Their keys open content that was erased since, so they must go within 35 days.
+//! Deletes old backups. Their keys decrypt content erased since, so they must go within 35 days.
 
 use std::{collections::BTreeSet, path::Path};
 
@@ -16,15 +16,16 @@ use super::{
 const KEPT: TimeDelta = TimeDelta::days(30);
 /// After this time, a backup without a manifest is no longer being written.
 const UNFINISHED_KEPT: TimeDelta = TimeDelta::days(1);
-/// The beginning of an ID, which sorts by time.
+/// The ID prefix, which sorts by time.
 pub(super) const ID_TIME: &str = "%Y%m%dT%H%M%S%.3fZ";
 
 fn begun_at(id: &str) -> Option<DateTime<Utc>> {
     Some(NaiveDateTime::parse_from_str(id.split_once('-')?.0, ID_TIME).ok()?.and_utc())
 }
 
-/// Deletes expired backups from both places, then the spare objects that no remaining backup lists. Returns the IDs,
-/// and the first failure to delete from `data`. Object Lock can cause one, and it must not keep the keys from going.
+/// Deletes expired backups from both places, then the spare objects that no remaining backup lists.
+/// Returns the IDs, and the first failure to delete from `data`. Object Lock can cause one, which
+/// must not block key deletion.
 pub(super) async fn expire(
     (data, keys): (&Place, &Place),
     mut spare: BTreeSet<Part>,
@@ -44,7 +45,7 @@ pub(super) async fn expire(
         undeleted = undeleted.take().or(deleted.err());
         is_deleted
     };
-    // First, so that a backup that is half deleted is not taken for a complete one.
+    // Manifests first, so that a half-deleted backup does not look complete.
     for id in whole.iter().filter(|id| is_expired(id)) {
         delete_data(&in_backup(id, MANIFEST)).await;
     }

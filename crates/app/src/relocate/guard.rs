@@ -52,7 +52,7 @@ pub(super) async fn copy(
     Ok(records)
 }
 
-/// Adds what an earlier attempt did not get to.
+/// Copies what an earlier attempt left out.
 fn mirror(from: &dyn Guard, to: &dyn Guard) -> Result<(), GuardError> {
     let (source, target) = (from.journal(), to.journal());
     append_rest(&source.records()?, target.records()?.len(), |it| target.append(it))?;

@@ -21,7 +21,7 @@ use crate::{
     stores::Stores,
 };
 
-/// A move that is asked for and not done.
+/// A requested, unfinished move.
 struct Move<'a> {
     from: PathBuf,
     to: &'a Kek,
@@ -88,15 +88,15 @@ pub(super) async fn rewrap(
             .map_err(|error| failed("root key", error))?;
     }
     Vault::open(parts).await.map_err(|error| failed("root key", error))?;
-    // Erasures will not reach the old keys, which with the database's history would open everything that exists now.
+    // Erasures will not reach the old keys, which with the database's history would decrypt all current content.
     destroy(&*old, &from).await.map_err(|error| failed("root key", error))?;
     Locations { kek: Some(name), next_kek: None, ..locations }.write(storage)?;
     Ok(Some(from))
 }
 
-/// Brings SQLite files of an earlier version to today's form, so that no plaintext digest enters PostgreSQL's history.
+/// Upgrades older SQLite files to the current format, so that no plaintext digest enters PostgreSQL's history.
 pub(crate) async fn upgrade_sqlite(storage: &Storage) -> Result<(), DatabaseError> {
-    // A root key in Transit was put there by a version that had done this.
+    // A root key in Transit implies that the files are already upgraded.
     let directory = Locations::read(storage)?.kek_directory(storage);
     let Some(directory) = directory.filter(|it| has_key_file(it)) else { return Ok(()) };
     let kek = Kek::Directory(directory).open().map_err(StartError::from)?;

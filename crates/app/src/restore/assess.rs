@@ -24,7 +24,7 @@ const PAGE: u32 = 10_000;
 /// The limit for a statement's audience.
 const ORIGIN_BYTES_MAX: usize = 255;
 
-/// How a ledger stands to the guard's head.
+/// A ledger's state relative to the guard.
 enum Standing {
     /// The guard has its head, or lacks only a batch that was never acknowledged.
     Level,
@@ -161,7 +161,7 @@ async fn standing(
     Ok(if is_level { Standing::Level } else { Standing::Unknown })
 }
 
-/// Whether the erasure journal has every order that the ledger says it has.
+/// Whether the journal has every erasure order that the ledger marks journaled.
 async fn has_orders(ledger: &dyn Ledger, guard: Option<&dyn Guard>) -> Result<bool, Failure> {
     let Some(guard) = guard else { return Ok(false) };
     let records = guard.journal().records().map_err(|error| guard_failure(error.into()))?;

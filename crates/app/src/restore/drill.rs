@@ -17,7 +17,7 @@ pub struct Drilled {
     pub created_at: Timestamp,
     pub origin: String,
     pub entries: u64,
-    /// Whether a restore would bring back all of it.
+    /// Whether a restore would recover everything.
     pub whole: bool,
     pub damage: Option<String>,
 }

@@ -39,7 +39,7 @@ struct Verified {
     damage: Option<String>,
 }
 
-/// Returns with the data directory locked and whole. `is_repeated` says that an interrupted restore has written there.
+/// Returns with the data directory locked and complete. `is_repeated` means an interrupted restore wrote there.
 pub(super) async fn run(
     request: &Request<'_>,
     backends: Backends,

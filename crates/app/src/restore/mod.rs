@@ -1,7 +1,7 @@
 //! Restores a backup, and continues a log that has lost entries or its guard under a new origin.
 //!
-//! A file in the data directory records how far a restore has come, and keeps the service from starting. The guard
-//! moves last, so an interrupted restore has signed nothing that anyone has seen.
+//! A file in the data directory records a restore's progress, and keeps the service from starting.
+//! The guard advances last, so an interrupted restore has published nothing that it signed.
 
 mod assess;
 mod drill;
@@ -34,7 +34,7 @@ use super::{
 };
 use crate::config::Storage;
 
-/// What the operator asked for.
+/// The operator's options.
 pub struct Request<'a> {
     pub storage: &'a Storage,
     pub address: Option<&'a Address>,
@@ -49,7 +49,7 @@ pub struct Request<'a> {
     pub unnamed: &'a [Store],
 }
 
-/// Ends each refusal that the operator can overrule.
+/// Suffix of errors that the operator can override.
 const OVERRULE: &str = "To go on with whatever is intact, add --accept-damage";
 
 /// What a restore did.
@@ -87,7 +87,7 @@ pub async fn restore(request: &Request<'_>, backends: Backends) -> Result<Restor
     Ok(restored)
 }
 
-/// Takes the data that is in place. It is checked, unless an interrupted restore has done that.
+/// Uses the existing data, and checks it unless an interrupted restore already has.
 async fn in_place(
     request: &Request<'_>,
     backends: Backends,
@@ -144,7 +144,7 @@ async fn in_place(
     }
 }
 
-/// Opens the guard of the log that was founded as `origin`; `None` if its directory is gone.
+/// Opens the guard of the log with this first origin; `None` if its directory is gone.
 fn find_guard(
     storage: &Storage,
     backends: &Backends,

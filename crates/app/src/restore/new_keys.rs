@@ -1,5 +1,5 @@
-//! The keys that replace a log's own. They wait in `keys/next` until their succession is logged, so a crash at any step
-//! leaves keys that fit the ledger, or a restore that can be finished.
+//! Replacement log keys. They are staged in `keys/next` until their succession is logged, so a
+//! crash at any step leaves keys that match the ledger, or a restore that can be finished.
 
 use std::{fs, io, path::PathBuf};
 
@@ -28,7 +28,7 @@ pub(super) fn discard(storage: &Storage) -> Result<(), Failure> {
     }
 }
 
-/// Puts the waiting keys, if any, in the place of the old ones, which are then gone.
+/// Overwrites the old keys with the staged ones, if any.
 pub(super) fn install(storage: &Storage) -> io::Result<()> {
     let (next, keys) = (directory(storage), storage.log_keys());
     if !next.is_dir() {

@@ -14,7 +14,7 @@ pub(super) const FILE: &str = "restoring.json";
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Progress {
-    /// Whether the data is whole and verified. Until then, the directory holds nothing of value.
+    /// Whether the data is complete and verified. Until then, the directory is disposable.
     pub is_copied: bool,
     pub backup: Option<String>,
     /// What `fsck` found, if the operator accepted that.

@@ -28,7 +28,7 @@ use crate::{
     origin,
 };
 
-/// In the data directory, for the backup's own key-encryption key until the root key has left it.
+/// In the data directory: the backup's key-encryption key, until the root key is rewrapped.
 pub(super) const BACKUP_KEK: &str = "backup-kek";
 
 /// A backup whose databases and keys match its signed manifest, and are in a data directory.

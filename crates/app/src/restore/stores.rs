@@ -41,7 +41,7 @@ impl Store {
         };
         match self {
             Self::Data => storage.data.display().to_string(),
-            // The real one may hold a password.
+            // The real URL may hold a password.
             Self::Database => "URL".to_owned(),
             Self::Guard => or_directory(&backends.guard, storage.guard.clone()),
             Self::Vault => or_directory(&backends.vault, storage.vault()),
@@ -73,7 +73,7 @@ pub(super) async fn require_own_buckets(
     Ok(has_vault)
 }
 
-/// Refuses stores that a running service uses. A guard's directory and a database refuse by their locks instead.
+/// Refuses stores that a running service uses. Guard directories and databases rely on locks instead.
 pub(super) async fn require_idle(storage: &Storage, backends: &Backends) -> Result<(), Failure> {
     let in_use = |store: String| {
         Failure::usage(format!(
@@ -101,8 +101,8 @@ pub(super) async fn require_idle(storage: &Storage, backends: &Backends) -> Resu
     }
 }
 
-/// Refuses to end the log, and to destroy keys and files, through any of these stores that only a variable or the
-/// configuration file gave.
+/// Refuses to end the log, and to destroy keys and files, in stores named only by the environment
+/// or the configuration file.
 pub(super) fn require_named(
     request: &Request<'_>,
     backends: &Backends,

@@ -1,4 +1,4 @@
-//! A release of invented files on disk, with all that an export has to verify, out of a log in memory.
+//! Writes a synthetic release to disk, with all its proofs, from an in-memory log.
 
 use std::{
     fs::{self, File},
@@ -40,10 +40,10 @@ use super::{
     statements::{MINUTES, OCCUPATION, Template, value},
 };
 
-/// When key and release say that they began.
-const BEGUN: &str = "2026-01-01T00:00:00Z";
+/// Key enrollment and release creation time.
+const CREATED_AT: &str = "2026-01-01T00:00:00Z";
 
-/// How large the release is.
+/// The size of the release.
 #[derive(Clone, Copy, Debug, clap::Args, serde::Serialize)]
 pub struct Shape {
     /// Number of submissions.
@@ -66,7 +66,7 @@ pub fn write(shape: Shape, release: &Path, trust: &Path) -> io::Result<()> {
         genesis(&signers, ORIGIN, &assets::policies(), Utc::now()).map_err(Error::other)?;
     first.push(enrolment(&signers, contractor.public_key()).map_err(Error::other)?);
     let mut leaves: Vec<Hash> = first.iter().map(|candidate| candidate.leaf_hash).collect();
-    // Millions of statements wait on disk until the tree is there that proves them.
+    // Spool statements (possibly millions) to disk until the tree can prove them.
     let unproven = tempfile::NamedTempFile::new()?;
     let list = write_members(shape, release, &contractor, (unproven.as_file(), &mut leaves))?;
     let judged_at = leaves.len() as u64;
@@ -77,8 +77,8 @@ pub fn write(shape: Shape, release: &Path, trust: &Path) -> io::Result<()> {
     for (index, candidate) in (0..).zip(&first).chain([(judged_at, &last)]) {
         let statement = SignedStatement::parse_entry(&candidate.entry).map_err(Error::other)?;
         let StoredPayload::Public(payload) = &candidate.payload else { continue };
-        let said = (&statement, Some(payload.clone()));
-        let proven = log.released(LeafIndex(index), said, signers.service.public_key());
+        let entry_parts = (&statement, Some(payload.clone()));
+        let proven = log.released(LeafIndex(index), entry_parts, signers.service.public_key());
         fs::write(
             release.join(format!("{STATEMENTS}/{index:08}.cose")),
             proven.map_err(Error::other)?,
@@ -114,19 +114,19 @@ fn facts_of(bytes: &[u8]) -> io::Result<(SignedStatement, Facts)> {
     Ok((statement, Facts::of(&payload).ok_or_else(|| Error::other("a statement without facts"))?))
 }
 
-/// Writes files and lists; what the contractor says of them goes to `said`, and its leaf hashes to `leaves`.
+/// Writes files and lists; the contractor's statements go to `spool`, and their leaf hashes to `leaves`.
 fn write_members(
     shape: Shape,
     release: &Path,
     contractor: &LocalSigner,
-    (said, leaves): (&File, &mut Vec<Hash>),
+    (spool, leaves): (&File, &mut Vec<Hash>),
 ) -> io::Result<MemberList> {
     let template = clause_sets(&assets::policies()).and_then(|sets| Template::new(&sets, ORIGIN));
     let template = template.map_err(Error::other)?;
     let create = |name: &str| File::create(release.join(name)).map(BufWriter::new);
     let (mut members, mut openings) = (create(MEMBERS)?, create(OPENINGS)?);
     let (mut sums, mut tasks) = (create("SHA256SUMS")?, create(TASKS)?);
-    let (mut said, mut list) = (BufWriter::new(said.try_clone()?), MemberList::default());
+    let (mut spool, mut list) = (BufWriter::new(spool.try_clone()?), MemberList::default());
     for number in 0..shape.members {
         let submission = Uuid::from_u128(u128::from(number) << 96 | 1);
         let mut side = |role| write_side(shape, release, (submission, role), &mut sums);
@@ -148,11 +148,11 @@ fn write_members(
         let joint = JointSignature::sign(&facts?, |message| contractor.sign(message).ok());
         let signature = FactsAttachments { facts: None, joint };
         for statement in statements {
-            said.write_all(&signature.attach_to(&statement.bytes).map_err(Error::other)?)?;
+            spool.write_all(&signature.attach_to(&statement.bytes).map_err(Error::other)?)?;
             leaves.push(statement.leaf);
         }
     }
-    [members, openings, sums, tasks, said].iter_mut().try_for_each(Write::flush)?;
+    [members, openings, sums, tasks, spool].iter_mut().try_for_each(Write::flush)?;
     Ok(list)
 }
 
@@ -188,11 +188,11 @@ fn enrolment(signers: &LogSigners, key: PublicKey) -> Result<Candidate, Failure>
         key: NamedKey::new(key),
         program: value("bench")?,
         roles: vec![MemberRole::Contractor],
-        valid_from: value(BEGUN)?,
+        valid_from: value(CREATED_AT)?,
         basis: EnrolmentBasis::Invitation,
         replaces: None,
     };
-    stated(signers, &Announcement::new(body).map_err(Failure::service)?.into())
+    service_statement(signers, &Announcement::new(body).map_err(Failure::service)?.into())
 }
 
 fn announcement(
@@ -210,12 +210,12 @@ fn announcement(
         count: list.count(),
         commitment: Digest(list.commitment().map_err(Failure::service)?),
         judged_at,
-        created_at: value(BEGUN)?,
+        created_at: value(CREATED_AT)?,
     };
-    stated(signers, &Announcement::new(body).map_err(Failure::service)?.into())
+    service_statement(signers, &Announcement::new(body).map_err(Failure::service)?.into())
 }
 
-fn stated(signers: &LogSigners, payload: &Payload) -> Result<Candidate, Failure> {
+fn service_statement(signers: &LogSigners, payload: &Payload) -> Result<Candidate, Failure> {
     let subject = payload.subject().ok_or_else(|| Failure::service("no subject"))?;
     let (about, now) = ((payload.kind().content_type(), subject), Utc::now().timestamp());
     state(&*signers.service, ORIGIN, now, about, payload, (vec![], vec![]))

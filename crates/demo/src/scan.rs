@@ -1,5 +1,4 @@
-//! The search in the demonstration: what is not redacted is not signed, and the service searches
-//! what it receives again.
+//! The demo's scans: unredacted work is not signed, and the service rescans every submission.
 
 use std::{path::Path, time::Duration};
 
@@ -11,30 +10,30 @@ use attestry_sdk::{
 use attestry_terminal::Output;
 
 use super::{
-    Running,
+    RunningService,
     samples::Sample,
-    steps::{Piece, client},
+    steps::{SubmittedSample, client},
 };
 
-/// How often the service is asked whether it has searched.
-const ASK_EVERY: Duration = Duration::from_millis(200);
-/// How often at most.
-const ASKED_MAX: u32 = 600;
-/// Why pictures are left unread where nothing on the machine reads them.
+/// Poll interval for the service's scan.
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// Maximum polls.
+const POLLS_MAX: u32 = 600;
+/// The reason given for unscanned images if no OCR engine is installed.
 pub const UNREAD: &str = "Checked visually: drawings and photographs with no text to redact.";
-/// Lines of a draft that nobody redacted. Key and number are made up, and valid in form only.
+/// An unredacted draft. The key and the IBAN are fictitious but well-formed.
 const DRAFT: &str = "Deploy with AWS_ACCESS_KEY_ID=AKIAQ3EGRLMZ7TPDW2XN until Friday.\n\
     Refund to DE89 3704 0044 0532 0130 00, then write to j.larsen@haldenbrook-logistics.com.\n";
 
 /// A draft with a key and an account number in it is not signed.
 pub async fn unredacted(
-    running: &Running,
-    made: &Path,
+    running: &RunningService,
+    out_dir: &Path,
     (owner, sample): (&str, &Sample),
     output: &Output,
 ) -> Result<String, Failure> {
-    let client = client(running, made, owner).await?;
-    let folder = made.join("unredacted");
+    let client = client(running, out_dir, owner).await?;
+    let folder = out_dir.join("unredacted");
     let draft = folder.join("handover.txt");
     write(&draft, DRAFT.as_bytes())?;
     let mut submission = Submission::new([&sample.request], [draft], folder.join("out"));
@@ -51,40 +50,40 @@ pub async fn unredacted(
     }
 }
 
-/// Waits until the service has searched what it received, and tells what it came to.
-pub async fn searched_again(
-    running: &Running,
-    made: &Path,
-    pieces: &[Piece],
+/// Waits for the service's scan of each submission, and prints the result.
+pub async fn wait_for_scans(
+    running: &RunningService,
+    out_dir: &Path,
+    submissions: &[SubmittedSample],
     output: &Output,
 ) -> Result<(), Failure> {
-    for piece in pieces {
-        let owner = client(running, made, piece.owner).await?;
+    for submitted in submissions {
+        let owner = client(running, out_dir, submitted.owner).await?;
         let mut asked = 0;
         let scan = loop {
-            let events = owner.custody(piece.id).await?;
+            let events = owner.custody(submitted.id).await?;
             if let Some(scan) =
                 events.into_iter().find(|event| event.kind.as_deref() == Some("scan"))
             {
                 break scan;
             }
-            if asked == ASKED_MAX {
+            if asked == POLLS_MAX {
                 return Err(Failure::service("the service did not scan the submission"));
             }
             asked += 1;
-            tokio::time::sleep(ASK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         };
-        let said = |label: &str| {
+        let field = |label: &str| {
             let lines = scan.summary.iter().flatten();
             let values = lines.filter(|(name, _)| name == label).map(|(_, value)| value.as_str());
             values.collect::<Vec<_>>().join(", ")
         };
         let (report, found, risk) =
-            (said("Contractor's report"), said("Found"), said("Residual risk"));
+            (field("Contractor's report"), field("Found"), field("Residual risk"));
         output.good(format_args!(
             "entry {}: the service scanned {}: {found}; contractor's report: {report}; residual \
              risk: {risk}",
-            scan.index, piece.sample
+            scan.index, submitted.sample
         ));
         if report != "same" {
             return Err(Failure::refused("the service's scan differs from the contractor's"));
