@@ -95,7 +95,7 @@ fn sql(sources: &[Source]) -> Vec<Violation> {
 fn printing(sources: &[Source]) -> Vec<Violation> {
     let words = ["println!", "print!", "eprintln!", "eprint!"];
     uses(sources, &words, "only src/cli/ and main.rs print", |path| {
-        path.starts_with("src/cli/") || path.ends_with("/main.rs")
+        path.starts_with("src/cli/") || path == "src/build.rs" || path.ends_with("/main.rs")
     })
 }
 

@@ -124,12 +124,17 @@ pub fn empty_root() -> Hash {
     Hash::of(&[])
 }
 
+/// Uses a table, because a branch between digits and letters cannot be predicted.
 const fn hex_digit(digit: u8) -> Option<u8> {
-    match digit {
-        b'0'..=b'9' => Some(digit - b'0'),
-        b'a'..=b'f' => Some(digit - b'a' + 10),
-        _ => None,
-    }
+    static VALUES: [Option<u8>; 256] = {
+        let (mut values, mut value) = ([None; 256], 0);
+        while value < 16 {
+            values[b"0123456789abcdef"[value as usize] as usize] = Some(value);
+            value += 1;
+        }
+        values
+    };
+    VALUES[digit as usize]
 }
 
 #[cfg(test)]

@@ -1,17 +1,15 @@
 //! Strict JSON: bounded, UTF-8, no unknown, repeated or respelled members.
 
-use std::fmt;
-
-use serde::{
-    Deserialize, Deserializer, Serialize,
-    de::{self, DeserializeOwned},
-};
-use serde_json::{Map, Value, error::Category, map::Entry};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, error::Category};
 
 use super::error::{JsonFault, MemberName, PayloadError};
 
+/// Room for a typical payload.
+const TYPICAL_BYTES: usize = 2048;
+
 /// Decodes `text` into `T`; every object of `T` must refuse unknown members by itself.
-pub(super) fn decode<T: DeserializeOwned>(text: &str) -> Result<T, PayloadError> {
+pub(super) fn decode<'a, T: Deserialize<'a>>(text: &'a str) -> Result<T, PayloadError> {
     serde_json::from_str(text).map_err(|error| PayloadError::Json {
         fault: fault(&error),
         line: error.line(),
@@ -19,88 +17,28 @@ pub(super) fn decode<T: DeserializeOwned>(text: &str) -> Result<T, PayloadError>
     })
 }
 
-/// Decodes any JSON in which no object repeats a member.
-pub(super) fn decode_value(text: &str) -> Result<Value, PayloadError> {
-    decode(text).map(|Unrepeated(value)| value)
-}
-
-/// JSON that was checked for repeated members; `Value` by itself silently keeps the last one.
-struct Unrepeated(Value);
-
-impl<'de> Deserialize<'de> for Unrepeated {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(UnrepeatedVisitor).map(Self)
-    }
-}
-
-struct UnrepeatedVisitor;
-
-macro_rules! scalars {
-    ($($visit:ident($value:ty)),+) => { $(
-        fn $visit<E: de::Error>(self, value: $value) -> Result<Value, E> {
-            Ok(value.into())
-        }
-    )+ };
-}
-
-impl<'de> de::Visitor<'de> for UnrepeatedVisitor {
-    type Value = Value;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("JSON")
-    }
-
-    scalars!(visit_bool(bool), visit_i64(i64), visit_u64(u64), visit_f64(f64), visit_str(&str));
-
-    fn visit_unit<E: de::Error>(self) -> Result<Value, E> {
-        Ok(Value::Null)
-    }
-
-    fn visit_seq<A: de::SeqAccess<'de>>(self, mut elements: A) -> Result<Value, A::Error> {
-        let mut array = Vec::new();
-        while let Some(Unrepeated(element)) = elements.next_element()? {
-            array.push(element);
-        }
-        Ok(array.into())
-    }
-
-    fn visit_map<A: de::MapAccess<'de>>(self, mut members: A) -> Result<Value, A::Error> {
-        let mut object = Map::new();
-        while let Some((name, Unrepeated(value))) = members.next_entry::<String, _>()? {
-            match object.entry(name) {
-                Entry::Vacant(entry) => entry.insert(value),
-                Entry::Occupied(entry) => {
-                    return Err(de::Error::custom(format_args!(
-                        "duplicate field `{}`",
-                        entry.key()
-                    )));
-                }
-            };
-        }
-        Ok(object.into())
-    }
-}
-
-/// Decodes parsed JSON into `T`. Only text can say where a fault is, so a failure is repeated on that.
-pub(super) fn decode_parsed<T: DeserializeOwned>(value: &Value) -> Result<T, PayloadError> {
-    T::deserialize(value).or_else(|_| decode(&value.to_string()))
-}
-
 /// Compact JSON with members in the order of the declaration: the same value, the same bytes.
 pub(super) fn encode<T: Serialize>(value: &T) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(TYPICAL_BYTES);
     // Serialising fails for maps with keys that are not strings; payload types hold no maps.
-    serde_json::to_vec(value).expect("payload types hold no maps")
+    serde_json::to_writer(&mut bytes, value).expect("payload types hold no maps");
+    bytes
 }
 
-/// Requires that `text` says what `value` says, member by member, up to absent and `null` members.
+/// As [`encode`], as text.
+pub(super) fn encode_text<T: Serialize>(value: &T) -> String {
+    // JSON is always UTF-8.
+    String::from_utf8(encode(value)).unwrap_or_default()
+}
+
+/// Requires that `text` says what its `canonical` encoding says, member by member, up to absent and `null` members.
 ///
 /// Without it an array could stand for an object and `{"none":null}` for `"none"`.
-pub(super) fn require_plain<T: Serialize>(text: &str, value: &T) -> Result<(), PayloadError> {
-    let canonical = encode(value);
+pub(super) fn require_plain(text: &str, canonical: &[u8]) -> Result<(), PayloadError> {
     if canonical == text.as_bytes() {
         return Ok(());
     }
-    let canonical: Option<Value> = serde_json::from_slice(&canonical).ok();
+    let canonical: Option<Value> = serde_json::from_slice(canonical).ok();
     let given: Option<Value> = serde_json::from_str(text).ok();
     if given.map(without_nulls) == canonical.map(without_nulls) {
         Ok(())
@@ -194,10 +132,10 @@ mod tests {
         for text in ["{\"first\":1,\"second\":\"none\"}", " {\"second\" : \"none\", \"first\":1 }"]
         {
             let pair: Pair = decode(text).unwrap();
-            assert_eq!(require_plain(text, &pair), Ok(()), "{text}");
+            assert_eq!(require_plain(text, &encode(&pair)), Ok(()), "{text}");
         }
         let text = "{\"first\":1}";
-        assert_eq!(require_plain(text, &decode::<Pair>(text).unwrap()), Ok(()));
+        assert_eq!(require_plain(text, &encode(&decode::<Pair>(text).unwrap())), Ok(()));
     }
 
     #[test]
@@ -208,7 +146,7 @@ mod tests {
             "{\"first\":1,\"second\":{\"some\":[3]}}",
         ] {
             let pair: Pair = decode(text).unwrap();
-            assert_eq!(require_plain(text, &pair), Err(PayloadError::Respelled), "{text}");
+            assert_eq!(require_plain(text, &encode(&pair)), Err(PayloadError::Respelled), "{text}");
         }
     }
 }

@@ -34,6 +34,7 @@ pub mod nda_check;
 mod occupation_groups;
 pub mod office;
 mod optional;
+mod outline;
 pub mod own_work;
 pub mod policy_version;
 pub mod recall;

@@ -3,8 +3,10 @@
 //! No member that raises a flag is optional. In memory, an omitted member holds a placeholder, which keeps one set of types for
 //! both schemas; placeholders are never written or summarized, and [`Payload::is_answered`] tells them from answers.
 
-use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value, json};
+use std::borrow::Cow;
+
+use serde::Deserialize;
+use serde_json::{Value, json, value::to_raw_value};
 
 use super::{
     Payload,
@@ -13,6 +15,7 @@ use super::{
     fields::Date,
     json,
     kind::StatementKind as Kind,
+    outline::Outline,
     redaction_check::Originals,
     summary::Lines,
 };
@@ -28,7 +31,7 @@ struct Optional {
     kind: Option<Kind>,
     /// Path from the top of the payload. `*` stands for each element of an array: all of them have the member, or none.
     field: &'static str,
-    placeholder: fn(&Value) -> Value,
+    placeholder: fn(&mut Outline<'_>) -> Value,
     /// Label of its lines in a summary.
     label: &'static str,
     /// What the placeholder adds to such a line; empty if it is the whole line.
@@ -39,7 +42,7 @@ const fn optional(
     kind: Option<Kind>,
     field: &'static str,
     label: &'static str,
-    placeholder: fn(&Value) -> Value,
+    placeholder: fn(&mut Outline<'_>) -> Value,
 ) -> Optional {
     Optional { kind, field, placeholder, label, words: "" }
 }
@@ -54,12 +57,12 @@ const NOT_STATED: &str = "not stated";
 static OPTIONAL: [Optional; 19] = [
     optional(None, "envelope.signer.capacity", "Signer's capacity", |_| json!("contractor")),
     optional(None, "envelope.signer.governing_law", "Governing law", |payload| {
-        payload["envelope"]["signer"]["jurisdiction"].clone()
+        payload.value("envelope.signer.jurisdiction")
     }),
     optional(None, "envelope.work_period", "Period of the work", |_| Value::Null),
     optional(None, "envelope.knowledge", "Knowledge", |_| json!("information-and-belief")),
     optional(OWN_WORK, "body.authorship_percent", "Authorship", |payload| {
-        json!(if payload["body"]["co_authors"][0].is_null() { 100 } else { 1 })
+        json!(if payload.value("body.co_authors")[0].is_null() { 100 } else { 1 })
     }),
     optional(OWN_WORK, "body.role", "Role", |_| json!(NOT_STATED)),
     optional(OWN_WORK, "body.moral_rights", "Moral rights", |_| json!("retained")),
@@ -92,9 +95,9 @@ static OPTIONAL: [Optional; 19] = [
         |_| json!({ "owner": "other", "name": NOT_STATED }),
     ),
     optional(EFFORT, "body.period", "Days of the effort", |payload| {
-        match &payload["envelope"]["work_period"] {
+        match payload.value("envelope.work_period") {
             Value::Null => json!({ "start": "1970-01-01", "end": "1970-01-01" }),
-            period => period.clone(),
+            period => period,
         }
     }),
     optional(EFFORT, "body.evidence", "Evidence", |_| json!([])),
@@ -110,29 +113,6 @@ impl Optional {
     fn of(kind: Kind) -> impl Iterator<Item = (usize, &'static Self)> {
         OPTIONAL.iter().enumerate().filter(move |(_, it)| it.kind.is_none_or(|own| own == kind))
     }
-
-    /// Calls `visit` with each object of `payload` that can have the member, and with the member's name.
-    fn visit(&self, payload: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>, &str)) {
-        fn walk(
-            value: &mut Value,
-            path: &str,
-            visit: &mut dyn FnMut(&mut Map<String, Value>, &str),
-        ) {
-            match (path.split_once('.'), value) {
-                (None, Value::Object(members)) => visit(members, path),
-                (Some(("*", rest)), Value::Array(elements)) => {
-                    elements.iter_mut().for_each(|element| walk(element, rest, visit));
-                }
-                (Some((name, rest)), Value::Object(members)) => {
-                    if let Some(inner) = members.get_mut(name) {
-                        walk(inner, rest, visit);
-                    }
-                }
-                _ => {}
-            }
-        }
-        walk(payload, self.field, visit);
-    }
 }
 
 /// The members that an attestation omits: a bit for each of `OPTIONAL`.
@@ -141,29 +121,31 @@ pub(super) struct Omitted(u32);
 
 impl Omitted {
     /// Reads a payload of schema 2, and returns it with placeholders for what it omits.
-    pub(super) fn complete(kind: Kind, text: &str) -> Result<(Value, Self), PayloadError> {
-        let mut payload = json::decode_value(text)?;
+    pub(super) fn complete(kind: Kind, text: &str) -> Result<(String, Self), PayloadError> {
+        let mut payload = Outline::Object(json::decode(text)?);
         let mut omitted = Self::default();
         for (bit, optional) in Optional::of(kind) {
-            let placeholder = (optional.placeholder)(&payload);
+            let placeholder =
+                to_raw_value(&(optional.placeholder)(&mut payload)).unwrap_or_default();
             let (mut absent, mut present) = (false, false);
-            optional.visit(&mut payload, &mut |members, name| {
-                if members.get(name).is_none_or(Value::is_null) {
-                    absent = true;
-                    members.insert(name.to_owned(), placeholder.clone());
-                } else {
-                    present = true;
+            payload.visit(optional.field, &mut |members, name| {
+                let placeholder = || Outline::Unparsed(Cow::Owned(placeholder.clone()));
+                match members.get(name) {
+                    Some(value) if !value.is_null() => return present = true,
+                    Some(value) => *value = placeholder(),
+                    None => members.0.push((name.into(), placeholder())),
                 }
+                absent = true;
             });
             // Whether authorship gives a right to share the request depends on who owns it.
             let is_needed =
-                optional.field == REQUEST_OWNER && payload["body"]["right_to_share"] == "author";
+                optional.field == REQUEST_OWNER && payload.value("body.right_to_share") == "author";
             if absent && (present || is_needed) {
                 return Err(PayloadError::field(optional.field, FieldProblem::Missing));
             }
             omitted.0 |= u32::from(absent) << bit;
         }
-        Ok((payload, omitted))
+        Ok((json::encode_text(&payload), omitted))
     }
 
     fn members(self) -> impl Iterator<Item = &'static Optional> {
@@ -171,13 +153,18 @@ impl Omitted {
         all.filter(move |(bit, _)| (self.0 >> bit) & 1 == 1).map(|(_, optional)| optional)
     }
 
-    /// The JSON of a payload without its placeholders.
-    pub(super) fn strip(self, payload: &impl Serialize) -> serde_json::Result<Value> {
-        let mut payload = serde_json::to_value(payload)?;
-        for optional in self.members() {
-            optional.visit(&mut payload, &mut |members, name| members.retain(|key, _| key != name));
+    /// The compact JSON of a payload without its placeholders.
+    pub(super) fn strip(self, whole: String) -> String {
+        if self == Self::default() {
+            return whole;
         }
-        Ok(payload)
+        let Ok(mut payload) = json::decode(&whole).map(Outline::Object) else { return whole };
+        for optional in self.members() {
+            payload.visit(optional.field, &mut |members, name| {
+                members.0.retain(|(key, _)| key != name)
+            });
+        }
+        json::encode_text(&payload)
     }
 
     /// Removes the placeholders from a summary.
@@ -245,8 +232,8 @@ impl Payload {
         if omitted == Omitted::default() || self.envelope().is_none() {
             return Ok(self);
         }
-        let whole = json::decode_value(&String::from_utf8_lossy(&self.to_bytes()))?;
-        let mut payload = omitted.strip(&whole).unwrap_or(whole);
+        let whole = String::from_utf8_lossy(&self.to_bytes()).into_owned();
+        let mut payload: Value = json::decode(&omitted.strip(whole))?;
         payload["schema"] = json!(OPTIONAL_SCHEMA_VERSION);
         Self::parse(payload.to_string().as_bytes(), true)
     }

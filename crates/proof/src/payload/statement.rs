@@ -136,12 +136,19 @@ pub trait PublicBody: Serialize + DeserializeOwned {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Attestation<B>(AttestationJson<B>);
 
+impl<B: Serialize> Attestation<B> {
+    fn encode(&self) -> Vec<u8> {
+        self.0.omitted.strip(json::encode_text(&self.0)).into_bytes()
+    }
+}
+
 impl<B: Serialize> Serialize for Attestation<B> {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if self.0.omitted == Omitted::default() {
             return self.0.serialize(serializer);
         }
-        self.0.omitted.strip(&self.0).map_err(serde::ser::Error::custom)?.serialize(serializer)
+        let stripped = serde_json::from_slice::<serde_json::Value>(&self.encode());
+        stripped.map_err(serde::ser::Error::custom)?.serialize(serializer)
     }
 }
 
@@ -241,14 +248,14 @@ macro_rules! frame {
             /// Reads text that is known to be within the size limit and to name this kind.
             pub(super) fn parse(text: &str) -> Result<Self, PayloadError> {
                 let parsed = Self::decode(text)?;
-                json::require_plain(text, &parsed)?;
+                json::require_plain(text, &parsed.encode())?;
                 parsed.validate()?;
                 Ok(parsed)
             }
 
             fn checked(self) -> Result<Self, PayloadError> {
                 self.validate()?;
-                within_limit(json::encode(&self).len())?;
+                within_limit(self.encode().len())?;
                 Ok(self)
             }
 
@@ -284,6 +291,10 @@ macro_rules! decoded_as_written {
             fn decode(text: &str) -> Result<Self, PayloadError> {
                 json::decode(text).map(Self)
             }
+
+            fn encode(&self) -> Vec<u8> {
+                json::encode(self)
+            }
         }
     )+ };
 }
@@ -316,7 +327,7 @@ impl<B: AttestationBody> Attestation<B> {
             return json::decode(text).map(Self);
         }
         let (completed, omitted) = Omitted::complete(B::KIND, text)?;
-        Ok(Self(AttestationJson { omitted, ..json::decode_parsed(&completed)? }))
+        Ok(Self(AttestationJson { omitted, ..json::decode(&completed)? }))
     }
 
     pub(super) fn omitted(&self) -> Option<Omitted> {

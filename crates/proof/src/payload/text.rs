@@ -48,15 +48,28 @@ macro_rules! as_json_text {
 
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                <String as serde::Deserialize>::deserialize(deserializer)?
-                    .parse()
-                    .map_err(serde::de::Error::custom)
+                deserializer.deserialize_str($crate::payload::text::FromText(std::marker::PhantomData))
             }
         }
     )+ };
 }
 
 pub(super) use as_json_text;
+
+/// Parses a JSON string without copying it.
+pub(super) struct FromText<T>(pub(super) std::marker::PhantomData<T>);
+
+impl<T: FromStr<Err: fmt::Display>> serde::de::Visitor<'_> for FromText<T> {
+    type Value = T;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a string")
+    }
+
+    fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<T, E> {
+        text.parse().map_err(E::custom)
+    }
+}
 
 as_json_text!(Line, Passage, Name, Jurisdiction);
 

@@ -3,7 +3,6 @@
 //! The index is local to a process and in no backup, so an erasure can overwrite its terms.
 
 use std::{
-    collections::HashMap,
     sync::atomic::{AtomicU64, Ordering},
     time::{Duration, Instant},
 };
@@ -16,18 +15,24 @@ use attestry_proof::{
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::{
-    ledger::{EntryRecord, StoredPayload},
+    ledger::{EntryRecord, ManifestRecord, StoredPayload},
     legal::search::{Progress, Term},
 };
 use attestry_vault::{KeysError, SubmissionKey, VaultError, open_payload};
+use foldhash::HashMap;
 use futures_util::future::join_all;
 use uuid::Uuid;
 
-use super::{IntakeService, recent::RecentPayloads, scan::malformed, words::words};
+use super::{
+    IntakeService, recent::RecentPayloads, recent_manifests::TERMS_MAX, scan::malformed,
+    words::words,
+};
 use crate::{ServiceError, kernel::own_ids::own_id};
 
 /// Entries of one round.
 const PAGE: u32 = 512;
+/// The same if their payloads are in memory already.
+const PAGE_FROM_MEMORY: u32 = 2_048;
 /// Time after which a search begins no other page of what came last; it waits for one twice as long at most.
 const NEWEST_WITHIN: Duration = Duration::from_secs(2);
 /// Terms of one transaction.
@@ -69,6 +74,7 @@ enum Content {
 }
 
 /// The file list that a manifest statement commits to.
+#[derive(Clone, Copy)]
 struct Listed {
     submission: Uuid,
     index: LeafIndex,
@@ -86,14 +92,27 @@ enum Fetched {
 struct Collected {
     key: SubmissionKey,
     terms: Vec<(Term, Uuid)>,
-    /// The terms of each text among them: most of what one statement says, the next one says too.
-    known: HashMap<String, Vec<Term>>,
+    /// The terms of each text among them, and the last submission that has them. Statements repeat most of their lines.
+    known: HashMap<String, (Vec<Term>, Option<Uuid>)>,
 }
 
 impl IntakeService {
     /// Saves the index from reading back an attestation that has just been logged.
     pub(crate) fn offer_to_index(&self, index: LeafIndex, payload: Box<Payload>, bytes: usize) {
         self.index.recent.offer(index, payload, bytes);
+    }
+
+    /// Saves admission and the index from reading back a short manifest that has just been stored.
+    pub(super) async fn offer_manifest(&self, record: &ManifestRecord, manifest: &Manifest) {
+        if manifest.files().len() > TERMS_MAX {
+            return;
+        }
+        let Ok(key) = self.kernel.vault.existing_key(TERMS).await else { return };
+        let paths =
+            Vec::from_iter(manifest.files().iter().map(|file| file.path.as_str())).join(" ");
+        let mut terms = Vec::from_iter(words(&paths).iter().map(|word| word_term(&key, word)));
+        terms.extend(manifest.files().iter().map(|file| file_term(&key, &file.sha256)));
+        self.recent_manifests.offer(record, terms);
     }
 
     /// Reads the next page of the log; answers whether there is more.
@@ -106,13 +125,15 @@ impl IntakeService {
         let key = self.kernel.vault.submission_key(TERMS).await?;
         let mut next = self.searched_up_to(&key).await?;
         self.index.next.store(next.0, Ordering::SeqCst);
-        let entries = self.kernel.ledger.entries(next, PAGE).await?;
+        self.recent_manifests.expire(Instant::now());
+        let page = self.index.recent.consecutive_from(next, PAGE_FROM_MEMORY).max(PAGE);
+        let entries = self.kernel.ledger.entries(next, page).await?;
         let Some(last) = entries.last() else { return Ok(false) };
         let last_leaf = Some(last.leaf_hash);
         next = LeafIndex(last.index.0 + 1);
-        let more = entries.len() == PAGE as usize;
+        let more = entries.len() == page as usize;
         let mut collected =
-            Collected { key: key.clone(), terms: Vec::new(), known: HashMap::new() };
+            Collected { key: key.clone(), terms: Vec::new(), known: HashMap::default() };
         let mut said = self.searchable(&entries, next).await?;
         while !said.is_empty() {
             let mut bytes = 0;
@@ -258,7 +279,16 @@ impl IntakeService {
         if let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) {
             texts.note_all_due(&submissions).await?;
         }
-        for some in lists.chunks(LISTS_AT_ONCE) {
+        let mut stored = Vec::new();
+        for list in lists {
+            match self.recent_manifests.take_terms(list.submission, list.commitment) {
+                Some(terms) => {
+                    collected.terms.extend(terms.iter().map(|term| (*term, list.submission)))
+                }
+                None => stored.push(*list),
+            }
+        }
+        for some in stored.chunks(LISTS_AT_ONCE) {
             let fetched = join_all(some.iter().map(|list| self.fetch_list(list))).await;
             for (&Listed { submission, index, .. }, list) in some.iter().zip(fetched) {
                 let added = async { self.collect_files(submission, list?, collected).await };
@@ -318,6 +348,9 @@ impl IntakeService {
     pub(crate) async fn forget_terms(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
         self.workers.forget(submissions);
         self.index.recent.forget(submissions);
+        if !submissions.is_empty() {
+            self.recent_manifests.clear();
+        }
         let _alone = self.index.changing.lock().await;
         Ok(self.kernel.ledger.search().forget(submissions).await?)
     }
@@ -369,10 +402,13 @@ impl Collected {
     }
 
     fn add_words(&mut self, submission: Uuid, text: String) {
-        let terms_of =
-            |text: &String| words(text).iter().map(|word| word_term(&self.key, word)).collect();
-        let terms = self.known.entry(text).or_insert_with_key(terms_of);
-        self.terms.extend(terms.iter().map(|term| (*term, submission)));
+        let terms_of = |text: &String| {
+            (words(text).iter().map(|word| word_term(&self.key, word)).collect(), None)
+        };
+        let (terms, last) = self.known.entry(text).or_insert_with_key(terms_of);
+        if last.replace(submission) != Some(submission) {
+            self.terms.extend(terms.iter().map(|term| (*term, submission)));
+        }
     }
 }
 

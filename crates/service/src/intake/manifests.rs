@@ -135,6 +135,7 @@ impl IntakeService {
             openings,
         };
         self.kernel.ledger.record_manifest(&record).await?;
+        self.offer_manifest(&record, &manifest).await;
         Ok(record)
     }
 
@@ -241,7 +242,10 @@ impl IntakeService {
         let Payload::Manifest(stated) = payload else { return Ok(()) };
         let stated = stated.body();
         let commitment = stated.commitment.0;
-        let stored = self.kernel.ledger.manifest(submission, commitment).await?;
+        let stored = match self.recent_manifests.record(submission, commitment) {
+            None => self.kernel.ledger.manifest(submission, commitment).await?,
+            recent => recent,
+        };
         let stored = stored.ok_or(ServiceError::ManifestNotStored { submission, commitment })?;
         let same = stored.role == stated.role
             && stored.files == stated.count

@@ -18,6 +18,7 @@ pub mod manifests;
 pub mod names;
 mod reads;
 mod recent;
+mod recent_manifests;
 pub mod scan;
 mod similar;
 #[doc(hidden)]
@@ -50,6 +51,7 @@ pub(crate) struct IntakeService {
     pub(crate) lists: manifests::ListBudget,
     scan_queue: beforehand::ScanQueue,
     index: index::Index,
+    recent_manifests: recent_manifests::RecentManifests,
     reads: tokio::sync::Mutex<reads::Reads>,
     workers: workers::Workers,
     /// For work that outlasts the request that began it.
@@ -67,6 +69,7 @@ impl IntakeService {
             lists: manifests::ListBudget::new(),
             scan_queue: beforehand::ScanQueue::new(),
             index: index::Index::default(),
+            recent_manifests: recent_manifests::RecentManifests::default(),
             reads: tokio::sync::Mutex::default(),
             workers: workers::Workers::new(),
             this: Weak::clone(this),

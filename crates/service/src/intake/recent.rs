@@ -32,6 +32,17 @@ impl RecentPayloads {
         }
     }
 
+    /// How many entries in a row, from `first` and up to `limit`, have their payloads here.
+    pub(super) fn consecutive_from(&self, first: LeafIndex, limit: u32) -> u32 {
+        let waiting = self.lock();
+        let offsets = waiting.payloads.range(first..).map(|(index, _)| index.0 - first.0);
+        (0..limit)
+            .zip(offsets)
+            .take_while(|(count, offset)| u64::from(*count) == *offset)
+            .last()
+            .map_or(0, |(count, _)| count + 1)
+    }
+
     /// Removes and returns the payloads of the entries before `next`.
     pub(super) fn take_before(
         &self,
@@ -73,6 +84,7 @@ mod tests {
         assert_eq!(take(4), [1]);
         offer([3, 6, 7]);
         recent.forget(&[Uuid::nil()]);
+        assert_eq!([4, 5, 6].map(|first| recent.consecutive_from(LeafIndex(first), 9)), [0, 2, 1]);
         assert_eq!(take(8), [5, 6]);
         offer([8, 9, 10]);
         recent.forget(&[payload.envelope().unwrap().subject.0]);

@@ -1,5 +1,5 @@
 //! The one place that destroys keys. Each function names the authority for a destruction, and checks it and the
-//! legal holds against the ledger instead of trusting its caller. `tests/tidy.rs` keeps other code from calling the
+//! legal holds against the ledger instead of trusting its caller. `tests/tidy/main.rs` keeps other code from calling the
 //! vault's erasing functions.
 
 use std::collections::HashSet;

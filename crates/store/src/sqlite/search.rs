@@ -207,7 +207,7 @@ impl Search for SearchTerms {
             })
             .await?;
             let numbers = numbers_of(&mut transaction, &submissions).await?;
-            let mut rows: HashMap<(Term, Block), i64> = HashMap::new();
+            let mut rows = foldhash::HashMap::<(Term, Block), i64>::default();
             for run in runs() {
                 let number = numbers[&run[0].1];
                 for (term, _) in run {
