@@ -27,21 +27,24 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
+use attestry_sdk::download::documents;
 use attestry_service::kernel::{genesis::genesis, state::state};
 use attestry_store::ledger::{Candidate, Role as MemberRole, StoredPayload};
 use attestry_verify::release::{
-    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements, TASKS, Task,
+    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS, Statements,
 };
 use chrono::Utc;
 use uuid::Uuid;
 
 use super::{
     offline::{MemoryLog, ORIGIN, clause_sets, local_signer, log_signers},
-    statements::{MINUTES, OCCUPATION, Template, value},
+    statements::{Template, value},
 };
 
 /// Key enrollment and release creation time.
 const CREATED_AT: &str = "2026-01-01T00:00:00Z";
+/// Checksums of the submitted files alone, so that `sha256sum` does not also read the evidence.
+const FILE_SUMS: &str = "files.sha256";
 
 /// The size of the release.
 #[derive(Clone, Copy, Debug, clap::Args, serde::Serialize)]
@@ -103,6 +106,8 @@ pub fn write(shape: Shape, release: &Path, trust: &Path) -> io::Result<()> {
     }
     attestations.flush()?;
     fs::write(release.join(CHECKPOINT), &log.checkpoint)?;
+    documents::write(release)?;
+    fs::rename(release.join(FILE_SUMS), release.join("SHA256SUMS"))?;
     fs::write(trust, TrustPolicy::of_log(&log.note_key, None).map_err(Error::other)?.to_bytes())
 }
 
@@ -125,7 +130,7 @@ fn write_members(
     let template = template.map_err(Error::other)?;
     let create = |name: &str| File::create(release.join(name)).map(BufWriter::new);
     let (mut members, mut openings) = (create(MEMBERS)?, create(OPENINGS)?);
-    let (mut sums, mut tasks) = (create("SHA256SUMS")?, create(TASKS)?);
+    let mut sums = create(FILE_SUMS)?;
     let (mut spool, mut list) = (BufWriter::new(spool.try_clone()?), MemberList::default());
     for number in 0..shape.members {
         let submission = Uuid::from_u128(u128::from(number) << 96 | 1);
@@ -141,7 +146,6 @@ fn write_members(
         members.write_all(member.to_line().as_bytes())?;
         let lists = MemberOpenings { submission, request, deliverable };
         openings.write_all(&lists.to_line())?;
-        tasks.write_all(&Task::new(&lists, Some((OCCUPATION, MINUTES))).to_line())?;
         let statements = template.about(&lists, contractor).map_err(Error::other)?;
         let facts: io::Result<Vec<_>> =
             statements.iter().map(|it| Ok((it.leaf, facts_of(&it.bytes)?.1))).collect();
@@ -152,7 +156,7 @@ fn write_members(
             leaves.push(statement.leaf);
         }
     }
-    [members, openings, sums, tasks, spool].iter_mut().try_for_each(Write::flush)?;
+    [members, openings, sums, spool].iter_mut().try_for_each(Write::flush)?;
     Ok(list)
 }
 

@@ -30,7 +30,7 @@ use crate::verdict::{
 pub struct Verifier {
     pub(crate) checkpoints: CheckpointBook,
     receipts: ReceiptBook,
-    issuers: IssuerBook,
+    pub(crate) issuers: IssuerBook,
     keys: HashMap<Thumbprint, PublicKey>,
     vouched: HashSet<Thumbprint>,
     identities: HashMap<String, LogIdentity>,

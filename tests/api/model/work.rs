@@ -60,7 +60,7 @@ impl World {
         for statement in &statements[..[0, 3, 7][at % 3]] {
             server.register(statement).await;
         }
-        server.attest(&statements).await.status(201);
+        server.attest(&owner.sign_facts(&statements, 4)).await.status(201);
         (it.is_accepted, it.is_adverse_waived) = (false, false);
         it.withdrawn_purposes.clear();
     }

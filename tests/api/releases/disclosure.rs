@@ -8,7 +8,7 @@ use attestry_proof::{
         Payload, StatementKind,
         withdrawal::{Purpose, Scope},
     },
-    release::{Facts, FactsAttachments, JointSignature, SignedFacts},
+    release::{Facts, FactsAttachments, SignedFacts},
 };
 use base64::{
     Engine as _,
@@ -303,29 +303,13 @@ async fn a_joint_signature_is_checked_for_each_statement_and_released() {
     let work = Work::stored(server, owner).await;
     let drafts = work.statements(server, owner);
     let plain = Vec::from_iter(drafts.iter().map(|draft| draft.signed(owner).encode()));
-    let facts_of = |bytes: &Vec<u8>| {
-        let (statement, attachments) = SignedStatement::parse(bytes).unwrap();
-        Some((
-            statement.leaf_hash(),
-            Facts::of(&Payload::parse(&attachments.payload?, true).unwrap())?,
-        ))
-    };
-    let listed = Vec::from_iter(plain.iter().filter_map(facts_of));
-    let sign = |by: &Member, count: usize| {
-        JointSignature::sign(&listed[..count], |message| Some(by.sign(message)))
-    };
-    let attached = |joint: Option<JointSignature>| {
-        let attach = |bytes| {
-            FactsAttachments { facts: None, joint: facts_of(bytes).and(joint.clone()) }
-                .attach_to(bytes)
-                .unwrap()
-        };
-        Vec::from_iter(plain.iter().map(attach))
-    };
-    for (joint, position) in [(sign(reviewer, 4), 0), (sign(owner, 3), 6)] {
-        assert_eq!(server.attest(&attached(joint)).await.status(400).json()["statement"], position);
+    for (by, count, position) in [(reviewer, 4, 0), (owner, 3, 6)] {
+        assert_eq!(
+            server.attest(&by.sign_facts(&plain, count)).await.status(400).json()["statement"],
+            position
+        );
     }
-    let statements = attached(sign(owner, 4));
+    let statements = owner.sign_facts(&plain, 4);
     server.register(&statements[0]).await;
     server.attest(&statements).await.status(201);
     let leaves = work.leaves(server, owner).await;
@@ -337,7 +321,7 @@ async fn a_joint_signature_is_checked_for_each_statement_and_released() {
     assert_eq!(released.len(), 4);
     for statement in released {
         let FactsAttachments { facts, joint } = FactsAttachments::of(statement).unwrap();
-        assert_eq!(joint, sign(owner, 4));
+        assert!(joint.is_some() && joint == FactsAttachments::of(&statements[0]).unwrap().joint);
         assert!(facts.unwrap().by_service.is_some(), "for earlier verifiers");
     }
     fsck(scene.server).await;

@@ -3,6 +3,7 @@
 use std::{fmt::Debug, str::FromStr};
 
 use attestry_proof::{
+    cose::SignedStatement,
     hash::Hash,
     payload::{
         Official, OfficialBody, Payload,
@@ -18,6 +19,7 @@ use attestry_proof::{
             Review, ReviewTopic, ReviewVerdict, ReviewedFinding, SendBackCode, SendBackReason,
         },
     },
+    release::{Facts, FactsAttachments, JointSignature},
 };
 use chrono::Utc;
 use uuid::Uuid;
@@ -149,5 +151,26 @@ impl Server {
     /// Sends a statement.
     pub async fn send(&self, draft: &Draft, signer: &Member) -> HttpAnswer {
         self.post("/api/v1/statements").cose(&draft.signed(signer).encode()).send().await
+    }
+}
+
+impl Member {
+    /// Attaches a joint signature over the first `count` facts to every statement that has facts.
+    pub fn sign_facts(&self, statements: &[Vec<u8>], count: usize) -> Vec<Vec<u8>> {
+        let facts_of = |bytes: &Vec<u8>| {
+            let (statement, attachments) = SignedStatement::parse(bytes).unwrap();
+            Some((
+                statement.leaf_hash(),
+                Facts::of(&Payload::parse(&attachments.payload?, true).unwrap())?,
+            ))
+        };
+        let listed = Vec::from_iter(statements.iter().filter_map(facts_of).take(count));
+        let joint = JointSignature::sign(&listed, |message| Some(self.sign(message)));
+        let attach = |bytes| {
+            FactsAttachments { facts: None, joint: facts_of(bytes).and(joint.clone()) }
+                .attach_to(bytes)
+                .unwrap()
+        };
+        statements.iter().map(attach).collect()
     }
 }

@@ -137,7 +137,17 @@ impl Stated {
     /// The facts of an attestation, and the submission that it is about.
     #[must_use]
     pub fn facts_in(statement: &[u8]) -> Option<(Uuid, Facts)> {
-        let (signed, attachments) = SignedStatement::parse(statement).ok()?;
+        Self::facts_knowing(statement, None)
+    }
+
+    /// The same, without decoding an attached key that `verifier` has decoded before.
+    pub(super) fn facts_knowing(
+        statement: &[u8],
+        verifier: Option<&crate::verifier::Verifier>,
+    ) -> Option<(Uuid, Facts)> {
+        let (signed, attachments) =
+            SignedStatement::parse_knowing(statement, |issuer| verifier?.issuers.get(issuer))
+                .ok()?;
         let header = signed.header();
         let Subject::Submission(submission) = header.subject else { return None };
         let facts = match attachments.payload {

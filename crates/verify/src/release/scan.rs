@@ -222,7 +222,11 @@ impl Scan<'_> {
             }
         };
         let statements = self.judge.is_some().then_some(&statements[..]);
-        if task.as_ref().is_some_and(|line| !line.fits(&openings, statements, are_files_read)) {
+        let verifier = self.judge.as_ref().map(|judge| judge.verifier);
+        if task
+            .as_ref()
+            .is_some_and(|line| !line.fits(&openings, statements, verifier, are_files_read))
+        {
             self.tally.tasks_differ();
         }
         if let Some(fault) = self.words.against(submission) {

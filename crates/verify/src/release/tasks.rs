@@ -18,6 +18,7 @@ use super::pairs::effort;
 use super::prompt::TEXT_BYTES_MAX;
 use super::tally::Tally;
 use super::{TASKS, lines, place_of};
+use crate::verifier::Verifier;
 
 /// Bytes of a line up to the end of its submission's ID.
 const HEAD_BYTES: u64 = 52;
@@ -130,13 +131,16 @@ impl TaskLine {
         &self,
         member: &MemberOpenings,
         statements: Option<&[Vec<u8>]>,
+        verifier: Option<&Verifier>,
         are_files_read: bool,
     ) -> bool {
         if !self.line.windows(TASK_ID.len()).any(|bytes| bytes == TASK_ID) {
             return fits_short(&self.line, member, statements);
         }
         let mut stated = Stated::default();
-        for (_, facts) in statements.into_iter().flatten().filter_map(|it| Stated::facts_in(it)) {
+        for (_, facts) in
+            statements.into_iter().flatten().filter_map(|it| Stated::facts_knowing(it, verifier))
+        {
             stated.add(&facts);
         }
         let mut row = self.set.row(member, &stated);

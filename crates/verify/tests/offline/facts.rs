@@ -12,7 +12,7 @@ use attestry_proof::hash::Hash;
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::own_work::Consent;
 use attestry_proof::release::{Facts, FactsAttachments, JointSignature, SignedFacts};
-use attestry_verify::Report;
+use attestry_verify::{Arguments, Report, run_strictly};
 use ed25519_dalek::Signer as _;
 
 use crate::releases::{Released, codes};
@@ -105,7 +105,11 @@ fn facts_that_refuse_the_purpose_give_no_consent() {
 
 /// The release with one joint signature for each member. `change` gets each statement's attachments, signer and leaf hash.
 fn jointly_signed(change: impl Fn(&mut FactsAttachments, u8, Hash)) -> Report {
-    Released::new().verified(|directory: &Path| {
+    Released::new().verified(sign_members(change))
+}
+
+fn sign_members(change: impl Fn(&mut FactsAttachments, u8, Hash)) -> impl Fn(&Path) {
+    move |directory| {
         let path = directory.join("attestations.cose");
         let whole = fs::read(&path).unwrap();
         let parse = |bytes| {
@@ -135,7 +139,7 @@ fn jointly_signed(change: impl Fn(&mut FactsAttachments, u8, Hash)) -> Report {
             }
         }
         fs::write(path, replaced).unwrap();
-    })
+    }
 }
 
 fn sign_jointly(seed: u8, facts: &[(Hash, Facts)]) -> Option<JointSignature> {
@@ -183,4 +187,21 @@ fn a_joint_signature_is_the_contractors_word_for_exactly_its_facts_and_entries()
             "change {number}"
         );
     }
+}
+
+#[test]
+fn redundant_signatures_are_checked_when_strict_or_once_the_key_has_ended() {
+    let spoil = sign_members(|it, _, _| it.facts.as_mut().unwrap().by_service = Some([1; 64]));
+    let mut released = Released::new();
+    let lenient = released.verified(|directory| {
+        spoil(directory);
+        let arguments =
+            Arguments::of(vec![directory.into()], directory.with_file_name("trust.policy"));
+        let strict = run_strictly(&arguments, &Default::default(), &|_| {}).unwrap();
+        assert_eq!(codes(&strict), ["attestation", "attestation-missing"]);
+    });
+    assert_eq!(bases(&lenient), (2, 0));
+    released.revoke(ALICE);
+    assert_eq!(bases(&released.verified(sign_members(|_, _, _| {}))), (2, 0));
+    assert_eq!(codes(&released.verified(spoil)), ["attestation", "attestation-missing"]);
 }

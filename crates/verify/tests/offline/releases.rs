@@ -113,6 +113,10 @@ impl Released {
         self.statements.push(at);
     }
 
+    pub fn revoke(&mut self, seed: u8) {
+        self.statements.push(self.world.revoke(seed));
+    }
+
     /// Leaves the last word out of the directory: it is in the log alone.
     pub fn only_in_the_log(&mut self) {
         self.statements.pop();
