@@ -103,11 +103,9 @@ impl ServiceProcess {
             .args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"])
             .arg(data)
             .args(flags);
-        // A few keys simulate many users.
-        if !flags.contains(&"--max-requests-per-second") {
-            command.args(["--max-requests-per-second", "0"]);
-        }
         remove_settings(&mut command);
+        // A few keys simulate many users. Earlier releases have no such limit: they ignore the variable, but refuse the flag.
+        command.env("ATTESTRY_MAX_REQUESTS_PER_SECOND", "0");
         if let Some(url) = database {
             command.env("ATTESTRY_DATABASE", url);
         }

@@ -92,6 +92,8 @@ impl Declaration {
         let report = self.scanner.scan_files(scanned).to_canonical_json();
         let payloads =
             self.draft(id, &sides, &report, [("title", &words(4)), ("party-name", &words(2))])?;
+        let originals = (!is_earlier_client).then_some(Originals::NotUploaded);
+        let payloads = with_originals(payloads, originals).map_err(Failure::service)?;
         let mut body = Vec::new();
         for item in
             uploads.into_iter().chain([report]).flat_map(|file| [Hash::of(&file).0.to_vec(), file])
@@ -150,8 +152,6 @@ impl Declaration {
             self.interview.statements((&checked, &facts), &context, &Vec::from_iter(sides), || {
                 random_bytes(&OsEntropy)
             });
-        payloads
-            .and_then(|it| with_originals(it, Some(Originals::NotUploaded)))
-            .map_err(Failure::service)
+        payloads.map_err(Failure::service)
     }
 }

@@ -171,8 +171,9 @@ fn write_side(
     let count = if role == Role::Request { 1 } else { shape.files_each - 1 };
     let mut files = Vec::new();
     for path in (0..count).map(|number| format!("work-{number:07}.txt")) {
-        let seed = Hash::of_parts(&[side.as_bytes(), path.as_bytes()]).0;
-        let content = &seed.repeat(shape.file_bytes.div_ceil(seed.len()))[..shape.file_bytes];
+        let seed = Hash::of_parts(&[side.as_bytes(), path.as_bytes()]);
+        let line = format!("{seed}\n").into_bytes();
+        let content = &line.repeat(shape.file_bytes.div_ceil(line.len()))[..shape.file_bytes];
         fs::write(release.join(&side).join(&path), content)?;
         let (sha256, size) = (Hash::of(content), content.len() as u64);
         writeln!(sums, "{sha256}  {side}/{path}")?;
@@ -181,7 +182,7 @@ fn write_side(
             size,
             media_type: "text/plain".to_owned(),
             sha256,
-            salt: seed,
+            salt: seed.0,
         });
     }
     Manifest::new(role, files).map_err(Error::other)

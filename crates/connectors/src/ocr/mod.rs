@@ -140,11 +140,20 @@ impl Ocr for Tesseract {
     }
 
     fn lines_with_words(&self, picture: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
-        // Portable graymap: the head in text, then the pixels.
-        let head = format!("P5 {} {} 255\n", picture.width, picture.height);
-        let table = self.run([head.as_bytes(), &picture.pixels].concat())?;
-        Ok(lines(&table))
+        Ok(lines(&self.run(to_png(picture).map_err(|_| OcrError::Failed)?)?))
     }
+}
+
+/// The engine reads its standard input one byte at a time, which takes far longer than compressing the image.
+fn to_png(image: &Gray) -> Result<Vec<u8>, png::EncodingError> {
+    let mut bytes = Vec::new();
+    let mut encoder = png::Encoder::new(&mut bytes, image.width, image.height);
+    encoder.set_color(png::ColorType::Grayscale);
+    encoder.set_compression(png::Compression::Fastest);
+    let mut writer = encoder.write_header()?;
+    writer.write_image_data(&image.pixels)?;
+    writer.finish()?;
+    Ok(bytes)
 }
 
 /// English first, then what else is installed, joined as the engine wants it.

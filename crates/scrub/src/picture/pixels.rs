@@ -3,7 +3,9 @@
 use std::io::Cursor;
 
 use image::metadata::Orientation;
-use image::{AnimationDecoder as _, DynamicImage, GrayImage, ImageDecoder, ImageFormat, Limits};
+use image::{
+    AnimationDecoder as _, DynamicImage, GrayImage, ImageDecoder, ImageFormat, Limits, RgbImage,
+};
 
 use super::resample::{Filter, resample};
 use super::{gif, png, riff};
@@ -129,7 +131,7 @@ fn is_small(decoder: &impl ImageDecoder) -> bool {
 /// The picture on white paper, without colour.
 pub(crate) fn on_paper(picture: &DynamicImage) -> GrayImage {
     if !picture.color().has_alpha() {
-        return picture.to_luma8();
+        return picture.as_rgb8().and_then(gray_by_runs).unwrap_or_else(|| picture.to_luma8());
     }
     let with_alpha = picture.to_luma_alpha8();
     let (width, height) = with_alpha.dimensions();
@@ -140,6 +142,23 @@ pub(crate) fn on_paper(picture: &DynamicImage) -> GrayImage {
     };
     let pixels = with_alpha.as_raw().chunks_exact(2).map(blend).collect();
     GrayImage::from_raw(width, height, pixels).unwrap_or_default()
+}
+
+/// As `to_luma8`, which is slow, but once for each run of equal pixels. `None` if the runs are short, as in a photograph.
+fn gray_by_runs(image: &RgbImage) -> Option<GrayImage> {
+    const RUN_PIXELS_MIN: usize = 4;
+    let pixels = image.as_raw().as_chunks::<3>().0;
+    let runs = || pixels.chunk_by(|one, next| one == next);
+    let limit = pixels.len() / RUN_PIXELS_MIN;
+    let colors = Vec::from_iter(runs().map(|run| run[0]).take(limit));
+    let count = u32::try_from(colors.len()).ok().filter(|_| colors.len() < limit)?;
+    let mut colors = RgbImage::from_raw(count, 1, colors.into_flattened())?;
+    colors.set_color_space(image.color_space()).ok()?;
+    let mut grays = Vec::with_capacity(pixels.len());
+    for (run, gray) in runs().zip(DynamicImage::from(colors).to_luma8().into_raw()) {
+        grays.resize(grays.len() + run.len(), gray);
+    }
+    GrayImage::from_raw(image.width(), image.height(), grays)
 }
 
 /// The picture as if nothing were transparent, if pixels that are fully so hold a picture.
@@ -227,6 +246,17 @@ fn distance(one: &GrayImage, other: &GrayImage) -> u64 {
 mod tests {
     use super::*;
     use image::{Rgba, RgbaImage};
+
+    #[test]
+    fn converting_runs_gives_the_same_grays() {
+        for length in [1, 5, 100] {
+            let color = |at: u32| [at * 7, at * 31, at * 101].map(|it| it as u8).into();
+            let image = RgbImage::from_fn(64, 48, |x, y| color((y * 64 + x) / length));
+            assert_eq!(gray_by_runs(&image).is_some(), length > 1);
+            let image = DynamicImage::from(image);
+            assert_eq!(on_paper(&image), image.to_luma8());
+        }
+    }
 
     fn picture(alpha: u8) -> DynamicImage {
         let stripes = |x: u32, y: u32| if (x / 4 + y / 4).is_multiple_of(2) { 0 } else { 255 };

@@ -7,6 +7,9 @@ use image::GrayImage;
 
 use crate::ocr::Gray;
 
+/// Columns that are compared with the row above at once.
+const STRIP_COLUMNS: usize = 32;
+
 #[derive(Clone, Copy)]
 pub(super) enum Filter {
     Triangle,
@@ -53,6 +56,7 @@ pub(super) fn resample(image: &GrayImage, (width, height): (u32, u32), filter: F
     let mut pixels = Vec::with_capacity(width as usize * height as usize);
     let old_width = image.width() as usize;
     let (columns, mut mixed) = (taps(image.width(), width, filter), vec![0.0; old_width]);
+    let mut previous = mixed.clone();
     for (first, weights) in taps(image.height(), height, filter) {
         mixed.fill(0.0);
         let rows = image.as_raw()[first * old_width..].chunks_exact(old_width.max(1));
@@ -61,11 +65,23 @@ pub(super) fn resample(image: &GrayImage, (width, height): (u32, u32), filter: F
                 *sum += f32::from(*gray) * weight;
             }
         }
-        pixels.extend(columns.iter().map(|(first, weights)| {
-            let gray: f32 = mixed[*first..].iter().zip(weights).map(|(a, b)| a * b).sum();
-            // The cast also limits it to black and white.
-            (f64::from(gray) + 0.5) as u8
-        }));
+        for strip in columns.chunks(STRIP_COLUMNS) {
+            let (first, (last, weights)) = (strip[0].0, &strip[strip.len() - 1]);
+            let (source, done) = (first..last + weights.len(), pixels.len());
+            // Most of a document is background, which repeats the row above.
+            if let Some(above) = done.checked_sub(width as usize)
+                && mixed[source.clone()] == previous[source]
+            {
+                pixels.extend_from_within(above..above + strip.len());
+                continue;
+            }
+            pixels.extend(strip.iter().map(|(first, weights)| {
+                let gray: f32 = mixed[*first..].iter().zip(weights).map(|(a, b)| a * b).sum();
+                // The cast also limits it to black and white.
+                (f64::from(gray) + 0.5) as u8
+            }));
+        }
+        std::mem::swap(&mut mixed, &mut previous);
     }
     Gray { width, height, pixels }
 }
@@ -79,8 +95,9 @@ mod tests {
     #[test]
     fn the_pixels_are_those_of_the_image_crate() {
         let noise = |x: u32, y: u32| [((x * 7919 + y * 104_729) % 511).min(255) as u8].into();
-        for (width, height) in [(2, 2), (64, 48), (101, 37)] {
-            let image = GrayImage::from_fn(width, height, noise);
+        for (width, height, block) in [(2, 2, 1), (64, 48, 1), (101, 37, 1), (201, 90, 17)] {
+            let image =
+                GrayImage::from_fn(width, height, |x, y| noise(x / block, (y + x / 50) / block));
             for (size, filter, theirs) in [
                 ((width * 2, height * 2), Filter::CatmullRom, FilterType::CatmullRom),
                 ((width / 2, height / 2), Filter::Triangle, FilterType::Triangle),

@@ -6,6 +6,8 @@ mod names;
 mod notice;
 mod pattern;
 
+use std::sync::Arc;
+
 use aho_corasick::AhoCorasick;
 use rayon::prelude::*;
 use sha2::{Digest as _, Sha256};
@@ -74,12 +76,12 @@ pub(crate) struct Wording {
     pub(crate) what: String,
 }
 
-/// A checked set of rules.
+/// A checked set of rules. Clones share it.
 #[derive(Clone, Debug)]
 pub struct RuleSet {
-    pub(crate) rules: Vec<Rule>,
-    pub(crate) detector: crate::detect::pattern::Detector,
-    wordings: Vec<Wording>,
+    pub(crate) rules: Arc<[Rule]>,
+    pub(crate) detector: Arc<crate::detect::pattern::Detector>,
+    wordings: Arc<[Wording]>,
     digest: [u8; 32],
 }
 
@@ -118,9 +120,9 @@ impl RuleSet {
             loaded.add(path, content, is_trusted)?;
         }
         let file::Loaded { rules, wordings, samples, lexicon } = loaded;
-        let wordings = notice::complete(wordings)?;
-        let detector = crate::detect::pattern::Detector::new(&rules, lexicon);
-        Ok((Self { rules, detector, wordings, digest: digest(&sorted) }, samples))
+        let wordings = notice::complete(wordings)?.into();
+        let detector = crate::detect::pattern::Detector::new(&rules, lexicon).into();
+        Ok((Self { rules: rules.into(), detector, wordings, digest: digest(&sorted) }, samples))
     }
 
     /// SHA-256 over [`RULES_TAG`] and, for each file in the byte order of the paths, path and

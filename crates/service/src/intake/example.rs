@@ -3,7 +3,7 @@
 //! Edits are scattered over a copy, whereas two texts with a common template or license each have whole passages of
 //! their own. So boilerplate is what an example shares with files that differ from it by such passages.
 
-use std::collections::{HashMap, HashSet};
+use foldhash::{HashMap, HashMapExt as _, HashSet, HashSetExt as _};
 
 use super::sketch::{STORED, Sketch, hash_of, position};
 

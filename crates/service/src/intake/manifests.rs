@@ -9,7 +9,7 @@ use attestry_proof::{
     payload::Payload,
 };
 use attestry_store::ledger::{KeyRecord, ManifestRecord};
-use attestry_vault::VaultError;
+use attestry_vault::{FileStream, VaultError};
 use tokio::sync::OwnedSemaphorePermit;
 use uuid::Uuid;
 
@@ -21,6 +21,8 @@ use crate::{
 
 /// Digests asked about in one question to the file tables.
 const DIGESTS_PER_QUESTION: usize = 8192;
+/// Parsing a list of this size costs less than handing it to another thread.
+const INLINE_BYTES_MAX: u64 = 8 << 10;
 /// Bytes of the lists of a submission that are read without a turn.
 const SHORT_LISTS_BYTES_MAX: u64 = 4 << 20;
 /// MiB of long lists in memory for packs and releases on their way. These last as long as their readers like, so they
@@ -172,8 +174,15 @@ impl IntakeService {
         submission: Uuid,
         openings: Hash,
     ) -> Result<ListInTurn, ServiceError> {
-        let stored = self.kernel.vault.file_record(submission, openings).await?;
-        let turn = self.lists.at(stored.map_or(0, |stored| stored.size)).await?;
+        let file = self.kernel.vault.open_file(submission, openings, None).await?;
+        if file.size <= SHORT_LISTS_BYTES_MAX {
+            return Ok(ListInTurn {
+                list: parse_openings(file, ()).await?,
+                _turn: ListsTurn::default(),
+            });
+        }
+        let turn = self.lists.at(file.size).await?;
+        // It may have been erased during the wait.
         let list = self.read_manifest(submission, openings, turn.clone()).await?;
         Ok(ListInTurn { list, _turn: turn })
     }
@@ -194,21 +203,7 @@ impl IntakeService {
         openings: Hash,
         kept: impl Send + 'static,
     ) -> Result<Manifest, ServiceError> {
-        let file = self.kernel.vault.open_file(submission, openings, None).await?;
-        if file.size > MAX_OPENINGS_BYTES as u64 {
-            let (found, limit) = (file.size, MAX_OPENINGS_BYTES as u64);
-            return Err(ServiceError::TooLarge { what: "the openings file", found, limit });
-        }
-        let bytes = file.into_bytes().await.map_err(VaultError::from)?;
-        let parsed = tokio::task::spawn_blocking(move || {
-            let _kept = kept;
-            Manifest::parse_openings(&bytes)
-        });
-        match parsed.await {
-            Ok(Ok(manifest)) => Ok(manifest),
-            Ok(Err(error)) => Err(ServiceError::Openings { reason: error.to_string() }),
-            Err(error) => Err(ServiceError::Openings { reason: error.to_string() }),
-        }
+        parse_openings(self.kernel.vault.open_file(submission, openings, None).await?, kept).await
     }
 
     async fn require_files(
@@ -252,6 +247,29 @@ impl IntakeService {
             && stored.bytes == stated.total_size;
         if same { Ok(()) } else { Err(ServiceError::ManifestDiffers { commitment }) }
     }
+}
+
+/// Drops `kept` with the file's bytes, even if the caller stops waiting.
+async fn parse_openings(
+    file: FileStream,
+    kept: impl Send + 'static,
+) -> Result<Manifest, ServiceError> {
+    let (found, limit) = (file.size, MAX_OPENINGS_BYTES as u64);
+    if found > limit {
+        return Err(ServiceError::TooLarge { what: "the openings file", found, limit });
+    }
+    let bytes = file.into_bytes().await.map_err(VaultError::from)?;
+    let parse = move || {
+        let _kept = kept;
+        Manifest::parse_openings(&bytes).map_err(|error| error.to_string())
+    };
+    let parsed = match found <= INLINE_BYTES_MAX {
+        true => parse(),
+        false => {
+            tokio::task::spawn_blocking(parse).await.unwrap_or_else(|error| Err(error.to_string()))
+        }
+    };
+    parsed.map_err(|reason| ServiceError::Openings { reason })
 }
 
 #[cfg(test)]

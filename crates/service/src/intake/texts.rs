@@ -1,14 +1,12 @@
 //! Reads the text in files for the index.
 
-use std::{
-    collections::{BTreeMap, HashSet},
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use attestry_proof::hash::Hash;
 use attestry_scrub::{Scanner, Transcript};
 use attestry_store::legal::search::{FileSketch, Term, TextTerms, Texts};
 use attestry_vault::{KeysError, VaultError};
+use foldhash::{HashSet, HashSetExt as _};
 use uuid::Uuid;
 
 use super::{

@@ -18,6 +18,9 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 /// to 64.
 const STATEMENTS_KEPT: usize = 512;
 
+/// Rows that a connection's thread reads ahead. When they are not taken, it waits, and a busy runtime takes them late.
+const ROWS_AHEAD: usize = 4096;
+
 /// How often it is tried to empty the write-ahead log while others read.
 const SETTLE_TRIES: u32 = 50;
 const SETTLE_PAUSE: Duration = Duration::from_millis(100);
@@ -67,6 +70,7 @@ async fn open_with(
         .busy_timeout(BUSY_TIMEOUT)
         .foreign_keys(true)
         .statement_cache_capacity(STATEMENTS_KEPT)
+        .row_buffer_size(ROWS_AHEAD)
         .pragma("temp_store", "memory")
         .pragma("wal_autocheckpoint", checkpoint::PAGES_MAX.to_string());
     let is_writer = !matches!(role, PoolRole::Readers { .. });

@@ -102,7 +102,7 @@ impl Judge<'_> {
     pub(super) fn judge(
         &self,
         member: &Member,
-        statements: &[Vec<u8>],
+        statements: &[facts::Attested<'_>],
         is_strict: bool,
         tally: &Tally,
     ) -> u64 {
@@ -154,7 +154,7 @@ impl Judge<'_> {
     /// The verdicts on the statements whose facts verify, and the weakest basis among them.
     fn verdicts(
         &self,
-        statements: &[Vec<u8>],
+        statements: &[facts::Attested<'_>],
         is_strict: bool,
     ) -> (Vec<StatementVerdict>, Option<Basis>) {
         let mut joint_verifier = JointVerifier::default();

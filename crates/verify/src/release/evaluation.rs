@@ -13,10 +13,11 @@ use attestry_proof::payload::codes::ListedOccupation;
 use attestry_proof::payload::effort::OccupationCode;
 use attestry_proof::payload::status::SubmissionStatus;
 use attestry_proof::payload::withdrawal::Purpose;
-use attestry_proof::release::{Facts, MemberOpenings, SignedFacts};
+use attestry_proof::release::{Facts, MemberOpenings};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use super::facts::Attested;
 use super::prompt::Request;
 use super::{STATEMENTS, lines, place_in, place_of};
 
@@ -137,12 +138,12 @@ impl Stated {
     /// The facts of an attestation, and the submission that it is about.
     #[must_use]
     pub fn facts_in(statement: &[u8]) -> Option<(Uuid, Facts)> {
-        Self::facts_knowing(statement, None)
+        Self::facts_knowing(&Attested::new(statement), None)
     }
 
     /// The same, without decoding an attached key that `verifier` has decoded before.
     pub(super) fn facts_knowing(
-        statement: &[u8],
+        Attested { statement, attached }: &Attested<'_>,
         verifier: Option<&crate::verifier::Verifier>,
     ) -> Option<(Uuid, Facts)> {
         let (signed, attachments) =
@@ -154,7 +155,7 @@ impl Stated {
             Some(bytes) => {
                 Facts::of(&Payload::parse(&bytes, header.content_type.is_sealed()).ok()?)?
             }
-            None => SignedFacts::attached_to(statement).ok()??.facts,
+            None => attached.as_ref()?.facts.as_ref()?.facts.clone(),
         };
         Some((submission, facts))
     }

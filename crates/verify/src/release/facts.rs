@@ -47,19 +47,32 @@ impl BasisCounts {
     }
 }
 
+/// A contractor's statement with its attachments parsed, for both the check of its task and its own.
+pub(super) struct Attested<'a> {
+    pub(super) statement: &'a [u8],
+    /// `None` if they are malformed.
+    pub(super) attached: Option<FactsAttachments>,
+}
+
+impl<'a> Attested<'a> {
+    pub(super) fn new(statement: &'a [u8]) -> Self {
+        Self { statement, attached: FactsAttachments::of(statement).ok() }
+    }
+}
+
 /// Verifies a statement of a release, with the attached facts in place of a missing payload. `None` if those are malformed or a
 /// signature over them does not verify.
 ///
 /// A joint signature covers both the entry and its facts. Unless `is_strict`, it is therefore the only one that is checked.
 pub(super) fn verify_with_facts(
     verifier: &Verifier,
-    statement: &[u8],
+    Attested { statement, attached }: &Attested<'_>,
     is_strict: bool,
     joint_verifier: &mut JointVerifier,
 ) -> Option<(StatementVerdict, Basis)> {
-    let (attached, mut is_jointly_signed) = (FactsAttachments::of(statement), false);
+    let mut is_jointly_signed = false;
     let mut verdict = verifier.verify_endorsed(statement, &mut |key, leaf| {
-        if let Ok(FactsAttachments { facts: Some(signed), joint: Some(joint) }) = &attached {
+        if let Some(FactsAttachments { facts: Some(signed), joint: Some(joint) }) = attached {
             is_jointly_signed = joint_verifier.verifies(joint, key, leaf, &signed.facts);
         }
         is_jointly_signed && !is_strict
@@ -68,7 +81,7 @@ pub(super) fn verify_with_facts(
         return Some((verdict, Basis::Contractor));
     };
     // Without payload and facts it attests nothing, which is found later.
-    let FactsAttachments { facts: Some(signed), joint } = attached.ok()? else {
+    let FactsAttachments { facts: Some(signed), joint } = attached.as_ref()? else {
         return Some((verdict, Basis::Contractor));
     };
     let is_by_contractor = is_jointly_signed || signed.by_contractor.is_some();
@@ -87,7 +100,7 @@ pub(super) fn verify_with_facts(
         verify(verifier.key_of(&described.header.issuer, statement)?, signature)?;
     }
     verdict.kind_by_facts = Some(signed.facts.kind());
-    verdict.event = match signed.facts {
+    verdict.event = match signed.facts.clone() {
         Facts::Manifest(manifest) => Some(Event::Manifest(manifest)),
         Facts::OwnWork { consent, manifests } => Some(Event::Consented(consent, manifests)),
         _ => None,

@@ -177,6 +177,10 @@ pub(super) fn content(
         return Err(FileFault::Size { found, required });
     }
     let (digest, length) = hash(&mut file, required, buffer).map_err(FileFault::Unreadable)?;
+    // One read saw the whole file with the right content, so there was no time for it to change.
+    if required < buffer.len() as u64 && digest == record.sha256 && length == required {
+        return Ok(length);
+    }
     let after = file.metadata().map_err(FileFault::Unreadable)?;
     if length != required || stamp(&before) != stamp(&after) {
         return Err(FileFault::Unsteady);

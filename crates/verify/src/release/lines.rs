@@ -14,16 +14,23 @@ pub(super) const SIGN1: u8 = 0xd2;
 
 /// Opens an ordinary file: whoever opens a named pipe waits until somebody writes to it.
 pub(super) fn open(path: &Path) -> io::Result<BufReader<File>> {
-    match fs::metadata(path)?.is_file() {
-        true => Ok(BufReader::with_capacity(BUFFER_BYTES, File::open(path)?)),
+    Ok(BufReader::with_capacity(BUFFER_BYTES, open_unbuffered(path)?.0))
+}
+
+/// Also returns the file's size.
+fn open_unbuffered(path: &Path) -> io::Result<(File, u64)> {
+    let metadata = fs::metadata(path)?;
+    match metadata.is_file() {
+        true => Ok((File::open(path)?, metadata.len())),
         false => Err(io::Error::new(io::ErrorKind::InvalidInput, "not a regular file")),
     }
 }
 
 /// Reads an ordinary file and one byte more than it may have, for its parser to refuse.
 pub(super) fn read_up_to(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    open(path)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
+    let (file, size) = open_unbuffered(path)?;
+    let mut bytes = Vec::with_capacity(size.min(limit as u64) as usize + 1);
+    file.take(limit as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 

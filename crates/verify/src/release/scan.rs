@@ -18,6 +18,7 @@ use uuid::Uuid;
 use super::SUBMISSIONS;
 use super::attested::Judge;
 use super::cache::{self, Memory};
+use super::facts::Attested;
 use super::files::{self, Buffer};
 use super::finding::{FileFault, ReleaseFault};
 use super::handling::Handling;
@@ -184,7 +185,7 @@ impl Scan<'_> {
                 for (found, is_read) in members {
                     let _files = match is_read {
                         true => self.member(&found, queue, buffer),
-                        false => self.lists(&found, false),
+                        false => self.lists(&found, &attested(&found), false),
                     };
                     self.progress.member();
                 }
@@ -206,8 +207,13 @@ impl Scan<'_> {
     }
 
     /// Whether lists and published words allow a member; answers with its files.
-    fn lists(&self, found: &Found, are_files_read: bool) -> Option<Arc<MemberOpenings>> {
-        let Found { member, openings, statements, task } = found;
+    fn lists(
+        &self,
+        found: &Found,
+        statements: &[Attested<'_>],
+        are_files_read: bool,
+    ) -> Option<Arc<MemberOpenings>> {
+        let Found { member, openings, task, .. } = found;
         let submission = member.submission;
         let openings = MemberOpenings::parse_line(openings).and_then(|openings| {
             openings.check(member)?;
@@ -221,7 +227,7 @@ impl Scan<'_> {
                 return None;
             }
         };
-        let statements = self.judge.is_some().then_some(&statements[..]);
+        let statements = self.judge.is_some().then_some(statements);
         let verifier = self.judge.as_ref().map(|judge| judge.verifier);
         if task
             .as_ref()
@@ -242,8 +248,8 @@ impl Scan<'_> {
         queue: &Queue<Job>,
         buffer: &mut [u8],
     ) -> Option<Arc<MemberOpenings>> {
-        let openings = self.lists(found, true)?;
-        let Found { member, statements, .. } = found;
+        let (member, statements) = (&found.member, &attested(found));
+        let openings = self.lists(found, statements, true)?;
         let submission = member.submission;
         self.tally.members.fetch_add(1, Ordering::Relaxed);
         if let Some(judge) = &self.judge {
@@ -352,6 +358,10 @@ impl Scan<'_> {
         let path = format!("{SUBMISSIONS}/{submission}/{role}/{name}");
         self.tally.fault(ReleaseFault::File { path, fault });
     }
+}
+
+pub(super) fn attested(found: &Found) -> Vec<Attested<'_>> {
+    found.statements.iter().map(|statement| Attested::new(statement)).collect()
 }
 
 /// Files in a row that one thread reads: not many, and not much unless one alone is.

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::evaluation::{EvaluationSet, Stated, TaskRow, has_front_matter};
+use super::facts::Attested;
 use super::finding::{FileFault, ReleaseFault};
 use super::lists::submission_of;
 use super::pairs::effort;
@@ -130,7 +131,7 @@ impl TaskLine {
     pub(super) fn fits(
         &self,
         member: &MemberOpenings,
-        statements: Option<&[Vec<u8>]>,
+        statements: Option<&[Attested<'_>]>,
         verifier: Option<&Verifier>,
         are_files_read: bool,
     ) -> bool {
@@ -169,10 +170,10 @@ pub(super) fn check_front_matter(directory: &Path, tally: &Tally) {
 }
 
 /// [`TaskLine::fits`] for a line of version 0.1.0.
-fn fits_short(line: &[u8], member: &MemberOpenings, statements: Option<&[Vec<u8>]>) -> bool {
+fn fits_short(line: &[u8], member: &MemberOpenings, statements: Option<&[Attested<'_>]>) -> bool {
     let task = match statements {
         Some(statements) => {
-            let stated = statements.iter().rev().find_map(|statement| effort(statement));
+            let stated = statements.iter().rev().find_map(|it| effort(it.statement));
             let stated = stated.as_ref();
             Task::new(member, stated.map(|(work, took)| (work.code.as_str(), took.minutes)))
         }

@@ -75,7 +75,12 @@ impl Pairs {
             tally.fault(fault);
         }
         if let Some(judge) = self.scan(&tally).judge {
-            judge.judge(&found.member, &found.statements, self.handling.is_strict, &tally);
+            judge.judge(
+                &found.member,
+                &crate::release::scan::attested(found),
+                self.handling.is_strict,
+                &tally,
+            );
         }
         let (mut against, id) = (findings(tally), Some(submission.to_string()));
         against.retain(|finding| finding.submission == id);
