@@ -1,8 +1,8 @@
 //! Gives the program the same SQLite however it is installed.
 //!
 //! In a checkout, `.cargo/config.toml` passes our settings to `libsqlite3-sys`. `cargo install --git` and registry installs do not
-//! read that file, so this script compiles the same source with the same settings. The linker takes an object file before an
-//! archive, and then needs nothing from the dependency's copy. Programs that use this crate as a library are not affected.
+//! read that file, so this script compiles the same source with the same settings. The linker takes this copy first, and then
+//! needs nothing from the dependency's. Programs that use this crate as a library are not affected.
 
 use std::{env, path::Path};
 
@@ -17,7 +17,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-env-changed={FLAGS_VARIABLE}");
     // With a system's SQLite, there is no source.
     let Some(source) = env::var_os("DEP_SQLITE3_INCLUDE") else { return Ok(()) };
-    if env::var_os(FLAGS_VARIABLE).is_some() || env::var_os("CARGO_CFG_UNIX").is_none() {
+    let is_dependency = option_env!("CARGO_PRIMARY_PACKAGE").is_none();
+    if is_dependency
+        || env::var_os(FLAGS_VARIABLE).is_some()
+        || env::var_os("CARGO_CFG_UNIX").is_none()
+    {
         return Ok(());
     }
     let setting =
@@ -32,8 +36,5 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     if env::var("PROFILE")? == "release" {
         build.opt_level(2);
     }
-    for object in build.try_compile_intermediates()? {
-        println!("cargo::rustc-link-arg-bins={}", object.display());
-    }
-    Ok(())
+    Ok(build.link_lib_modifier("+whole-archive").try_compile("attestry_sqlite3")?)
 }

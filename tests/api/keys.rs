@@ -172,6 +172,7 @@ async fn a_key_is_ended_by_its_owner_or_an_administrator() {
     let call = server.get("/api/v1/submissions").by(&owner);
     let problem = call.send().await.refused(UNAUTHENTICATED);
     assert!(problem["detail"].as_str().unwrap().contains("revoked"), "{problem}");
+    assert_eq!(problem["cause"], json!({ "code": "key-revoked", "entry": size.0 }));
     revoke(&server, &owner, &owner, "lost").await.refused(UNAUTHENTICATED);
     revoke(&server, &server.admin, &owner, "lost").await.refused(REVOKED);
     let code = server.invite(&["contractor"]).await;

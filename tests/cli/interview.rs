@@ -121,3 +121,31 @@ fn nothing_is_signed_with_the_client_s_name_a_missing_answer_or_an_unknown_code(
     }
     assert_eq!(scene.entries(), entries);
 }
+
+#[test]
+fn a_resumed_interview_refuses_other_reasons() {
+    let scene = Scene::new();
+    fs::write(
+        scene.path("typed"),
+        format!("Memo|1|2|Zentrava|{PROFILE}|{EMPLOYER}|{WORK}|").replace('|', "\n"),
+    )
+    .unwrap();
+    let [request, work, out] = ["request", "work", "out"].map(|it| scene.at(it));
+    let submit = |reason: &str| {
+        let mut command = program(&[
+            "submit",
+            "--server",
+            &scene.url(),
+            "--key",
+            &scene.key("me"),
+            "--out",
+            &out,
+        ]);
+        command.args(["--request", &request, "--deliverable", &work, "--unread-because", reason]);
+        command.stdin(fs::File::open(scene.path("typed")).unwrap());
+        finish(command)
+    };
+    submit("It is noise.").exits(DONE);
+    submit("It is a drawing.").exits(USAGE).says("the acceptance of finding");
+    submit("It is noise.").exits(DONE);
+}

@@ -13,6 +13,7 @@ use attestry_api::{
     problem::Problem,
     token::{Claims, TOKEN_LIFETIME_S_MAX, TOKEN_TYPE},
 };
+use attestry_platform::cause::Cause;
 use attestry_proof::{
     hash::Hash,
     key::{PublicKey, Thumbprint},
@@ -233,9 +234,10 @@ async fn authenticate(app: &AppState, parts: &Parts) -> Result<Caller, Problem> 
 async fn by_token(app: &AppState, parts: &Parts) -> Result<(Arc<KeyRecord>, Claims), Problem> {
     let (token, kid) = token(&parts.headers)?;
     let key = app.service.valid_key(kid).await.map_err(|error| match error {
-        ServiceError::UnknownKey { .. } | ServiceError::RevokedKey { .. } => {
-            unauthenticated(error.to_string())
+        ServiceError::RevokedKey { at, .. } => {
+            unauthenticated(error.to_string()).because(Cause::KeyRevoked { entry: at.0 })
         }
+        ServiceError::UnknownKey { .. } => unauthenticated(error.to_string()),
         other => other.into(),
     })?;
     let claims = verify(app, token, &key.key, (&parts.method, &parts.uri))?;

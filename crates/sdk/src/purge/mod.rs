@@ -152,6 +152,7 @@ async fn delete_and_confirm(
     staging.require_none_beside(&deleted)?;
     if let Some(leftovers) = request.leftovers.as_ref().filter(|_| !deleted.is_empty()) {
         progress.check()?;
+        staging.require_removable_marker()?;
         let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
         for body in leftovers.confirmations(client, &folder, &deleted, is_unsigned).await? {
             let logged = request.signing.sign(client, body).await?;

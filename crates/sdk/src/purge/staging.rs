@@ -133,6 +133,19 @@ impl Staging {
         fs::symlink_metadata(&self.unsigned).is_ok_and(|it| it.is_file() && it.len() == 0)
     }
 
+    /// Refuses if the marker could not be removed after signing, since every later run would then sign again.
+    pub(super) fn require_removable_marker(&self) -> Result<(), Failure> {
+        let Some(parent) = self.unsigned.parent().filter(|_| self.is_unsigned()) else {
+            return Ok(());
+        };
+        tempfile::tempfile_in(parent).map(drop).map_err(|error| {
+            Failure::usage(format!(
+                "{} must be writable, so nothing was signed: {error}",
+                parent.display()
+            ))
+        })
+    }
+
     /// Removes the marker after signing.
     pub(super) fn signed(&self) -> Result<(), Failure> {
         match self.is_unsigned() {

@@ -242,7 +242,11 @@ impl Prepared {
         let record: Record =
             serde_json::from_slice(&bytes).map_err(|error| unusable(error.to_string()))?;
         if record.issuer != issuer.to_string() {
-            return Err(unusable("it was signed by another key".into()));
+            let (out, id) = (out.display(), record.submission);
+            return Err(Failure::usage(format!(
+                "{out} contains submission {id}, which another key signed. If that was your earlier key, check with \
+                 `attestry status {id}` whether it is in the log, and use --amend {id} to change it. Either way, use another --out"
+            )));
         }
         if record.origin != origin {
             return Err(unusable(format!(

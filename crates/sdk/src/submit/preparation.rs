@@ -101,9 +101,9 @@ impl<'a> Preparation<'a> {
         let resumed = Resumed::read(self.client, self, &signed).await?;
         resumed.require_unchanged(&manifests, &sides)?;
         resumed.require_current()?;
-        if self.answers.is_some() {
-            resumed.require_accepted(&self.scan(None)?.accepted)?;
-        }
+        // An interview also scanned for the name of the employer or client.
+        let party = resumed.party().filter(|_| self.answers.is_none());
+        resumed.require_accepted(&self.scan(party.as_deref())?.accepted)?;
         self.progress.emit(Event::Resumed(signed.id));
         signed.sources.extend(sides.into_iter().flat_map(|side| side.sources));
         Ok(Some(signed))

@@ -7,7 +7,7 @@ use attestry_api::intake::submissions::CustodyInfo;
 use attestry_client::{Client, failure::Failure};
 use attestry_drafting::{
     envelopes::texts_named,
-    interview::{Context, earlier::answers_of},
+    interview::{Context, earlier::answers_of, recall::replies_of},
 };
 use attestry_platform::entropy::{OsEntropy, random_bytes};
 use attestry_policy::clauses::ClauseCatalogue;
@@ -58,6 +58,12 @@ impl<'a> Resumed<'a> {
             changes.extend(files(signed, &now.manifest));
         }
         self.refuse(&changes)
+    }
+
+    /// The employer or client that the statements name.
+    pub(super) fn party(&self) -> Option<String> {
+        Some(replies_of(&self.payloads).get("party-name").to_owned())
+            .filter(|name| !name.is_empty())
     }
 
     /// Refuses if other findings are accepted now, or for other reasons.
