@@ -16,7 +16,7 @@ use attestry_sdk::{
     scan::files::sha256_of,
     sync::follow::{follow_log, read_state, save_state},
 };
-use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, prove};
+use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, is_litter, prove};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -30,8 +30,8 @@ use super::{
 /// Which files, and where to look.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Files to look up by their content. Their names do not matter.
-    #[arg(required = true, value_name = "FILE")]
+    /// Files, or folders of files, to look up by their content. Their names do not matter.
+    #[arg(required = true, value_name = "PATH")]
     files: Vec<PathBuf>,
     /// A downloaded release, or a directory of releases. Can be repeated.
     #[arg(long = "in", value_name = "DIR", default_value = ".")]
@@ -106,6 +106,7 @@ struct Answer<'a> {
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let Arguments { files, within, proof, state, caller } = arguments;
+    let files = files_in(files)?;
     let hash = |file: &PathBuf| sha256_of(file).map_err(|error| unusable(file, &error));
     let hashes = files.iter().map(hash).collect::<Result<Vec<Hash>, _>>()?;
     let releases = releases_in(within)?;
@@ -128,6 +129,27 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.json(&serde_json::json!({ "size": size, "releases": releases, "files": answers }));
     let is_cleared = answers.iter().all(|answer| answer.status == Status::Cleared);
     Ok(if is_cleared { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// The files themselves, and those in the folders, without desktop litter.
+fn files_in(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
+    let mut files = Vec::new();
+    for path in paths {
+        let (before, entries) =
+            (files.len(), walkdir::WalkDir::new(path).follow_links(true).sort_by_file_name());
+        for entry in
+            entries.into_iter().filter_entry(|it| it.depth() == 0 || !is_litter(it.file_name()))
+        {
+            let entry = entry.map_err(|error| unusable(path, &error))?;
+            if entry.file_type().is_file() || entry.depth() == 0 && !entry.file_type().is_dir() {
+                files.push(entry.into_path());
+            }
+        }
+        if files.len() == before {
+            return Err(unusable(path, &"the folder has no files"));
+        }
+    }
+    Ok(files)
 }
 
 /// The directories themselves if they are releases, else the releases directly in them.

@@ -24,6 +24,9 @@ pub struct Arguments {
     /// State file from `attestry sync`, which is updated. Without it, the whole log is read.
     #[arg(long, value_name = "FILE")]
     state: Option<PathBuf>,
+    /// Folder of evaluation runs to remove the recalled tasks' content from; may be repeated. Scores stay.
+    #[arg(long, value_name = "DIR")]
+    runs: Vec<PathBuf>,
     #[command(flatten)]
     caller: Caller,
     #[command(flatten)]
@@ -53,6 +56,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let Confirmation { copies, backups, derived, signing } = &arguments.confirmation;
     let mut request = Purge::new(&arguments.directory);
     request.state.clone_from(&arguments.state);
+    request.runs.clone_from(&arguments.runs);
     request.signing = signing.options(output)?;
     if let (Some(copies), Some(backups), Some(derived)) =
         (copies.clone(), backups.clone(), derived.clone())
@@ -108,6 +112,9 @@ fn print_purged(purged: &Purged, output: &Output) {
         output.line(format_args!(
             "  {submission}  on legal hold with you as custodian, not deleted: do not use it"
         ));
+    }
+    for path in &purged.run_files {
+        output.line(format_args!("  purged from a run: {}", path.display()));
     }
     output.line("  the rest of the release verifies");
 }

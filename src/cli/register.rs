@@ -12,10 +12,12 @@ use super::output::{Failure, Output};
 /// Prints statements and clause texts. In JSON mode they go to standard error, unless they are `saved` in files that the
 /// result names.
 pub(super) fn show_preview(preview: &Preview<'_>, saved: bool, output: &Output) {
+    let task = preview.task.map(super::submit::task::render).unwrap_or_default();
     if !output.is_json() {
-        output.line(preview.render(|title| output.paint(title, 1)));
+        output.line(preview.render(|title| output.paint(title, 1)) + &task);
     } else if !saved {
-        let _shown = std::io::stderr().lock().write_all(preview.render(str::to_owned).as_bytes());
+        let _shown =
+            std::io::stderr().lock().write_all((preview.render(str::to_owned) + &task).as_bytes());
     }
     if let Some(warning) = preview.warning() {
         output.caution(warning);

@@ -317,3 +317,47 @@ async fn a_program_that_forbids_originals_refuses_drafts_and_their_files() {
     portal.send(upload()).await.status(204);
     portal.prepare("late", OWNER).await;
 }
+
+#[tokio::test]
+async fn a_portal_invites_contractors_and_sends_their_task() {
+    let server = &Scene::new().await.server;
+    server.person(&["reviewer"], "rosa@example.org").await;
+    let portal = Portal::new(server, "acme", &["create", "read", "invite"]).await;
+    let other = Portal::new(server, "other", &["create", "read"]).await;
+    let invite = |email: &str| {
+        server.post("/api/v1/contractors").json(&json!({ "name": "Nia", "email": email }))
+    };
+    other.send(invite("nia@example.org")).await.status(403);
+    portal.send(invite("rosa@example.org")).await.refused(MALFORMED);
+    portal.post(&request("job", "rosa@example.org", b"work")).await.refused(MALFORMED);
+    assert_eq!(
+        portal.send(invite(OWNER)).await.status(200).json(),
+        json!({ "status": "enrolled", "link": null })
+    );
+    let invited = portal.send(invite("nia@example.org")).await.status(201).json();
+    assert_eq!(portal.send(invite("NIA@example.org")).await.status(200).json(), invited);
+
+    let mut body = request("job 1", "nia@example.org", b"work");
+    (body["prompt"], body["occupation"]) = (json!("Write a memo."), json!("Wizard"));
+    portal.post(&body).await.refused(MALFORMED);
+    body["occupation"] = json!("13-2011.00");
+    let draft = portal.post(&body).await.status(201).json();
+    assert_eq!(draft["missing"], json!([Hash::of(b"work").to_hex()]));
+    portal.prepare("job 2", OWNER).await;
+    let filtered = || server.get("/api/v1/drafts?external_id=job%201");
+    let found = portal.send(filtered()).await.status(200).json();
+    assert_eq!((&found["drafts"][0]["id"], &found["drafts"][1]), (&draft["id"], &Value::Null));
+    assert_eq!(other.send(filtered()).await.status(200).json()["drafts"], json!([]));
+
+    let code =
+        |invited: &Value| invited["link"].as_str().unwrap().split_once('#').unwrap().1.to_owned();
+    let (nia, late) = (Member::new(), Member::new());
+    server.enroll(&nia, &code(&invited)).await;
+    let prompt = file_path(draft["id"].as_str().unwrap().parse().unwrap(), b"Write a memo.");
+    assert_eq!(server.get(prompt).by(&nia).send().await.status(200).body, b"Write a memo."[..]);
+
+    let unused = portal.send(invite("late@example.org")).await.status(201).json();
+    server.delete(format!("{ACCOUNTS}/acme")).by(&server.admin).send().await.status(204);
+    let enrollment = json!({ "code": code(&unused), "public_key": late.public_base64() });
+    server.post("/api/v1/keys").json(&enrollment).by(&late).send().await.status(403);
+}

@@ -13,12 +13,12 @@ use crate::cli::{
 const PROMPT: &str = "Please write the memo.";
 
 impl Released {
-    fn tasks(&self) -> Vec<Value> {
+    pub fn tasks(&self) -> Vec<Value> {
         let tasks = fs::read_to_string(self.scene.path("release/tasks.jsonl")).unwrap();
         tasks.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     }
 
-    fn purged(&self) {
+    pub fn purged(&self) {
         self.scene.run("lab", &["purge", &self.scene.at("release")]).exits(DONE);
     }
 
@@ -92,6 +92,9 @@ fn tasks_and_metadata_follow_withdrawals() {
     released.withdraw(gone);
     published(&released.scene, 1);
     assert_eq!(released.export("1.0", "release").0, REFUSED);
+    let skipping =
+        ["release", "export", "pilot", "1.0", &scene.at("release"), "--skip-unavailable"];
+    assert_eq!(scene.run("lab", &skipping).exits(DONE).json()["intact"], true);
     assert_eq!(released.tasks().len(), 1, "loaders skip it before it is purged");
     released.purged();
     let card = read("release/README.md");

@@ -61,6 +61,7 @@ mod submit;
 mod sync;
 mod takedown;
 mod takeover;
+mod tasks;
 mod timestamps;
 mod tls;
 mod trust;

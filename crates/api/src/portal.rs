@@ -8,7 +8,7 @@ use uuid::Uuid;
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ServiceAccountRequest {
-    /// One or more of `create`, `read` and `erase`.
+    /// One or more of `create`, `read`, `erase` and `invite`.
     pub scopes: Vec<String>,
     /// A public https URL that receives the events. Without one, an existing webhook stays.
     #[serde(default)]
@@ -64,6 +64,47 @@ pub struct DraftRequest {
     pub return_url: Option<String>,
     /// 1 to 200 files of 64 MiB in total.
     pub files: Vec<DraftFileInfo>,
+}
+
+/// A draft to create, with its task. While it waits, the same external ID updates it.
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(as = DraftRequest)]
+#[non_exhaustive]
+pub struct TaskDraftRequest {
+    /// Your ID for this work. It outlives an erasure, so it must not hold personal data.
+    pub external_id: String,
+    /// The e-mail address with which the contractor was invited.
+    pub contractor: String,
+    /// A proposed title.
+    pub title: Option<String>,
+    /// The task's instructions as text. They are stored as the prompt file `request.txt`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub prompt: Option<String>,
+    /// A proposed occupation: an O*NET-SOC or ISCO-08 code or title.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub occupation: Option<String>,
+    /// Where the contractor's browser goes after signing.
+    pub return_url: Option<String>,
+    /// With the prompt, 1 to 200 files of 64 MiB in total.
+    pub files: Vec<DraftFileInfo>,
+}
+
+impl From<DraftRequest> for TaskDraftRequest {
+    fn from(
+        DraftRequest { external_id, contractor, title, return_url, files }: DraftRequest,
+    ) -> Self {
+        Self { external_id, contractor, title, return_url, files, ..Self::default() }
+    }
+}
+
+/// Where an invited contractor stands.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct ContractorInfo {
+    /// `invited` or `enrolled`.
+    pub status: String,
+    /// The enrollment link for you to pass on; null if the service e-mails it, or someone else invited them.
+    pub link: Option<String>,
 }
 
 /// A draft.

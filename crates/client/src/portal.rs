@@ -1,6 +1,6 @@
 //! Drafts that a service account prepares.
 
-use attestry_api::portal::{DraftInfo, DraftPage, DraftRequest};
+use attestry_api::portal::{DraftInfo, DraftPage, DraftRequest, TaskDraftRequest};
 use reqwest::{Body, Method, header};
 use uuid::Uuid;
 
@@ -20,6 +20,14 @@ impl Client {
     /// # Errors
     /// A [`Failure`] that says why it was refused.
     pub async fn put_draft(&self, draft: &DraftRequest) -> Result<DraftInfo, Failure> {
+        self.send_json(Method::POST, "/api/v1/drafts", draft).await
+    }
+
+    /// As [`Self::put_draft`], with a prompt or an occupation.
+    ///
+    /// # Errors
+    /// A [`Failure`] that says why it was refused.
+    pub async fn put_task_draft(&self, draft: &TaskDraftRequest) -> Result<DraftInfo, Failure> {
         self.send_json(Method::POST, "/api/v1/drafts", draft).await
     }
 

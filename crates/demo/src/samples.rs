@@ -15,6 +15,8 @@ pub struct Sample {
     pub name: String,
     /// The task request.
     pub request: PathBuf,
+    /// How a result is graded.
+    pub rubric: PathBuf,
     /// The deliverable.
     pub deliverable: PathBuf,
     /// The author's answers.
@@ -46,6 +48,7 @@ fn sample(folder: &Path, name: String) -> Result<Sample, Failure> {
     Ok(Sample {
         name,
         request: root.join("request"),
+        rubric: root.join("rubric.txt"),
         deliverable: root.join("deliverable"),
         answers,
     })

@@ -272,8 +272,9 @@ async fn submit(
         let owner = CONTRACTORS[number % CONTRACTORS.len()];
         let client = client(running, out_dir, owner).await?;
         let out = out_dir.join("submissions").join(&sample.name);
-        let Sample { name, request, deliverable, answers } = sample;
+        let Sample { name, request, rubric, deliverable, answers } = sample;
         let mut submission = Submission::new([request], [deliverable], &out);
+        submission.rubric = vec![rubric];
         submission.unread_because = Some(scan::UNREAD.to_owned());
         let prepared = prepare(&client, &submission, &answers, &quiet, |_| Ok(())).await?;
         let statements = send(&client, &out, &prepared, &quiet).await?.statements;

@@ -18,7 +18,7 @@ from typing import Any, Optional, Union, cast
 
 from . import _native
 from ._client import Client, Refused, ServiceError, scan
-from ._findings import AttestryError, Finding, NotProven, NotVerified, UnusableInput, refusal
+from ._findings import AttestryError, Finding, MembersUnavailable, NotProven, NotVerified, UnusableInput, refusal
 from ._results import Download, Invitation, Purge, Scan, SubmissionStatus, Submitted, Sync, Use
 from ._types import Effort, File, Occupation, Pack, Pair, Release, ReleaseStatement, Statement
 
@@ -30,6 +30,7 @@ __all__ = [
     "File",
     "Finding",
     "Invitation",
+    "MembersUnavailable",
     "NotProven",
     "NotVerified",
     "Occupation",
@@ -156,16 +157,19 @@ class Pairs(Iterator[Pair]):
             read = self._native.read()
             if read is None:
                 raise StopIteration
-            members = json.loads(read)
+            members, tasks = json.loads(read)
             self.findings += [Finding.of_release(it) for it in members["findings"]]
             self._is_cut_short = members["is_cut_short"]
-            self._ready = map(self._placed, members["pairs"])
+            self._ready = map(self._placed, members["pairs"], tasks)
 
-    def _placed(self, pair: Pair) -> Pair:
-        """Files by paths that can be opened."""
+    def _placed(self, pair: Pair, task: dict[str, Any]) -> Pair:
+        """The pair with its task's columns, and with paths that can be opened."""
+        verified = {file["path"] for file in pair["request"] + pair["deliverable"]}
+        for column in ("prompt_files", "reference_files", "deliverable_files", "rubric_files"):
+            task[column] = [os.path.join(self._root, path) for path in task[column] if path in verified]
         for file in pair["request"] + pair["deliverable"]:
             file["path"] = os.path.join(self._root, file["path"])
-        return pair
+        return cast(Pair, {**task, **pair})
 
 
 def _verify(

@@ -84,6 +84,7 @@ class Client:
         answers: _Path,
         out: _Path,
         sign: Literal[True],
+        prompt: _Paths = (),
         reference: _Paths = (),
         rubric: _Paths = (),
         amend: str | None = None,
@@ -95,12 +96,14 @@ class Client:
 
         `sign=True` says that the key's holder agrees to the answers and clauses. `out` receives the statements and
         receipts; the same call with the same `out` resumes. `accept` names a file of findings to keep, and
-        `unread_because` keeps content that could not be scanned.
+        `unread_because` keeps content that could not be scanned. `prompt` names the file with the instructions;
+        without it, a warning says which of several files of `request` was taken.
         """
         _require_signature(sign)
         work = {
             "request": _each(request),
             "deliverable": _each(deliverable),
+            "prompt": _each(prompt),
             "reference": _each(reference),
             "rubric": _each(rubric),
             "answers": answers,
@@ -116,11 +119,16 @@ class Client:
         """Where a submission stands."""
         return cast(SubmissionStatus, self._run(lambda member: member.status(submission)))
 
-    def download(self, program: str, version: str, directory: _Path) -> Download:
-        """Downloads a release and verifies it (consumers). The same call resumes. Raises `NotVerified` if it fails."""
+    def download(self, program: str, version: str, directory: _Path, *, skip_unavailable: bool = False) -> Download:
+        """Downloads a release and verifies it (consumers). The same call resumes. Raises `NotVerified` if it fails.
+
+        If the release is intact but holds suspended or recalled members, that exception is `MembersUnavailable`.
+        With `skip_unavailable`, they are listed in `["unavailable"]` instead; `pairs` and tasks.jsonl leave them out.
+        """
         result = self._run(lambda member: member.download(program, version, directory))
-        if not result["verified"]:
+        if not result["intact" if skip_unavailable else "verified"]:
             raise refusal(result["report"])
+        result["unavailable"] = [it["submission"] for it in result["report"]["releases"][0]["findings"]]
         return cast(Download, result)
 
     def sync(self, state: _Path, *, purpose: Literal["training", "evaluation", "redistribution"] | None = None) -> Sync:
@@ -132,6 +140,7 @@ class Client:
         directory: _Path,
         *,
         state: _Path | None = None,
+        runs: _Paths = (),
         copies: str | None = None,
         backups: str | None = None,
         derived: str | None = None,
@@ -139,9 +148,14 @@ class Client:
         """Deletes recalled submissions from a downloaded release, and keeps suspended ones (consumers).
 
         With `copies`, `backups` and `derived`, it also signs a confirmation of the deletion. Each says what is left
-        elsewhere: `"none"`, `"gone"` or `"WHAT: WHY"`.
+        elsewhere: `"none"`, `"gone"` or `"WHAT: WHY"`. `runs` names folders of evaluation runs to purge too.
         """
-        return cast(Purge, self._run(lambda member: member.purge(directory, state, [copies, backups, derived])))
+        leftovers, folders = [copies, backups, derived], _each(runs)
+        return cast(Purge, self._run(lambda member: member.purge(directory, state, leftovers, folders)))
+
+    def uses(self, run: str) -> list[dict[str, Any]]:
+        """The recorded uses that have this run name (consumers)."""
+        return list(self._run(lambda member: member.uses(run))["uses"])
 
     def record_use(
         self,
@@ -153,13 +167,14 @@ class Client:
         kind: Literal["evaluation", "training"] = "evaluation",
         submissions: Iterable[str] | None = None,
         results: _Path | None = None,
+        out: _Path | None = None,
     ) -> Use:
         """Signs that a run used a release, or only `submissions` of it (consumers). Repeating it records nothing new.
 
-        Only the hash of the file `results` is sent.
+        Only the hash of the file `results` is sent. `out` receives the statement, its payload and its receipt.
         """
         only = None if submissions is None else _each(submissions)
-        usage = {"run": run, "model": model, "kind": kind, "submissions": only, "results": results}
+        usage = {"run": run, "model": model, "kind": kind, "submissions": only, "results": results, "out": out}
         return cast(Use, self._run(lambda member: member.record_use(program, version, usage)))
 
     def _run(self, work: Callable[[_native.Member], str]) -> dict[str, Any]:

@@ -6,6 +6,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, Literal, Optional
 
+_UNAVAILABLE = {"not-cleared", "quarantined", "withdrawn", "erased", "cleared-anew"}
+
 
 @dataclass(frozen=True)
 class Finding:
@@ -23,6 +25,11 @@ class Finding:
     """The file that it is about, if it is about one; in a release, its path in the directory."""
     disposition: Optional[Literal["suspended", "recalled"]] = None
     """For a member that may not be used: `suspended` means preserve your copies, `recalled` means delete them."""
+
+    @property
+    def is_unavailable(self) -> bool:
+        """Whether it is about a member that was suspended or recalled, and not about damage."""
+        return self.code in _UNAVAILABLE and self.submission is not None
 
     @classmethod
     def of_release(cls, found: dict[str, Any]) -> Finding:
@@ -67,9 +74,16 @@ class NotProven(NotVerified):
     """Nothing is wrong, but what is there does not show all that was asked."""
 
 
+class MembersUnavailable(NotVerified):
+    """The release is intact, but holds members that were suspended or recalled. The others may be used."""
+
+
 def refusal(report: dict[str, Any]) -> NotVerified:
     """The exception for a report that is not `verified`."""
     findings = tuple(_findings(report))
+    is_intact = all(it["status"]["proven"] and set(it["finding_counts"]) <= _UNAVAILABLE for it in report["releases"])
+    if findings and is_intact and all(it.is_unavailable for it in findings):
+        return MembersUnavailable(findings, report)
     is_wrong = any(it.verdict == "failed" for it in findings)
     return (NotVerified if is_wrong else NotProven)(findings, report)
 

@@ -84,6 +84,8 @@ class Download(TypedDict):
     submissions: int
     files: int
     bytes: int
+    unavailable: list[str]
+    """The first thousand members that are on disk but must not be used."""
 
 
 class Sync(TypedDict):
@@ -109,6 +111,8 @@ class Purge(TypedDict):
     suspended: list[str]
     held: list[str]
     """Those that were kept because of a legal hold."""
+    run_files: list[str]
+    """The files and folders of evaluation runs that this call deleted or rewrote."""
     confirmed: list[dict[str, Any]]
     """The confirmations that were signed."""
 

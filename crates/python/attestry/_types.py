@@ -23,7 +23,7 @@ class Occupation(TypedDict):
     scheme: Literal["onet-soc", "isco-08"]
     code: str
     title: str
-    """Name of the code's major group. The title that the contractor typed is not released."""
+    """The classification's title. The title that the contractor typed is not released."""
 
 
 class Effort(TypedDict):
@@ -36,13 +36,27 @@ class Effort(TypedDict):
 
 
 class Pair(TypedDict):
-    """What was asked for, and the work that answered it."""
+    """What was asked for, and the work that answered it. From `task_id` on, the keys are columns of tasks.jsonl."""
 
     submission: str
     request: list[File]
     deliverable: list[File]
     occupation: Optional[Occupation]
     effort: Optional[Effort]
+    task_id: str
+    prompt: str
+    prompt_files: list[str]
+    reference_files: list[str]
+    """What an agent may see besides the prompt. `request` also has the rubric."""
+    deliverable_files: list[str]
+    rubric_pretty: Optional[str]
+    rubric_json: Optional[str]
+    rubric_files: list[str]
+    hours: Optional[float]
+    sector: Optional[str]
+    occupation_title: Optional[str]
+    occupation_scheme: Optional[str]
+    permitted_purposes: list[Literal["training", "evaluation", "redistribution"]]
 
 
 class ReleaseStatement(TypedDict):

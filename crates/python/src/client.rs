@@ -134,6 +134,7 @@ pub fn scan(
 struct Work {
     request: Vec<PathBuf>,
     deliverable: Vec<PathBuf>,
+    prompt: Vec<PathBuf>,
     reference: Vec<PathBuf>,
     rubric: Vec<PathBuf>,
     answers: PathBuf,
@@ -153,6 +154,7 @@ struct Usage {
     kind: String,
     submissions: Option<Vec<String>>,
     results: Option<PathBuf>,
+    out: Option<PathBuf>,
 }
 
 /// A service and a key file. Each call connects anew.
@@ -237,6 +239,7 @@ impl Member {
     fn submit(&self, py: Python<'_>, work: Work) -> PyResult<String> {
         self.connected(py, async move |client, progress| {
             let mut submission = Submission::new(work.request, work.deliverable, work.out);
+            submission.prompt = work.prompt;
             submission.reference = work.reference;
             submission.rubric = work.rubric;
             submission.amend = work.amend.as_deref().map(submission_id).transpose()?;
@@ -281,6 +284,7 @@ impl Member {
         directory: PathBuf,
         state: Option<PathBuf>,
         leftovers: [Option<String>; 3],
+        runs: Vec<PathBuf>,
     ) -> PyResult<String> {
         self.connected(py, async move |client, progress| {
             let parse = |text: String| {
@@ -288,7 +292,7 @@ impl Member {
                     .map_err(|reason| Failure::usage(format!("{text:?}: {reason}")))
             };
             let mut request = Purge::new(directory);
-            request.state = state;
+            (request.state, request.runs) = (state, runs);
             request.leftovers = match leftovers.map(|it| it.map(parse)) {
                 [None, None, None] => None,
                 [Some(copies), Some(backups), Some(derived)] => {
@@ -297,6 +301,12 @@ impl Member {
                 _ => return Err(Failure::usage("pass copies, backups and derived together").into()),
             };
             to_value(purge(client, &request, progress).await?)
+        })
+    }
+
+    fn uses(&self, py: Python<'_>, run: String) -> PyResult<String> {
+        self.connected(py, async move |client, progress| {
+            progress.cancellable(async { Ok(json!({ "uses": client.uses(&run).await? })) }).await
         })
     }
 
@@ -315,9 +325,9 @@ impl Member {
                 run.members = named_members(&ids.join("\n"))
                     .map_err(|error| Failure::usage(format!("submissions: {error}")))?;
             }
-            let used =
-                record_use(client, &program, &version, run, &SigningOptions::default(), progress)
-                    .await?;
+            let mut signing = SigningOptions::default();
+            signing.out = usage.out.clone();
+            let used = record_use(client, &program, &version, run, &signing, progress).await?;
             Ok(json!({ "index": used.index(), "is_new": matches!(used, RecordedUse::New(_)) }))
         })
     }

@@ -104,9 +104,9 @@ impl Pairs {
         self.0.ignored()
     }
 
-    /// Some more members, and what is wrong with others; `None` at the end.
+    /// Some more members with what is wrong with others, and their tasks; `None` at the end.
     fn read(&mut self, py: Python<'_>) -> PyResult<Option<String>> {
-        py.detach(|| self.0.read()).as_ref().map(to_json).transpose()
+        py.detach(|| self.0.read_with_tasks()).as_ref().map(to_json).transpose()
     }
 }
 

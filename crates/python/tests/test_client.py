@@ -86,12 +86,22 @@ def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd
     command("release", "create", "main", "--purpose", "evaluation", "--version", "1.0", "--key", "eve.pem")
     exec(download, names)
     assert names["used"] == [submission]
+    pair, row = names["tasks"][0], json.loads(Path("release/tasks.jsonl").read_text())
+    assert (pair["prompt"], pair["occupation"]["title"]) == ("Please write the memo.", row["occupation_title"])
+    assert set(row) <= set(pair) and Path(pair["deliverable_files"][0]).is_file()
     assert example("verify_release", "lab.pem", "main", "1.0", "copy") == "verified: 1 submissions, 2 files\n"
     assert not lab.record_use("main", "1.0", run="eval-17", model="model-x", submissions=submission)["is_new"]
     assert lab.record_use("main", "1.0", run="--eval 18", model="-x")["is_new"]
 
     command("withdraw", submission, "--yes", "--key", "ana.pem")
     wait_until(lambda: lab.sync("log.state")["recalled"] == [submission])
+    with pytest.raises(attestry.MembersUnavailable):
+        lab.download("main", "1.0", "release")
+    assert lab.download("main", "1.0", "release", skip_unavailable=True)["unavailable"] == [submission]
+    Path("copy/submissions/extra.txt").write_text("Not released.")
+    with pytest.raises(attestry.NotVerified) as damaged:
+        lab.download("main", "1.0", "copy", skip_unavailable=True)
+    assert not isinstance(damaged.value, attestry.MembersUnavailable)
     exec(purge, names)
     assert names["purged"]["removed"] == [submission] and len(names["purged"]["confirmed"]) == 1
     assert not Path("release/submissions", submission).exists()

@@ -42,6 +42,8 @@ pub mod ocr;
 pub mod recognize;
 pub mod report;
 pub mod rules;
+#[doc(hidden)]
+pub mod task;
 
 mod block;
 mod detect;

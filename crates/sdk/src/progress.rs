@@ -103,6 +103,16 @@ pub enum Warning {
     LinksRemoved(usize),
     /// The history of this git repository may contain purged files.
     InRepository(PathBuf),
+    /// A run folder has this link, whose target was not purged.
+    LinkNotFollowed(PathBuf),
+    /// This file was taken as the prompt, among several.
+    PromptGuessed(String),
+    /// This file was taken as the rubric, by its name.
+    RubricGuessed(String),
+    /// This file of the prompt or rubric gave no text.
+    NoText(String),
+    /// The task has no prompt.
+    NoPrompt,
 }
 
 impl fmt::Display for Warning {
@@ -134,6 +144,13 @@ impl fmt::Display for Warning {
                      breach your obligations. Nothing has been uploaded yet.",
                 )
             }
+            Self::LinkNotFollowed(path) => write!(f, "{} is a link; its target was not purged", path.display()),
+            Self::PromptGuessed(path) => write!(f, "{path} is taken as the prompt; if that is wrong, name the right file with --prompt"),
+            Self::RubricGuessed(path) => {
+                write!(f, "{path} is taken as the rubric, so an agent will not get it; if that is wrong, name it with --reference")
+            }
+            Self::NoText(path) => write!(f, "no text was read from {path}: it is an image, empty, damaged or too long"),
+            Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(
                 f,
                 "{count} removed files were links, so their content still exists elsewhere"

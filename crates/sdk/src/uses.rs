@@ -8,15 +8,18 @@ use std::path::Path;
 use attestry_api::releases::uses::UseInfo;
 use attestry_client::{Client, failure::Failure};
 use attestry_platform::keys::Signer as _;
-use attestry_proof::payload::{
-    consumer::Use,
-    fields::{Digest, SubmissionId, Timestamp},
+use attestry_proof::{
+    payload::{
+        consumer::Use,
+        fields::{Digest, SubmissionId, Timestamp},
+    },
+    size::LeafIndex,
 };
 
 use crate::{
     Error, Event, Progress,
     scan::files::sha256_of,
-    signing::{Logged, SigningOptions},
+    signing::{Logged, SigningOptions, receipts::save_logged},
     statements::parse_field,
 };
 
@@ -96,6 +99,10 @@ pub async fn record_use(
                 members: run.members,
             };
             if let Some(existing) = find_recorded(client, &body).await? {
+                if let Some(out) = &signing.out {
+                    // An interrupted call has left the payload there, but perhaps no receipt.
+                    save_logged(client, LeafIndex(existing.index), "use", out).await?;
+                }
                 return Ok(RecordedUse::Existing(existing));
             }
             let logged = signing.sign(client, body).await?;

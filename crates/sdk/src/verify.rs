@@ -93,3 +93,20 @@ fn replay_decisions(pack: &mut PackReport, replayer: &Replayer) {
             Some("the rules in the audit pack do not reproduce the logged decisions".into());
     }
 }
+
+/// Finding codes for a member that is on disk but not cleared.
+pub(crate) const NOT_CLEARED_CODES: [&str; 5] =
+    ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];
+
+/// Whether nothing is damaged or unproven, although members of a release may be suspended or recalled.
+#[must_use]
+pub fn is_intact(report: &Report) -> bool {
+    let excused = report.releases.iter().filter(|release| {
+        let codes = &release.finding_counts;
+        release.status.proven
+            && !codes.is_empty()
+            && codes.keys().all(|code| NOT_CLEARED_CODES.contains(code))
+    });
+    report.summary.verified == report.summary.statements
+        && report.summary.other_problems == excused.count()
+}

@@ -156,6 +156,16 @@ pub trait Portal: Send + Sync {
     /// Revokes the token of one account, or of all.
     fn revoke_accounts(&self, only: Option<Uuid>) -> Answer<'_, ()>;
 
+    /// The key that issued an account's token, and how many of its invitations to the account's program are open at `now`.
+    fn inviter_for(
+        &self,
+        account: Uuid,
+        now: i64,
+    ) -> Answer<'_, (attestry_proof::key::Thumbprint, u64)>;
+
+    /// The code digests of a person's unused invitations.
+    fn invitations_to(&self, person: Uuid) -> Answer<'_, Vec<Hash>>;
+
     /// Stores a draft unless one has its ID; returns whether it did.
     fn add_draft<'a>(&'a self, draft: &'a PortalDraft) -> Answer<'a, bool>;
 

@@ -76,6 +76,7 @@ fn submit_modules(kind: &'static str) -> Vec<Asset> {
         ("view-prepare.js", include_str!("intake/submit/prepare.js")),
         ("view-boxes.js", include_str!("intake/submit/boxes.js")),
         ("view-panel.js", include_str!("intake/submit/panel.js")),
+        ("view-task.js", include_str!("intake/submit/task.js")),
         ("view-editor.js", include_str!("intake/submit/editor.js")),
         ("anonymize.js", include_str!("intake/submit/anonymize.js")),
         ("check.js", include_str!("intake/submit/check.js")),

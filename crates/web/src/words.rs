@@ -467,6 +467,8 @@ mod tests {
             ("view-hidden", "tracked-deletion tracked-insertion white-text tiny-text thumbnail"),
             ("view-cause", "encrypted broken too-large crashed"),
             ("view-remedy", "encrypted broken too-large crashed unreadable"),
+            ("view-task", "prompt reference rubric omit guessed-prompt guessed-rubric"),
+            ("task-gap", "no-prompt no-attachment missing-file has-deliverable rubric-visible"),
             ("view-from", "reviewer second-pass"),
         ] {
             add(group, words.split(' ').collect());

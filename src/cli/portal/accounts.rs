@@ -18,7 +18,7 @@ pub enum Command {
     Create(CreateArguments),
     /// List the service accounts of a program.
     List(Program),
-    /// Revoke a service account's token and remove its webhook. Its drafts can still be signed.
+    /// Revoke a service account's token and open invitations, and remove its webhook. Its drafts can still be signed.
     Revoke(Named),
 }
 
@@ -47,8 +47,8 @@ pub struct Named {
 pub struct CreateArguments {
     #[command(flatten)]
     account: Named,
-    /// What it may do with its own drafts; may be repeated.
-    #[arg(long = "scope", value_name = "SCOPE", value_delimiter = ',', value_parser = ["create", "read", "erase"],
+    /// What it may do: create, read or erase its own drafts, or invite contractors; may be repeated.
+    #[arg(long = "scope", value_name = "SCOPE", value_delimiter = ',', value_parser = ["create", "read", "erase", "invite"],
           default_values = ["create", "read"])]
     scopes: Vec<String>,
     /// Public https URL that receives its events.

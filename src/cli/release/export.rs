@@ -21,22 +21,29 @@ pub struct Arguments {
     /// Destination: a new directory, or one with an interrupted download of this release.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
+    /// Succeed if the release is intact, even though members are suspended or recalled. tasks.jsonl leaves them out.
+    #[arg(long)]
+    skip_unavailable: bool,
     #[command(flatten)]
     caller: Caller,
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let Arguments { program, version, directory, caller } = arguments;
+    let Arguments { program, version, directory, skip_unavailable, caller } = arguments;
     let downloaded = block_on(async {
         let client = caller.connect().await?;
         Ok(download(&client, program, version, directory, &show_progress(output)).await?)
     })?;
-    Ok(report_download(&downloaded, output))
+    let code = report_download(&downloaded, output);
+    Ok(if *skip_unavailable && downloaded.intact { ExitCode::SUCCESS } else { code })
 }
 
 /// Prints the verifier's report on a download.
 pub(super) fn report_download(downloaded: &Downloaded, output: &Output) -> ExitCode {
     output.line(downloaded.report.to_text(output.has_color()).trim_end());
+    if downloaded.intact && !downloaded.verified {
+        output.line("The release is intact, but these members must not be used. tasks.jsonl has only the others.");
+    }
     if !downloaded.usable_again.is_empty() {
         output.line(format_args!(
             "{} of the members missing here are cleared again; to download them, export into a \

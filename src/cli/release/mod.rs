@@ -57,7 +57,7 @@ pub struct CreateArguments {
     #[arg(long)]
     name: Option<String>,
     /// Include only submissions that match all of these filters, such as "occupation:13-20,2411
-    /// file:pdf hours:8..40 attested:2026-01-01.. ids:FILE".
+    /// file:pdf hours:8..40 attested:2026-01-01.. has:prompt,rubric ids:FILE".
     #[arg(long, value_name = "QUERY")]
     select: Option<String>,
     #[command(flatten)]

@@ -122,6 +122,9 @@ impl Asking {
         if let Some(originals) = reading.payloads().find_map(Payload::originals) {
             tell_row(Originals::LABEL, originals.meaning());
         }
+        if let Some(task) = reading.task {
+            tell(&super::task::render(task));
+        }
         if let Some(warning) = reading.warning() {
             output.caution(warning);
         }

@@ -2,6 +2,7 @@
 
 mod ask;
 mod released;
+pub(super) mod task;
 
 use std::{path::PathBuf, process::ExitCode};
 
@@ -31,9 +32,13 @@ pub use attestry_sdk::{
 pub struct Arguments {
     #[command(flatten)]
     caller: Caller,
-    /// The task request: a file or directory; may be repeated.
-    #[arg(long, value_name = "PATH", required = true)]
+    /// The task request: a file or directory; may be repeated. You are shown which file is taken as the prompt.
+    #[arg(long, value_name = "PATH", required_unless_present = "prompt")]
     request: Vec<PathBuf>,
+    /// The instructions, as a text, Word, PDF, spreadsheet or e-mail file; may be repeated. The other files of --request
+    /// are then reference files.
+    #[arg(long, value_name = "FILE")]
+    prompt: Vec<PathBuf>,
     /// Material that came with the task request: a file or directory; may be repeated.
     #[arg(long, value_name = "PATH")]
     reference: Vec<PathBuf>,
@@ -77,6 +82,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let answers = arguments.answers.as_deref().map(attestry_sdk::answers::read).transpose()?;
     let mut submission =
         library::Submission::new(arguments.request, arguments.deliverable, arguments.out);
+    submission.prompt = arguments.prompt;
     submission.reference = arguments.reference;
     submission.rubric = arguments.rubric;
     submission.selection = arguments.selection.to_selection();

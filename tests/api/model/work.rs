@@ -212,9 +212,14 @@ impl World {
             "part": "deliverable", "path": "work.txt", "size": content(file).len(),
             "sha256": digest(file).to_hex(),
         });
-        let body = json!({
+        let mut body = json!({
             "external_id": new_id(), "contractor": self.facts.people[person], "files": [listed],
         });
+        // Half of the drafts bring their file as the text of a prompt, which the same promises cover.
+        if file % 2 == 1 {
+            (body["files"], body["prompt"]) =
+                (json!([]), json!(String::from_utf8(content(file)).unwrap()));
+        }
         let answer = self.as_portal(server.post("/api/v1/drafts").json(&body)).await;
         if self.facts.banned.contains(&file) {
             assert!(answer.status.is_client_error(), "file {file} is banned");
@@ -222,7 +227,9 @@ impl World {
         }
         let id: Uuid = answer.status(201).json()["id"].as_str().unwrap().parse().unwrap();
         let path = format!("/api/v1/drafts/{id}/files/{}", digest(file));
-        self.as_portal(server.put(path).body(content(file))).await.status(204);
+        if body["prompt"].is_null() {
+            self.as_portal(server.put(path).body(content(file))).await.status(204);
+        }
         let (is_waiting, is_ordered, is_stored) = (true, false, true);
         self.facts.drafts.push(PortalDraft { id, person, file, is_waiting, is_ordered, is_stored });
     }

@@ -12,7 +12,9 @@ use crate::api::{
 
 pub fn has(path: &str) -> bool {
     path.contains("/service-accounts")
-        || ["/api/v1/draft", "/drafts/"].iter().any(|it| path.starts_with(it))
+        || ["/api/v1/contractors", "/api/v1/draft", "/drafts/"]
+            .iter()
+            .any(|it| path.starts_with(it))
 }
 
 pub async fn request(world: &World, route: &str, caller: &Caller) -> Option<Answer> {

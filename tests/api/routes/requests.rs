@@ -83,6 +83,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/programs/{name}/service-accounts", LOG),
     ("PUT /api/v1/programs/{name}/service-accounts/{account}", LOG),
     ("DELETE /api/v1/programs/{name}/service-accounts/{account}", LOG),
+    ("POST /api/v1/contractors", LOG),
     ("POST /api/v1/drafts", LOG),
     ("GET /api/v1/drafts", LOG),
     ("GET /api/v1/drafts/{id}", LOG),

@@ -79,3 +79,29 @@ async fn a_hold_cannot_take_the_id_of_a_case_or_a_person() {
         assert!(refused["detail"].as_str().unwrap().contains("in use"), "{refused}");
     }
 }
+
+#[tokio::test]
+async fn extracted_text_is_erased_with_its_document() {
+    let scene = Scene::new().await;
+    let (server, owner) = (&scene.server, &scene.owner);
+    let request: [(&str, &[u8]); 4] = [
+        ("in/Brief.docx", b"A document."),
+        ("prompt/in/Brief (extracted from docx).txt", b"Its text."),
+        ("rubric/Brief.docx", b"Another document."),
+        ("rubric/Brief (extracted from docx).txt", b"Other text."),
+    ];
+    let work = Work::under(
+        crate::api::support::new_id(),
+        server,
+        owner,
+        [&request, &[("memo.txt", b"A memo.")]],
+    )
+    .await
+    .unwrap();
+    work.attest(server, owner).await;
+    let hashes = request.map(|(_, content)| Hash::of(content));
+    let case = scene.objected_to(&[format!("{} {}", work.id, hashes[0])]).await;
+    scene.reaches(case, "closed").await;
+    let stored = server.service.vault().stored(work.id, &hashes).await.unwrap();
+    assert_eq!(hashes.map(|it| stored.contains(&it)), [false, false, true, true]);
+}

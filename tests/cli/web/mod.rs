@@ -22,6 +22,7 @@ mod releases;
 mod review;
 mod single_sign_on;
 mod submit;
+mod task;
 mod view;
 mod visits;
 

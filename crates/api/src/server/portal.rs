@@ -6,6 +6,7 @@ use attestry_store::portal::AccountRecord;
 use crate::{
     portal::{
         DraftEvent, DraftEventData, DraftFileInfo, DraftInfo, DraftRequest, ServiceAccountInfo,
+        TaskDraftRequest,
     },
     problem::Problem,
     server::format::time,
@@ -38,9 +39,21 @@ impl TryFrom<DraftRequest> for NewDraft {
     type Error = Problem;
 
     fn try_from(request: DraftRequest) -> Result<Self, Problem> {
-        let DraftRequest { external_id, contractor, title, return_url, files } = request;
+        Ok(TaskDraftRequest::from(request).into_parts()?.0)
+    }
+}
+
+impl TaskDraftRequest {
+    /// The draft, and its prompt unless that is blank.
+    #[doc(hidden)]
+    pub fn into_parts(self) -> Result<(NewDraft, Option<String>), Problem> {
+        let Self { external_id, contractor, title, prompt, occupation, return_url, files } = self;
         let files = files.into_iter().map(file_of).collect::<Result<_, _>>()?;
-        Ok(Self { external_id, contractor, content: Content { title, return_url, files } })
+        let content = Content { title, occupation, return_url, files };
+        Ok((
+            NewDraft { external_id, contractor, content },
+            prompt.filter(|it| !it.trim().is_empty()),
+        ))
     }
 }
 

@@ -191,7 +191,9 @@ impl Question {
 }
 
 /// The title of an occupation, or its code if the title would find another one.
-pub(super) fn occupation_name(occupation: ListedOccupation) -> String {
+#[doc(hidden)]
+#[must_use]
+pub fn occupation_name(occupation: ListedOccupation) -> String {
     let is_unique = ListedOccupation::find(occupation.title) == Some(occupation);
     if is_unique { occupation.title } else { occupation.code }.to_owned()
 }

@@ -11,6 +11,7 @@ use super::{
 };
 use crate::anonymize::{PlanError, Row, Survey};
 use crate::report::Reason;
+use crate::task::{RequestFile, Task};
 use crate::{
     Channel, Copied, Copier, File, Kind, Location, Note, Passage, Plan, Scanner, Severity,
 };
@@ -40,6 +41,8 @@ pub struct Anonymized {
     #[serde(skip_serializing_if = "Option::is_none")]
     invalid: Option<(String, String)>,
     copies: Vec<CleanCopy>,
+    /// What an agent gets of the copies.
+    task: Option<Task>,
     rows: Vec<Row>,
     /// The same as a plan file for `attestry scrub`.
     csv: String,
@@ -84,7 +87,7 @@ struct CleanCopy {
     bytes: Vec<u8>,
     size: usize,
     part: Part,
-    /// The name of its original.
+    /// The name of its original; empty for extracted text.
     original: String,
     /// Its path in the manifest.
     path: String,
@@ -203,7 +206,38 @@ impl Request<'_> {
                 Ok(())
             })?;
         }
+        if self.head.for_view {
+            self.complete_task(&mut done, scanner);
+        }
         Ok(Anonymized { removals: Removals::of(&all, plan), ..done })
+    }
+
+    /// Text is extracted from the copies, so it has their stand-ins.
+    fn complete_task(&self, done: &mut Anonymized, scanner: &Scanner) {
+        let is_prompt = |copy: &CleanCopy| {
+            copy.part == Part::Prompt
+                && self.files.iter().any(|(file, _)| file.is_prompt && file.name == copy.original)
+        };
+        let request = done.copies.iter().take_while(|copy| copy.part != Part::Deliverable);
+        let mut files = Vec::from_iter(request.map(|copy| RequestFile {
+            path: copy.path.clone(),
+            size: copy.size as u64,
+            is_prompt: is_prompt(copy),
+            is_loose: false,
+        }));
+        let (task, extracted) =
+            scanner.complete_task(&mut files, &|at| Some(done.copies[at].bytes.clone()));
+        done.copies.iter_mut().zip(files).for_each(|(copy, file)| copy.path = file.path);
+        done.copies.extend(extracted.into_iter().map(|(path, text)| CleanCopy {
+            size: text.len(),
+            bytes: text.into_bytes(),
+            part: Part::Prompt,
+            original: String::new(),
+            path,
+            previews: None,
+            removals: Removals::default(),
+        }));
+        done.task = Some(task);
     }
 
     /// `scanner` has no deny list, so that the service can reproduce the report.

@@ -21,7 +21,7 @@ pub use crate::view::{Document, Highlights};
 use crate::{DenyList, File, Plan, Scanner};
 
 /// A service uses only a module that has the same. Raise the number when a request or a response changes.
-pub const INTERFACE: &str = concat!("attestry-browser-module/1 (", env!("CARGO_PKG_VERSION"), ")");
+pub const INTERFACE: &str = concat!("attestry-browser-module/2 (", env!("CARGO_PKG_VERSION"), ")");
 
 /// Most bytes of a request's first line, which holds the plan.
 pub const HEAD_BYTES_MAX: usize = 16 << 20;
@@ -112,6 +112,9 @@ struct Listed {
     /// Whether it is submitted unchanged if it cannot be anonymized.
     #[serde(default)]
     may_stay: bool,
+    /// Whether the contractor said that it holds the instructions.
+    #[serde(default)]
+    is_prompt: bool,
 }
 
 /// A request with its files.

@@ -22,6 +22,7 @@ use attestry_verify::release::{
 };
 use uuid::Uuid;
 
+use super::task_order::TaskOrder;
 use crate::scan::files::sha256_of;
 
 const README: &str = "README.md";
@@ -55,7 +56,7 @@ pub fn write(directory: &Path) -> io::Result<Card> {
     let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
     let mut tasks = BufWriter::new(recreate(&directory.join(TASKS))?);
     let mut files = BufWriter::new(recreate(&directory.join(FILE_LIST))?);
-    let mut line = Vec::new();
+    let (mut line, mut order) = (Vec::new(), TaskOrder::default());
     while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
         card.add_files(&member);
@@ -73,10 +74,13 @@ pub fn write(directory: &Path) -> io::Result<Card> {
         for purpose in row.permitted_purposes() {
             *card.permitted.entry(*purpose).or_default() += 1;
         }
-        tasks.write_all(&row.to_line())?;
+        let task = row.to_line();
+        order.add(&row, &task);
+        tasks.write_all(&task)?;
         list_files(directory, &member, &mut files)?;
     }
     tasks.flush()?;
+    order.apply(&directory.join(TASKS))?;
     files.flush()?;
     let readme =
         format!("{}\n{}", front_matter(sha256_of(&directory.join(TASKS))?), card.to_markdown());

@@ -6,6 +6,7 @@ mod consistency;
 pub mod documents;
 pub(crate) mod reinstated;
 mod resume;
+mod task_order;
 mod unpack;
 
 use std::{
@@ -36,7 +37,10 @@ use self::{
     resume::{PartialMember, resume_point},
     unpack::{PARTIAL_MEMBERS, Unpacker},
 };
-use crate::{Error, Meter, Progress, Stage, verify::verify};
+use crate::{
+    Error, Meter, Progress, Stage,
+    verify::{is_intact, verify},
+};
 
 /// A release on disk, and the verifier's verdict on it.
 #[derive(Debug, Serialize)]
@@ -47,6 +51,8 @@ pub struct Downloaded {
     pub directory: PathBuf,
     /// Whether it verifies. It does not while it holds a member that was suspended or recalled since an earlier download.
     pub verified: bool,
+    /// Whether such members are the only findings. `tasks.jsonl` then has the others, which may be used.
+    pub intact: bool,
     /// The number of submissions on disk.
     pub submissions: u64,
     /// The number of their files.
@@ -214,6 +220,7 @@ async fn finish(
     Ok(Downloaded {
         directory,
         verified: report.verified,
+        intact: is_intact(&report),
         submissions,
         files,
         bytes,

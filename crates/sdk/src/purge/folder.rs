@@ -136,12 +136,18 @@ impl ReleaseFolder {
                 among.push(Affected { submission, status_entry: LeafIndex(status.index) });
                 continue;
             }
-            let Some(status_entry) = status.taken_back(purpose, from) else { continue };
-            if status.is_cleared_before(purpose, came_at)
-                && !self.status_path(status_entry).exists()
-            {
+            let is_over = |entry: &LeafIndex| {
+                status.is_cleared_before(purpose, came_at) && !self.status_path(*entry).exists()
+            };
+            let Some(status_entry) =
+                status.taken_back(purpose, from).filter(|entry| !is_over(entry))
+            else {
+                if status.index >= from.0 {
+                    plan.restated
+                        .push(Affected { submission, status_entry: LeafIndex(status.index) });
+                }
                 continue;
-            }
+            };
             // A download includes a clearing status only if it is for other files.
             let is_usable = !self.status_path(LeafIndex(status.index)).exists();
             let among = match (is_usable, self.has(submission)) {

@@ -6,6 +6,8 @@
 mod confirm;
 mod folder;
 mod plan;
+mod run_logs;
+mod runs;
 mod staging;
 
 use std::{
@@ -62,6 +64,8 @@ pub struct Purge {
     pub directory: PathBuf,
     /// The state file of [`crate::sync::sync`], which is updated. Without it, the whole log is read.
     pub state: Option<PathBuf>,
+    /// Folders of evaluation runs, from which the content of recalled tasks is removed too.
+    pub runs: Vec<PathBuf>,
     /// What is left elsewhere. A deletion confirmation is signed only if this is set.
     pub leftovers: Option<Leftovers>,
     /// How the confirmation is signed.
@@ -98,6 +102,8 @@ pub struct Purged {
     pub held: Vec<Affected>,
     /// The members that this call deleted.
     pub removed: Vec<Uuid>,
+    /// The files and folders of evaluation runs that this call deleted or rewrote.
+    pub run_files: Vec<PathBuf>,
     /// The confirmations that this call signed.
     pub confirmed: Vec<Logged>,
 }
@@ -117,13 +123,14 @@ async fn delete_and_confirm(
     progress: &Progress,
 ) -> Result<Purged, Error> {
     let folder = ReleaseFolder::open(&request.directory)?;
+    request.runs.iter().try_for_each(|path| runs::require_folder(path))?;
     let staging = Staging::beside(folder.path())?;
     let known = follow(client, &folder, request.state.as_deref()).await?;
     let mut plan = folder.plan(&known, client.origin())?;
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, &staging).await?;
     plan.require_none_staged(&staging)?;
-    let affected = [&plan.recalled[..], &plan.suspended, &plan.held].concat();
+    let affected = [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated].concat();
     save_status_entries(client, &folder, &affected).await?;
     progress.check()?;
     let removed = stage_recalled(&folder, &staging, &plan.recalled)?;
@@ -134,6 +141,7 @@ async fn delete_and_confirm(
     if !removed.is_empty() {
         warn_of_copies(&folder, &staging, progress);
     }
+    let run_files = runs::purge(&request.runs, &ids(&plan.recalled), progress)?;
     staging.delete()?;
     let PurgePlan { recalled, suspended, cleared_again, held, .. } = plan;
     let mut purged = Purged {
@@ -145,6 +153,7 @@ async fn delete_and_confirm(
         cleared_again,
         held,
         removed,
+        run_files,
         confirmed: Vec::new(),
     };
     progress.emit(Event::Purged(&purged));

@@ -9,11 +9,7 @@ use serde::Serialize;
 use uuid::Uuid;
 
 use super::staging::Staging;
-use crate::Error;
-
-/// Finding codes for a member that is on disk but not cleared.
-const NOT_CLEARED_CODES: [&str; 5] =
-    ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];
+use crate::{Error, verify::NOT_CLEARED_CODES};
 
 /// A member whose status has changed since the release. It is serialized as its ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -42,6 +38,8 @@ pub(super) struct PurgePlan {
     pub(super) cleared_again: Vec<Affected>,
     /// Cleared again but absent. Their deletion is not confirmed, since another directory may have them.
     pub(super) returned: Vec<Affected>,
+    /// Still cleared for this release, by a later status that may allow fewer other purposes.
+    pub(super) restated: Vec<Affected>,
     /// To be preserved under a legal hold.
     pub(super) held: Vec<Affected>,
 }

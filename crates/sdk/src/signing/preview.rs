@@ -25,6 +25,8 @@ pub struct Preview<'a> {
     parts: Vec<Part<'a>>,
     /// Of the signer's program; empty unless it changes a warning.
     clearance_policy: String,
+    /// For a submission, its task as an agent will get it.
+    pub task: Option<&'a crate::submit::Task>,
 }
 
 enum Part<'a> {
@@ -68,7 +70,7 @@ impl<'a> Preview<'a> {
             }
             parts.push(Part::Payload(payload));
         }
-        Ok(Self { parts, clearance_policy: String::new() })
+        Ok(Self { parts, task: None, clearance_policy: String::new() })
     }
 
     /// Asks for the program's clearance policy if that may allow an answer. Without a reply, the warning stays.

@@ -156,3 +156,14 @@ pub async fn register(
     require_verified(held, client.pin()?)?;
     Ok((registered, file))
 }
+
+/// Saves a statement that was logged earlier, with its proofs. Its payload is not public, and is not fetched.
+pub(crate) async fn save_logged(
+    client: &Client,
+    index: LeafIndex,
+    kind: &str,
+    out: &Path,
+) -> Result<(), Failure> {
+    write(&statement_path(out, index, kind), &fetch(client, index, None).await?)?;
+    write_context(client, out).await.map(drop)
+}

@@ -13,21 +13,20 @@ use attestry_proof::{
     cose::{SignedStatement, Subject},
     hash::Hash,
     key::Thumbprint,
-    manifest::{Manifest, RequestPart, Role},
+    manifest::{Manifest, Role},
     payload::{Payload, envelope::ManifestCommitment, redaction_check::Originals},
 };
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::{
-    Submission, files,
+    files,
     findings::{CheckedScan, report_path},
     preparation::Preparation,
     upload::Source,
 };
 use crate::{
     Progress, Stage,
-    selection::LeftOut,
     signing::{now, sign, tool},
 };
 
@@ -64,44 +63,8 @@ struct Record {
     signed: Vec<String>,
 }
 
-const RECORD: &str = "submission.json";
+pub(super) const RECORD: &str = "submission.json";
 const ROLES: [Role; 2] = [Role::Request, Role::Deliverable];
-
-/// Lists the files of both sides. A request that comes alone with an answers file keeps its own names; otherwise each part
-/// gets a folder.
-pub(super) fn select_files(
-    submission: &Submission,
-    is_interview: bool,
-    left_out: &mut LeftOut,
-) -> Result<[Vec<files::LocalFile>; 2], Failure> {
-    let has_parts =
-        is_interview || !submission.reference.is_empty() || !submission.rubric.is_empty();
-    let parts = [
-        (has_parts.then_some(RequestPart::Prompt), &submission.request),
-        (Some(RequestPart::Reference), &submission.reference),
-        (Some(RequestPart::Rubric), &submission.rubric),
-    ];
-    if submission.request.is_empty() || submission.deliverable.is_empty() {
-        return Err(Failure::usage("a submission needs a task request and a deliverable"));
-    }
-    let mut walk =
-        |paths: &[PathBuf]| submission.selection.walk(paths, Some(&submission.out), left_out);
-    let mut request = Vec::new();
-    for (part, paths) in parts.into_iter().filter(|(_, paths)| !paths.is_empty()) {
-        let mut entries = walk(paths)?;
-        if let Some(part) = part {
-            if entries.is_empty() {
-                return Err(Failure::usage(format!("the {} has no files", part.folder())));
-            }
-            for entry in &mut entries {
-                entry.relative = Path::new(part.folder()).join(&entry.relative);
-            }
-        }
-        request.append(&mut entries);
-    }
-    let request = files::listable(Role::Request, request)?;
-    Ok([request, files::listable(Role::Deliverable, walk(&submission.deliverable)?)?])
-}
 
 /// Hashes the files of both sides.
 pub(super) fn hash_sides(
@@ -213,7 +176,7 @@ fn report_source(out: &Path) -> Result<Source, Failure> {
     Ok((Hash::of(&bytes), path, bytes.len() as u64))
 }
 
-fn openings_path(out: &Path, role: Role) -> PathBuf {
+pub(super) fn openings_path(out: &Path, role: Role) -> PathBuf {
     out.join("openings").join(format!("{}.json", role.as_str()))
 }
 

@@ -23,7 +23,8 @@ use attestry_proof::{
         text::{Line, Passage},
     },
 };
-use attestry_scrub::{DenyList, Report, Scanner, anonymize::Kept, report::Blocking};
+use attestry_scrub::{DenyList, Finding, Report, Scanner, anonymize::Kept, report::Blocking};
+use attestry_task::paths::is_extracted;
 use serde::Deserialize;
 
 use super::{files::LocalFile, preparation::Preparation};
@@ -196,6 +197,18 @@ fn accepted(
             kept.get(id).map(|reason| Passage::new(reason)).transpose().map_err(Failure::usage)?;
         if let Some(reason) = planned.or_else(|| by_rule.get(known.get(id)?.0).cloned()) {
             reasons.entry(id.to_owned()).or_insert((None, reason));
+        }
+    }
+    let is_in_extract =
+        |it: &&Finding| it.location.path.first().is_some_and(|path| is_extracted(path));
+    for repeated in report.findings.iter().filter(is_in_extract) {
+        // Extracted text repeats the findings of its source, whose reasons apply to both.
+        let mut same = report
+            .findings
+            .iter()
+            .filter(|it| (&it.rule, &it.excerpt) == (&repeated.rule, &repeated.excerpt));
+        if let Some(reason) = same.find_map(|it| reasons.get(&it.id)).cloned() {
+            reasons.entry(repeated.id.clone()).or_insert(reason);
         }
     }
     blocking.findings.retain(|finding| !reasons.contains_key(&finding.id));

@@ -11,6 +11,7 @@ mod files;
 mod findings;
 mod history;
 mod preparation;
+mod request;
 mod resume;
 mod upload;
 
@@ -38,13 +39,16 @@ pub use self::{
     preparation::Preparation,
 };
 pub use self::{draft::Prepared, findings::OpenFindings};
+pub use attestry_scrub::task::Task;
 
 /// A piece of work to submit. Each path is a file, a folder or a git repository.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Submission {
-    /// The task request.
+    /// The task request. Its prompt and rubric are found by their names, with a warning.
     pub request: Vec<PathBuf>,
+    /// The instructions. With these, the files of `request` are reference files.
+    pub prompt: Vec<PathBuf>,
     /// Material that came with the task request.
     pub reference: Vec<PathBuf>,
     /// How a result is graded.

@@ -10,7 +10,7 @@ use attestry_platform::{
     keys::Signer as _,
 };
 use attestry_policy::clauses::ClauseCatalogue;
-use attestry_scrub::RuleSet;
+use attestry_scrub::{RuleSet, Scanner, task::Task};
 
 use super::{
     Submission,
@@ -18,6 +18,7 @@ use super::{
     files::LocalFile,
     findings::{self, CheckedScan},
     history::newest_about,
+    request,
     resume::Resumed,
 };
 use crate::{
@@ -36,6 +37,7 @@ pub struct Preparation<'a> {
     pub(super) answers: Option<Answers>,
     pub(super) rules: RuleSet,
     pub(super) copies: CopyRecord,
+    task: Task,
     /// The statements that an amendment supersedes.
     pub amends: Option<Newest>,
     /// The clause texts in force.
@@ -60,7 +62,7 @@ impl<'a> Preparation<'a> {
         };
         let (catalogue, rules) = (catalogue(client).await?, fetch_rules(client).await?);
         let mut left_out = LeftOut::default();
-        let files = draft::select_files(submission, answers.is_none(), &mut left_out)?;
+        let mut files = request::select_files(submission, answers.is_none(), &mut left_out)?;
         submission.selection.report(&left_out, progress);
         let all = || files.iter().flatten().take_while(|_| progress.check().is_ok());
         if let Some(plan) = all().find(|file| is_plan(&file.path)) {
@@ -74,7 +76,9 @@ impl<'a> Preparation<'a> {
         let copies = CopyRecord::of_files(all().map(|file| (file.path.as_path(), file.size)));
         let answers = answers.map(|it| it.clone().with_removals(&copies.done.removed));
         progress.check()?;
+        let task = request::complete(submission, &Scanner::new(rules.clone()), &mut files[0])?;
         Ok(Self {
+            task,
             client,
             submission,
             progress,
@@ -155,7 +159,10 @@ impl<'a> Preparation<'a> {
     ) -> Result<Prepared, Error> {
         let (client, out) = (self.client, &self.submission.out);
         draft.refuse_banned(client).await?;
-        let preview = Preview::new(&draft.payloads, &self.catalogue)?.in_program_of(client).await;
+        let mut preview =
+            Preview::new(&draft.payloads, &self.catalogue)?.in_program_of(client).await;
+        preview.task = Some(&self.task);
+        request::report(&self.task, self.progress);
         approve(&preview)?;
         self.progress.check()?;
         preview.keep_texts(out)?;

@@ -1,11 +1,13 @@
 //! What a portal draft holds, and the limits on it.
 
+use attestry_drafting::interview::replies::occupation_name;
 use attestry_proof::{
     hash::Hash,
     manifest::{FileRecord, Manifest, ManifestError, Role},
-    payload::{fields::Digest, text::Line},
+    payload::{codes::ListedOccupation, fields::Digest, text::Line},
 };
 use attestry_store::portal::PortalDraft;
+use attestry_task::request::TEXT_BYTES_MAX;
 use attestry_vault::{KeysError, open_payload};
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization as _;
@@ -64,6 +66,9 @@ pub struct DraftFile {
 pub struct Content {
     /// The proposed title.
     pub title: Option<String>,
+    /// The proposed occupation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub occupation: Option<String>,
     /// Where the contractor goes after signing.
     pub return_url: Option<String>,
     /// The original files.
@@ -108,6 +113,16 @@ impl Content {
         if let Some(title) = &self.title {
             Line::new(title.as_str()).map_err(|error| invalid("the title", error))?;
         }
+        if let Some(given) = self.occupation.take().filter(|it| !it.trim().is_empty()) {
+            let unknown = || {
+                invalid(
+                    "the occupation",
+                    "use an O*NET-SOC or ISCO-08 code or title, such as 13-2011.00 or Accountants and Auditors",
+                )
+            };
+            self.occupation =
+                Some(occupation_name(ListedOccupation::find(given.trim()).ok_or_else(unknown)?));
+        }
         if self.return_url.as_deref().is_some_and(|url| !is_web_url(url)) {
             let reason = format!(
                 "use a percent-encoded http or https URL of at most {URL_BYTES_MAX} characters"
@@ -131,6 +146,22 @@ impl Content {
         self.files.sort_by(|one, other| (one.part, &one.path).cmp(&(other.part, &other.path)));
         self.files.chunk_by(|one, other| one.part == other.part).try_for_each(check_paths)?;
         Ok(self)
+    }
+
+    /// Lists a prompt as the file that the submit page loads into its text field, and returns the file's hash.
+    pub(crate) fn add_prompt(&mut self, text: &str) -> Result<Hash, ServiceError> {
+        let (size, limit, sha256) =
+            (text.len() as u64, TEXT_BYTES_MAX as u64, Hash::of(text.as_bytes()));
+        if size > limit {
+            return Err(ServiceError::TooLarge { what: "the prompt", found: size, limit });
+        }
+        self.files.push(DraftFile {
+            part: Part::Prompt,
+            path: "request.txt".to_owned(),
+            size,
+            sha256: Digest(sha256),
+        });
+        Ok(sha256)
     }
 
     pub(crate) fn digests(&self) -> Vec<Hash> {

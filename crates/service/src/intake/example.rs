@@ -158,6 +158,11 @@ impl Example {
             && overlap.sides.iter().any(|side| side.has_own_at_most(DUPLICATE_OWN_MAX))
     }
 
+    /// Whether a file with this stored sketch has nearly all of the example.
+    pub(super) fn is_contained_in(&self, file: &Sketch) -> bool {
+        self.overlap(file).sides[0].is_contained()
+    }
+
     fn is_match(&self, Overlap { shared, sides }: &Overlap) -> bool {
         let distinctive = shared.iter().filter(|hash| !self.is_boilerplate(**hash)).count();
         let compared = sides[0].compared.min(sides[1].compared);

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use attestry_proof::{hash::Hash, key::Thumbprint};
+use attestry_proof::{hash::Hash, key::Thumbprint, manifest::Manifest};
 use attestry_store::{
     ledger::{KeyRecord, ManifestRecord},
     legal::ConcernedSubmission,
@@ -17,6 +17,7 @@ use super::{
     drafts::Swept,
     names::Names,
     sketch::Sketch,
+    task::TaskCheck,
 };
 use crate::{Service, ServiceError, kernel::authorize::Action};
 
@@ -28,6 +29,8 @@ delegate! {
         &'a self,
         concerned: &'a [ConcernedSubmission],
     ) -> Result<Vec<(Uuid, Hash)>, ServiceError>;
+    #[doc(hidden)]
+    async fn check_task(&'a self, submission: Uuid, sides: &'a [Manifest]) -> Result<Option<TaskCheck>, ServiceError>;
     #[doc(hidden)]
     async fn path_in(&'a self, submission: Uuid, openings: Hash, file: Hash) -> Option<String>;
     #[doc(hidden)]

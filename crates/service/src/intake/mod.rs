@@ -14,6 +14,7 @@ pub mod example;
 mod facade;
 mod grouped;
 pub(crate) mod index;
+mod leaks;
 pub mod manifests;
 pub mod names;
 mod reads;
@@ -23,6 +24,8 @@ pub mod scan;
 mod similar;
 #[doc(hidden)]
 pub mod sketch;
+#[doc(hidden)]
+pub mod task;
 pub(crate) mod texts;
 mod unscanned;
 mod versions;

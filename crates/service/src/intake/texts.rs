@@ -207,7 +207,7 @@ pub(crate) fn unless_damaged<T>(
             Err(error.into())
         }
         Err(error) => {
-            tracing::warn!(%submission, %error, "a file could not be indexed for search");
+            tracing::warn!(%submission, %error, "a file could not be read");
             Ok(None)
         }
     }

@@ -133,7 +133,7 @@ impl NotificationsService {
 
     /// Sends an invitation on its way, and says whether an e-mail was queued. Under dual control its code is cleared,
     /// and the e-mail for a staff role waits for approval.
-    pub(super) async fn deliver_invitation(
+    pub(crate) async fn deliver_invitation(
         &self,
         invited: &mut Invited,
     ) -> Result<bool, ServiceError> {
@@ -169,7 +169,7 @@ impl NotificationsService {
     }
 
     /// Records that the links of these e-mailed invitations are shown to no one.
-    pub(super) async fn withhold_links(&self, invited: Vec<Invited>) -> Result<(), ServiceError> {
+    pub(crate) async fn withhold_links(&self, invited: Vec<Invited>) -> Result<(), ServiceError> {
         let ids: Vec<Hash> = invited.iter().map(|it| it.invitation.code_digest).collect();
         for batch in ids.chunks(BATCH) {
             self.identity.governance()?.set_routes(batch, LinkRoute::Mailbox).await?;

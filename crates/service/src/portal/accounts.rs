@@ -37,16 +37,19 @@ pub enum Scope {
     Read,
     /// Erase drafts that are not signed.
     Erase,
+    /// Invite contractors.
+    Invite,
 }
 
 impl Scope {
-    const ALL: [Self; 3] = [Self::Create, Self::Read, Self::Erase];
+    const ALL: [Self; 4] = [Self::Create, Self::Read, Self::Erase, Self::Invite];
 
     const fn as_str(self) -> &'static str {
         match self {
             Self::Create => "create",
             Self::Read => "read",
             Self::Erase => "erase",
+            Self::Invite => "invite",
         }
     }
 }
@@ -166,7 +169,7 @@ impl PortalService {
         Ok(self.store()?.accounts_in(program).await?)
     }
 
-    /// Revokes an account's token and removes its webhook. Its drafts stay.
+    /// Revokes an account's token and open invitations, and removes its webhook. Its drafts stay.
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
@@ -178,6 +181,7 @@ impl PortalService {
     ) -> Result<(), ServiceError> {
         let account = self.account_named(admin, program, name).await?;
         self.store()?.revoke_accounts(Some(account.id)).await?;
+        self.cancel_invitations(&account).await?;
         self.kernel.ledger.webhooks().drop_webhook(recipient(account.id)).await?;
         tracing::info!(program, name, by = %admin.key.thumbprint(), "service account revoked");
         Ok(())
@@ -217,7 +221,11 @@ impl PortalService {
             return Ok(());
         }
         Err(ServiceError::Forbidden(Box::new(Refusal {
-            action: if scope == Scope::Read { Action::ReadSubmission } else { Action::Upload },
+            action: match scope {
+                Scope::Read => Action::ReadSubmission,
+                Scope::Invite => Action::Invite,
+                _ => Action::Upload,
+            },
             bundle: self.kernel.policies().digest(),
             rules: vec!["service-account-scope".to_owned()],
             says: format!("the service account needs the scope \"{}\"", scope.as_str()),

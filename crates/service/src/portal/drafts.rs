@@ -12,7 +12,7 @@ use attestry_store::{
     legal::ConcernedSubmission,
     portal::{AccountRecord, DraftStatus, Drafts, PortalDraft},
 };
-use attestry_vault::FileStream;
+use attestry_vault::{FileStream, SubmissionKey};
 use uuid::{Builder, Uuid};
 
 use super::{Actor, Content, DraftFile, PortalService, Scope, events::status_of};
@@ -91,7 +91,8 @@ fn external_id_bound(draft: Uuid) -> Hash {
 }
 
 /// A draft's ID and its vault ID. Concurrent requests for one external ID derive the same, so they leave no unused key.
-fn ids_of(fingerprint: Hash) -> (Uuid, Uuid) {
+fn ids_of(account_key: &SubmissionKey, external_id: &str) -> (Uuid, Uuid) {
+    let fingerprint = account_key.fingerprint("attestry/external-id/v1", external_id);
     let half = |label: &[u8]| {
         let mut id = [0; 16];
         id.copy_from_slice(&Hash::of_parts(&[label, fingerprint.as_bytes()]).0[..16]);
@@ -122,8 +123,7 @@ impl PortalService {
         }
         let content = new.content.checked()?;
         let (store, key) = (self.store()?, self.kernel.vault.submission_key(account.id).await?);
-        let fingerprint = key.fingerprint("attestry/external-id/v1", external_id);
-        let (id, vault_id) = ids_of(fingerprint);
+        let (id, vault_id) = ids_of(&key, external_id);
         let known = store.portal_draft(id).await?;
         if let Some(known) = &known
             && self.status(known).await? != DraftStatus::Waiting
@@ -166,6 +166,52 @@ impl PortalService {
         Ok((self.show(&draft, Reader::Account, true).await?, put))
     }
 
+    /// As [`Self::put_draft`], with the text of a prompt. It becomes one of the files, so holds, searches and erasure cover it.
+    pub(super) async fn put_draft_with_prompt(
+        &self,
+        account: &AccountRecord,
+        mut new: NewDraft,
+        prompt: String,
+    ) -> Result<(Draft, Put), ServiceError> {
+        let sha256 = new.content.add_prompt(&prompt)?;
+        let (mut draft, put) = self.put_draft(account, new).await?;
+        if draft.missing.contains(&sha256) {
+            let (vault_id, _) =
+                self.draft_upload(&Actor::Account(account.clone()), draft.id, sha256).await?;
+            self.intake.store_report(vault_id, sha256, prompt.into_bytes()).await?;
+            draft.missing.retain(|it| *it != sha256);
+        }
+        Ok((draft, put))
+    }
+
+    /// The drafts with this external ID that the actor may list: at most one for each service account.
+    pub(super) async fn drafts_with_external_id(
+        &self,
+        actor: &Actor,
+        external_id: &str,
+    ) -> Result<Vec<Draft>, ServiceError> {
+        let accounts = match actor {
+            Actor::Account(account) => {
+                self.require_scope(account, Scope::Read)?;
+                vec![account.clone()]
+            }
+            Actor::Member(key) => self.store()?.accounts_in(&key.program).await?,
+        };
+        let mut drafts = Vec::new();
+        for account in accounts {
+            let (id, _) =
+                ids_of(&self.kernel.vault.submission_key(account.id).await?, external_id.trim());
+            match self.draft_for(actor, id, Scope::Read).await {
+                Ok((draft, reader)) => {
+                    drafts.push(self.show(&draft, reader, reader == Reader::Contractor).await?)
+                }
+                Err(ServiceError::NotFound { .. }) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(drafts)
+    }
+
     async fn require_room_for_draft(&self, account: &AccountRecord) -> Result<(), ServiceError> {
         let (Some(limit), Some(usage)) =
             (self.kernel.quotas().portal_drafts, self.kernel.ledger.usage())
@@ -180,16 +226,6 @@ impl PortalService {
              to raise it"
         );
         Err(self.kernel.over_quota(RATE_RULE, says))
-    }
-
-    async fn contractor(&self, program: &str, email: &str) -> Result<Uuid, ServiceError> {
-        self.identity.person_at(program, email).await?.ok_or_else(|| ServiceError::Malformed {
-            what: "the contractor",
-            reason: format!(
-                "no one with this e-mail address is in the program {program}; correct the address, \
-                 or ask an administrator to invite them"
-            ),
-        })
     }
 
     async fn update(

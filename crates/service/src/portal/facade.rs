@@ -6,8 +6,8 @@ use attestry_store::{ledger::KeyRecord, portal::AccountRecord};
 use attestry_vault::FileStream;
 use uuid::Uuid;
 
-use super::{Actor, Credentials, Draft, Event, NewDraft, Put};
-use crate::{Service, ServiceError, kernel::access::Stated};
+use super::{Actor, Credentials, Draft, Event, NewDraft, Onboarding, Put};
+use crate::{Service, ServiceError, identity::members::PersonProfile, kernel::access::Stated};
 
 delegate! {
     to portal;
@@ -41,6 +41,25 @@ delegate! {
         account: &'a AccountRecord,
         new: NewDraft,
     ) -> Result<(Draft, Put), ServiceError>;
+    #[doc(hidden)]
+    async fn put_draft_with_prompt(
+        &'a self,
+        account: &'a AccountRecord,
+        new: NewDraft,
+        prompt: String,
+    ) -> Result<(Draft, Put), ServiceError>;
+    #[doc(hidden)]
+    async fn drafts_with_external_id(
+        &'a self,
+        actor: &'a Actor,
+        external_id: &'a str,
+    ) -> Result<Vec<Draft>, ServiceError>;
+    #[doc(hidden)]
+    async fn invite_contractor(
+        &'a self,
+        account: &'a AccountRecord,
+        profile: &'a PersonProfile,
+    ) -> Result<Onboarding, ServiceError>;
     #[doc(hidden)]
     async fn draft_upload(
         &'a self,

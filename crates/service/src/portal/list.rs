@@ -1,6 +1,6 @@
 //! Reads a list of drafts from a spreadsheet or CSV file, as people save them.
 
-use std::collections::{BTreeMap, HashMap, hash_map::Entry};
+use std::collections::{BTreeSet, HashMap, hash_map::Entry};
 
 use attestry_scrub::{RuleSet, Sheet, SheetRow};
 
@@ -16,6 +16,8 @@ pub struct Listed {
     pub contractor: String,
     /// The proposed title.
     pub title: Option<String>,
+    /// The proposed occupation.
+    pub occupation: Option<String>,
     /// Where the contractor goes after signing.
     pub return_url: Option<String>,
     /// The cells that name files or folders.
@@ -40,6 +42,7 @@ enum Column {
     ExternalId,
     Email,
     Title,
+    Occupation,
     ReturnUrl,
     Files(Part),
 }
@@ -52,12 +55,24 @@ impl Column {
             "email" | "emailaddress" | "contractor" | "contractoremail" => Self::Email,
             "title" => Self::Title,
             "returnurl" => Self::ReturnUrl,
-            "request" | "taskrequest" | "prompt" => Self::Files(Part::Prompt),
-            "reference" | "references" | "referencefiles" => Self::Files(Part::Reference),
-            "rubric" => Self::Files(Part::Rubric),
-            "deliverable" | "deliverables" | "deliverablefiles" => Self::Files(Part::Deliverable),
-            _ => return None,
+            "occupation" | "occupationcode" => Self::Occupation,
+            other => Self::Files(Self::part_called(other)?),
         })
+    }
+
+    /// A part may have several columns, such as "Reference file 1" and "Reference file 2".
+    fn part_called(header: &str) -> Option<Part> {
+        let name = header.trim_end_matches(|it: char| it.is_ascii_digit()).trim_end_matches('s');
+        Some(
+            match name.trim_start_matches("task").trim_end_matches("file").trim_end_matches("text")
+            {
+                "request" | "prompt" | "instruction" => Part::Prompt,
+                "reference" | "input" | "attachment" => Part::Reference,
+                "rubric" | "gradingrubric" | "gradingcriteria" => Part::Rubric,
+                "deliverable" => Part::Deliverable,
+                _ => return None,
+            },
+        )
     }
 }
 
@@ -75,7 +90,7 @@ fn header(sheet: &Sheet) -> Option<(u32, Columns)> {
     })
 }
 
-fn listed(row: &SheetRow, columns: &BTreeMap<Column, u32>) -> Listed {
+fn listed(row: &SheetRow, columns: &Columns) -> Listed {
     let mut listed = Listed::default();
     for (column, at) in columns {
         let Some(cell) = row.cells.get(at).filter(|cell| !cell.trim().is_empty()) else { continue };
@@ -83,11 +98,21 @@ fn listed(row: &SheetRow, columns: &BTreeMap<Column, u32>) -> Listed {
             Column::ExternalId => listed.external_id = cells::external_id(cell).unwrap_or_default(),
             Column::Email => listed.contractor = cells::mailbox(cell).1,
             Column::Title => listed.title = Some(cells::tidy(cell)),
+            Column::Occupation => listed.occupation = Some(cells::tidy(cell)),
             Column::ReturnUrl => listed.return_url = Some(cells::tidy(cell)),
             Column::Files(part) => listed.paths.push((*part, cell.trim().to_owned())),
         }
     }
     listed
+}
+
+fn ignored(sheet: &Sheet, header: u32, known: &Columns) -> Vec<String> {
+    let cells = sheet.rows.range(header + 1..).flat_map(|(_, row)| &row.cells);
+    let used = BTreeSet::from_iter(cells.filter(|(_, text)| !text.is_empty()).map(|(at, _)| *at));
+    let heading = |at: u32| {
+        sheet.rows[&header].cells.get(&at).cloned().unwrap_or_else(|| format!("column {at}"))
+    };
+    used.into_iter().filter(|at| known.iter().all(|it| it.1 != *at)).map(heading).collect()
 }
 
 fn problem(row: &SheetRow, listed: &Listed) -> Option<&'static str> {
@@ -111,6 +136,18 @@ fn problem(row: &SheetRow, listed: &Listed) -> Option<&'static str> {
 /// # Errors
 /// Why the file is not a usable list, and what to do about it.
 pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Vec<Row>, String> {
+    read_with_ignored(rules, bytes, sheet).map(|(rows, _)| rows)
+}
+
+/// The same, with the headings of the columns that have values but no known meaning.
+///
+/// # Errors
+/// As for [`read`].
+pub fn read_with_ignored(
+    rules: RuleSet,
+    bytes: &[u8],
+    sheet: Option<&str>,
+) -> Result<(Vec<Row>, Vec<String>), String> {
     let sheets = roster::sheets(rules, bytes).map_err(|error| match error {
         RosterError::TooLarge => "it is too large; the limit is 8 MiB, so split it".to_owned(),
         other => other.to_string(),
@@ -129,14 +166,15 @@ pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Vec<Row
             false => format!("choose one of the sheets with --sheet: {}", names.join(", ")),
         });
     };
-    let columns: BTreeMap<Column, u32> = known.iter().copied().collect();
-    if columns.len() < known.len() {
+    let single =
+        Vec::from_iter(known.iter().map(|it| it.0).filter(|it| !matches!(it, Column::Files(_))));
+    if BTreeSet::from_iter(&single).len() < single.len() {
         return Err("two of its columns have the same meaning; rename or delete one".into());
     }
     let mut rows: Vec<Row> = Vec::new();
     let mut firsts: HashMap<String, usize> = HashMap::new();
     for (number, row) in sheet.rows.range(header + 1..) {
-        let listed = listed(row, &columns);
+        let listed = listed(row, known);
         // Exports that were joined repeat their header.
         if listed == Listed::default() || Some(row) == sheet.rows.get(header) {
             continue;
@@ -156,5 +194,9 @@ pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Vec<Row
         }
         rows.push(Row { number: *number, listed, problem, is_repeated });
     }
-    if rows.is_empty() { Err("it has no rows below its header".into()) } else { Ok(rows) }
+    if rows.is_empty() {
+        Err("it has no rows below its header".into())
+    } else {
+        Ok((rows, ignored(sheet, *header, known)))
+    }
 }

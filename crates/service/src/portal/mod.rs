@@ -3,6 +3,7 @@
 //! A service account has a token and no key in the log, so it can sign nothing.
 
 mod accounts;
+mod contractors;
 mod drafts;
 mod events;
 mod facade;
@@ -19,6 +20,7 @@ use attestry_store::{
 pub(crate) use self::accounts::revoke_all_accounts;
 pub use self::{
     accounts::{Credentials, Scope, TOKEN_PREFIX},
+    contractors::Onboarding,
     drafts::{Draft, NewDraft, Put},
     events::Event,
 };

@@ -1,7 +1,7 @@
 //! Which cleared submissions a release has, where it is not all of them.
 //!
 //! A selection is written as conditions with a space between them, all of which have to hold:
-//! `occupation:13-20,2411 file:pdf,spreadsheet hours:8..40 attested:2026-01-01..`. Besides, it may name
+//! `occupation:13-20,2411 file:pdf,spreadsheet hours:8..40 attested:2026-01-01.. has:prompt,rubric`. Besides, it may name
 //! the submissions.
 
 use std::{collections::BTreeSet, fmt, str::FromStr};
@@ -34,6 +34,8 @@ pub struct Selection {
     hours: Range<u32>,
     /// Days on which its contractor stated something last.
     attested: Range<Date>,
+    /// What the task must have as text: `prompt`, `rubric`.
+    required: BTreeSet<&'static str>,
     /// The submissions themselves.
     submissions: Option<BTreeSet<Uuid>>,
 }
@@ -55,7 +57,7 @@ impl<T> Default for Range<T> {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SelectionError {
     /// A condition is about something else.
-    #[error("{found:?} is not a filter; use occupation:, file:, hours: or attested:")]
+    #[error("{found:?} is not a filter; use occupation:, file:, hours:, attested: or has:")]
     Condition {
         /// The condition.
         found: String,
@@ -139,6 +141,10 @@ impl FromStr for Selection {
                 "file" => selection.kinds = each(values, kind)?,
                 "hours" => selection.hours = Range::parse(values, HOURS)?,
                 "attested" => selection.attested = Range::parse(values, DAYS)?,
+                "has" => {
+                    selection.required =
+                        values.split(',').map(task_part).collect::<Result<_, _>>()?
+                }
                 _ => return Err(other()),
             }
             if !seen.insert(what) {
@@ -167,6 +173,14 @@ fn occupation(text: &str) -> Option<String> {
     fits.then(|| text.to_owned())
 }
 
+fn task_part(text: &str) -> Result<&'static str, SelectionError> {
+    let found = ["prompt", "rubric"].into_iter().find(|part| *part == text);
+    found.ok_or_else(|| SelectionError::Value {
+        found: text.to_owned(),
+        expected: "use prompt, rubric or both",
+    })
+}
+
 fn kind(text: &str) -> Option<&'static str> {
     KINDS.iter().find(|(word, _)| *word == text).map(|(word, _)| *word)
 }
@@ -184,6 +198,10 @@ impl fmt::Display for Selection {
         }
         conditions.extend(self.hours.written("hours"));
         conditions.extend(self.attested.written("attested"));
+        if !self.required.is_empty() {
+            conditions
+                .push(format!("has:{}", Vec::from_iter(self.required.iter().copied()).join(",")));
+        }
         if let Some(submissions) = &self.submissions {
             // Others are as many.
             let ids: Vec<u8> = submissions.iter().flat_map(|id| *id.as_bytes()).collect();
@@ -219,6 +237,17 @@ impl ReleasesService {
             let is_in_time =
                 selection.attested.is_open() || day.is_some_and(|day| selection.attested.has(&day));
             if !is_in_time || !selection.takes_effort(about.effort()) {
+                return Ok(false);
+            }
+        }
+        if !selection.required.is_empty() {
+            let request = self.openings(id, Role::Request, member.request).await?;
+            let task = self.intake.read_request(id, &request).await?;
+            if !selection
+                .required
+                .iter()
+                .all(|part| if *part == "prompt" { task.has_prompt() } else { task.has_rubric() })
+            {
                 return Ok(false);
             }
         }
@@ -263,6 +292,7 @@ mod tests {
             "attested:2026..",
             "file:",
             "file:PDF",
+            "has:answer",
         ] {
             let error = Selection::from_str(text).unwrap_err();
             assert!(matches!(error, SelectionError::Value { .. }), "{text}: {error}");

@@ -126,6 +126,34 @@ impl Portal for SqlLedger {
             .boxed()
     }
 
+    fn inviter_for(
+        &self,
+        account: Uuid,
+        now: i64,
+    ) -> Answer<'_, (attestry_proof::key::Thumbprint, u64)> {
+        const SQL: &str = "SELECT issued_by, (SELECT count(*) FROM invitations
+                 WHERE inviter = issued_by AND program = service_accounts.program AND used_by IS NULL AND expires_at > ?)
+             FROM service_accounts WHERE id = ?";
+        async move {
+            let (key, open): (Vec<u8>, i64) =
+                db::query_as(SQL).bind(now).bind(bytes(account)).fetch_one(&self.readers).await?;
+            let key = Hash::from_slice(&key).ok_or_else(|| corrupt("issuer of a token", 0))?;
+            Ok((attestry_proof::key::Thumbprint(key), open.unsigned_abs()))
+        }
+        .boxed()
+    }
+
+    fn invitations_to(&self, person: Uuid) -> Answer<'_, Vec<Hash>> {
+        const SQL: &str =
+            "SELECT code_digest FROM invitations WHERE person = ? AND used_by IS NULL";
+        async move {
+            let digests: Vec<Vec<u8>> =
+                db::query_scalar(SQL).bind(bytes(person)).fetch_all(&self.readers).await?;
+            Ok(digests.iter().filter_map(|it| Hash::from_slice(it)).collect())
+        }
+        .boxed()
+    }
+
     fn revoke_accounts(&self, only: Option<Uuid>) -> Answer<'_, ()> {
         let query =
             db::query("UPDATE service_accounts SET token_digest = NULL WHERE id = coalesce(?, id)");

@@ -14,11 +14,12 @@ use attestry_proof::payload::effort::OccupationCode;
 use attestry_proof::payload::status::SubmissionStatus;
 use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::{Facts, MemberOpenings};
+use attestry_task::request::Request;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::facts::Attested;
-use super::prompt::Request;
+use super::stored::locate;
 use super::{STATEMENTS, lines, place_in, place_of};
 
 /// What Hugging Face's `datasets` reads in `README.md`, given the SHA-256 of `tasks.jsonl`. Its cache goes by the folder's
@@ -105,6 +106,20 @@ impl TaskRow {
         &self.permitted_purposes
     }
 
+    /// A bit for each column that can be null or an empty list, and is neither here.
+    #[must_use]
+    pub fn typed_columns(&self) -> u8 {
+        let lists = [&self.prompt_files, &self.reference_files, &self.rubric_files]
+            .map(|it| !it.is_empty());
+        let texts = [&self.occupation, &self.rubric_pretty, &self.rubric_json].map(Option::is_some);
+        lists.into_iter().chain(texts).fold(0, |bits, is_typed| (bits << 1) | u8::from(is_typed))
+    }
+
+    /// Removes the purposes that are not `allowed`, and returns them.
+    pub(super) fn narrow(&mut self, allowed: impl Fn(Purpose) -> bool) -> Vec<Purpose> {
+        self.permitted_purposes.extract_if(.., |purpose| !allowed(*purpose)).collect()
+    }
+
     /// Whether a file that its text comes from is missing or changed.
     pub(super) const fn is_damaged(&self) -> bool {
         self.is_damaged
@@ -142,7 +157,7 @@ impl Stated {
     }
 
     /// The same, without decoding an attached key that `verifier` has decoded before.
-    pub(super) fn facts_knowing(
+    fn facts_knowing(
         Attested { statement, attached }: &Attested<'_>,
         verifier: Option<&crate::verifier::Verifier>,
     ) -> Option<(Uuid, Facts)> {
@@ -158,6 +173,18 @@ impl Stated {
             None => attached.as_ref()?.facts.as_ref()?.facts.clone(),
         };
         Some((submission, facts))
+    }
+
+    /// The facts of a member's attestations.
+    pub(super) fn of(
+        statements: &[Attested<'_>],
+        verifier: Option<&crate::verifier::Verifier>,
+    ) -> Self {
+        let mut stated = Self::default();
+        for (_, facts) in statements.iter().filter_map(|it| Self::facts_knowing(it, verifier)) {
+            stated.add(&facts);
+        }
+        stated
     }
 
     /// Adds the facts of the next attestation.
@@ -227,7 +254,13 @@ impl EvaluationSet {
     pub fn row(&self, member: &MemberOpenings, stated: &Stated) -> TaskRow {
         let submission = member.submission;
         let folder = self.directory.join(place_of(submission, Role::Request, ""));
-        let request = Request::read(&folder, &member.request);
+        let files = member.request.files();
+        let listed = Vec::from_iter(files.iter().map(|file| (file.path.as_str(), file.size)));
+        let request = Request::read(&listed, &mut |at| {
+            let path = folder.join(&*locate(&folder, &files[at].path));
+            let bytes = lines::read_up_to(&path, usize::try_from(files[at].size).ok()?).ok();
+            bytes.filter(|bytes| Hash::of(bytes) == files[at].sha256)
+        });
         let placed = |paths: Vec<&str>| -> Vec<String> {
             paths
                 .into_iter()
@@ -245,9 +278,6 @@ impl EvaluationSet {
             permitted_purposes.retain(|purpose| left.contains(purpose));
         }
         let code = stated.effort.map(|(code, _)| code);
-        let title = |code: OccupationCode| {
-            ListedOccupation::of(&code).map_or(code.major_group(), |listed| listed.title).to_owned()
-        };
         let deliverable = all(&member.deliverable);
         TaskRow {
             submission,
@@ -257,7 +287,7 @@ impl EvaluationSet {
             hours: stated.effort.map(|(_, minutes)| super::tasks::hours(minutes)),
             task_id: submission,
             sector: code.map(|code| code.major_group().to_owned()),
-            occupation_title: code.map(title),
+            occupation_title: code.map(|code| occupation_title(code).to_owned()),
             occupation_scheme: code.map(|code| code.scheme().as_str().to_owned()),
             permitted_purposes,
             deliverable_files: deliverable,
@@ -270,4 +300,9 @@ impl EvaluationSet {
             is_damaged: request.is_damaged,
         }
     }
+}
+
+/// The classification's title, or that of the major group for a code that it lacks.
+pub(super) fn occupation_title(code: OccupationCode) -> &'static str {
+    ListedOccupation::of(&code).map_or(code.major_group(), |listed| listed.title)
 }

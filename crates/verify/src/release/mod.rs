@@ -18,7 +18,6 @@ mod lists;
 mod membership;
 mod openings;
 mod pairs;
-mod prompt;
 mod prove;
 mod queue;
 mod report;
@@ -66,6 +65,8 @@ pub(crate) use self::status::read_status;
 pub use self::stored::place_in;
 use self::tally::Tally;
 pub use self::tally::{FINDINGS_MAX, Progress};
+#[doc(hidden)]
+pub use self::tasks::EARLY_LINE_BYTES_MAX;
 pub use self::tasks::Task;
 use self::words::Words;
 use crate::follow::Follower;

@@ -19,11 +19,12 @@ use uuid::Uuid;
 
 pub use self::lookup::Place;
 use super::attested::Judge;
+use super::evaluation::{EvaluationSet, Stated, TaskRow, occupation_title};
 use super::finding::{FileFault, ReleaseFault};
 use super::lines::Lines;
 use super::lists::{Found, Lists, Unreadable};
 use super::report::{ReleaseFinding, ReleaseReport};
-use super::scan::Scan;
+use super::scan::{Scan, attested};
 use super::tally::{Progress, Tally};
 use super::words::Words;
 use super::{
@@ -51,7 +52,7 @@ pub struct Pair {
     pub request: Vec<PairFile>,
     /// Files of the deliverable.
     pub deliverable: Vec<PairFile>,
-    /// In which occupation it was done, as its contractor stated. The title is that of the code's major group.
+    /// In which occupation it was done, as its contractor stated. The title is the classification's.
     pub occupation: Option<Occupation>,
     /// What it took, as its contractor stated.
     pub effort: Option<PairEffort>,
@@ -117,6 +118,7 @@ pub struct Pairs {
     verifier: Verifier,
     keys: KnownKeys,
     words: Words,
+    set: EvaluationSet,
     /// Members that the release commits to, in case the list changes while it is read again.
     committed: MemberList,
     /// `None` at the end.
@@ -197,6 +199,7 @@ impl Pairs {
             folder: directory.to_owned(),
             words: words_about(taken_along_at(directory), &own, &stated, (followed.as_ref(), None)),
             keys: keys_known(&verifier, &own, followed.as_ref()),
+            set: EvaluationSet::open(directory),
             release: stated.release.clone(),
             index: stated.index,
             handling,
@@ -223,6 +226,13 @@ impl Pairs {
 
     /// The next members, some at a time; `None` after the last.
     pub fn read(&mut self) -> Option<PairsRead> {
+        self.read_with_tasks().map(|(read, _)| read)
+    }
+
+    /// The same, with each pair's row of `tasks.jsonl`, derived from its verified files.
+    #[doc(hidden)]
+    pub fn read_with_tasks(&mut self) -> Option<(PairsRead, Vec<TaskRow>)> {
+        let mut rows = Vec::new();
         let mut lists = self.lists.take()?;
         let mut read =
             PairsRead { findings: std::mem::take(&mut self.findings), ..PairsRead::default() };
@@ -251,7 +261,10 @@ impl Pairs {
         }
         for outcome in pool::map(self.jobs, &found, |found| self.verify(found)) {
             match outcome {
-                Ok(pair) => read.pairs.push(pair),
+                Ok((pair, row)) => {
+                    read.pairs.push(pair);
+                    rows.push(row);
+                }
                 Err(faults) => read.findings.extend(faults),
             }
         }
@@ -262,7 +275,7 @@ impl Pairs {
         } else {
             self.lists = Some(lists);
         }
-        Some(read)
+        Some((read, rows))
     }
 
     /// The member just read is the one that the release commits to at its place.
@@ -274,17 +287,24 @@ impl Pairs {
         }
     }
 
-    fn verify(&self, found: &Found) -> Result<Pair, Vec<ReleaseFinding>> {
+    fn verify(&self, found: &Found) -> Result<(Pair, TaskRow), Vec<ReleaseFinding>> {
         let tally = Tally::default();
         let path = format!("{SUBMISSIONS}/{}", found.member.submission);
         let is_link = fs::symlink_metadata(self.folder.join(&path)).is_ok_and(|it| it.is_symlink());
         if is_link {
             tally.fault(ReleaseFault::File { path, fault: FileFault::SymbolicLink });
         }
-        match self.scan(&tally).alone(found) {
-            Some(openings) if tally.is_clean() => Ok(self.pair(&openings, &found.statements)),
-            _ => Err(findings(tally)),
+        if let Some(openings) = self.scan(&tally).alone(found).filter(|_| tally.is_clean()) {
+            let mut row =
+                self.set.row(&openings, &Stated::of(&attested(found), Some(&self.verifier)));
+            row.narrow(|purpose| self.words.allows(openings.submission, purpose));
+            if !row.is_damaged() {
+                return Ok((self.pair(&openings, &found.statements), row));
+            }
+            let path = format!("{SUBMISSIONS}/{}", openings.submission);
+            tally.fault(ReleaseFault::File { path, fault: FileFault::Unsteady });
         }
+        Err(findings(tally))
     }
 
     /// Of verified lists and statements.
@@ -344,7 +364,7 @@ impl Pairs {
 }
 
 fn findings(tally: Tally) -> Vec<ReleaseFinding> {
-    tally.into_found().first.iter().map(ReleaseFinding::from).collect()
+    tally.into_found().first
 }
 
 /// All members listed, as far as they can be read.
@@ -369,19 +389,18 @@ fn read_members(directory: &Path, tally: &Tally) -> MemberList {
 /// What a statement says about effort, if it does: by its payload where that is attached, else by its facts.
 pub(super) fn effort(bytes: &[u8]) -> Option<(Occupation, PairEffort)> {
     let (statement, attachments) = SignedStatement::parse(bytes).ok()?;
-    let (facts, title) = match attachments.payload {
+    let facts = match attachments.payload {
         Some(payload) => {
             let payload =
                 Payload::parse(&payload, statement.header().content_type.is_sealed()).ok()?;
-            let Payload::Effort(said) = &payload else { return None };
-            (Facts::of(&payload)?, Some(said.body().occupation.title.clone()))
+            Facts::of(&payload)?
         }
-        None => (SignedFacts::attached_to(bytes).ok()??.facts, None),
+        None => SignedFacts::attached_to(bytes).ok()??.facts,
     };
     let Facts::Effort { occupation: code, seniority, minutes, basis, on_the_job } = facts else {
         return None;
     };
-    let title = title.or_else(|| code.major_group().parse().ok())?;
+    let title = occupation_title(code).parse().ok()?;
     let effort = PairEffort { minutes, basis, seniority, on_the_job: on_the_job == OnTheJob::Yes };
     Some((Occupation { scheme: code.scheme(), code, title }, effort))
 }

@@ -201,8 +201,8 @@ impl ReleaseReport {
     fn add(&mut self, tally: Tally) {
         let mut found = tally.into_found();
         // Threads come to them in any order.
-        found.first.sort_by_cached_key(|fault| (fault.code(), fault.to_string()));
-        self.findings = found.first.iter().map(ReleaseFinding::from).collect();
+        found.first.sort_by_cached_key(|it| (it.code, it.reason.clone()));
+        self.findings = found.first;
         self.finding_counts = found.counts;
     }
 }

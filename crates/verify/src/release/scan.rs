@@ -229,10 +229,9 @@ impl Scan<'_> {
         };
         let statements = self.judge.is_some().then_some(statements);
         let verifier = self.judge.as_ref().map(|judge| judge.verifier);
-        if task
-            .as_ref()
-            .is_some_and(|line| !line.fits(&openings, statements, verifier, are_files_read))
-        {
+        if task.as_ref().is_some_and(|line| {
+            !line.fits(&openings, statements, verifier, are_files_read, (self.words, self.tally))
+        }) {
             self.tally.tasks_differ();
         }
         if let Some(fault) = self.words.against(submission) {

@@ -1,12 +1,22 @@
 //! What was found so far, by all threads together, and how far they are.
 
-use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Mutex, PoisonError,
+        atomic::{AtomicBool, AtomicU64, Ordering},
+    },
+};
 
-use super::TASKS;
-use super::facts::BasisCounts;
-use super::finding::{FileFault, ReleaseFault};
+use attestry_proof::payload::withdrawal::Purpose;
+use uuid::Uuid;
+
+use super::{
+    TASKS,
+    facts::BasisCounts,
+    finding::{FileFault, ReleaseFault},
+    report::ReleaseFinding,
+};
 
 /// Most findings that are kept; all are counted.
 pub const FINDINGS_MAX: usize = 1_000;
@@ -81,15 +91,33 @@ pub(super) struct Tally {
 #[derive(Debug, Default)]
 pub(super) struct Found {
     pub(super) counts: BTreeMap<&'static str, u64>,
-    pub(super) first: Vec<ReleaseFault>,
+    pub(super) first: Vec<ReleaseFinding>,
 }
 
 impl Tally {
     pub(super) fn fault(&self, fault: ReleaseFault) {
+        self.add(ReleaseFinding::from(&fault));
+    }
+
+    pub(super) fn purposes_narrowed(&self, submission: Uuid, withdrawn: &[Purpose]) {
+        let withdrawn = Vec::from_iter(withdrawn.iter().map(|it| it.as_str())).join(" or ");
+        let reason = format!(
+            "{submission} may no longer be used for {withdrawn}, which {TASKS} and the card still permit; run \
+             `attestry purge` to update them"
+        );
+        self.add(ReleaseFinding {
+            code: "purposes-narrowed",
+            submission: Some(submission.to_string()),
+            path: None,
+            reason,
+        });
+    }
+
+    fn add(&self, finding: ReleaseFinding) {
         let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
-        *found.counts.entry(fault.code()).or_default() += 1;
+        *found.counts.entry(finding.code).or_default() += 1;
         if found.first.len() < FINDINGS_MAX {
-            found.first.push(fault);
+            found.first.push(finding);
         }
     }
 

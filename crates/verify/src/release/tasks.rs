@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use attestry_proof::manifest::Manifest;
 use attestry_proof::release::MemberOpenings;
+use attestry_task::request::TEXT_BYTES_MAX;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -16,8 +17,8 @@ use super::facts::Attested;
 use super::finding::{FileFault, ReleaseFault};
 use super::lists::submission_of;
 use super::pairs::effort;
-use super::prompt::TEXT_BYTES_MAX;
 use super::tally::Tally;
+use super::words::Words;
 use super::{TASKS, lines, place_of};
 use crate::verifier::Verifier;
 
@@ -27,6 +28,10 @@ const HEAD_BYTES: u64 = 52;
 const TEXTS_BYTES_MAX: usize = 3 * 6 * TEXT_BYTES_MAX + 4096;
 /// What a line of version 0.1.0 lacks. Within a string, the quotes would be escaped.
 const TASK_ID: &[u8] = br#","task_id":"#;
+/// So many lines may stand before their turn, to show loaders the type of each column.
+const EARLY_LINES_MAX: usize = 8;
+/// Most bytes of such a line.
+pub const EARLY_LINE_BYTES_MAX: usize = 1 << 20;
 const README: &str = "README.md";
 
 /// What was asked for, and the work that answered it. Paths are relative to the directory. Version 0.1.0
@@ -80,20 +85,32 @@ pub(super) struct TaskLines {
     file: BufReader<File>,
     /// The beginning of the next line.
     head: Vec<u8>,
+    /// Lines that were read before their turn.
+    early: Vec<Vec<u8>>,
     set: Arc<EvaluationSet>,
 }
 
 impl TaskLines {
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let file = lines::open(&directory.join(TASKS))?;
-        Ok(Self { file, head: Vec::new(), set: Arc::new(EvaluationSet::open(directory)) })
+        Ok(Self {
+            file,
+            head: Vec::new(),
+            early: Vec::new(),
+            set: Arc::new(EvaluationSet::open(directory)),
+        })
     }
 
     pub(super) fn is_over(&mut self) -> io::Result<bool> {
+        self.next_submission()?;
+        Ok(self.head.is_empty() && self.early.is_empty())
+    }
+
+    fn next_submission(&mut self) -> io::Result<Option<Uuid>> {
         if self.head.is_empty() {
             self.file.by_ref().take(HEAD_BYTES).read_until(b'\n', &mut self.head)?;
         }
-        Ok(self.head.is_empty())
+        Ok(submission_of(&self.head))
     }
 
     /// The line that has to be this member's; `None` if it is left out and a status may be the reason.
@@ -102,7 +119,18 @@ impl TaskLines {
         submission: Uuid,
         openings_bytes: usize,
     ) -> io::Result<Option<TaskLine>> {
-        self.is_over()?;
+        if let Some(at) = self.early.iter().position(|line| submission_of(line) == Some(submission))
+        {
+            return Ok(Some(TaskLine { line: self.early.remove(at), set: Arc::clone(&self.set) }));
+        }
+        while self.next_submission()? > Some(submission) && self.early.len() < EARLY_LINES_MAX {
+            let room = EARLY_LINE_BYTES_MAX.saturating_sub(self.head.len());
+            self.file.by_ref().take(room as u64).read_until(b'\n', &mut self.head)?;
+            if !self.head.ends_with(b"\n") {
+                break;
+            }
+            self.early.push(std::mem::take(&mut self.head));
+        }
         if submission_of(&self.head) != Some(submission) && self.set.has_status(submission) {
             return Ok(None);
         }
@@ -127,23 +155,20 @@ impl TaskLine {
         self.line.len()
     }
 
-    /// Whether it is the one of a member. `statements` are its contractor's, unless they are left alone.
+    /// Whether it is the one of a member. `statements` are its contractor's, unless they are left alone. Purposes
+    /// that it permits and the log no longer does go to the tally.
     pub(super) fn fits(
         &self,
         member: &MemberOpenings,
         statements: Option<&[Attested<'_>]>,
         verifier: Option<&Verifier>,
         are_files_read: bool,
+        (words, tally): (&Words, &Tally),
     ) -> bool {
         if !self.line.windows(TASK_ID.len()).any(|bytes| bytes == TASK_ID) {
             return fits_short(&self.line, member, statements);
         }
-        let mut stated = Stated::default();
-        for (_, facts) in
-            statements.into_iter().flatten().filter_map(|it| Stated::facts_knowing(it, verifier))
-        {
-            stated.add(&facts);
-        }
+        let stated = Stated::of(statements.unwrap_or_default(), verifier);
         let mut row = self.set.row(member, &stated);
         // The damaged file is the finding.
         if row.is_damaged() && are_files_read {
@@ -153,7 +178,12 @@ impl TaskLine {
             let Ok(found) = serde_json::from_slice::<TaskRow>(&self.line) else { return false };
             row = row.with_facts_of(found);
         }
-        row.to_line() == self.line
+        let fits = row.to_line() == self.line;
+        let withdrawn = row.narrow(|purpose| words.allows(member.submission, purpose));
+        if fits && !withdrawn.is_empty() && words.against(member.submission).is_none() {
+            tally.purposes_narrowed(member.submission, &withdrawn);
+        }
+        fits
     }
 }
 

@@ -5,15 +5,16 @@ use std::collections::HashMap;
 use attestry_proof::payload::recall::{Disposition, Recall};
 use attestry_proof::payload::release::Release;
 use attestry_proof::payload::status::{Status, SubmissionStatus};
+use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::size::{LeafIndex, TreeSize};
 use uuid::Uuid;
 
 use super::finding::ReleaseFault;
 use crate::follow::Follower;
 
-/// Published words about submissions, as far as they are among the inputs.
+/// Published words about submissions, as far as they are among the inputs; and the last of each in a log that was followed.
 #[derive(Debug, Default)]
-pub(super) struct Words(HashMap<Uuid, Word>);
+pub(super) struct Words(HashMap<Uuid, Word>, HashMap<Uuid, crate::follow::Word>);
 
 #[derive(Debug)]
 struct Word {
@@ -51,6 +52,7 @@ impl Words {
     ) {
         let is_since = |index: u64| index >= release.judged_at;
         for (submission, word) in followed.words().iter().filter(|(_, word)| is_since(word.index)) {
+            self.1.insert(*submission, *word);
             let left_out = word.taken_back(release.purpose, LeafIndex(release.judged_at));
             let came_after = word.is_cleared_before(release.purpose, came_at);
             let disposition = followed.disposition(*submission, release.purpose, release.judged_at);
@@ -92,6 +94,11 @@ impl Words {
             (Some(Disposition::Suspended), _) => Uncleared,
         };
         Some(ReleaseFault::NotCurrent { submission, status, index })
+    }
+
+    /// False if a followed log has a status since the release that leaves the purpose out.
+    pub(super) fn allows(&self, submission: Uuid, purpose: Purpose) -> bool {
+        self.1.get(&submission).is_none_or(|last| last.allows(Some(purpose)))
     }
 
     /// Whether a member may be missing: its clearance was taken back, even if there is another since,

@@ -1,7 +1,7 @@
 //! Drafts that a service account prepares, and their event feed.
 
 use attestry_api::{
-    portal::{DraftEvent, DraftEventPage, DraftInfo, DraftPage, DraftRequest},
+    portal::{DraftEvent, DraftEventPage, DraftInfo, DraftPage, TaskDraftRequest},
     problem::Problem,
 };
 use attestry_service::portal::Put;
@@ -37,6 +37,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct DraftsQuery {
+    /// Only the draft with this external ID. The result is then one page.
+    external_id: Option<String>,
     /// `next` of the previous page.
     after: Option<Uuid>,
     /// Most drafts; 100 by default, and at most 1,000.
@@ -58,11 +60,11 @@ fn page_size(limit: Option<u32>) -> u32 {
 
 /// Create a draft for a contractor to sign, or update the waiting one with this external ID (service accounts).
 #[utoipa::path(
-    post, path = "/api/v1/drafts", operation_id = "create_draft", tag = "Portal", request_body = DraftRequest,
+    post, path = "/api/v1/drafts", operation_id = "create_draft", tag = "Portal", request_body = TaskDraftRequest,
     responses(
         (status = 200, body = DraftInfo, description = "The existing draft; one that was signed or erased is not changed"),
         (status = 201, body = DraftInfo, description = "The new draft, with its signing URL and the files to upload"),
-        (status = 400, body = Problem, description = "The request is malformed, or the contractor was not invited"),
+        (status = 400, body = Problem, description = "The request is malformed, or the person is not a contractor"),
         (status = 401, body = Problem, description = "Missing or revoked token"),
         (status = 403, body = Problem, description = "The account lacks the scope create, or the program forbids uploading originals"),
         (status = 409, body = Problem, description = "The draft is on legal hold, or a file is banned"),
@@ -75,8 +77,11 @@ async fn create(
     Account(account): Account,
     body: Body,
 ) -> Result<(StatusCode, Json<DraftInfo>), Problem> {
-    let request: DraftRequest = json_body(&read_body(body, BODY_BYTES_MAX).await?)?;
-    let (draft, put) = app.service.put_draft(&account, request.try_into()?).await?;
+    let request: TaskDraftRequest = json_body(&read_body(body, BODY_BYTES_MAX).await?)?;
+    let (draft, put) = match request.into_parts()? {
+        (new, Some(prompt)) => app.service.put_draft_with_prompt(&account, new, prompt).await?,
+        (new, None) => app.service.put_draft(&account, new).await?,
+    };
     let (status, outcome) = match put {
         Put::Created => (StatusCode::CREATED, "created"),
         Put::Updated => (StatusCode::OK, "updated"),
@@ -102,8 +107,12 @@ async fn list(
     Acting(actor, _): Acting,
 ) -> Result<Json<DraftPage>, Problem> {
     let limit = page_size(query.limit);
-    let drafts = app.service.portal_drafts(&actor, query.after, limit).await?;
-    let next = drafts.last().filter(|_| drafts.len() == limit as usize).map(|draft| draft.id);
+    let drafts = match &query.external_id {
+        Some(id) => app.service.drafts_with_external_id(&actor, id).await?,
+        None => app.service.portal_drafts(&actor, query.after, limit).await?,
+    };
+    let has_more = query.external_id.is_none() && drafts.len() == limit as usize;
+    let next = drafts.last().filter(|_| has_more).map(|draft| draft.id);
     let drafts = drafts.into_iter().map(|draft| DraftInfo::of(draft, &app.base_url)).collect();
     Ok(Json(DraftPage { drafts, next }))
 }

@@ -1,6 +1,7 @@
 //! Portal hand-off: service accounts, their drafts, and the events about those.
 
 mod accounts;
+mod contractors;
 mod drafts;
 pub(crate) mod files;
 
@@ -20,7 +21,7 @@ use uuid::Uuid;
 use crate::{AppState, auth::Caller};
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    accounts::routes().merge(drafts::routes())
+    accounts::routes().merge(drafts::routes()).merge(contractors::routes())
 }
 
 fn draft_id(text: &str) -> Result<Uuid, Problem> {

@@ -202,7 +202,13 @@ impl LegalService {
     }
 
     async fn order_all(&self, decision: Decision, targets: &[ConcernedSubmission]) {
-        let orders = targets.iter().map(|it| self.order_erasure(decision, it.clone()));
+        let orders = targets.iter().map(|it| async move {
+            self.order_erasure(
+                decision,
+                Box::pin(self.intake.with_extracted_text(it.clone())).await?,
+            )
+            .await
+        });
         for (order, it) in futures_util::future::join_all(orders).await.iter().zip(targets) {
             match order {
                 Err(error) if is_stopped(error) => {

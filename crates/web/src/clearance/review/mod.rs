@@ -27,6 +27,7 @@ use attestry_proof::{
 use attestry_service::{
     ServiceError,
     clearance::{compare::is_history, flags::Obstacles, review::Attested},
+    intake::task::TaskCheck,
     kernel::{access::Stated, authorize::Action},
 };
 use attestry_store::ledger::Role;
@@ -96,6 +97,7 @@ struct ReviewPage<'a> {
     /// The message that says whether the originals were uploaded.
     originals: &'static str,
     is_listed_anew: bool,
+    task: Option<TaskCheck>,
     /// What all attestations say alike.
     shared: Lines,
     statements: Vec<Said>,
@@ -257,6 +259,7 @@ async fn page<'a>(
     let (told, kinds) = service.open_review(key, id, &stated(caller)).await?;
     let sides: Vec<Side> = told.sides.iter().map(|manifest| side(manifest, from)).collect();
     let viewed = view::files(&told.sides, told.scan.as_ref(), &kinds, from);
+    let task = service.check_task(id, &told.sides).await?;
     drop(told.sides);
     let listed =
         sides.iter().flat_map(|side| &side.files).map(|file| file.sha256.clone()).collect();
@@ -285,6 +288,7 @@ async fn page<'a>(
         from,
         sides,
         viewed,
+        task,
         erased,
         originals: match told.attested.iter().find_map(|it| it.payload.originals()) {
             Some(Originals::Uploaded) => "review-originals-uploaded",

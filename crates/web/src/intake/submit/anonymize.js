@@ -91,6 +91,7 @@ export function update() {
   at("view").hidden = !isViewed && !isPlanning;
   toggle(at("refused"), isViewed && Boolean(stored.prepared?.refused.length));
   toggle(at("outcome"), isViewed || now !== null);
+  at("task").hidden = !isViewed;
   at("apply").hidden = !isViewed || now !== null || isBusy || timer !== 0;
   at("second-pass").hidden = !needsCheck || absent !== undefined;
   at("anonymized").hidden = now === null || needsCheck || absent !== undefined;

@@ -8,6 +8,9 @@ import { ask, clearCorrected, element, form, place } from "./service.js";
 /** @typedef {{part: string, name: string, file: File, isPasted?: boolean}} Original */
 
 const PASTED = "request.txt";
+const TYPED = "criteria.txt";
+/** The text of a document, which is extracted again from each version. */
+const EXTRACTED = /^(prompt|rubric)\/.* \(extracted from \w+\)\.(txt|json)$/;
 const UNITS = ["byte", "kilobyte", "megabyte", "gigabyte"];
 const LEFT_OUT = ["macos", "windows", "linux", "office", "editor", "ignored"];
 
@@ -196,25 +199,26 @@ class Part {
       return element("li", {}, element("bdi", {}, path), element("span", { className: "small" }, sizeText(file.size)), remove);
     });
     if (this.name === "prompt") checkRequest();
-    else if (this.name !== "deliverable" && notes.length + this.files.size > 0) at("extras").setAttribute("open", "");
+    else if (this.name !== "deliverable" && (notes.length + this.files.size > 0 || draft.criteria)) at("extras").setAttribute("open", "");
     clearCorrected();
   }
 }
 
-const parts = all(form, "[data-part]").map((field) => new Part(field));
+export const parts = all(form, "[data-part]").map((field) => new Part(field));
 const [prompt] = parts;
 
 /** @returns {Original[]} Everything that is to be anonymized. */
 export function originals() {
   const files = parts.flatMap((part) => part.originals);
-  if (draft.request.trim() === "") return files;
-  const isTaken = prompt.originals.some(({ name }) => name.toLowerCase() === PASTED);
-  const name = isTaken ? `pasted-${PASTED}` : PASTED;
+  /** @type {(part: string, usual: string, text?: string) => Original[]} */
+  const typed = (part, usual, text = "") => {
+    const name = files.some((one) => one.part === part && one.name.toLowerCase() === usual) ? `pasted-${usual}` : usual;
+    return text.trim() === "" ? [] : [{ part, name, file: new File([text], name, { type: "text/plain", lastModified: 0 }), isPasted: true }];
+  };
   // Below a rule, a pasted e-mail is anonymized as plain text, so no line is dropped as a header. Its source must be decoded.
   const isMail = /^\s*([\w-]+:.*\n){3}/.test(draft.request) && !/^content-transfer-encoding:/im.test(draft.request);
   const text = isMail ? `---\n${draft.request}` : draft.request;
-  const file = new File([text], name, { type: "text/plain", lastModified: 0 });
-  return [{ part: "prompt", name, file, isPasted: true }, ...files];
+  return [...typed("prompt", PASTED, text), ...typed("rubric", TYPED, draft.criteria), ...files];
 }
 
 /**
@@ -250,7 +254,8 @@ function loadEarlier(files) {
     return role === "deliverable" ? role : /^(reference|rubric)\//.exec(path)?.[1] ?? "prompt";
   };
   for (const part of parts) {
-    const own = files.filter((file) => partOf(file) === part.name);
+    const own = files.filter((file) => partOf(file) === part.name && !(file.role === "request" && EXTRACTED.test(file.path)));
+    if (part === prompt && start.earlier) draft.promptFiles = own.flatMap(({ path }) => /^prompt\/(.*)/.exec(path)?.[1] ?? []);
     if (!fitsInRequest(files.map((file) => ({ file })))) part.lost = own.map(({ path }) => path);
     else if (own.length > 0) part.take(() => download(own), false);
   }
@@ -258,17 +263,18 @@ function loadEarlier(files) {
 
 /**
  * @param {import("./draft.js").EarlierFile[]} files
- * @returns {Promise<Chosen[]>} Without a pasted request, which goes back into its field.
+ * @returns {Promise<Chosen[]>} Without a typed request or rubric, which go back into their fields.
  */
 async function download(files) {
   /** @type {Chosen[]} */
   const chosen = [];
   for (const { role, path, type, sha256, url } of files) {
     const content = await (await ask(url ?? place(`files/${sha256}`), { method: "GET" })).blob();
-    const text = role === "request" && path === `prompt/${PASTED}` ? await content.text() : "";
+    const field = path === `prompt/${PASTED}` ? "request" : path === `rubric/${TYPED}` && "criteria";
+    const text = role === "request" && field ? await content.text() : "";
     const name = role === "request" ? path.replace(/^(prompt|reference|rubric)\//, "") : path;
     // Text in another encoding than UTF-8 stays a file.
-    if (text !== "" && !text.includes("\ufffd")) at("request").value = draft.request = text;
+    if (field && text !== "" && !text.includes("\ufffd")) at(field).value = draft[field] = text;
     else chosen.push([name, new File([content], name, { type })]);
   }
   return chosen;
@@ -280,12 +286,14 @@ for (const kind of ["dragover", "drop"]) {
     if (/** @type {DragEvent} */ (event).dataTransfer?.types?.includes("Files") ?? true) event.preventDefault();
   });
 }
-at("request").value = draft.request;
-at("request").addEventListener("input", () => {
-  draft.request = at("request").value;
-  checkRequest();
-  save();
-});
+for (const field of /** @type {const} */ (["request", "criteria"])) {
+  at(field).value = draft[field] ?? "";
+  at(field).addEventListener("input", () => {
+    draft[field] = at(field).value;
+    checkRequest();
+    save();
+  });
+}
 const given = start.earlier ?? start.handed;
 if (given && !stored.parts) loadEarlier(given.files);
 for (const part of parts) part.show();

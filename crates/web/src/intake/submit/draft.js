@@ -17,6 +17,8 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  * @property {Record<string, string>} [renamed] The paths of submitted copies, by the keys of their originals.
  * @property {Replies} replies
  * @property {string} request The pasted task request.
+ * @property {string} [criteria] The typed rubric.
+ * @property {string[]} [promptFiles] The names of the files that the contractor said are the instructions.
  * @property {string} names Client names, as typed.
  * @property {import("./state.js").Row[]} rows The anonymization plan.
  * @property {Record<string, import("./removals.js").Removals>} [done] What was removed from the earlier version's files, by size and path.
@@ -37,7 +39,7 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
 /**
  * @type {{
  *   earlier: {submission: string, version: number | null, replies: Replies, reasons: Record<string, string>, files: EarlierFile[]} | null,
- *   handed: {submission: string, revision: string, title: string | null, files: EarlierFile[]} | null,
+ *   handed: {submission: string, revision: string, title: string | null, occupation: string | null, files: EarlierFile[]} | null,
  *   remembered: {profile: Replies, employers: Replies[]}, blocking: string[], harmless: string[],
  *   module: {wasm: string, sha256: string, script: string, rules: string} | null,
  *   signer: string | null, allowsOriginals: boolean, hasModel: boolean, hasOcr: boolean,
@@ -130,6 +132,11 @@ export const draft = restored ?? {
 };
 if (!restored && start.earlier) Object.assign(draft, (await access("chosen", (records) => records.get(`plan ${draft.submission}`)))?.plan);
 if (!restored && start.handed?.title) draft.replies.title = [start.handed.title];
+if (!restored && start.handed?.occupation && start.handed.occupation !== draft.replies.occupation?.[0]) {
+  draft.replies.occupation = [start.handed.occupation];
+  // The contractor sees what the portal proposes, even if their profile is remembered.
+  draft.visited.push("profile");
+}
 if (!restored) await claim(draft.id);
 /** @type {Stored} */
 export const stored = (await access("chosen", (records) => records.get(draft.id))) ?? {};

@@ -12,6 +12,7 @@ import { card, describe, list } from "./panel.js";
 import { addBox, addTexts, folded, history, isUndecided, newRow, parties, undo } from "./plan.js";
 import { makeCopies, names } from "./prepare.js";
 import { current, inputs, keyOf, searchKey } from "./state.js";
+import { showTask } from "./task.js";
 
 export { Unavailable, warmUp } from "./engine.js";
 export { checkCopies, makeCopies } from "./prepare.js";
@@ -112,6 +113,7 @@ export function show() {
   });
   rows = new Map(draft.rows.map((row) => [row.value, row]));
   showPanel();
+  showTask();
   viewer.restyle();
   showFile();
 }

@@ -93,10 +93,10 @@ export function warmUp() {
 
 /**
  * @param {object} head
- * @param {{name: string, file: File, part?: string, mayStay?: boolean}[]} files
+ * @param {{name: string, file: File, part?: string, mayStay?: boolean, isPrompt?: boolean}[]} files
  */
 function frame(head, files) {
-  const listed = files.map(({ part, name, file, mayStay }) => ({ part, name, size: file.size, mayStay }));
+  const listed = files.map(({ part, name, file, mayStay, isPrompt }) => ({ part, name, size: file.size, mayStay, isPrompt }));
   return new Blob([JSON.stringify({ ...head, files: listed }), "\n", ...files.map(({ file }) => file)]);
 }
 

@@ -34,6 +34,7 @@ pub(super) struct Handed {
     /// Changes when the portal changes the files, so that the browser's copy of the old ones is not restored.
     revision: String,
     title: Option<String>,
+    occupation: Option<String>,
     files: Vec<Value>,
     #[serde(skip)]
     pub return_url: Option<String>,
@@ -55,6 +56,7 @@ impl Handed {
             submission: id,
             revision,
             title: content.title,
+            occupation: content.occupation,
             files,
             return_url: content.return_url,
         }

@@ -27,13 +27,15 @@ export const names = () => ({ names: draft.names, party: partyName(draft.replies
 
 /** @param {{part: string, name: string}} file */
 const mayStay = (file) => start.allowsOriginals && draft.refused[keyOf(file)] === "unchanged";
+/** @param {Original} file */
+const isPrompt = ({ part, name, isPasted }) => part === "prompt" && (isPasted || draft.promptFiles?.includes(name));
 
 /**
  * @param {object} head
  * @param {Original[]} files
  */
 function copy(head, files) {
-  return run("copies", head, files.filter(({ file }) => !failed.has(file)).map((one) => ({ ...one, mayStay: mayStay(one) })));
+  return run("copies", head, files.filter(({ file }) => !failed.has(file)).map((one) => ({ ...one, mayStay: mayStay(one), isPrompt: isPrompt(one) })));
 }
 
 /**
@@ -94,7 +96,8 @@ async function anonymize(rows, findsNames, only) {
     const original = keyOf({ part, name });
     const earlier = draft.done?.[`${byKey.get(original)?.size} ${original}`];
     done[`${size} ${part === "deliverable" ? keyOf({ part, name: path }) : path}`] = earlier ? sum([earlier, removals]) : removals;
-    const file = new File([take(size)], path, { type: byKey.get(original)?.type });
+    // Extracted text has no original.
+    const file = new File([take(size)], path, { type: byKey.get(original)?.type ?? (path.endsWith(".json") ? "application/json" : "text/plain") });
     const images = new Set(unread.get(path)?.map((entry) => entry.path.join(" › ").replace(/ › \w+\/media\//, " › ")));
     return { role: roleOf(part), path, file, original, isUnchanged: refused.has(original), unread: [...images] };
   }));

@@ -29,6 +29,7 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
  * @property {string} title
  * @property {Copy[]} files
  * @property {import("./hash.js").FileList[]} lists One for each role that has files.
+ * @property {import("./task.js").Task | null} [task]
  * @property {string} report
  * @property {import("./removals.js").Removals} removals
  * @property {import("./draft.js").Draft["done"]} [done] The same for each file.
@@ -66,7 +67,7 @@ export function inputs() {
   const chosen = originals();
   const fits = fitting(chosen);
   const files = chosen.filter(({ file }) => fits.has(file)).map((one) => [keyOf(one), one.file.size, one.file.lastModified]);
-  return JSON.stringify([files, stored.tooLarge, draft.request, title(), partyName(draft.replies), draft.names.trim(), isOnDevice(), start.allowsOriginals]);
+  return JSON.stringify([files, stored.tooLarge, draft.request, draft.criteria, draft.promptFiles, title(), partyName(draft.replies), draft.names.trim(), isOnDevice(), start.allowsOriginals]);
 }
 
 /** @param {Row} row */

@@ -1,4 +1,3 @@
-
 # Reviewing
 
 nav-review = Prüfliste
@@ -151,3 +150,15 @@ review-accept-blocked = Ein Warnhinweis verhindert die Freigabe. Die Annahme gib
 review-back-next = Zurückschicken und weiter
 untitled-submission = Einreichung vom { $date }
 case-and-others = und weitere
+review-task = Aufgabe
+review-task-gaps = Die Aufgabe ist möglicherweise nicht für sich lösbar
+review-task-whole = Es wurde kein fehlender Anhang und kein verratenes Ergebnis gefunden.
+review-task-no-rubric = Es gibt kein Bewertungsraster.
+review-task-free-rubric = Das Bewertungsraster ist Freitext.
+review-task-criteria = Kriterien im Bewertungsraster: { $count }.
+review-task-prompt = Anweisung:
+task-gap-no-prompt = Sie hat keine Anweisung; ein Agent bekäme nur Dateien.
+task-gap-no-attachment = Die Anweisung erwähnt einen Anhang, aber es gibt keinen.
+task-gap-missing-file = Die Anweisung nennt eine Datei, die fehlt:
+task-gap-has-deliverable = Ein Agent bekäme eine Datei, die das Arbeitsergebnis ganz oder teilweise enthält:
+task-gap-rubric-visible = Ein Agent bekäme eine Datei, die wie ein Bewertungsraster heißt:

@@ -1,4 +1,3 @@
-
 # Reviewing
 
 nav-review = Review queue
@@ -151,3 +150,15 @@ review-accept-blocked = A flag blocks clearance, so accepting will not clear thi
 review-back-next = Send back and next
 untitled-submission = Submission of { $date }
 case-and-others = and others
+review-task = Task
+review-task-gaps = The task may not be self-contained
+review-task-whole = No missing attachment or leaked deliverable was found.
+review-task-no-rubric = There is no rubric.
+review-task-free-rubric = The rubric is free text.
+review-task-criteria = Criteria in the rubric: { $count }.
+review-task-prompt = Prompt:
+task-gap-no-prompt = It has no prompt, so an agent would get only files.
+task-gap-no-attachment = The prompt mentions an attachment, but there is none.
+task-gap-missing-file = The prompt mentions a file that is missing:
+task-gap-has-deliverable = An agent would get a file that contains the deliverable, or part of it:
+task-gap-rubric-visible = An agent would get a file that is named like a rubric:

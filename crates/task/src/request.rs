@@ -2,23 +2,18 @@
 //!
 //! The verifier repeats this to check `tasks.jsonl`, so a change in its results is a change of that format.
 
-use std::path::Path;
-
-use attestry_proof::hash::Hash;
-use attestry_proof::manifest::{FileRecord, Manifest, RequestPart};
 use mail_parser::decoders::charsets::map::charset_decoder;
 use mail_parser::decoders::html::html_to_text;
 use mail_parser::{MessageParser, PartType};
 
-use super::lines;
-use super::stored::locate;
+use crate::paths::{Part, extension, file_name};
 
 /// Most bytes of a prompt, and of each form of a rubric. What does not fit is only listed as a file.
-pub(super) const TEXT_BYTES_MAX: usize = 256 << 10;
+pub const TEXT_BYTES_MAX: usize = 256 << 10;
 /// Most bytes of an e-mail with its attachments.
 const MAIL_BYTES_MAX: usize = 32 << 20;
 /// The prompt of a request without readable text.
-const SEE_FILES: &str = "Complete the task that the reference files describe.";
+pub const SEE_FILES: &str = "Complete the task that the reference files describe.";
 
 const MAIL: &str = "eml";
 const JSON: &str = "json";
@@ -29,71 +24,110 @@ const NAMES: [&str; 6] = ["prompt", "request", "task", "brief", "instruction", "
 
 /// A request, divided by what a harness does with each part. Paths are those of its manifest.
 #[derive(Default)]
-pub(super) struct Request<'a> {
-    pub(super) prompt: String,
+pub struct Request<'a> {
+    /// The instructions, or [`SEE_FILES`].
+    pub prompt: String,
     /// The files that the prompt was read from.
-    pub(super) prompt_files: Vec<&'a str>,
+    pub prompt_files: Vec<&'a str>,
     /// What else an agent may see.
-    pub(super) reference_files: Vec<&'a str>,
-    pub(super) rubric: Option<String>,
-    pub(super) rubric_json: Option<String>,
-    pub(super) rubric_files: Vec<&'a str>,
+    pub reference_files: Vec<&'a str>,
+    /// The text of the rubric's text and CSV files.
+    pub rubric: Option<String>,
+    /// The text of its first JSON file.
+    pub rubric_json: Option<String>,
+    /// All its files.
+    pub rubric_files: Vec<&'a str>,
     /// Whether a file that had to be read is missing or changed.
-    pub(super) is_damaged: bool,
+    pub is_damaged: bool,
 }
 
 impl<'a> Request<'a> {
-    /// Reads the request whose files are in this folder.
-    pub(super) fn read(folder: &Path, manifest: &'a Manifest) -> Self {
-        let instruction = unmarked_instruction(manifest.files());
+    /// Reads a request, given each file's path and size in manifest order, and a way to get its content by position.
+    pub fn read(
+        files: &[(&'a str, u64)],
+        content: &mut dyn FnMut(usize) -> Option<Vec<u8>>,
+    ) -> Self {
+        let instruction = unmarked_instruction(files);
         let (mut request, mut prompt) = (Self::default(), None);
-        for file in manifest.files() {
-            let (part, kind) = (RequestPart::of(&file.path), extension(&file.path));
+        for (at, &(path, size)) in files.iter().enumerate() {
+            let (part, kind) = (Part::of(path), extension(path));
             let is_text = TEXTS.contains(&kind.as_str());
-            if part == Some(RequestPart::Rubric) {
-                request.rubric_files.push(&file.path);
+            if part == Some(Part::Rubric) {
+                request.rubric_files.push(path);
                 if is_text || kind == "csv" {
-                    let text = request.text_of(folder, file);
+                    let text = request.text_of(&kind, size, || content(at));
                     if let Some(text) = text {
                         append(&mut request.rubric, &text.body);
                     }
                 } else if kind == JSON && request.rubric_json.is_none() {
-                    request.rubric_json = request.text_of(folder, file).map(|text| text.body);
+                    request.rubric_json =
+                        request.text_of(&kind, size, || content(at)).map(|text| text.body);
                 }
                 continue;
             }
-            let is_prompt = part == Some(RequestPart::Prompt) || instruction == Some(&*file.path);
-            let text = if is_prompt && is_text { request.text_of(folder, file) } else { None };
+            let is_prompt = part == Some(Part::Prompt) || instruction == Some(path);
+            let text = if is_prompt && is_text {
+                request.text_of(&kind, size, || content(at))
+            } else {
+                None
+            };
             let used = text.filter(|text| append(&mut prompt, &text.body));
             if used.is_some() {
-                request.prompt_files.push(&file.path);
+                request.prompt_files.push(path);
             }
             if used.is_none_or(|text| text.has_attachments) {
-                request.reference_files.push(&file.path);
+                request.reference_files.push(path);
             }
         }
         request.prompt = prompt.unwrap_or_else(|| SEE_FILES.to_owned());
         request
     }
 
-    fn text_of(&mut self, folder: &Path, file: &FileRecord) -> Option<Text> {
-        let is_mail = extension(&file.path) == MAIL;
+    /// Whether its instructions are text.
+    #[must_use]
+    pub fn has_prompt(&self) -> bool {
+        self.prompt != SEE_FILES
+    }
+
+    /// Whether it has a rubric as text or JSON.
+    #[must_use]
+    pub const fn has_rubric(&self) -> bool {
+        self.rubric.is_some() || self.rubric_json.is_some()
+    }
+
+    fn text_of(
+        &mut self,
+        kind: &str,
+        size: u64,
+        content: impl FnOnce() -> Option<Vec<u8>>,
+    ) -> Option<Text> {
+        let is_mail = kind == MAIL;
         let limit = if is_mail { MAIL_BYTES_MAX } else { TEXT_BYTES_MAX };
-        let size = usize::try_from(file.size).ok().filter(|size| *size <= limit)?;
-        let bytes = lines::read_up_to(&folder.join(&*locate(folder, &file.path)), size).ok();
-        let bytes = bytes.filter(|bytes| Hash::of(bytes) == file.sha256);
+        let bytes = (size <= limit as u64).then(content)?;
         self.is_damaged |= bytes.is_none();
         Text::of(&bytes?, is_mail)
     }
 }
 
+/// Whether [`Request::read`] reads a file of this name by itself.
+#[must_use]
+pub fn is_text(path: &str) -> bool {
+    TEXTS.contains(&extension(path).as_str())
+}
+
+/// What it reads in such a file.
+#[must_use]
+pub fn text_in(path: &str, bytes: &[u8]) -> Option<String> {
+    Text::of(bytes, extension(path) == MAIL).map(|text| text.body)
+}
+
 /// In a request without a `prompt/` folder, the file that most likely has the instruction.
-fn unmarked_instruction(files: &[FileRecord]) -> Option<&str> {
-    let paths = || files.iter().map(|file| file.path.as_str());
-    if paths().any(|path| RequestPart::of(path) == Some(RequestPart::Prompt)) {
+fn unmarked_instruction<'a>(files: &[(&'a str, u64)]) -> Option<&'a str> {
+    let paths = || files.iter().map(|file| file.0);
+    if paths().any(|path| Part::of(path) == Some(Part::Prompt)) {
         return None;
     }
-    let ranked = paths().filter(|path| RequestPart::of(path).is_none()).filter_map(|path| {
+    let ranked = paths().filter(|path| Part::of(path).is_none()).filter_map(|path| {
         let (name, kind) = (file_name(path).to_ascii_lowercase(), extension(path));
         let is_text = TEXTS.contains(&kind.as_str());
         let is_likely = kind == MAIL || NAMES.iter().any(|word| name.contains(word));
@@ -101,14 +135,6 @@ fn unmarked_instruction(files: &[FileRecord]) -> Option<&str> {
         (is_text || DOCUMENTS.contains(&kind.as_str())).then_some(rank)
     });
     ranked.min().map(|(.., path)| path)
-}
-
-fn file_name(path: &str) -> &str {
-    path.rsplit_once('/').map_or(path, |(_, name)| name)
-}
-
-fn extension(path: &str) -> String {
-    file_name(path).rsplit_once('.').map_or("", |(_, extension)| extension).to_ascii_lowercase()
 }
 
 /// Adds a paragraph; returns whether there was room.
@@ -150,7 +176,8 @@ impl Text {
 
 /// One line for each block. The library breaks lines only at a bare `<br>` or `</p>`, and can lose the space after an
 /// inline tag, so the markup is reduced to what it handles.
-fn text_in_html(html: &str) -> String {
+#[must_use]
+pub fn text_in_html(html: &str) -> String {
     let mut parts = html.split('<');
     let mut simple = parts.next().unwrap_or_default().to_owned();
     let mut is_in_comment = false;
@@ -196,8 +223,6 @@ fn decode(bytes: &[u8]) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use attestry_proof::manifest::Role;
-
     use super::*;
 
     const WITH_ATTACHMENT: &[u8] = b"Subject: Rates\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n\
@@ -209,18 +234,8 @@ mod tests {
 
     /// Prompt, reference files and rubric.
     fn read(files: Files<'_>) -> (String, String, Option<String>) {
-        let folder = tempfile::tempdir().unwrap();
-        let record = |(path, bytes): &(&str, &[u8])| {
-            let place = folder.path().join(path);
-            std::fs::create_dir_all(place.parent().unwrap()).unwrap();
-            std::fs::write(place, bytes).unwrap();
-            let (size, sha256) = (bytes.len() as u64, Hash::of(bytes));
-            let (path, media_type) = ((*path).to_owned(), "text/plain".to_owned());
-            let salt = Hash::of(path.as_bytes()).0;
-            FileRecord { path, size, media_type, sha256, salt }
-        };
-        let manifest = Manifest::new(Role::Request, files.iter().map(record).collect()).unwrap();
-        let request = Request::read(folder.path(), &manifest);
+        let listed = Vec::from_iter(files.iter().map(|(path, bytes)| (*path, bytes.len() as u64)));
+        let request = Request::read(&listed, &mut |at| Some(files[at].1.to_vec()));
         (request.prompt, request.reference_files.join(" "), request.rubric)
     }
 

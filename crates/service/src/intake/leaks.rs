@@ -1,0 +1,106 @@
+//! Finds the deliverable in files that an agent would get.
+//!
+//! Small files are read and compared exactly. Larger ones are compared by the sketches in the index, which miss short texts.
+
+use std::{collections::BTreeSet, hash::BuildHasher as _};
+
+use attestry_proof::{
+    hash::Hash,
+    manifest::{FileRecord, Manifest},
+};
+use attestry_scrub::Transcript;
+use foldhash::{HashSet, quality::FixedState};
+use uuid::Uuid;
+
+use super::{
+    IntakeService,
+    common::is_common,
+    example::Example,
+    texts::{ListedFile, unless_damaged},
+    words::each_word,
+};
+use crate::ServiceError;
+
+/// Most files of each side for each kind of comparison.
+const FILES_MAX: usize = 16;
+/// Most bytes of one side that are read, and most text of one file.
+const READ_BYTES_MAX: u64 = 1 << 20;
+const TEXT_BYTES_MAX: usize = 256 << 10;
+/// A text is contained in another that has this share of its three-word sequences, in percent.
+const CONTAINED_PERCENT: usize = 90;
+const SEQUENCES_MIN: usize = 3;
+
+type Sequences = HashSet<u64>;
+
+impl IntakeService {
+    /// The paths of those `given` files that contain a file of the deliverable, or most of its text.
+    pub(super) async fn leaks_among(
+        &self,
+        submission: Uuid,
+        given: &[&FileRecord],
+        deliverable: &Manifest,
+    ) -> Result<BTreeSet<String>, ServiceError> {
+        let mut work = Vec::from_iter(
+            deliverable.files().iter().filter(|it| it.size > 0 && !is_common(&it.path)),
+        );
+        let mut given = given.to_vec();
+        for side in [&mut work, &mut given] {
+            side.sort_by_key(|it| std::cmp::Reverse(it.size));
+        }
+        let mut leaks = BTreeSet::from_iter(work.iter().map(|it| it.sha256));
+
+        let texts = self.sequences_in(submission, &work).await?;
+        for (file, text) in self.sequences_in(submission, &given).await? {
+            if texts.iter().any(|(_, own)| {
+                own.intersection(&text).count() * 100 >= own.len() * CONTAINED_PERCENT
+            }) {
+                leaks.insert(file);
+            }
+        }
+        let largest = |files: &[&FileRecord]| {
+            Vec::from_iter(files.iter().take(FILES_MAX).map(|it| it.sha256))
+        };
+        let sketches = self.sketches_in(submission, &largest(&work)).await?;
+        let examples = Vec::from_iter(sketches.into_iter().map(|(_, sketch)| Example::new(sketch)));
+        for (file, sketch) in self.sketches_in(submission, &largest(&given)).await? {
+            if examples.iter().any(|example| example.is_contained_in(&sketch)) {
+                leaks.insert(file);
+            }
+        }
+        Ok(given.iter().filter(|it| leaks.contains(&it.sha256)).map(|it| it.path.clone()).collect())
+    }
+
+    async fn sequences_in(
+        &self,
+        submission: Uuid,
+        files: &[&FileRecord],
+    ) -> Result<Vec<(Hash, Sequences)>, ServiceError> {
+        let (scanner, mut found, mut room) = (self.transcriber(false)?, Vec::new(), READ_BYTES_MAX);
+        let small =
+            Vec::from_iter(files.iter().filter(|it| it.size <= READ_BYTES_MAX).take(FILES_MAX));
+        for file in small {
+            // A manifest may understate a size.
+            let Some(stored) = self.kernel.vault.file_record(submission, file.sha256).await? else {
+                continue;
+            };
+            let Some(left) = room.checked_sub(stored.size) else { continue };
+            room = left;
+            let listed =
+                ListedFile { sha256: file.sha256, path: file.path.clone(), size: stored.size };
+            let read = unless_damaged(
+                submission,
+                self.with_transcript(submission, &listed, &scanner, sequences).await,
+            )?;
+            found.extend(read.filter(|it| it.len() >= SEQUENCES_MIN).map(|it| (file.sha256, it)));
+        }
+        Ok(found)
+    }
+}
+
+fn sequences(Transcript { body, .. }: Transcript) -> Sequences {
+    let (hasher, mut words) = (FixedState::default(), Vec::new());
+    each_word(&body[..body.floor_char_boundary(TEXT_BYTES_MAX)], |word| {
+        words.push(hasher.hash_one(word))
+    });
+    words.windows(3).map(|three| hasher.hash_one(three)).collect()
+}
