@@ -77,6 +77,7 @@ fn a_task_is_shown_corrected_and_reviewed() {
     );
     assert!(!site.words().contains("extracted from"));
 
+    site.go("/submissions");
     change_to(&site, &scene, "rosa", &format!("/review/{id}"));
     for text in [
         "a file that is missing: staff.xlsx",

@@ -34,6 +34,7 @@ pub(super) fn select_files(
     let has_parts = is_interview || !reference.is_empty() || !rubric.is_empty();
     let request_part =
         if prompt.is_empty() { has_parts.then_some(Part::Prompt) } else { Some(Part::Reference) };
+    let request = &Vec::from_iter(request.iter().filter(|it| !prompt.contains(it)).cloned());
     let parts = [
         (Some(Part::Prompt), prompt),
         (Some(Part::Rubric), rubric),
@@ -42,17 +43,17 @@ pub(super) fn select_files(
     ];
     let mut walk =
         |paths: &[PathBuf]| submission.selection.walk(paths, Some(&submission.out), left_out);
-    let (mut all, mut named) = (Vec::new(), BTreeSet::new());
+    let named = BTreeSet::from_iter(
+        parts.iter().flat_map(|it| it.1).filter_map(|path| fs::canonicalize(path).ok()),
+    );
+    let mut all = Vec::new();
     for (part, paths) in parts.into_iter().filter(|(_, paths)| !paths.is_empty()) {
         let mut entries = walk(paths)?;
         if let Some(part) = part {
             if entries.is_empty() {
                 return Err(Failure::usage(format!("the {} has no files", part.folder())));
             }
-            // A file that is named as the prompt or the rubric may also lie in the request's folder.
-            entries.retain(|entry| {
-                fs::canonicalize(&entry.path).map_or(true, |path| named.insert(path))
-            });
+            entries.retain(|entry| !is_named_elsewhere(&entry.path, paths, &named));
             for entry in &mut entries {
                 entry.relative = Path::new(part.folder()).join(&entry.relative);
             }
@@ -60,6 +61,15 @@ pub(super) fn select_files(
         all.append(&mut entries);
     }
     Ok([listable(Role::Request, all)?, listable(Role::Deliverable, walk(deliverable)?)?])
+}
+
+/// A file in one part's folder belongs to another part that names it, or a folder nearer to it.
+fn is_named_elsewhere(file: &Path, own: &[PathBuf], named: &BTreeSet<PathBuf>) -> bool {
+    let Ok(file) = fs::canonicalize(file) else { return false };
+    let nearest = file.ancestors().find(|path| named.contains(*path));
+    nearest.is_some_and(|nearest| {
+        !own.iter().any(|path| fs::canonicalize(path).is_ok_and(|it| it == nearest))
+    })
 }
 
 /// Moves the request's files into their parts, and adds extracted text, which it saves below the output directory.
