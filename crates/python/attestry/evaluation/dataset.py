@@ -1,0 +1,89 @@
+"""The verified tasks of a release, and which of a run's tasks are still cleared."""
+
+import os
+from dataclasses import dataclass
+from pathlib import Path
+
+from .. import Client, NotVerified, Pair, ReleaseStatement, UnusableInput, _native, pairs
+from .folder import RunFolder
+from .records import TaskInfo
+from .results import Result, read_results
+
+
+def default_trust() -> Path:
+    """The trust policy that enrolling wrote next to the key."""
+    if key := os.environ.get("ATTESTRY_KEY"):
+        return Path(f"{key}.log")
+    if login := _native.saved_login():
+        return Path(f"{login[1]}.log")
+    raise UnusableInput("set ATTESTRY_SERVER and ATTESTRY_KEY, or run: attestry login")
+
+
+@dataclass(frozen=True)
+class Dataset:
+    release: ReleaseStatement
+    tasks: dict[str, TaskInfo]
+    suspended: set[str]
+
+
+def load(release: Path, trust: Path, state: Path) -> Dataset:
+    """Skips suspended and recalled tasks. Any other finding raises `NotVerified`."""
+    members = pairs(release.absolute(), trust, status=state)
+    if (purpose := members.release["purpose"]) != "evaluation":
+        raise UnusableInput(f"{release} is released for {purpose}, not for evaluation")
+    tasks = {pair["task_id"]: _task(pair) for pair in members}
+    if damage := [finding for finding in members.findings if not finding.is_unavailable]:
+        raise NotVerified(damage, {"verdict": "failed"})
+    suspended = {it.submission for it in members.findings if it.submission and it.disposition != "recalled"}
+    return Dataset(members.release, tasks, suspended)
+
+
+def _task(pair: Pair) -> TaskInfo:
+    names = {file["path"]: file["name"] for file in pair["request"]}
+    references: dict[str, Path] = {}
+    for path in pair["reference_files"]:
+        # `pairs` omits a git index that has changed.
+        if path not in names:
+            continue
+        # Inspect takes what precedes a colon for the name of a sandbox.
+        name = names[path].removeprefix("reference/").replace(":", "_")
+        while name in references:
+            name = f"_{name}"
+        references[name] = Path(path)
+    return TaskInfo(
+        task_id=pair["task_id"],
+        prompt=pair["prompt"],
+        reference_files=references,
+        deliverable_files=[Path(file["path"]) for file in pair["deliverable"] if ".git" not in file["name"].split("/")],
+        rubric_pretty=pair["rubric_pretty"],
+        rubric_json=pair["rubric_json"],
+        occupation_title=pair["occupation_title"],
+        hours=pair["hours"],
+    )
+
+
+@dataclass(frozen=True)
+class Cleared:
+    """The part of a run that may still be used."""
+
+    rows: list[Result]
+    tasks: dict[str, TaskInfo]
+    suspended: list[str]
+    recalled: list[str]
+
+
+def still_cleared(run: RunFolder, client: Client | None, trust: Path, release: Path | None = None) -> Cleared:
+    """Reads the log; without a client, relies on what the run last read."""
+    manifest, results = run.read_manifest(), read_results(run)
+    release = release or manifest.release_path
+    if not release.is_dir():
+        raise UnusableInput(f"the release is not at {release}. Name its directory with --release")
+    held = client.sync(run.state, purpose="evaluation")["suspended"] if client else []
+    # A recall can apply to some releases only, so the log's list alone does not decide.
+    dataset = load(release, trust, run.state)
+    if dataset.release["release"] != manifest.settings.release:
+        raise UnusableInput(f"{release} is not the release of the run {manifest.settings.run}. Name it with --release")
+    excluded = results.task_ids - dataset.tasks.keys()
+    suspended = excluded & dataset.suspended.union(held)
+    rows = [row for row in results.rows if row.task_id not in excluded]
+    return Cleared(rows, dataset.tasks, sorted(suspended), sorted(excluded - suspended))

@@ -1,0 +1,95 @@
+"""Signs a run's `use` statements, and checks results against them offline.
+
+The service accepts one statement per name and release, so a run's further statements are NAME/2, NAME/3 and so on.
+"""
+
+import hashlib
+import json
+from dataclasses import dataclass
+from itertools import count
+from pathlib import Path
+
+from .. import Client, Finding, NotVerified, verify_receipt
+from .folder import RunFolder
+from .records import Settings, write_atomically
+from .results import Results
+
+MAX_TASKS_PER_STATEMENT = 1000
+
+
+def is_recorded(client: Client, run: str) -> bool:
+    return bool(client.uses(run) or client.uses(f"{run}/started"))
+
+
+def record_start(client: Client, settings: Settings, task_ids: set[str]) -> None:
+    """Precedes any use of the tasks, so that their lineage includes a run that is killed."""
+    _record(client, settings, f"{settings.run}/started", task_ids, None)
+
+
+def record_results(client: Client, run: RunFolder, results: Results) -> Path:
+    """Returns the folder to publish. After a crash, repeating this signs nothing twice."""
+    content = results.canonical()
+    proof = run.proofs / hashlib.sha256(content).hexdigest()[:12]
+    write_atomically(proof / "results.json", content)
+    _record(client, results.settings, results.settings.run, results.task_ids, proof / "results.json")
+    write_atomically(run.results, content)
+    return proof
+
+
+def _record(client: Client, settings: Settings, name: str, task_ids: set[str], results: Path | None) -> None:
+    digest = hashlib.sha256(results.read_bytes()).hexdigest() if results else None
+    names = (name if number == 1 else f"{name}/{number}" for number in count(1))
+    ordered = sorted(task_ids)
+    for part, start in enumerate(range(0, len(ordered), MAX_TASKS_PER_STATEMENT), 1):
+        batch = ordered[start : start + MAX_TASKS_PER_STATEMENT]
+        free = next(it for it in names if all((u["results"], u["only"]) == (digest, batch) for u in client.uses(it)))
+        client.record_use(
+            settings.program,
+            settings.version,
+            run=free,
+            model=settings.model,
+            submissions=batch,
+            results=results,
+            out=results.parent / f"use-{part}" if results else None,
+        )
+
+
+@dataclass(frozen=True)
+class SignedUse:
+    run: str
+    index: int
+    issuer: str
+
+
+def check(folder: Path, trust: Path) -> tuple[Results, list[SignedUse]]:
+    """Verifies that logged statements commit to `results.json` in a proof or run folder, and name exactly its tasks."""
+    path = folder / "results.json"
+    results, digest = Results.read(path), hashlib.sha256(path.read_bytes()).hexdigest()
+    settings, named, uses = results.settings, set(), []
+    proof = folder / "proofs" / digest[:12] if (folder / "proofs").is_dir() else folder
+    for file in sorted(proof.glob("use-*/statements/*-use.cose")):
+        saved = file.parents[1]
+        evidence = [it for pattern in ("statements/*.cose", "payloads/*.json", "*.cbor") for it in saved.glob(pattern)]
+        statement = verify_receipt(file, trust, [it for it in evidence if it != file])
+        # The name of a payload's file proves nothing.
+        payloads = {hashlib.sha256(it).hexdigest(): it for it in map(Path.read_bytes, saved.glob("payloads/*.json"))}
+        payload = payloads.get(statement["facts"]["payload_sha256"])
+        if payload is None or statement["kind"] != "use":
+            raise _failure("use-missing", f"{file} is not a use statement with its payload")
+        body = json.loads(payload)["body"]
+        if body["results"] != digest:
+            raise _failure("results-changed", f"{path} is not the file that was signed")
+        stated = (body["run"].partition("/")[0], body["release"], body["model"], body["kind"])
+        if stated != (settings.run, settings.release, settings.model, "evaluation") or body["members"] == "all":
+            raise _failure("use-differs", f"{file} is about another run, release or model, or names no tasks")
+        named.update(body["members"]["only"])
+        uses.append(SignedUse(body["run"], statement["index"], statement["issuer"]))
+    if not uses:
+        raise _failure("use-missing", f"no use statement in {folder} commits to its results.json")
+    if named != results.task_ids:
+        raise _failure("tasks-differ", "the statements and the results name different tasks")
+    return results, uses
+
+
+def _failure(code: str, reason: str) -> NotVerified:
+    return NotVerified([Finding(code, reason)], {"verdict": "failed"})
