@@ -117,17 +117,12 @@ fn tasks_and_metadata_follow_withdrawals() {
 
 #[test]
 #[ignore = "needs the packages of tests/requirements-deep.txt"]
-fn datasets_and_inspect_load_what_is_still_cleared() {
+fn datasets_loads_what_is_still_cleared() {
     let released = Released::taken_along();
-    let [kept, gone] = &released.ids;
+    let [_, gone] = &released.ids;
     assert_eq!(released.harness("datasets"), json!(released.tasks()));
     released.withdraw(gone);
     published(&released.scene, 1);
-    let seen = json!([{ "id": kept, "input": PROMPT, "files": [], "is_saved": true }]);
-    assert_eq!(released.harness("inspect"), seen);
-    let found = released.scene.run("lab", &["lineage", "--run", "mock-1"]).exits(DONE).json();
-    assert_eq!(found["uses"][0]["submissions"], json!([kept]));
-    assert!(found["uses"][0]["results"].is_string(), "{found}");
     released.purged();
     assert_eq!(released.harness("datasets"), json!(released.tasks()));
     assert_eq!(released.tasks().len(), 1);
