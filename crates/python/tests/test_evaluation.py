@@ -195,22 +195,6 @@ class TestRuns:
         checked = cli("check", "logs/errors", "--trust", "consumer.pem.log", "--json")
         assert (checked["score"]["win_rate"]["value"], checked["statements"][0]["run"]) == (0.5, "errors/2")
 
-    @pytest.mark.deep
-    def test_a_killed_run_is_on_record_and_resumes(self, lab, cli):
-        script = f"""
-import os, scripted
-from attestry.evaluation.runner import evaluate
-model = scripted.agent(lambda _: os.kill(os.getpid(), 9) if len(model.calls) > 2 else {GARBAGE!r})
-evaluate("release", model, "killed", judge=scripted.judge(), sandbox="local", max_samples=1)
-"""
-        environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parent), "TMPDIR": os.getcwd()}
-        assert subprocess.run([sys.executable, "-c", script], env=environment).returncode == -signal.SIGKILL
-        assert lab.client.uses("killed/started") and not lab.client.uses("killed")
-        assert "has not finished" in cli("score", "logs/killed", exits=1)
-        model = agent(GARBAGE)
-        evaluate("killed", model)
-        assert len(model.calls) == 4 and [row.outcome for row in rows("killed")] == ["loss"] * 3
-
     def test_a_failed_attempt_is_not_a_loss(self):
         with pytest.raises(attestry.AttestryError, match="not all tasks completed"):
             evaluate("outage", agent(lambda prompt: {"apples": GARBAGE}[topic(prompt)]))
@@ -327,3 +311,34 @@ def test_a_score_survives_a_recall_and_a_hold(lab, cli):
     assert "1 recalled, 1 suspended" in report("all") and "pears" in report("all")
     assert not any(word in report("all") for word in (apples, "apples", plums, "plums"))
     assert not holding(Path(cli("export", "logs/all", "--release", "moved", "--json")["pairs"]), "plums")
+
+
+@pytest.mark.deep
+def test_a_killed_run_is_on_record_and_resumes_or_is_purged(lab, cli):
+    script = f"""
+import os, scripted
+from attestry.evaluation.runner import evaluate
+model = scripted.agent(lambda _: os.kill(os.getpid(), 9) if len(model.calls) > 2 else {GARBAGE!r})
+evaluate("release", model, "killed", judge=scripted.judge(), sandbox="local", max_samples=1, log_buffer=1)
+"""
+    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parent), "TMPDIR": os.getcwd()}
+    assert subprocess.run([sys.executable, "-c", script], env=environment).returncode == -signal.SIGKILL
+    assert lab.client.uses("killed/started") and not lab.client.uses("killed")
+    assert "has not finished" in cli("score", "logs/killed", exits=1)
+    shutil.copytree("logs", "abandoned")
+    model = agent(GARBAGE)
+    evaluate("killed", model)
+    assert len(model.calls) == 4 and [row.outcome for row in rows("killed")] == ["loss"] * 3
+
+    # As after a crash between signing and saving.
+    shutil.rmtree("logs/killed/proofs")
+    Path("logs/killed/results.json").unlink()
+    evaluate("killed", model)
+    assert "run killed," in cli("check", "logs/killed", "--trust", "consumer.pem.log")
+
+    first = min(lab.ids, key=lab.ids.get)
+    command("withdraw", lab.ids[first], "--yes", "--key", "contractor.pem")
+    wait_until(lambda: lab.client.sync("log.state")["recalled"])
+    assert any(path.suffix == ".eval" for path in holding(Path("abandoned"), first))
+    lab.client.purge("release", runs=["abandoned"])
+    assert holding(Path("abandoned"), first) == []

@@ -75,10 +75,16 @@ def test_each_criterion_needs_a_mark():
         asyncio.run(judge.grade(lazy, [], work, items[:2]))
 
 
-def test_the_judge_gets_text_and_pages(tmp_path):
+def test_the_judge_gets_text_pages_and_formulas(tmp_path):
+    rendering = render.render(render.neutral_names([sample("xlsx")]), tmp_path)
+    text, page, *_ = judge.present(rendering, tmp_path)
+    assert text.text.startswith("File: file-1.xlsx") and "=SUM(" in text.text and page.type == "image"
+
+
+@pytest.mark.deep
+def test_files_of_each_format_share_the_pages(tmp_path):
     rendering = render.render(render.neutral_names(map(sample, ["docx", "xlsx", "pptx", "pdf", "png"])), tmp_path)
     assert all(it.pages for it in rendering.documents) and all(len(it.text) > 500 for it in rendering.documents[:4])
-    assert "=SUM(" in rendering.documents[1].text
     assert sum(part.type == "image" for part in judge.present(rendering, tmp_path)) == render.MAX_PAGES
 
 
