@@ -331,7 +331,7 @@ evaluate("release", model, "killed", judge=scripted.judge(), sandbox="local", ma
     assert len(model.calls) == 4 and [row.outcome for row in rows("killed")] == ["loss"] * 3
 
     # As after a crash between signing and saving.
-    shutil.rmtree("logs/killed/proofs")
+    shutil.rmtree(next(Path("logs/killed").glob("proofs/*/use-1/statements")))
     Path("logs/killed/results.json").unlink()
     evaluate("killed", model)
     assert "run killed," in cli("check", "logs/killed", "--trust", "consumer.pem.log")

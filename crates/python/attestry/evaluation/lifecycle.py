@@ -124,6 +124,7 @@ class Lifecycle:
         manifest = self.run.read_manifest()
         results = gather(self.run, manifest.settings, self.dataset.tasks.keys() & manifest.task_ids)
         proof = statements.record_results(self.client, self.run, results)
+        statements.check(proof, self.trust)
         cleared = dataset.still_cleared(self.run, self.client, self.trust)
         write_report(self.run, cleared)
         print(f"{summarize(cleared.rows)}\nReport: {self.run.report}\nProof to publish: {proof}")
