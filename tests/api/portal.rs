@@ -340,13 +340,14 @@ async fn a_portal_invites_contractors_and_sends_their_task() {
     let mut body = request("job 1", "nia@example.org", b"work");
     (body["prompt"], body["occupation"]) = (json!("Write a memo."), json!("Wizard"));
     portal.post(&body).await.refused(MALFORMED);
-    body["occupation"] = json!("13-2011.00");
+    body["occupation"] = json!("13-2011");
     let draft = portal.post(&body).await.status(201).json();
     assert_eq!(draft["missing"], json!([Hash::of(b"work").to_hex()]));
     portal.prepare("job 2", OWNER).await;
     let filtered = || server.get("/api/v1/drafts?external_id=job%201");
     let found = portal.send(filtered()).await.status(200).json();
     assert_eq!((&found["drafts"][0]["id"], &found["drafts"][1]), (&draft["id"], &Value::Null));
+    assert_eq!(found["drafts"][0]["missing"], draft["missing"]);
     assert_eq!(other.send(filtered()).await.status(200).json()["drafts"], json!([]));
 
     let code =

@@ -24,20 +24,12 @@ impl Released {
 
     fn harness(&self, tool: &str) -> Value {
         let (root, scene) = (Path::new(env!("CARGO_MANIFEST_DIR")), &self.scene);
-        let bin = scene.path("bin");
-        if fs::create_dir(&bin).is_ok() {
-            std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_attestry"), bin.join("attestry"))
-                .unwrap();
-        }
         let run = Command::new(root.join("tests/.tools/venv/bin/python"))
             .arg("-B")
             .arg(root.join("tests/cli/harness.py"))
             .arg(tool)
             .arg(scene.directory.path())
-            .env("PATH", format!("{}:{}", bin.display(), std::env::var("PATH").unwrap()))
-            .envs([("ATTESTRY_SERVER", scene.url()), ("ATTESTRY_KEY", scene.key("lab"))])
-            .envs([("HF_HOME", scene.at("hf")), ("XDG_DATA_HOME", scene.at("xdg"))])
-            .envs([("HF_HUB_OFFLINE", "1"), ("INSPECT_DISPLAY", "none")])
+            .envs([("HF_HOME", scene.at("hf").as_str()), ("HF_HUB_OFFLINE", "1")])
             .output()
             .unwrap();
         assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));

@@ -115,7 +115,7 @@ fn prompts_and_rubrics_come_from_documents_and_no_guess_is_silent() {
         pdf["prompt"],
         "Work order: size the gutter for the attached roof.\nUse the rainfall notes. Deliver a calculation sheet."
     );
-    assert_eq!(names(&word["reference_files"]), ["Task brief.docx", "rota.xlsx", "staff.csv"]);
+    assert_eq!(names(&word["reference_files"]), ["Task brief.docx", "staff.csv"]);
     assert_eq!(criteria(&pdf), json!([[3, "Flow is 2.9 l/s"]]));
     assert!(corrected["prompt"].as_str().unwrap().starts_with("Q: Why"), "{corrected}");
     assert_eq!(names(&corrected["reference_files"]), ["Instructions.docx"]);

@@ -172,6 +172,7 @@ class Client:
         """Signs that a run used a release, or only `submissions` of it (consumers). Repeating it records nothing new.
 
         Only the hash of the file `results` is sent. `out` receives the statement, its payload and its receipt.
+        Keep the payload: repeating the call restores only the other two.
         """
         only = None if submissions is None else _each(submissions)
         usage = {"run": run, "model": model, "kind": kind, "submissions": only, "results": results, "out": out}

@@ -107,10 +107,14 @@ pub enum Warning {
     LinkNotFollowed(PathBuf),
     /// This file was taken as the prompt, among several.
     PromptGuessed(String),
-    /// This file was taken as the rubric, by its name.
+    /// This file was taken as the rubric, by its name or its content.
     RubricGuessed(String),
     /// This file of the prompt or rubric gave no text.
     NoText(String),
+    /// An agent gets this file, which seems to contain a rubric.
+    RubricExposed(String),
+    /// This run is of another release, which has recalls of its own.
+    RunOfOtherRelease(PathBuf),
     /// The task has no prompt.
     NoPrompt,
 }
@@ -150,6 +154,8 @@ impl fmt::Display for Warning {
                 write!(f, "{path} is taken as the rubric, so an agent will not get it; if that is wrong, name it with --reference")
             }
             Self::NoText(path) => write!(f, "no text was read from {path}: it is an image, empty, damaged or too long"),
+            Self::RubricExposed(path) => write!(f, "{path} seems to contain a rubric, and an agent will get it; move that part into a file for --rubric"),
+            Self::RunOfOtherRelease(path) => write!(f, "{} is a run of another release; purge that release with --runs too", path.display()),
             Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(
                 f,

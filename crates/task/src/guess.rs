@@ -2,7 +2,10 @@
 
 use std::cmp::Reverse;
 
-use crate::paths::{extension, file_name};
+use crate::{
+    paths::{extension, file_name},
+    rubric,
+};
 
 const DOCUMENTS: [&str; 13] = [
     "eml", "msg", "docx", "doc", "odt", "rtf", "pdf", "html", "htm", "md", "markdown", "txt",
@@ -15,9 +18,9 @@ const PROMPT_NAMES: [&str; 13] = [
     "terms of reference", "sow ", "auftrag", "aufgabe",
 ];
 #[rustfmt::skip]
-const RUBRIC_NAMES: [&str; 13] = [
+const RUBRIC_NAMES: [&str; 15] = [
     "rubric", "grading", "mark scheme", "marking", "scoring guide", "scoring criteria", "scoring sheet", "evaluation criteria",
-    "answer key", "model answer", "bewertungsraster", "bewertungskriterien", "musterlösung",
+    "answer key", "model answer", "model solution", "bewertungsbogen", "bewertungsraster", "bewertungskriterien", "musterlösung",
 ];
 #[rustfmt::skip]
 const IMPERATIVES: [&str; 24] = [
@@ -54,6 +57,25 @@ fn is_named(name: &str, terms: &[&str]) -> bool {
 pub fn is_named_as_rubric(path: &str) -> bool {
     let is_readable = may_have_text(path) || extension(path) == "json";
     is_readable && is_named(file_name(path), &RUBRIC_NAMES) || is_in_folder(path, "rubric")
+}
+
+pub(crate) fn names_rubric(title: &str) -> bool {
+    is_named(title, &RUBRIC_NAMES)
+}
+
+/// Whether a text has a rubric's heading, or criteria with points.
+#[must_use]
+pub fn contains_rubric(text: &str) -> bool {
+    let is_heading = |line: &str| {
+        line.split_whitespace().count() <= 4 && !line.ends_with('.') && names_rubric(line)
+    };
+    text.lines().any(is_heading) || rubric::has_scored_lines(text)
+}
+
+/// Whether a text is nothing but a list of criteria with points.
+#[must_use]
+pub fn is_rubric(text: &str) -> bool {
+    rubric::has_scored_lines(text) && !rubric::criteria(text).is_empty()
 }
 
 fn is_in_folder(path: &str, name: &str) -> bool {
@@ -112,6 +134,17 @@ mod tests {
             assert_eq!(prompt_among(&files, |at| Some(texts[at].to_owned())), Some(1), "{paths:?}");
         }
         assert_eq!(prompt_among(&[(0, "a.png"), (1, "b.csv")], |_| None), None);
+    }
+
+    #[test]
+    fn a_rubric_is_found_in_a_text() {
+        assert!(
+            is_rubric("[+2] Short\n[+1] Right") && !is_rubric("[1] Smith 2019\n[2] Jones 2020")
+        );
+        assert!(
+            contains_rubric("Write a memo.\n# Grading rubric\nShort?")
+                && !contains_rubric("Oslo: -3\nRome: +9")
+        );
     }
 
     #[test]

@@ -54,9 +54,24 @@ pub fn to_json(criteria: &[Criterion]) -> String {
 /// The criteria in a text. Empty for free text, and if any criterion lacks points: a partial list would give a wrong score.
 #[must_use]
 pub fn criteria(text: &str) -> Vec<Criterion> {
-    let lines = Vec::from_iter(text.lines().filter(|line| line.contains(char::is_alphanumeric)));
-    let found = from_table(&lines).filter(|it| !it.is_empty()).or_else(|| from_list(&lines));
-    found.unwrap_or_default()
+    let lines = Vec::from_iter(
+        text.split(['\n', '\r']).filter(|line| line.contains(char::is_alphanumeric)),
+    );
+    match from_table(&lines) {
+        Some(found) if found.is_empty() => from_list(&lines).unwrap_or_default(),
+        found => found.unwrap_or_default(),
+    }
+}
+
+/// Whether several lines of a text are criteria with points.
+pub(crate) fn has_scored_lines(text: &str) -> bool {
+    // A number in brackets without a sign may be a citation, and one with only a sign a temperature.
+    let has_unit = |line: &str| words(line).any(|word| POINTS[..6].contains(&word.as_str()));
+    let is_scored = |line: &&str| {
+        (line.starts_with("[+") || has_unit(line))
+            && leading_points(line).or_else(|| trailing_points(line)).is_some()
+    };
+    text.lines().map(str::trim).filter(is_scored).nth(1).is_some()
 }
 
 fn words(text: &str) -> impl Iterator<Item = String> {
@@ -85,19 +100,21 @@ fn points(text: &str) -> Option<Number> {
 
 fn from_table(lines: &[&str]) -> Option<Vec<Criterion>> {
     let (mut found, mut header) = (Vec::new(), None::<(usize, Vec<usize>)>);
-    for line in lines.iter().filter(|line| line.contains(['|', '\t']) && !is_total(line)) {
+    for line in lines.iter().filter(|line| line.contains(['|', '\t'])) {
         let cells = Vec::from_iter(line.split(['|', '\t']).map(str::trim));
         let headed = |terms: &[&str]| {
             Vec::from_iter((0..cells.len()).filter(|at| is_heading_for(cells[*at], terms)))
         };
         let filled = Vec::from_iter(cells.iter().copied().filter(|cell| !cell.is_empty()));
+        if filled.first().is_some_and(|cell| is_total(cell)) {
+            continue;
+        }
         if !cells.iter().any(|cell| points(cell).is_some()) {
             // "Max points" and "Weight" come before "Score", which a grader fills in.
             match ["max"].iter().chain(&POINTS).find_map(|term| headed(&[term]).first().copied()) {
                 Some(column) if filled.len() > 1 => header = Some((column, headed(&CRITERIA))),
-                // A title or a section heading.
-                _ if filled.len() == 1 && words(line).count() <= 3
-                    || header.is_none() && found.is_empty() => {}
+                // A title.
+                _ if header.is_none() && found.is_empty() => {}
                 _ => return None,
             }
             continue;
@@ -122,7 +139,11 @@ fn from_table(lines: &[&str]) -> Option<Vec<Criterion>> {
 
 fn from_list(lines: &[&str]) -> Option<Vec<Criterion>> {
     let (mut found, mut is_table) = (Vec::new(), false);
-    for item in items(lines).iter().filter(|item| !is_total(item)) {
+    // A heading's points are the sum of its criteria.
+    let is_heading = |item: &str| item.ends_with(':') || item.starts_with('#');
+    for (number, item) in
+        items(lines).iter().enumerate().filter(|(_, item)| !is_total(item) && !is_heading(item))
+    {
         // A PDF's table has only spaces between its cells.
         let cells = item
             .rsplit_once(' ')
@@ -133,8 +154,10 @@ fn from_list(lines: &[&str]) -> Option<Vec<Criterion>> {
                 let criterion = text.trim_matches([' ', ':', '-', '–', '—']).to_owned();
                 found.push(Criterion { score, criterion });
             }
-            None if found.is_empty() => is_table |= is_heading_for(item, &POINTS),
-            None if item.ends_with(':') || item.starts_with('#') => {}
+            None if found.is_empty() && is_heading_for(item, &POINTS) => is_table = true,
+            // A title.
+            None if number == 0
+                && (words(item).count() <= 2 || crate::guess::names_rubric(item)) => {}
             None => return None,
         }
     }
@@ -198,6 +221,8 @@ mod tests {
             "Rubric | | |\n# | Criterion | Score | Max points\n1 | Covers 28 days | | 2\n2 | Names a patient | 0 | -1.5\n | Total | | 2",
             "| Points | Check |\n| --- | --- |\n| 2 | Covers 28 days |\n| -1.5 | Names a patient |",
             "Covers 28 days\t2\r\nNames a patient\t-1,5\r\n",
+            "# Scope (2 points)\rCovers 28 days (2 points)\rNames a patient (-1.5 points)",
+            "Criterion | Weight\nCovers 28 days | 2\nNames a patient | -1.5\nTotal | SUM(B2:B3)",
             "Criterion Points\nCovers 28 days 2\nNames a patient -1.5",
         ] {
             let expected = json!([
@@ -221,6 +246,10 @@ mod tests {
             "[+2] Short\nIt must also be right.",
             "Criterion | Points\nShort | 2\nThe sums are all right |",
             "Short | inf",
+            "Criterion | Points\nShort | n/a\nRight | 2",
+            "Criterion | Points\nShort |\nRight | 2",
+            "Criterion Points\nThe sums of all 5\ncolumns are right\nShort 3",
+            "It must be right.\n[+2] Short",
         ] {
             assert_eq!(criteria(text), [], "{text}");
         }

@@ -468,7 +468,10 @@ mod tests {
             ("view-cause", "encrypted broken too-large crashed"),
             ("view-remedy", "encrypted broken too-large crashed unreadable"),
             ("view-task", "prompt reference rubric omit guessed-prompt guessed-rubric"),
-            ("task-gap", "no-prompt no-attachment missing-file has-deliverable rubric-visible"),
+            (
+                "task-gap",
+                "no-prompt no-attachment missing-file has-deliverable rubric-visible rubric-in-prompt",
+            ),
             ("view-from", "reviewer second-pass"),
         ] {
             add(group, words.split(' ').collect());

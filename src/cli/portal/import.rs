@@ -248,6 +248,16 @@ fn describe(folder: &Path, listed: Listed) -> Result<(TaskDraftRequest, Vec<Sour
     }
     for (part, cell) in cells {
         let named = paths_in(folder, cell);
+        if let Some(absent) = named
+            .iter()
+            .find(|path| !path.exists())
+            .filter(|_| TEXT_FILES.iter().any(|it| it.0 == *part))
+        {
+            return Err(unusable(
+                absent,
+                "there is no such file; if the cell is meant as text, end it with a period",
+            ));
+        }
         for entry in Selection::with_ignored().walk(&named, None, &mut LeftOut::default())? {
             let failed = |error: io::Error| unusable(&entry.path, error);
             if !entry.kind.is_file() {
@@ -289,7 +299,8 @@ fn is_text(folder: &Path, cell: &str) -> bool {
         let end = piece.trim().trim_matches('"').rsplit_once('.').map_or("", |it| it.1);
         let has_extension =
             (2..=5).contains(&end.len()) && end.bytes().all(|it| it.is_ascii_alphanumeric());
-        let is_sentence = piece.trim_end().ends_with(['.', '?', '!', ')', '。']);
+        let is_sentence =
+            piece.trim_end().ends_with(['.', '?', '!', ')', '。']) || piece.starts_with("[+");
         words < 2
             || !is_sentence
                 && (words < 3 || words < 9 && (has_extension || piece.contains(['/', '\\'])))

@@ -158,7 +158,7 @@ impl World {
         for program in PROGRAMS {
             offices.push(Office::of(&server, program).await);
         }
-        let body = json!({ "scopes": ["create", "read", "erase"] });
+        let body = json!({ "scopes": ["create", "read", "erase", "invite"] });
         let call = server.put("/api/v1/programs/pilot/service-accounts/portal").json(&body);
         let account = call.by(&server.admin).send().await.status(200).json();
         let portal_token = account["token"].as_str().unwrap().to_owned();

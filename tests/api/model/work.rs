@@ -208,6 +208,10 @@ impl World {
             |it: &super::facts::Seat| it.is_valid && it.program == PILOT && facts.is_known(it);
         let person = facts.seats[self.dice.pick(&facts.seats, fits).unwrap()].person;
         let (file, server) = (self.file(3), &self.server);
+        // Whatever became of their other keys, a portal gets no way to enroll as a member.
+        let invitee = json!({ "name": "A contractor", "email": self.facts.people[person] });
+        let invited = self.as_portal(server.post("/api/v1/contractors").json(&invitee)).await;
+        assert_eq!(invited.status(200).json(), json!({ "status": "enrolled", "link": null }));
         let listed = json!({
             "part": "deliverable", "path": "work.txt", "size": content(file).len(),
             "sha256": digest(file).to_hex(),

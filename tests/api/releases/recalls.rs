@@ -144,6 +144,7 @@ async fn a_hold_on_a_release_also_suspends_what_was_recalled_before() {
     taken.officers.withdrawn(gone).await;
     taken.becomes(gone, Some(Recalled)).await;
     let hold = taken.hold(HoldScope::Release("1.0".parse().unwrap())).await;
+    assert_eq!(taken.in_log(gone).await, Some(Suspended), "logged before the hold is acknowledged");
     taken.becomes(gone, Some(Suspended)).await;
     taken.becomes(other, Some(Suspended)).await;
     assert_eq!(taken.asked_to_remove().await, json!([]));

@@ -84,9 +84,10 @@ async fn a_hold_cannot_take_the_id_of_a_case_or_a_person() {
 async fn extracted_text_is_erased_with_its_document() {
     let scene = Scene::new().await;
     let (server, owner) = (&scene.server, &scene.owner);
-    let request: [(&str, &[u8]); 4] = [
-        ("in/Brief.docx", b"A document."),
-        ("prompt/in/Brief (extracted from docx).txt", b"Its text."),
+    let request: [(&str, &[u8]); 5] = [
+        ("in/Brief.md", b"Draft a rota for the ward for four weeks."),
+        ("prompt/request.txt", b"Please draft a rota for the ward for five weeks."),
+        ("prompt/in/Brief (extracted from md).txt", b"Its text."),
         ("rubric/Brief.docx", b"Another document."),
         ("rubric/Brief (extracted from docx).txt", b"Other text."),
     ];
@@ -103,5 +104,5 @@ async fn extracted_text_is_erased_with_its_document() {
     let case = scene.objected_to(&[format!("{} {}", work.id, hashes[0])]).await;
     scene.reaches(case, "closed").await;
     let stored = server.service.vault().stored(work.id, &hashes).await.unwrap();
-    assert_eq!(hashes.map(|it| stored.contains(&it)), [false, false, true, true]);
+    assert_eq!(hashes.map(|it| stored.contains(&it)), [false, false, false, true, true]);
 }

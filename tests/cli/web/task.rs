@@ -55,7 +55,8 @@ fn a_task_is_shown_corrected_and_reviewed() {
     site.is_sound("submit-task");
 
     site.browser.write("#task-prompt", " Quillmere keeps it in staff.xlsx.");
-    site.browser.click("#task-apply");
+    // Going on applies it.
+    site.browser.click("#anonymized");
     shows(&site, &["keeps it in staff.xlsx", "Files: Scope of work.docx, old.txt"]);
     let task = site.browser.text("return document.getElementById('task').innerText");
     assert!(

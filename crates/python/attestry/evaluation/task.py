@@ -63,7 +63,8 @@ def release(
         # This also keeps a sample's error, which may quote the task, out of the log's header.
         continue_on_fail=True,
         early_stopping=lifecycle,
-        metadata={"run_folder": folder},
+        # `purge` reads the release from a log.
+        metadata={"run_folder": folder, "release": stated["release"]},
     )
 
 

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use attestry_task::paths::{extension, extracted_path, is_extracted, within_part};
 use attestry_task::request::{Request, SEE_FILES, is_text};
-use attestry_task::{guess, rubric};
+use attestry_task::{attachments, guess, rubric};
 use serde::Serialize;
 
 use crate::Scanner;
@@ -17,6 +17,9 @@ pub use attestry_task::{paths::Part, rubric::Criterion};
 /// Most files of one part that text is extracted from, and most bytes of each.
 const SOURCES_MAX: usize = 20;
 const SOURCE_BYTES_MAX: u64 = 32 << 20;
+
+/// Most bytes of a file that is searched for a rubric.
+const SEARCHED_BYTES_MAX: u64 = 1 << 20;
 
 /// A file of a task request.
 #[derive(Clone, Debug)]
@@ -49,6 +52,8 @@ pub struct Task {
     pub guessed: Vec<(String, Part)>,
     /// Files of the prompt or the rubric whose text is missing from it.
     pub unread: Vec<String>,
+    /// Files that an agent gets, and that seem to contain a rubric.
+    pub with_rubric: Vec<String>,
 }
 
 /// A path in the manifest, and the file's content.
@@ -75,6 +80,7 @@ impl Scanner {
         builder.sort_files();
         builder.extract_prompt();
         builder.extract_rubric();
+        builder.find_exposed_rubrics();
         builder.finish()
     }
 }
@@ -105,6 +111,32 @@ impl Builder<'_> {
         text::extract(&self.scanner, &self.files[at].path, &self.bytes(at)?)
     }
 
+    /// Those of the first small files that match.
+    fn searched(&self, files: &[usize], is_match: impl Fn(usize) -> bool) -> Vec<usize> {
+        let is_small = |at: &usize| {
+            self.files[*at].size <= SEARCHED_BYTES_MAX
+                && guess::may_have_text(&self.files[*at].path)
+        };
+        files
+            .iter()
+            .copied()
+            .filter(is_small)
+            .take(SOURCES_MAX)
+            .filter(|at| is_match(*at))
+            .collect()
+    }
+
+    fn find_exposed_rubrics(&mut self) {
+        let given = self.positions(|file| Part::of(&file.path) != Some(Part::Rubric));
+        let found = self.searched(&given, |at| {
+            let mail = self.bytes(at).filter(|_| extension(&self.files[at].path) == "eml");
+            mail.is_some_and(|it| {
+                attachments::in_mail(&it).iter().any(|name| guess::is_named_as_rubric(name))
+            }) || self.text(at).is_some_and(|it| guess::contains_rubric(&it))
+        });
+        self.task.with_rubric = found.iter().map(|at| self.files[*at].path.clone()).collect();
+    }
+
     fn move_to(&mut self, at: usize, part: Part) {
         let mut name = within_part(&self.files[at].path).to_owned();
         while !self.taken.insert(format!("{}/{}", part.folder(), name.to_lowercase())) {
@@ -119,8 +151,11 @@ impl Builder<'_> {
             file.is_loose
                 || !file.is_prompt && matches!(Part::of(&file.path), None | Some(Part::Prompt))
         });
-        let (mut rubrics, mut others): (Vec<usize>, Vec<usize>) =
-            loose.iter().partition(|at| guess::is_named_as_rubric(&self.files[**at].path));
+        let listing =
+            self.searched(&loose, |at| self.text(at).is_some_and(|it| guess::is_rubric(&it)));
+        let (mut rubrics, mut others): (Vec<usize>, Vec<usize>) = loose.iter().partition(|at| {
+            listing.contains(at) || guess::is_named_as_rubric(&self.files[**at].path)
+        });
         if !has_prompt {
             // A request may itself be about grading.
             let prompt =

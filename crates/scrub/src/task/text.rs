@@ -54,7 +54,10 @@ pub(super) fn extract(scanner: &Scanner, path: &str, bytes: &[u8]) -> Option<Str
             Vec::from_iter(blocks).join("\n\n")
         }
     };
-    let text = text.replace(|it: char| it.is_control() && !"\n\t".contains(it), "");
+    let text = text
+        .replace("\r\n", "\n")
+        .replace('\r', "\n")
+        .replace(|it: char| it.is_control() && !"\n\t".contains(it), "");
     Some(text.trim().to_owned()).filter(|it| (1..TEXT_BYTES_MAX).contains(&it.len()))
 }
 

@@ -1,5 +1,5 @@
 //! JSON loaders infer each column's type from the start of a file, and fail on a value in a column that has only nulls or
-//! empty lists there. So the first row that has such a value moves to the top of `tasks.jsonl`.
+//! empty lists there. So the shortest row that has such a value moves to the top of `tasks.jsonl`.
 
 use std::{
     fs::File,
@@ -15,36 +15,45 @@ const SAMPLE_BYTES: u64 = 32 << 10;
 #[derive(Default)]
 pub(super) struct TaskOrder {
     written: u64,
-    typed_columns: u8,
-    /// The first line with a value in each column, and its offset.
-    examples: Vec<(u64, Vec<u8>)>,
+    /// Whether a column's first value is beyond the sample.
+    is_late: bool,
+    /// For each column, the shortest line with a value, and its offset.
+    examples: [Option<(u64, Vec<u8>)>; u8::BITS as usize],
 }
 
 impl TaskOrder {
     /// Notes the next line of the file.
     pub(super) fn add(&mut self, row: &TaskRow, line: &[u8]) {
-        if row.typed_columns() & !self.typed_columns != 0 && line.len() <= EARLY_LINE_BYTES_MAX {
-            self.typed_columns |= row.typed_columns();
-            self.examples.push((self.written, line.to_vec()));
+        let typed = row.typed_columns();
+        for (column, example) in self.examples.iter_mut().enumerate() {
+            let shortest = example.as_ref().map_or(EARLY_LINE_BYTES_MAX, |it| it.1.len());
+            if (typed >> column) & 1 == 1 && line.len() < shortest {
+                self.is_late |= example.is_none() && self.written >= SAMPLE_BYTES;
+                *example = Some((self.written, line.to_vec()));
+            }
         }
         self.written += line.len() as u64;
     }
 
     /// Rewrites the file, if an example comes too late.
     pub(super) fn apply(self, path: &Path) -> io::Result<()> {
-        if self.examples.last().is_none_or(|(offset, _)| *offset < SAMPLE_BYTES) {
+        if !self.is_late {
             return Ok(());
         }
+        let mut examples = Vec::from_iter(self.examples.into_iter().flatten());
+        examples.sort_unstable();
+        examples.dedup();
         let mut file = File::options().read(true).write(true).open(path)?;
         let mut passed = tempfile::tempfile_in(path.parent().unwrap_or(path))?;
-        for (offset, line) in &self.examples {
+        for (offset, line) in &examples {
             let gap = offset - file.stream_position()?;
             io::copy(&mut (&file).take(gap), &mut passed)?;
             file.seek_relative(line.len() as i64)?;
         }
         file.rewind()?;
         passed.rewind()?;
-        self.examples.iter().try_for_each(|(_, line)| file.write_all(line))?;
+        examples.sort_by_key(|(_, line)| line.len());
+        examples.iter().try_for_each(|(_, line)| file.write_all(line))?;
         io::copy(&mut passed, &mut file).map(drop)
     }
 }

@@ -22,6 +22,7 @@ use attestry_proof::{
         tree::verify_consistency,
         trust::{TrustError, TrustedCheckpoint},
     },
+    payload::status::SubmissionStatus,
 };
 use attestry_verify::{
     Arguments as Verification,
@@ -35,6 +36,7 @@ use uuid::Uuid;
 use self::{
     folder::ReleaseFolder,
     plan::{PurgePlan, ids},
+    runs::{Recalled, Recalls},
     staging::Staging,
 };
 use crate::{
@@ -141,7 +143,8 @@ async fn delete_and_confirm(
     if !removed.is_empty() {
         warn_of_copies(&folder, &staging, progress);
     }
-    let run_files = runs::purge(&request.runs, &ids(&plan.recalled), progress)?;
+    let run_files =
+        runs::purge(&request.runs, &recalls(&folder, &known, &ids(&plan.recalled)), progress)?;
     staging.delete()?;
     let PurgePlan { recalled, suspended, cleared_again, held, .. } = plan;
     let mut purged = Purged {
@@ -181,6 +184,19 @@ async fn delete_and_confirm(
         .into());
     }
     Ok(purged)
+}
+
+fn recalls(folder: &ReleaseFolder, known: &Follower, recalled: &[Uuid]) -> Recalls {
+    let is_final = |id: &Uuid| {
+        known.words().get(id).is_some_and(|it| {
+            matches!(it.status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased)
+        })
+    };
+    Recalls {
+        release: folder.release().0,
+        from_release: Recalled(recalled.iter().copied().collect()),
+        from_all: Recalled(recalled.iter().copied().filter(is_final).collect()),
+    }
 }
 
 /// Warns of copies that deleting cannot reach, before the consumer declares what is left.

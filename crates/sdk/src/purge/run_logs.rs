@@ -13,7 +13,7 @@ use serde_json::value::RawValue;
 use tempfile::NamedTempFile;
 use zip::{CompressionMethod, ZipArchive, ZipWriter, write::SimpleFileOptions};
 
-use super::runs::Recalled;
+use super::runs::{Recalled, Recalls};
 
 /// Most bytes of one JSON document.
 const DOCUMENT_BYTES_MAX: u64 = 1 << 30;
@@ -21,8 +21,12 @@ const DOCUMENT_BYTES_MAX: u64 = 1 << 30;
 const DEPTH_MAX: usize = 5;
 
 /// An `.eval` log: a ZIP archive with a file for each sample, and lists about all of them. Returns whether it changed.
-pub(super) fn purge_archive(path: &Path, recalled: &Recalled) -> io::Result<bool> {
+pub(super) fn purge_archive(path: &Path, recalls: &Recalls) -> io::Result<bool> {
     let mut archive = ZipArchive::new(File::open(path)?)?;
+    let header =
+        ["header.json", "_journal/start.json"].iter().find_map(|name| archive.index_for_name(name));
+    let header = header.map(|at| unpack(&mut archive, at)).transpose()?;
+    let recalled = header.and_then(|it| recalled_in(&it, recalls)).unwrap_or(&recalls.from_release);
     let (mut copy, mut is_changed) = (ZipWriter::new(beside(path)?), false);
     for at in 0..archive.len() {
         let name = String::from_utf8_lossy(archive.by_index_raw(at)?.name_raw()).into_owned();
@@ -44,22 +48,25 @@ pub(super) fn purge_archive(path: &Path, recalled: &Recalled) -> io::Result<bool
 }
 
 /// A log in Inspect's JSON format. Other JSON files stay as they are.
-pub(super) fn purge_json(path: &Path, recalled: &Recalled) -> io::Result<bool> {
-    #[derive(Deserialize)]
-    struct Log {
-        eval: Option<de::IgnoredAny>,
-    }
+pub(super) fn purge_json(path: &Path, recalls: &Recalls) -> io::Result<bool> {
     let mut content = Vec::new();
     read_bounded(File::open(path)?, &mut content)?;
-    let is_log = content.starts_with(b"{")
-        && serde_json::from_slice(&strict(&content)).is_ok_and(|it: Log| it.eval.is_some());
-    let Some(rest) = is_log.then(|| without_samples(&content, recalled)).transpose()?.flatten()
-    else {
-        return Ok(false);
-    };
+    let Some(recalled) = recalled_in(&content, recalls) else { return Ok(false) };
+    let Some(rest) = without_samples(&content, recalled)? else { return Ok(false) };
     let mut copy = beside(path)?;
     copy.write_all(&rest)?;
     replace(path, copy).map(|()| true)
+}
+
+/// What is recalled from the release that a log's header names; `None` if the document is no header.
+fn recalled_in<'r>(header: &[u8], recalls: &'r Recalls) -> Option<&'r Recalled> {
+    #[derive(Deserialize)]
+    struct Header {
+        eval: serde_json::Value,
+    }
+    let Header { eval } =
+        serde_json::from_slice(&strict(header)).ok().filter(|_| header.starts_with(b"{"))?;
+    Some(recalls.for_run(eval["metadata"]["release"].as_str().and_then(|it| it.parse().ok())))
 }
 
 fn beside(path: &Path) -> io::Result<NamedTempFile> {
@@ -199,12 +206,29 @@ mod tests {
         )
         .unwrap();
         fs::write(&results, format!(r#"{{"tasks":[{gone}]}}"#)).unwrap();
-        let purge = || {
-            crate::purge::runs::purge(&[folder.path().into()], &[id], &crate::Progress::default())
-                .unwrap()
+        // A later release has the task's amended version.
+        let (later, run) = (Uuid::from_u128(2), folder.path().join("later"));
+        fs::create_dir_all(run.join(format!("tasks/{id}"))).unwrap();
+        fs::write(run.join("run.json"), format!(r#"{{"settings":{{"release":"{later}"}}}}"#))
+            .unwrap();
+        let other =
+            format!(r#"{{"eval":{{"metadata":{{"release":"{later}"}}}},"samples":[{gone}]}}"#);
+        fs::write(folder.path().join("later.json"), other).unwrap();
+        let purge = |from_all: &[Uuid]| {
+            crate::purge::runs::purge(
+                &[folder.path().into()],
+                &Recalls {
+                    release: Uuid::nil(),
+                    from_release: Recalled([id].into()),
+                    from_all: Recalled(from_all.iter().copied().collect()),
+                },
+                &crate::Progress::default(),
+            )
+            .unwrap()
         };
-        assert_eq!(purge(), std::slice::from_ref(&path));
+        assert_eq!(purge(&[]), std::slice::from_ref(&path));
         assert_eq!(fs::read_to_string(&path).unwrap(), log(kept, ""));
-        assert!(purge().is_empty());
+        assert!(purge(&[]).is_empty());
+        assert_eq!(purge(&[id]).len(), 2);
     }
 }

@@ -16,9 +16,34 @@ use super::run_logs;
 use crate::{Error, Progress, Warning};
 
 const REPORT: &str = "report.html";
+const RUN: &str = "run.json";
+
+/// What to remove from which runs. A task that was amended, or withdrawn for another purpose, stays valid in other releases.
+pub(super) struct Recalls {
+    pub(super) release: Uuid,
+    pub(super) from_release: Recalled,
+    pub(super) from_all: Recalled,
+}
+
+impl Recalls {
+    /// For a run of this release, if it names one.
+    pub(super) fn for_run(&self, release: Option<Uuid>) -> &Recalled {
+        if release.is_none_or(|it| it == self.release) {
+            &self.from_release
+        } else {
+            &self.from_all
+        }
+    }
+}
+
+fn release_of_run(folder: &Path) -> Option<Uuid> {
+    let run: serde_json::Value =
+        serde_json::from_reader(BufReader::new(File::open(folder.join(RUN)).ok()?)).ok()?;
+    run["settings"]["release"].as_str()?.parse().ok()
+}
 
 /// The IDs of the recalled tasks.
-pub(super) struct Recalled(BTreeSet<Uuid>);
+pub(super) struct Recalled(pub(super) BTreeSet<Uuid>);
 
 impl Recalled {
     /// Whether a text starts with one of them.
@@ -47,17 +72,19 @@ pub(super) fn require_folder(path: &Path) -> Result<(), Failure> {
 /// Returns what it deleted or rewrote.
 pub(super) fn purge(
     folders: &[PathBuf],
-    recalled: &[Uuid],
+    recalls: &Recalls,
     progress: &Progress,
 ) -> Result<Vec<PathBuf>, Error> {
-    let (recalled, mut changed) = (Recalled(recalled.iter().copied().collect()), Vec::new());
+    let mut changed = Vec::new();
     let failed = |path: &Path, error: io::Error| {
         Failure::usage(format!(
             "recalled tasks could not be removed from {}: {error}; repair or delete it, then rerun this command",
             path.display()
         ))
     };
-    for folder in folders.iter().filter(|_| !recalled.0.is_empty()) {
+    for folder in folders {
+        // The release of each folder above the current entry.
+        let mut releases = Vec::new();
         // A release among the runs may be for another purpose, and is purged by itself.
         let is_release =
             |entry: &DirEntry| entry.file_type().is_dir() && entry.path().join(MEMBERS).exists();
@@ -71,7 +98,16 @@ pub(super) fn purge(
             if entry.depth() > 0 && entry.path_is_symlink() {
                 progress.warn(&Warning::LinkNotFollowed(entry.path().to_owned()));
             }
-            if purge_entry(&entry, &recalled).map_err(|error| failed(entry.path(), error))? {
+            let own = entry.path().is_dir().then(|| release_of_run(entry.path())).flatten();
+            if own.is_some_and(|it| it != recalls.release) {
+                progress.warn(&Warning::RunOfOtherRelease(entry.path().to_owned()));
+            }
+            releases.truncate(entry.depth());
+            let release = own.or_else(|| releases.last().copied().flatten());
+            releases.push(release);
+            if purge_entry(&entry, recalls, recalls.for_run(release))
+                .map_err(|error| failed(entry.path(), error))?
+            {
                 if entry.file_type().is_dir() {
                     entries.skip_current_dir();
                 }
@@ -82,7 +118,10 @@ pub(super) fn purge(
     Ok(changed)
 }
 
-fn purge_entry(entry: &DirEntry, recalled: &Recalled) -> io::Result<bool> {
+fn purge_entry(entry: &DirEntry, recalls: &Recalls, recalled: &Recalled) -> io::Result<bool> {
+    if recalled.0.is_empty() {
+        return Ok(false);
+    }
     let (path, kind) = (entry.path(), entry.file_type());
     let is_report = kind.is_file() && entry.file_name() == REPORT;
     if recalled.starts(entry.file_name().as_encoded_bytes())
@@ -92,8 +131,8 @@ fn purge_entry(entry: &DirEntry, recalled: &Recalled) -> io::Result<bool> {
             .map(|()| true);
     }
     match path.extension().and_then(|it| it.to_str()).filter(|_| kind.is_file()) {
-        Some("eval") => run_logs::purge_archive(path, recalled),
-        Some("json") if recalled.occurs_in_file(path)? => run_logs::purge_json(path, recalled),
+        Some("eval") => run_logs::purge_archive(path, recalls),
+        Some("json") if recalled.occurs_in_file(path)? => run_logs::purge_json(path, recalls),
         _ => Ok(false),
     }
 }

@@ -44,7 +44,11 @@ pub(super) fn select_files(
     let mut walk =
         |paths: &[PathBuf]| submission.selection.walk(paths, Some(&submission.out), left_out);
     let named = BTreeSet::from_iter(
-        parts.iter().flat_map(|it| it.1).filter_map(|path| fs::canonicalize(path).ok()),
+        parts
+            .iter()
+            .flat_map(|it| it.1)
+            .chain(deliverable)
+            .filter_map(|path| fs::canonicalize(path).ok()),
     );
     let mut all = Vec::new();
     for (part, paths) in parts.into_iter().filter(|(_, paths)| !paths.is_empty()) {
@@ -53,17 +57,17 @@ pub(super) fn select_files(
             if entries.is_empty() {
                 return Err(Failure::usage(format!("the {} has no files", part.folder())));
             }
-            entries.retain(|entry| !is_named_elsewhere(&entry.path, paths, &named));
             for entry in &mut entries {
                 entry.relative = Path::new(part.folder()).join(&entry.relative);
             }
         }
+        entries.retain(|entry| !is_named_elsewhere(&entry.path, paths, &named));
         all.append(&mut entries);
     }
     Ok([listable(Role::Request, all)?, listable(Role::Deliverable, walk(deliverable)?)?])
 }
 
-/// A file in one part's folder belongs to another part that names it, or a folder nearer to it.
+/// A file in one part's folder belongs to another part, or to the deliverable, if that names it or a folder nearer to it.
 fn is_named_elsewhere(file: &Path, own: &[PathBuf], named: &BTreeSet<PathBuf>) -> bool {
     let Ok(file) = fs::canonicalize(file) else { return false };
     let nearest = file.ancestors().find(|path| named.contains(*path));
@@ -133,6 +137,7 @@ pub(super) fn report(task: &Task, progress: &Progress) {
         });
     }
     task.unread.iter().for_each(|path| progress.warn(&Warning::NoText(path.clone())));
+    task.with_rubric.iter().for_each(|path| progress.warn(&Warning::RubricExposed(path.clone())));
     if task.prompt.is_none() {
         progress.warn(&Warning::NoPrompt);
     }

@@ -62,7 +62,7 @@ impl ClearanceService {
     }
 
     /// Publishes a page of changes between suspended and recalled; answers whether there may be more.
-    async fn check_statuses(&self) -> Result<bool, ServiceError> {
+    pub(crate) async fn check_statuses(&self) -> Result<bool, ServiceError> {
         let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(false) };
         let requests = store.status_checks(CHECKS_PAGE).await?;
         let submissions: BTreeSet<Uuid> =

@@ -120,8 +120,12 @@ impl Content {
                     "use an O*NET-SOC or ISCO-08 code or title, such as 13-2011.00 or Accountants and Auditors",
                 )
             };
-            self.occupation =
-                Some(occupation_name(ListedOccupation::find(given.trim()).ok_or_else(unknown)?));
+            self.occupation = Some(occupation_name(
+                ["", ".00"]
+                    .iter()
+                    .find_map(|end| ListedOccupation::find(&format!("{}{end}", given.trim())))
+                    .ok_or_else(unknown)?,
+            ));
         }
         if self.return_url.as_deref().is_some_and(|url| !is_web_url(url)) {
             let reason = format!(

@@ -1,4 +1,4 @@
-//! Finds the deliverable in files that an agent would get.
+//! Finds the text of some of a submission's files in its others, such as the deliverable in files that an agent would get.
 //!
 //! Small files are read and compared exactly. Larger ones are compared by the sketches in the index, which miss short texts.
 
@@ -16,7 +16,7 @@ use super::{
     IntakeService,
     common::is_common,
     example::Example,
-    texts::{ListedFile, unless_damaged},
+    texts::{FILE_BYTES_MAX, ListedFile, unless_damaged},
     words::each_word,
 };
 use crate::ServiceError;
@@ -49,8 +49,8 @@ impl IntakeService {
         }
         let mut leaks = BTreeSet::from_iter(work.iter().map(|it| it.sha256));
 
-        let texts = self.sequences_in(submission, &work).await?;
-        for (file, text) in self.sequences_in(submission, &given).await? {
+        let texts = self.sequences_in(submission, &work, READ_BYTES_MAX).await?;
+        for (file, text) in self.sequences_in(submission, &given, READ_BYTES_MAX).await? {
             if texts.iter().any(|(_, own)| {
                 own.intersection(&text).count() * 100 >= own.len() * CONTAINED_PERCENT
             }) {
@@ -70,14 +70,32 @@ impl IntakeService {
         Ok(given.iter().filter(|it| leaks.contains(&it.sha256)).map(|it| it.path.clone()).collect())
     }
 
+    /// Those `typed` files whose text is mostly from one of the `sources`.
+    pub(super) async fn edited_from(
+        &self,
+        submission: Uuid,
+        typed: &[&FileRecord],
+        sources: &[&FileRecord],
+    ) -> Result<Vec<Hash>, ServiceError> {
+        if typed.is_empty() || sources.is_empty() {
+            return Ok(Vec::new());
+        }
+        let originals = self.sequences_in(submission, sources, FILE_BYTES_MAX).await?;
+        let is_edited = |text: &Sequences| {
+            originals.iter().any(|(_, it)| it.intersection(text).count() * 2 > text.len())
+        };
+        let texts = self.sequences_in(submission, typed, READ_BYTES_MAX).await?;
+        Ok(texts.iter().filter(|(_, text)| is_edited(text)).map(|it| it.0).collect())
+    }
+
     async fn sequences_in(
         &self,
         submission: Uuid,
         files: &[&FileRecord],
+        mut room: u64,
     ) -> Result<Vec<(Hash, Sequences)>, ServiceError> {
-        let (scanner, mut found, mut room) = (self.transcriber(false)?, Vec::new(), READ_BYTES_MAX);
-        let small =
-            Vec::from_iter(files.iter().filter(|it| it.size <= READ_BYTES_MAX).take(FILES_MAX));
+        let (scanner, mut found) = (self.transcriber(false)?, Vec::new());
+        let small = Vec::from_iter(files.iter().filter(|it| it.size <= room).take(FILES_MAX));
         for file in small {
             // A manifest may understate a size.
             let Some(stored) = self.kernel.vault.file_record(submission, file.sha256).await? else {

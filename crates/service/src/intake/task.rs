@@ -27,6 +27,9 @@ const LISTED_MAX: usize = 10;
 /// Most e-mails whose attachments are listed.
 const MAILS_MAX: usize = 4;
 
+/// Where the submit page puts extracted text that the contractor has edited.
+const CORRECTED_PROMPT: &str = "prompt/request.txt";
+
 /// What a reviewer is told about a task.
 #[derive(Debug, Default)]
 pub struct TaskCheck {
@@ -147,6 +150,10 @@ impl IntakeService {
                     .filter(|it| named.contains(&it.sha256))
                     .take(MAX_FILES_ERASED),
             );
+            let typed =
+                Vec::from_iter(request.files().iter().filter(|it| it.path == CORRECTED_PROMPT));
+            let edited = self.edited_from(submission, &typed, &sources).await?;
+            files.extend(edited.into_iter().take(MAX_FILES_ERASED.saturating_sub(files.len())));
             for text in request.files().iter().filter(|it| is_extracted(&it.path)) {
                 if files.len() < MAX_FILES_ERASED
                     && sources.iter().any(|it| is_extracted_from(&text.path, &it.path))
@@ -186,5 +193,9 @@ fn gaps(
         .iter()
         .filter(|path| guess::is_named_as_rubric(path) && !is_source(path));
     problems.extend(rubrics.take(LISTED_MAX).map(|path| ("rubric-visible", (*path).to_owned())));
+    let rubrics = attached.iter().filter(|name| guess::is_named_as_rubric(name));
+    problems.extend(rubrics.take(LISTED_MAX).map(|name| ("rubric-visible", name.clone())));
+    problems
+        .extend(guess::contains_rubric(&task.prompt).then(|| ("rubric-in-prompt", String::new())));
     problems
 }

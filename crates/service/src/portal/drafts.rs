@@ -203,7 +203,7 @@ impl PortalService {
                 ids_of(&self.kernel.vault.submission_key(account.id).await?, external_id.trim());
             match self.draft_for(actor, id, Scope::Read).await {
                 Ok((draft, reader)) => {
-                    drafts.push(self.show(&draft, reader, reader == Reader::Contractor).await?)
+                    drafts.push(self.show(&draft, reader, reader != Reader::Officer).await?)
                 }
                 Err(ServiceError::NotFound { .. }) => {}
                 Err(error) => return Err(error),

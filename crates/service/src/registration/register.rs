@@ -199,6 +199,9 @@ impl RegistrationService {
             FollowUp::Withdrawn(submission) => {
                 left_for_later(submission, self.clearance.answer_withdrawal(submission).await);
             }
+            FollowUp::Suspend(hold) => {
+                left_for_later(hold, Box::pin(self.clearance.check_statuses()).await.map(drop));
+            }
             FollowUp::MoveCase(case) => {
                 left_for_later(case, self.legal.follow_said_in(case).await);
             }
@@ -265,6 +268,8 @@ enum FollowUp {
     Publish(Uuid),
     /// Publish a status, even if the withdrawal changed nothing.
     Withdrawn(Uuid),
+    /// Publish a first page of a new hold's suspensions, so that a purge right after it keeps those members.
+    Suspend(Uuid),
     /// Move a case on because of what was said in it.
     MoveCase(Uuid),
     /// Publish the recalls of a case that now asks recipients to delete its content.
@@ -281,6 +286,7 @@ fn needs_follow_up(effect: &Effect) -> Option<FollowUp> {
             Some(FollowUp::Publish(*submission))
         }
         Effect::Withdraw { submission, .. } => Some(FollowUp::Withdrawn(*submission)),
+        Effect::PlaceHold { hold, .. } => Some(FollowUp::Suspend(*hold)),
         Effect::Party(PartyChange::Counter { case, moves: true, .. }) => {
             Some(FollowUp::MoveCase(*case))
         }

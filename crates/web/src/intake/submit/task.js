@@ -16,6 +16,7 @@ import { keyOf } from "./state.js";
  * @property {{score: number, criterion: string}[]} criteria
  * @property {[string, string][]} guessed
  * @property {string[]} unread
+ * @property {string[]} with_rubric
  */
 /** @typedef {{original: import("./choose.js").Original, path: string, was: string, select: HTMLSelectElement}} Choice */
 
@@ -23,6 +24,7 @@ const PARTS = ["prompt", "reference", "rubric", "omit"];
 
 /** What is on the page, which must not be redrawn under a correction that is being typed. */
 let shown = "";
+let isEdited = false;
 
 /** @param {string} path */
 const nameOf = (path) => path.slice(path.indexOf("/") + 1);
@@ -91,6 +93,7 @@ function moveFiles(chosen) {
 function apply(chosen, [prompt, rubric]) {
   if (prompt.value !== prompt.defaultValue) at("request").value = draft.request = prompt.value;
   if (rubric.value !== rubric.defaultValue) at("criteria").value = draft.criteria = rubric.value;
+  isEdited = false;
   moveFiles(chosen);
   for (const part of parts) part.changed();
   // page.js leads back to the first step if the request is empty now.
@@ -129,10 +132,11 @@ export function showTask() {
   const task = stored.prepared?.task;
   const key = JSON.stringify([task, stored.prepared?.inputs]);
   if (key === shown) return;
-  shown = key;
+  [shown, isEdited] = [key, false];
   if (!task) return at("task").replaceChildren();
   const notes = [
     ...task.guessed.map(([path, part]) => say(`view-task-guessed-${part}`, nameOf(path))),
+    ...task.with_rubric.map((path) => say("view-task-exposed", nameOf(path))),
     ...task.unread.map((path) => say("view-task-unread", nameOf(path))),
   ];
   const names = task.reference_files.slice(0, SHOWN).map(nameOf).join(", ") + (task.reference_files.length > SHOWN ? ", …" : "");
@@ -144,4 +148,15 @@ export function showTask() {
     ...rubricOf(task),
     corrections(task, choices()),
   );
+}
+
+at("task").addEventListener("input", () => (isEdited = true));
+// Going on applies a correction, and shows its result first.
+for (const id of ["anonymized", "check-go"]) {
+  at(id).addEventListener("click", (event) => {
+    if (!isEdited || at("task").hidden) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    at("task-apply").click();
+  }, { capture: true });
 }

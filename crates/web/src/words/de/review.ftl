@@ -162,3 +162,4 @@ task-gap-no-attachment = Die Anweisung erwähnt einen Anhang, aber es gibt keine
 task-gap-missing-file = Die Anweisung nennt eine Datei, die fehlt:
 task-gap-has-deliverable = Ein Agent bekäme eine Datei, die das Arbeitsergebnis ganz oder teilweise enthält:
 task-gap-rubric-visible = Ein Agent bekäme eine Datei, die wie ein Bewertungsraster heißt:
+task-gap-rubric-in-prompt = Die Anweisung scheint ein Bewertungsraster zu enthalten.

@@ -123,3 +123,4 @@ view-task-reference = Referenzdatei
 view-task-rubric = Bewertungsraster
 view-task-omit = Weglassen
 view-task-apply = Korrekturen übernehmen
+view-task-exposed = { $value } scheint ein Bewertungsraster zu enthalten, und der Agent bekommt die Datei. Entfernen Sie diesen Teil oder lassen Sie die Datei weg.

@@ -123,3 +123,4 @@ view-task-reference = Reference file
 view-task-rubric = Rubric
 view-task-omit = Leave out
 view-task-apply = Apply corrections
+view-task-exposed = { $value } seems to contain a rubric, and the agent will get it. Remove that part, or leave the file out.
