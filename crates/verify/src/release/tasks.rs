@@ -125,8 +125,10 @@ impl TaskLines {
         }
         while self.next_submission()? > Some(submission) && self.early.len() < EARLY_LINES_MAX {
             let room = EARLY_LINE_BYTES_MAX.saturating_sub(self.head.len());
-            self.file.by_ref().take(room as u64).read_until(b'\n', &mut self.head)?;
             if !self.head.ends_with(b"\n") {
+                self.file.by_ref().take(room as u64).read_until(b'\n', &mut self.head)?;
+            }
+            if !self.head.ends_with(b"\n") || is_short(&self.head) {
                 break;
             }
             self.early.push(std::mem::take(&mut self.head));
@@ -142,6 +144,11 @@ impl TaskLines {
         }
         Ok(Some(TaskLine { line, set: Arc::clone(&self.set) }))
     }
+}
+
+/// Whether a line is of version 0.1.0, which wrote fewer keys and never moved a line.
+fn is_short(line: &[u8]) -> bool {
+    !line.windows(TASK_ID.len()).any(|bytes| bytes == TASK_ID)
 }
 
 /// A line of `tasks.jsonl`.
@@ -165,7 +172,7 @@ impl TaskLine {
         are_files_read: bool,
         (words, tally): (&Words, &Tally),
     ) -> bool {
-        if !self.line.windows(TASK_ID.len()).any(|bytes| bytes == TASK_ID) {
+        if is_short(&self.line) {
             return fits_short(&self.line, member, statements);
         }
         let stated = Stated::of(statements.unwrap_or_default(), verifier);
