@@ -41,7 +41,8 @@ fn a_release_is_received_only_if_it_verifies() {
     let pairs = fs::read_to_string(&tasks).unwrap();
     let lines: Vec<&str> = pairs.lines().collect();
     let hours = pairs.replace("\"hours\":", "\"hours\":1");
-    for other in ["mine\n".to_owned(), format!("{pairs}{}\n", lines[0]), hours] {
+    let swapped = format!("{}\n{}\n", lines[1], lines[0]);
+    for other in ["mine\n".to_owned(), swapped, format!("{pairs}{}\n", lines[0]), hours] {
         fs::write(&tasks, other).unwrap();
         let refused = released.received().exits(REFUSED).json();
         assert_eq!(codes(&refused["report"]), ["file-changed"], "{refused}");

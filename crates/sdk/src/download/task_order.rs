@@ -7,10 +7,7 @@ use std::{
     path::Path,
 };
 
-use attestry_verify::release::{EARLY_LINE_BYTES_MAX, TaskRow};
-
-/// Loaders read at least this much before they infer types.
-const SAMPLE_BYTES: u64 = 32 << 10;
+use attestry_verify::release::{EARLY_LINE_BYTES_MAX, SAMPLE_BYTES, TaskRow};
 
 #[derive(Default)]
 pub(super) struct TaskOrder {

@@ -65,9 +65,9 @@ pub(crate) use self::status::read_status;
 pub use self::stored::place_in;
 use self::tally::Tally;
 pub use self::tally::{FINDINGS_MAX, Progress};
-#[doc(hidden)]
-pub use self::tasks::EARLY_LINE_BYTES_MAX;
 pub use self::tasks::Task;
+#[doc(hidden)]
+pub use self::tasks::{EARLY_LINE_BYTES_MAX, SAMPLE_BYTES};
 use self::words::Words;
 use crate::follow::Follower;
 use crate::settle::KnownKeys;

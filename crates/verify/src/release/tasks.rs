@@ -32,6 +32,8 @@ const TASK_ID: &[u8] = br#","task_id":"#;
 const EARLY_LINES_MAX: usize = 8;
 /// Most bytes of such a line.
 pub const EARLY_LINE_BYTES_MAX: usize = 1 << 20;
+/// Loaders read at least this much before they infer types, so no line of a shorter file may be early.
+pub const SAMPLE_BYTES: u64 = 32 << 10;
 const README: &str = "README.md";
 
 /// What was asked for, and the work that answered it. Paths are relative to the directory. Version 0.1.0
@@ -87,16 +89,19 @@ pub(super) struct TaskLines {
     head: Vec<u8>,
     /// Lines that were read before their turn.
     early: Vec<Vec<u8>>,
+    early_max: usize,
     set: Arc<EvaluationSet>,
 }
 
 impl TaskLines {
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let file = lines::open(&directory.join(TASKS))?;
+        let is_long = file.get_ref().metadata()?.len() > SAMPLE_BYTES;
         Ok(Self {
             file,
             head: Vec::new(),
             early: Vec::new(),
+            early_max: if is_long { EARLY_LINES_MAX } else { 0 },
             set: Arc::new(EvaluationSet::open(directory)),
         })
     }
@@ -123,7 +128,7 @@ impl TaskLines {
         {
             return Ok(Some(TaskLine { line: self.early.remove(at), set: Arc::clone(&self.set) }));
         }
-        while self.next_submission()? > Some(submission) && self.early.len() < EARLY_LINES_MAX {
+        while self.next_submission()? > Some(submission) && self.early.len() < self.early_max {
             let room = EARLY_LINE_BYTES_MAX.saturating_sub(self.head.len());
             if !self.head.ends_with(b"\n") {
                 self.file.by_ref().take(room as u64).read_until(b'\n', &mut self.head)?;
