@@ -2,7 +2,8 @@
 
 use std::{fs, path::Path};
 
-const THREATS: &str = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/THREATS.md"));
+const THREATS: &str =
+    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/concepts/THREATS.md"));
 
 /// Tests that a text names as `path.rs::name`, and whether they are there.
 fn named(text: &str) -> Vec<(String, bool)> {

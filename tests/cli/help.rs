@@ -249,7 +249,7 @@ fn a_measurement_is_one_object() {
     assert_eq!(run.exits(DONE).json()["cleared"], 2);
     let run = attestry(&["--json", "bench", "content", "--documents", "3", "--queries", "2"]);
     assert!(run.exits(DONE).json()["index_bytes"].as_u64().is_some_and(|bytes| bytes > 0));
-    let documents = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/people");
+    let documents = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/guides");
     let run = attestry(&["--json", "bench", "similar", documents]);
     assert!(run.exits(DONE).json()["recall"].as_f64().is_some_and(|recall| recall > 0.0));
     let run = attestry(&["--json", "bench", "release", "--members", "3", "--rounds", "1"]);

@@ -344,8 +344,8 @@ fn what_people_write_stays_text() {
 
 #[test]
 fn the_published_digest_is_that_of_the_page() {
-    let published = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/VERIFY.md"));
+    let published = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/VERIFY.md"));
     let digest = attestry_proof::hash::Hash::of(verifier::page().as_bytes());
     let row = format!("| `verify.html` of this version | `{digest}` |");
-    assert!(published.contains(&row), "docs/VERIFY.md should have: {row}");
+    assert!(published.contains(&row), "docs/reference/VERIFY.md should have: {row}");
 }

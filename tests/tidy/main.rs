@@ -308,20 +308,26 @@ fn the_text_rules_can_fail() {
     assert_eq!(dead("`src/<room>/*.rs`, `https://example.org/docs/`, [x](https://example.org)"), 0);
 }
 
+/// Guides to the command line and the libraries, which have no page to show.
+const TERMINAL_GUIDES: [&str; 5] =
+    ["ANONYMIZE.md", "EVALUATION.md", "PORTAL.md", "SCORING.md", "WALKTHROUGH.md"];
+
 /// Guides without a picture of their pages, and pictures that no guide shows or no journey takes.
 fn stray_pictures(sources: &[Source], pictures: &[String]) -> Vec<Violation> {
     let within =
         |folder: &'static str| sources.iter().filter(move |source| source.path.starts_with(folder));
-    let bare = within("docs/people/").filter(|guide| !guide.text.contains("](pictures/"));
+    let bare = within("docs/guides/")
+        .filter(|guide| !TERMINAL_GUIDES.iter().any(|name| guide.path.ends_with(name)))
+        .filter(|guide| !guide.text.contains("](pictures/"));
     let mut found: Vec<Violation> =
         bare.map(|guide| violation(guide, 1, "a guide shows its pages", "no picture")).collect();
     for name in pictures {
         let link = format!("](pictures/{name})");
         let page = format!("\"{}\"", name.trim_end_matches(".png"));
-        let is_shown = within("docs/people/").any(|guide| guide.text.contains(&link));
+        let is_shown = within("docs/guides/").any(|guide| guide.text.contains(&link));
         let is_taken = within("tests/cli/web/").any(|journey| journey.text.contains(&page));
         if !(is_shown && is_taken) {
-            let place = format!("docs/people/pictures/{name}");
+            let place = format!("docs/guides/pictures/{name}");
             let what = format!("shown: {is_shown}, taken: {is_taken}");
             found.push(Violation { place, rule: "guides show what journeys take", found: what });
         }
@@ -331,7 +337,7 @@ fn stray_pictures(sources: &[Source], pictures: &[String]) -> Vec<Violation> {
 
 #[test]
 fn guides_show_the_pictures_that_journeys_take() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/people/pictures");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/guides/pictures");
     let entries = std::fs::read_dir(folder).expect("a readable folder");
     let name = |entry: std::fs::DirEntry| entry.file_name().to_string_lossy().into_owned();
     let pictures: Vec<String> = entries.map(|it| name(it.expect("a readable entry"))).collect();
@@ -342,7 +348,7 @@ fn guides_show_the_pictures_that_journeys_take() {
 #[test]
 fn the_picture_rule_can_fail() {
     let check = |guide: &str, journey: &str| {
-        let sources = [("docs/people/a.md", guide), ("tests/cli/web/a.rs", journey)]
+        let sources = [("docs/guides/a.md", guide), ("tests/cli/web/a.rs", journey)]
             .map(|(path, text)| Source::new(path, text));
         stray_pictures(&sources, &["a.png".to_owned()]).len()
     };

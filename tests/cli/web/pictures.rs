@@ -1,4 +1,4 @@
-//! Pages still look as the guides in `docs/people/` show them. Fonts, names, dates and digests are others on each machine
+//! Pages still look as the guides in `docs/guides/` show them. Fonts, names, dates and digests are others on each machine
 //! and in each run, so mean colours are compared, and whatever stands a few lines higher or lower is found there.
 
 use std::{cmp::Reverse, collections::HashMap, env, fs, path::Path};
@@ -7,7 +7,7 @@ use image::DynamicImage;
 
 use crate::cli::browser::Browser;
 
-const GUIDES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/people");
+const GUIDES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/guides");
 const RENEW: &str = "ATTESTRY_RENEW";
 const WIDTH: u32 = 768;
 /// Each strip of a page is compared in so many cells.

@@ -239,7 +239,10 @@ pub fn gaps(engine: &PolicyEngine, clauses: &ClauseCatalogue) -> Vec<String> {
              clauses/en/preservation.md and its entry in clauses/catalogue.toml",
         ),
     ];
-    gaps.into_iter().flatten().map(|gap| format!("{gap} (docs/OPERATIONS.md, Upgrading)")).collect()
+    gaps.into_iter()
+        .flatten()
+        .map(|gap| format!("{gap} (docs/operations/OPERATIONS.md, Upgrading)"))
+        .collect()
 }
 
 impl Kernel {

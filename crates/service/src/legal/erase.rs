@@ -48,7 +48,7 @@ const RETRY_AFTER_S: i64 = 60;
 /// Statements in flight at once.
 const STATEMENTS_AT_ONCE: usize = 512;
 /// Days after which no backup of the keyring or of the key-encryption keys may exist any more; see
-/// docs/BACKUP.md.
+/// docs/operations/BACKUP.md.
 pub const KEY_BACKUPS_KEPT_DAYS: i64 = 35;
 
 /// What a decision to erase rests on.
