@@ -247,7 +247,7 @@ async fn follow(
         None => Follower::new(client.pin()?.origin()).without_subjects(),
     };
     let (mut known, mut trusted) = follow_log(client, before).await?;
-    // The public checkpoint can lag a download's by up to a second.
+    // A cosigned checkpoint can still lag a download's.
     for _ in 0..CHECKPOINT_RETRIES {
         if known.size() >= taken_along_at(folder.path()) {
             break;

@@ -53,7 +53,7 @@ pub fn read_state(path: &Path, client: &Client) -> Result<Follower, Failure> {
     }
 }
 
-/// Reads the new entries up to the newest checkpoint.
+/// Reads the new entries, and briefly waits for a checkpoint of all that are acknowledged.
 pub async fn follow_log(
     client: &Client,
     known: Follower,
@@ -63,6 +63,24 @@ pub async fn follow_log(
 
 /// As [`follow_log`]. A state from an earlier version that lacks something is rebuilt from entry 0.
 pub(super) async fn follow_until(
+    client: &Client,
+    known: Follower,
+    is_full: fn(&Follower) -> bool,
+) -> Result<(Follower, TrustedCheckpoint), Failure> {
+    let logged = client.about().await?.size;
+    let (mut known, mut trusted) = follow_once(client, known, is_full).await?;
+    // The checkpoint follows the log by up to a second. Witnesses take longer, and are not waited for.
+    for _ in 0..CHECKPOINT_RETRIES {
+        if known.size().0 >= logged || client.pin()?.policy().asks_for_witnesses() {
+            break;
+        }
+        tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
+        (known, trusted) = follow_once(client, known, is_full).await?;
+    }
+    Ok((known, trusted))
+}
+
+async fn follow_once(
     client: &Client,
     known: Follower,
     is_full: fn(&Follower) -> bool,

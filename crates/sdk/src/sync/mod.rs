@@ -21,10 +21,7 @@ use attestry_verify::follow::{Follower, Word, export};
 use serde::Serialize;
 use uuid::Uuid;
 
-use self::follow::{
-    CHECKPOINT_RETRIES, CHECKPOINT_RETRY_DELAY, follow_until, read_state, read_to, save_state,
-    trusted_checkpoint,
-};
+use self::follow::{follow_until, read_state, read_to, save_state, trusted_checkpoint};
 use crate::{Error, Progress};
 
 /// The result of a sync.
@@ -108,17 +105,7 @@ async fn catch_up(
     before: Follower,
 ) -> Result<(Follower, TrustedCheckpoint), Error> {
     let is_full = |known: &Follower| known.key_ends().is_some() && known.lists_subjects();
-    let logged = client.about().await?.size;
-    let (mut known, mut trusted) = follow_until(client, before, is_full).await?;
-    // The checkpoint follows the log by up to a second. Witnesses take longer, and are not waited for.
-    for _ in 0..CHECKPOINT_RETRIES {
-        if known.size().0 >= logged || client.pin()?.policy().asks_for_witnesses() {
-            break;
-        }
-        tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
-        (known, trusted) = follow_until(client, known, is_full).await?;
-    }
-    Ok((known, trusted))
+    Ok(follow_until(client, before, is_full).await?)
 }
 
 /// Writes all entries and their checkpoint to the new file `out`, for an outside party's verifier. Returns the log size.
