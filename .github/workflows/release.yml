@@ -1,0 +1,55 @@
+# Publishes the archive of .ci/release-archive when a tag such as v0.2.0 is pushed.
+# UNTESTED: this file passes actionlint, but has never run on GitHub.
+name: Release
+
+on:
+  push:
+    tags: ["v[0-9]*"]
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    env:
+      RUSTUP_TOOLCHAIN: 1.96.0
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Install Rust
+        run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target wasm32-unknown-unknown
+      - name: Check that the tag matches the version
+        run: |
+          version=$(cargo metadata --no-deps --format-version 1 | jq -r '.packages[] | select(.name == "attestry") | .version')
+          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "Cargo.toml has version $version. Update it, or push the tag v$version." >&2
+            exit 1
+          fi
+      - run: .ci/release-archive dist
+      - uses: actions/upload-artifact@v4
+        with:
+          name: archives
+          path: dist
+
+  # A separate job, so that no dependency's build script runs with write access.
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          name: archives
+      - run: sha256sum --check ./*.sha256
+      - name: Create the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release create "$GITHUB_REF_NAME" ./*.tar.gz ./*.sha256 --repo "$GITHUB_REPOSITORY" --verify-tag \
+            --title "Attestry ${GITHUB_REF_NAME#v}" \
+            --notes "Read the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/CHANGELOG.md) before upgrading."
