@@ -17,6 +17,7 @@ mod enroll;
 mod export;
 mod flags;
 mod fsck;
+mod help;
 mod invite;
 mod key;
 mod key_changes;
@@ -71,17 +72,21 @@ use std::process::ExitCode;
 use attestry_terminal::block_on;
 use clap::{CommandFactory as _, Parser, Subcommand};
 
-use self::output::{Failure, Output};
+use self::{
+    help::GroupedHelp as _,
+    output::{Failure, Output},
+};
 
 #[doc(hidden)]
 pub use {self::call::call, attestry_terminal::Outcome};
 
-const EXIT_CODES: &str = "Exit codes: 0 success, 1 refused or not verified, 2 invalid input or usage, 3 service \
-     unreachable or failed";
+const EXIT_CODES: &str = "Exit codes: 0 success, 1 refused or not verified, 2 invalid input or usage,\n\
+     3 service unreachable or failed";
 
 /// A compliance and provenance ledger for contributed work.
 #[derive(Parser)]
 #[command(name = "attestry", version, about, propagate_version = true, after_help = EXIT_CODES)]
+#[command(grouped_by_role())]
 struct Arguments {
     /// Print one JSON object instead of text.
     #[arg(long, global = true)]
@@ -97,102 +102,117 @@ enum Command {
     /// Create, inspect, rotate and revoke keys.
     #[command(subcommand)]
     Key(key::Command),
-    /// Fetch a log's key, confirm its fingerprint and write a trust policy.
+    /// Confirm a log's key and write a trust policy.
     Trust(trust::Arguments),
     /// Enroll a key with an invitation.
     Enroll(enroll::Arguments),
-    /// Invite a member, or everyone in a spreadsheet (administrators).
+    /// Invite a member, or everyone in a spreadsheet.
     Invite(invite::Arguments),
-    /// List, sign and decline requests under dual control (administrators and legal officers).
+    /// List, sign and decline requests under dual control.
+    ///
+    /// For administrators and legal officers.
     #[command(subcommand)]
     Approval(approval::Command),
-    /// Manage the service accounts with which a portal prepares drafts (administrators).
+    /// Manage the service accounts of contractor portals.
     #[command(subcommand)]
     ServiceAccount(portal::accounts::Command),
     /// Import, list and erase drafts for contractors to sign.
     #[command(subcommand)]
     Draft(portal::Command),
-    /// Save a service and a key file, so that you can omit --server and --key.
+    /// Save the defaults for --server and --key.
     Login(login::Arguments),
     /// Remove the saved login.
     Logout,
-    /// Scan files offline for sensitive information, visible or hidden, and redact it.
+    /// Scan files offline for sensitive information and redact it.
     Scrub(scrub::Arguments),
-    /// Install, check or remove the model that finds names in scanned text.
+    /// Install, check or remove the name recognition model.
     #[command(subcommand)]
     Model(model::Command),
     /// Attest to a piece of work and submit it.
     Submit(submit::Arguments),
     /// Show the status of a submission.
     Status(status::Arguments),
-    /// Accept a submission, or send it back with reasons (reviewers).
+    /// Accept a submission, or send it back with reasons.
     Review(review::Arguments),
-    /// Request clearance decisions for a submission (reviewers).
+    /// Request clearance decisions for a submission.
     Clear(review::ClearArguments),
-    /// List the flags that block a submission's clearance, or waive them (legal officers).
+    /// List or waive the flags that block clearance.
     Waive(flags::Arguments),
-    /// Manage bans on files that were erased in a takedown (legal officers).
+    /// Manage bans on files that were erased in a takedown.
     #[command(subcommand)]
     Ban(ban::Command),
     /// Withdraw consent for a submission.
     Withdraw(withdraw::Arguments),
-    /// File a takedown notice or erasure request, and follow the case. No key is needed.
+    /// File and follow a takedown notice or erasure request.
+    ///
+    /// No key is needed.
     #[command(subcommand)]
     Notice(takedown::notice::Command),
-    /// Handle takedown cases (legal officers), or file a counter-notice (contractors).
+    /// Handle takedown cases; contractors file counter-notices.
     #[command(subcommand)]
     Case(takedown::case::Command),
-    /// List and acknowledge deletion requests for releases that you downloaded (consumers).
+    /// List and acknowledge deletion requests.
     #[command(subcommand)]
     Removals(takedown::recipients::Command),
-    /// Manage your webhook for deletion requests (consumers).
+    /// Manage your webhook for deletion requests.
     #[command(subcommand)]
     Webhook(webhook::Command),
     /// Place, acknowledge and release legal holds.
     #[command(subcommand)]
     Hold(takedown::hold::Command),
-    /// Search submissions by keyword, file, excerpt, status or date (legal officers).
+    /// Search submissions by keyword, file, excerpt, status or date.
     Search(takedown::search::Arguments),
     /// Show the chain of custody of a submission.
     Custody(custody::Arguments),
-    /// Export an audit pack for submissions, a case, a legal hold, a person or a release (legal officers).
+    /// Export an audit pack.
+    ///
+    /// It covers submissions, a case, a legal hold, a person or a release.
     Export(export::Arguments),
-    /// Create, download and compare releases of cleared work.
+    /// Download and compare releases; administrators create them.
     #[command(subcommand)]
     Release(release::Command),
-    /// Record that a run used a release (consumers).
+    /// Record that a run used a release.
     Use(uses::Arguments),
-    /// Show the releases and runs that include a submission, or what a run used.
+    /// Trace a submission to releases and runs, or a run to its data.
     Lineage(lineage::Arguments),
     /// Verify statements, proofs, audit packs and releases offline.
     Verify(verify::Command),
-    /// Check whether files are in a release that you downloaded, and are still cleared (consumers).
+    /// Check that files are in your release and still cleared.
     Check(check::Arguments),
-    /// Follow a log to learn which submissions are suspended, recalled or no longer cleared.
+    /// Fetch suspensions, recalls and lost clearances from the log.
     Sync(sync::Arguments),
-    /// Check a log's consistency, signatures and entitlements, and report changes of roles and keys.
+    /// Audit a log, and report changes of roles and keys.
+    ///
+    /// Checks the log's consistency, signatures and entitlements.
     Monitor(monitor::Arguments),
-    /// Run a witness that cosigns the checkpoints of the logs that you trust.
+    /// Cosign the checkpoints of logs that you trust.
     Witness(witness::Arguments),
-    /// Delete recalled submissions from a downloaded release, preserve suspended ones, and confirm
-    /// the deletion (consumers).
+    /// Delete recalled submissions from your copy and confirm it.
+    ///
+    /// Suspended submissions are preserved.
     Purge(purge::Arguments),
-    /// Run an end-to-end demo on built-in samples.
+    /// Run an end-to-end demo; with --keep, explore it in a browser.
     Demo(attestry_demo::Arguments),
-    /// Create and manage programs, and list their members and submissions.
+    /// Manage programs, and list their members and submissions.
     #[command(subcommand)]
     Program(program::Command),
-    /// Check the integrity of a data directory while the service is stopped.
+    /// Check the integrity of a stopped service's data.
     Fsck(fsck::Arguments),
-    /// Move a stopped service to PostgreSQL, S3 or Transit, and verify the copy.
+    /// Move a stopped service to PostgreSQL, S3 or Transit.
+    ///
+    /// The copy is verified.
     Migrate(migrate::Arguments),
-    /// Back up a service while it runs, with its secret keys in a separate place.
+    /// Back up a running service, storing its secret keys separately.
     Backup(backup::Arguments),
-    /// Test or restore a backup, or continue a log that has lost entries or its guard.
+    /// Test or restore a backup.
+    ///
+    /// Also continues a log that has lost entries or its guard.
     Restore(restore::Arguments),
-    /// Invite a new administrator from the host, after a key was lost or stolen. Stop the service first.
+    /// Invite a new administrator after a key was lost or stolen.
+    ///
+    /// Run it on the host, and stop the service first.
     RecoverAdmin(recover_admin::Arguments),
-    /// Validate policies, explain access decisions and replay clearance decisions.
+    /// Validate policies, and explain or replay their decisions.
     #[command(subcommand)]
     Policy(policy::Command),
     /// Run benchmarks on this machine.

@@ -124,12 +124,16 @@ fn help_names_every_command_and_each_has_its_own() {
         assert!(own.contains("--json"), "{own}");
     }
     // Nothing is there that this test does not know.
-    assert_eq!(listed(&help), COMMANDS.len() + 1, "{help}");
+    assert_eq!(listed(&help), COMMANDS.len(), "{help}");
+    assert!(help.contains("\nReviewers:\n  review "), "{help}");
+    assert!(help.lines().all(|line| line.len() <= 80), "{help}");
+    assert_eq!(attestry(&["help"]).exits(DONE).stdout, help);
+    assert!(attestry(&["help", "review"]).exits(DONE).stdout.contains("--send-back"));
 }
 
-/// Commands that a help text lists, `help` among them.
+/// Commands that a help text lists.
 fn listed(help: &str) -> usize {
-    let listed = help.split("Commands:").nth(1).unwrap().split("Options:").next().unwrap();
+    let listed = help.split("Usage:").nth(1).unwrap().split("Options:").next().unwrap();
     listed.lines().filter(|line| line.starts_with("  ") && !line.starts_with("   ")).count()
 }
 

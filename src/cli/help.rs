@@ -1,0 +1,57 @@
+//! The top-level help, which lists each command under the role that mainly uses it.
+
+use clap::Command;
+
+/// Headings and their commands, in the order of a typical workflow.
+const GROUPS: [(&str, &[&str]); 9] = [
+    ("Getting started", &["demo", "trust", "key", "enroll", "login", "logout", "completions"]),
+    ("Contractors", &["scrub", "model", "submit", "status", "withdraw"]),
+    ("Reviewers", &["review", "clear"]),
+    ("Legal officers", &["case", "search", "hold", "export", "waive", "ban"]),
+    ("Rights holders", &["notice"]),
+    ("Dataset consumers", &["release", "check", "use", "sync", "removals", "purge", "webhook"]),
+    ("Administrators", &["program", "invite", "approval", "service-account", "draft", "policy"]),
+    ("Auditors", &["verify", "custody", "lineage", "monitor", "witness"]),
+    ("Operators", &["serve", "backup", "restore", "migrate", "fsck", "recover-admin", "bench"]),
+];
+
+/// A builder method for `#[command(...)]`, because clap has only one heading for subcommands.
+pub(super) trait GroupedHelp {
+    fn grouped_by_role(self) -> Self;
+}
+
+impl GroupedHelp for Command {
+    fn grouped_by_role(self) -> Self {
+        let (header, literal) = (*self.get_styles().get_header(), *self.get_styles().get_literal());
+        let width = self.get_subcommands().map(|it| it.get_name().len()).max().unwrap_or(0);
+        let mut template = "{about}\n\n{usage-heading} {usage}\n".to_owned();
+        for (role, names) in GROUPS {
+            template += &format!("\n{header}{role}:{header:#}\n");
+            for command in names.iter().filter_map(|name| self.find_subcommand(name)) {
+                let (name, about) = (command.get_name(), command.get_about().unwrap_or_default());
+                template += &format!("  {literal}{name:width$}{literal:#}  {about}\n");
+            }
+        }
+        template += &format!("\n{header}Options:{header:#}\n{{options}}\n\n");
+        self.help_template(template + "Run `attestry help COMMAND` for details.{after-help}")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::*;
+    use crate::cli::Arguments;
+
+    #[test]
+    fn every_command_is_in_exactly_one_group() {
+        let program = Arguments::command();
+        let visible = program.get_subcommands().filter(|command| !command.is_hide_set());
+        let mut commands: Vec<&str> = visible.map(Command::get_name).collect();
+        let mut grouped = GROUPS.map(|(_, names)| names).concat();
+        commands.sort_unstable();
+        grouped.sort_unstable();
+        assert_eq!(grouped, commands);
+    }
+}
