@@ -56,11 +56,12 @@ async fn service(
     directory: &Path,
     clock: Arc<dyn Clock>,
     ocr: Option<Arc<dyn Ocr>>,
+    policies: &Arc<Policies>,
 ) -> (Arc<Service>, Option<Stores>) {
     let storage = Storage::new(directory.join("data"), None);
     std::fs::create_dir_all(storage.vault()).unwrap();
     let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
-    let policies = Arc::clone(&POLICIES);
+    let policies = Arc::clone(policies);
     let stores = match engine::database(&storage).await {
         Some(database) => Some(database.open(&storage.data).await.unwrap()),
         None => None,
@@ -114,7 +115,12 @@ pub async fn start() -> Server {
 
 /// The same with an OCR engine.
 pub async fn start_with(ocr: Option<Arc<dyn Ocr>>) -> Server {
-    let (server, code) = unopened_with(ocr).await;
+    start_under(ocr, &POLICIES).await
+}
+
+/// The same with other policies, which a restart replaces with the built-in ones.
+pub async fn start_under(ocr: Option<Arc<dyn Ocr>>, policies: &Arc<Policies>) -> Server {
+    let (server, code) = unopened_with(ocr, policies).await;
     server.enroll(&server.admin, &code).await;
     server.open_program("pilot").await;
     server
@@ -122,13 +128,13 @@ pub async fn start_with(ocr: Option<Arc<dyn Ocr>>) -> Server {
 
 /// The same without administrator, and the code that makes one.
 pub async fn unopened() -> (Server, String) {
-    unopened_with(None).await
+    unopened_with(None, &POLICIES).await
 }
 
-async fn unopened_with(ocr: Option<Arc<dyn Ocr>>) -> (Server, String) {
+async fn unopened_with(ocr: Option<Arc<dyn Ocr>>, policies: &Arc<Policies>) -> (Server, String) {
     let directory = tempfile::tempdir().unwrap();
     engine::assign(directory.path()).await;
-    let server = serve(directory, Arc::default(), ocr).await;
+    let server = serve(directory, Arc::default(), ocr, policies).await;
     let code = server.service.invite_first_admin().await.unwrap().unwrap().code;
     (server, code)
 }
@@ -136,16 +142,20 @@ async fn unopened_with(ocr: Option<Arc<dyn Ocr>>) -> (Server, String) {
 /// Stops the service and starts it again on the same data, with the same clock.
 pub async fn restarted(server: Server) -> Server {
     let (admin, ahead) = (server.admin.clone(), Arc::clone(&server.clock_ahead));
-    Server { admin, ..serve(crate::api::support::stopped(server).await, ahead, None).await }
+    Server {
+        admin,
+        ..serve(crate::api::support::stopped(server).await, ahead, None, &POLICIES).await
+    }
 }
 
 async fn serve(
     directory: tempfile::TempDir,
     ahead: Arc<AtomicI64>,
     ocr: Option<Arc<dyn Ocr>>,
+    policies: &Arc<Policies>,
 ) -> Server {
     let (service, stores) =
-        service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead))), ocr).await;
+        service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead))), ocr, policies).await;
     let address = SocketAddr::from(([127, 0, 0, 1], 0));
     let listener = Listener::bind(address, None, false).await.unwrap();
     let url = listener.base_url();

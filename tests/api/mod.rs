@@ -11,6 +11,7 @@ mod append_cost;
 mod attestations;
 mod bulk;
 mod certificates;
+mod clause_versions;
 mod clearance;
 mod clock;
 mod completeness;

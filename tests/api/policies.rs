@@ -65,7 +65,11 @@ async fn clause_texts_say_which_is_the_newest() {
     assert_eq!(listed.len(), policies.clauses().texts().len());
     for (info, text) in listed.iter().zip(policies.clauses().texts()) {
         assert_eq!((&info["set"], &info["version"]), (&json!(text.set()), &json!(text.version())));
-        let newest = (text.set(), text.version()) != ("key-approval", "1.0");
+        let newest = match text.set() {
+            "declaration" => "1.0",
+            "key-approval" => "3.0",
+            _ => "2.0",
+        } == text.version();
         assert_eq!((&info["newest"], &info["sign_again"]), (&json!(newest), &json!([])));
         let sha256 = info["sha256"].as_str().unwrap();
         let answer =
@@ -257,11 +261,11 @@ async fn a_new_version_stands_beside_the_old_one_and_says_who_signs_again() {
     let listed = server.get("/api/v1/clauses").send().await.status(200).json();
     let effort: Vec<&Value> =
         listed.as_array().unwrap().iter().filter(|info| info["set"] == "effort").collect();
-    assert_eq!(effort.len(), 2, "{listed}");
-    assert_eq!((&effort[0]["newest"], &effort[1]["newest"]), (&json!(false), &json!(true)));
+    assert_eq!(effort.len(), 3, "{listed}");
+    assert_eq!((&effort[0]["newest"], &effort[2]["newest"]), (&json!(false), &json!(true)));
     let again = &effort[0]["sign_again"][0];
     assert_eq!((&again["version"], &again["applies_to"]), (&json!("1.1"), &json!("all")));
-    assert_eq!((&again["reason"], &effort[1]["sign_again"]), (&json!("breaks count"), &json!([])));
+    assert_eq!((&again["reason"], &effort[2]["sign_again"]), (&json!("breaks count"), &json!([])));
     let old = format!("/api/v1/policies/files/{}", effort[0]["sha256"].as_str().unwrap());
     server.get(old).send().await.status(200);
 }

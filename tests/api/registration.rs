@@ -78,7 +78,7 @@ async fn clauses_that_were_not_shown_or_not_answered_are_refused() {
     for (draft, words) in [
         (draft().edit(&effort.to_hex(), &other.to_hex()), "differs from the catalog's text"),
         (draft().edit(r#""set":"effort""#, r#""set":"manifest""#), "not in the catalog"),
-        (draft().edit(r#""version":"1.0""#, r#""version":"9.9""#), "not in the catalog"),
+        (draft().edit(r#""version":"2.0""#, r#""version":"9.9""#), "not in the catalog"),
         (draft().edit(&answer, ""), "not answered"),
         (draft().edit(&first, "weather-fine"), "does not have"),
     ] {

@@ -7,6 +7,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use attestry_policy::clauses::ClauseText;
 use attestry_proof::hash::Hash;
 use serde_json::Value;
 
@@ -21,14 +22,19 @@ const NOTICES: [&str; 2] = ["e-sign", "dtsa-notice"];
 
 fn clause_text(set: &str) -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("policies/clauses/en");
-    fs::read_to_string(folder.join(format!("{set}.md"))).unwrap()
+    fs::read_to_string(folder.join(format!("{set}-2.0.md"))).unwrap()
+}
+
+fn displayed(set: &str) -> String {
+    ClauseText::parse(clause_text(set).as_bytes()).unwrap().plain_text()
 }
 
 /// Requires each text exactly once.
 #[track_caller]
 fn holds(page: &str, sets: &[&str]) {
+    assert!(!page.contains("{#") && !page.contains("locale: en"), "{page}");
     for set in sets {
-        assert_eq!(page.matches(&clause_text(set)).count(), 1, "{set} in\n{page}");
+        assert_eq!(page.matches(&displayed(set)).count(), 1, "{set} in\n{page}");
     }
 }
 
@@ -56,7 +62,7 @@ fn texts_are_shown_whether_or_not_somebody_is_asked() {
     let done = scene.submit(&scene.url(), "out", &["--yes"]).exits(DONE);
     holds(&done.stdout, &SETS);
     for notice in NOTICES {
-        assert!(!done.stdout.contains(&clause_text(notice)), "{notice} was not claimed");
+        assert!(!done.stdout.contains(&displayed(notice)), "{notice} was not claimed");
     }
 }
 

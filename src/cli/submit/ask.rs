@@ -97,7 +97,7 @@ impl Asking {
         self.section(Section::Work, &Replies::default())?;
         let notices = NOTICES.into_iter().filter_map(|set| catalogue.current(set, LOCALE));
         for text in notices.chain(self.interview.texts()) {
-            tell(&format!("\n{}", text.content()));
+            tell(&format!("\n{}", text.plain_text()));
         }
         self.section(Section::Declaration, &Replies::default())?;
         let checked = self.interview.check(&self.replies);

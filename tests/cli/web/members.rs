@@ -243,8 +243,8 @@ fn consent_is_taken_back(site: &Site, id: &str) {
     nothing_is_signed_without_a_receipt(site);
     let letters = |text: &str| text.replace(|it: char| !it.is_alphanumeric(), "");
     let typeset = browser.text("return document.querySelector('div.clause').textContent");
-    let source = include_str!("../../../policies/clauses/en/withdrawal.md");
-    let unanchored: String = source.lines().filter_map(|line| line.split(" {#").next()).collect();
+    let source = include_str!("../../../policies/clauses/en/withdrawal-2.0.md");
+    let unanchored = attestry_policy::clauses::display_markdown(source);
     assert_eq!(letters(&typeset), letters(&unanchored));
     let shown = browser.text("return document.querySelector('.payload').textContent");
     sign(site, "Your submission");

@@ -10,6 +10,7 @@
 //!
 //! Not here: what an answer means for clearance.
 
+mod display;
 mod history;
 mod place;
 mod resign;
@@ -22,6 +23,7 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use crate::Digest;
+pub use display::display_markdown;
 pub use history::HistoryError;
 pub use resign::{
     AppliesTo, ClauseAnswer, Day, MAX_DECISIONS, MAX_REASON_BYTES, RESIGN_PATH, ResignDecision,
@@ -267,6 +269,17 @@ impl ClauseCatalogue {
     #[must_use]
     pub fn current(&self, set: &str, locale: &str) -> Option<&ClauseText> {
         self.texts.iter().rev().find(|text| text.set() == set && text.locale() == locale)
+    }
+
+    /// Whether `newer` only rewords this version of its set, directly or through other restatements.
+    #[must_use]
+    pub fn is_restatement(&self, newer: &ClauseText, version: &str) -> bool {
+        let chain = std::iter::successors(Some(newer), |text| {
+            let earlier = self.get(text.set(), text.restates()?, text.locale())?;
+            (earlier.clauses() == text.clauses()).then_some(earlier)
+        });
+        // The bound ends a cycle.
+        chain.skip(1).take(self.texts.len()).any(|text| text.version() == version)
     }
 
     /// Checks what an attestation says about its clauses: the text is the catalogue's, each clause

@@ -178,6 +178,40 @@ fn repository_files() -> BTreeMap<String, Vec<u8>> {
 }
 
 #[test]
+fn current_texts_name_no_answer_controls_and_restate_their_predecessors() {
+    let files = repository_files();
+    let borrowed: Vec<_> = files.iter().map(|(path, c)| (path.as_str(), c.as_slice())).collect();
+    let catalogue = ClauseCatalogue::parse(&borrowed).unwrap();
+    for text in catalogue.texts() {
+        let name = (text.set(), text.version());
+        let current = catalogue.current(text.set(), "en").unwrap();
+        for phrase in ["_yes_", "_exception_", "somebody", "whoever", "{#", "---", "locale:"] {
+            assert!(!current.plain_text().to_lowercase().contains(phrase), "{name:?}: {phrase}");
+        }
+        let is_restated = text != current && name != ("key-approval", "1.0");
+        assert_eq!(catalogue.is_restatement(current, text.version()), is_restated, "{name:?}");
+    }
+}
+
+#[test]
+fn restatements_chain_while_the_clauses_stay_the_same() {
+    let text = |(version, restates, clause): (&str, &str, &str)| {
+        format!(
+            "---\nset: use\nversion: {version}\nlocale: en\neffective: 2026-01-01\n\
+             restates: {restates}\n---\n## 1. Title {{#{clause}}}\n"
+        )
+        .into_bytes()
+    };
+    let texts = [("1", "1", "a"), ("2", "1", "a"), ("3", "2", "a"), ("4", "3", "b")].map(text);
+    let catalogue = ClauseCatalogue::from_texts(&texts).unwrap();
+    let restates = |at: usize, version| catalogue.is_restatement(&catalogue.texts()[at], version);
+    assert!(restates(2, "2") && restates(2, "1"));
+    assert!(!restates(3, "3") && !restates(2, "4"));
+    let malformed = ClauseText::parse(&text(("2", "the old one", "a")));
+    assert_eq!(malformed, Err(TextError::FrontMatter { key: "restates" }));
+}
+
+#[test]
 fn the_texts_of_the_repository_are_in_order() {
     let files = repository_files();
     let borrowed: Vec<_> = files.iter().map(|(path, c)| (path.as_str(), c.as_slice())).collect();
@@ -195,7 +229,7 @@ fn the_texts_of_the_repository_are_in_order() {
     ] {
         let text = catalogue.current(set, "en").unwrap();
         assert!(text.clauses().len() >= 4, "{set}");
-        assert!(text.content().contains("This is a template."), "{set}");
+        assert!(text.plain_text().contains("template, to be reviewed by counsel"), "{set}");
     }
     for notice in ["e-sign", "dtsa-notice"] {
         assert!(catalogue.current(notice, "en").unwrap().clauses().is_empty(), "{notice}");

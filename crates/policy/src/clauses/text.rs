@@ -17,6 +17,7 @@ pub struct ClauseText {
     version: String,
     locale: String,
     effective: String,
+    restates: Option<String>,
     content: String,
     sha256: Digest,
     clauses: Vec<String>,
@@ -106,11 +107,14 @@ impl ClauseText {
             .map(|(front, _)| front)
             .ok_or(TextError::NoFrontMatter)?;
         let identifier = |key| front_value(front, key, is_identifier);
+        let mut keys = front.lines().filter_map(|line| Some(line.split_once(':')?.0.trim()));
+        let is_restatement = keys.any(|key| key == "restates");
         Ok(Self {
             set: identifier("set")?,
             version: identifier("version")?,
             locale: identifier("locale")?,
             effective: front_value(front, "effective", is_date)?,
+            restates: is_restatement.then(|| identifier("restates")).transpose()?,
             content: content.to_owned(),
             sha256: Sha256::digest(bytes).into(),
             clauses: clause_identifiers(content)?,
@@ -164,6 +168,17 @@ impl ClauseText {
     #[must_use]
     pub fn effective(&self) -> &str {
         &self.effective
+    }
+
+    /// The version that this one rewords without changing its substance.
+    pub(super) fn restates(&self) -> Option<&str> {
+        self.restates.as_deref()
+    }
+
+    /// The text for display, without front matter, clause identifiers or heading marks.
+    #[must_use]
+    pub fn plain_text(&self) -> String {
+        super::display::plain_text(&self.content)
     }
 
     /// The whole file, front matter included: what the digest covers.

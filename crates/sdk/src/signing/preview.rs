@@ -1,4 +1,4 @@
-//! The preview before signing: every statement in full, and each exact clause text once, before the first statement
+//! The preview before signing: every statement in full, and each clause text once, before the first statement
 //! that cites it.
 
 use std::{
@@ -107,7 +107,7 @@ impl<'a> Preview<'a> {
                     );
                     page.push_str(&heading(&title));
                     page.push_str("\n\n");
-                    page.push_str(text.content());
+                    page.push_str(&text.plain_text());
                 }
                 Part::Payload(payload) => {
                     let digest = Hash::of(&payload.to_bytes());
@@ -270,13 +270,13 @@ mod tests {
         ];
         for set in used {
             let text = catalogue.current(set, "en").unwrap();
-            assert_eq!(page.matches(text.content()).count(), 1, "{set}");
+            assert_eq!(page.matches(&text.plain_text()).count(), 1, "{set}");
             if let Some(statement) = page.find(&format!("\n{set}  sha256 ")) {
-                assert!(page.find(text.content()).unwrap() < statement, "{set}");
+                assert!(page.find(&text.plain_text()).unwrap() < statement, "{set}");
             }
         }
         let unused = catalogue.current("withdrawal", "en").unwrap();
-        assert!(!page.contains(unused.content()));
+        assert!(!page.contains(&unused.plain_text()));
         let kept = kept_texts(&payloads, Path::new("out"));
         assert_eq!(kept.len(), used.len());
     }
@@ -297,7 +297,9 @@ mod tests {
         let texts: Vec<Vec<u8>> = catalogue
             .texts()
             .iter()
-            .map(|text| text.content().replace("numbered clause", "numbered point").into_bytes())
+            .map(|text| {
+                text.content().replace("following clauses", "following points").into_bytes()
+            })
             .collect();
         let other = ClauseCatalogue::from_texts(&texts).unwrap();
         assert!(Preview::new(&payloads, &other).is_err());
@@ -310,10 +312,10 @@ mod tests {
         let reading = Preview::new(&payloads, &catalogue).unwrap();
         reading.keep_texts(out.path()).unwrap();
         reading.keep_texts(out.path()).unwrap();
-        let path = out.path().join("texts/effort-1.0-en.md");
+        let path = out.path().join("texts/effort-2.0-en.md");
         std::fs::write(&path, "Something else.\n").unwrap();
         let refused = reading.keep_texts(out.path()).unwrap_err().to_string();
-        assert!(refused.contains("effort-1.0-en.md"), "{refused}");
+        assert!(refused.contains("effort-2.0-en.md"), "{refused}");
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "Something else.\n");
     }
 

@@ -28,7 +28,11 @@ impl Kernel {
         let catalogue = policies.clauses();
         catalogue.check(&reference, answers.iter().map(|answer| answer.clause.as_str()))?;
         match catalogue.current(reference.set, reference.locale) {
-            Some(newest) if newest.version() != reference.version && !self.is_new(newest) => {
+            Some(newest)
+                if newest.version() != reference.version
+                    && !self.is_new(newest)
+                    && !catalogue.is_restatement(newest, reference.version) =>
+            {
                 Err(ServiceError::TextSuperseded {
                     set: reference.set.to_owned(),
                     newest: newest.version().to_owned(),

@@ -4,7 +4,7 @@ use attestry_api::problem::Problem;
 use attestry_export::declaration::Signed;
 use attestry_http::{App, purpose::session_method, routes::intake::submissions::submission_id};
 use attestry_policy::{
-    clauses::{ClauseCatalogue, ClauseText},
+    clauses::{ClauseCatalogue, ClauseText, display_markdown},
     questions::Further,
 };
 use attestry_proof::payload::Payload;
@@ -46,7 +46,7 @@ pub(crate) async fn download(
         sides: app.service.listed_files(key, id, &stated).await?.to_vec(),
         proof: app.service.own_statements(key, id).await?,
         answers,
-        texts,
+        texts: texts.iter().map(|text| display_markdown(text)).collect(),
         statements,
     };
     let typeset = tokio::task::spawn_blocking(move || signed.to_pdf()).await;
