@@ -10,7 +10,7 @@ const LENGTH_MAX = 5000;
 const ROUNDS = 200;
 const PIECE = 256 * 2 ** 10;
 
-const script = process.argv[2] ?? new URL("../crates/web/src/intake/submit/sha256.js", import.meta.url);
+const script = process.argv[2] ?? new URL("../crates/export/src/verifier/sha256.js", import.meta.url);
 const Sha256 = new Function(`${readFileSync(script, "utf8")}; return Sha256;`)();
 
 for (let number = 0; number < CASES; number++) {

@@ -17,7 +17,8 @@ use uuid::Uuid;
 use super::provenance::Origins;
 
 /// Hours that bound the groups of efforts.
-const HOURS: [u64; 5] = [1, 4, 8, 16, 40];
+#[doc(hidden)]
+pub const HOURS: [u64; 5] = [1, 4, 8, 16, 40];
 
 /// What is in a release.
 #[derive(Clone, Debug, Default)]

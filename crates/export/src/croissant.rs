@@ -6,9 +6,13 @@
 
 mod records;
 
-use attestry_proof::hash::Hash;
-use attestry_proof::payload::release::Release;
+use attestry_proof::{
+    hash::Hash,
+    manifest::{FileRecord, Role},
+    payload::release::Release,
+};
 use serde_json::{Value, json};
+use uuid::Uuid;
 
 use super::card::Card;
 
@@ -44,6 +48,16 @@ pub fn with_tasks(card: &Card, [members, tasks, files]: &[Listing<'_>; 3]) -> Op
     let mut sets = vec![records::tasks(tasks.name), records::files(files.name), records::storage()];
     sets.extend(records::with_statuses(record_set(members.name), &card.unavailable));
     document(card, distribution, sets)
+}
+
+/// A row of the list of files that [`with_tasks`] describes.
+#[doc(hidden)]
+#[must_use]
+pub fn file_row(path: &str, submission: Uuid, role: Role, file: &FileRecord) -> Value {
+    json!({
+        "path": path, "submission": submission.to_string(), "role": role.as_str(),
+        "media_type": file.media_type,
+    })
 }
 
 fn document(card: &Card, distribution: Vec<Value>, record_sets: Vec<Value>) -> Option<Vec<u8>> {

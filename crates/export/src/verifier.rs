@@ -18,7 +18,7 @@ const STYLE: &str = include_str!("verifier/style.css");
 const CATALOGUES: [(&str, &str); 2] =
     [("en", include_str!("verifier/words/en.ftl")), ("de", include_str!("verifier/words/de.ftl"))];
 /// In the order in which they use each other.
-const SCRIPT: [&str; 23] = [
+const SCRIPT: [&str; 27] = [
     include_str!("verifier/words.js"),
     include_str!("verifier/bytes.js"),
     include_str!("verifier/zip.js"),
@@ -41,10 +41,14 @@ const SCRIPT: [&str; 23] = [
     include_str!("verifier/notes.js"),
     include_str!("verifier/combined.js"),
     include_str!("verifier/attached.js"),
+    include_str!("verifier/sha256.js"),
+    include_str!("verifier/release-archive.js"),
+    include_str!("verifier/release-tasks.js"),
+    include_str!("verifier/release.js"),
     include_str!("verifier/page.js"),
 ];
 /// How many parts at the end only the page uses.
-const PAGE_PARTS: usize = 4;
+const PAGE_PARTS: usize = 8;
 
 static VERIFIER: LazyLock<Verifier> = LazyLock::new(Verifier::assemble);
 
@@ -130,7 +134,8 @@ pub fn statement_library() -> String {
 #[must_use]
 pub fn list_library() -> String {
     let [bytes, digests] = [include_str!("verifier/bytes.js"), include_str!("verifier/digest.js")];
-    [bytes, digests, include_str!("verifier/commitment.js")].join("\n")
+    [bytes, digests, include_str!("verifier/commitment.js"), include_str!("verifier/sha256.js")]
+        .join("\n")
 }
 
 impl Verifier {

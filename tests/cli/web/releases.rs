@@ -1,21 +1,22 @@
 //! Using releases: from the agreement to a verified copy, to what was done with it, to removing a part of it.
 
+mod archives;
+
 use std::{
     fs,
-    path::Path,
-    process::Command,
-    time::{Duration, Instant},
+    path::{Path, PathBuf},
 };
 
 use serde_json::json;
 
 use super::{ENTER, Site, office::change_to};
-use crate::cli::{releases::Released, support::DONE};
-use crate::support::TIMEOUT;
+use crate::cli::{mail::with_mail, releases::Released, support::DONE};
 use crate::support::wait;
 
 /// What would run if anything typed became markup.
 const HOSTILE: &str = "<img src=x onerror=\"document.title='owned'\">\"'&{{7*7}}";
+
+const OPEN_REQUEST: &str = "main a.button[href^='/removals/']";
 
 /// Signs what the page shows with the key that the browser keeps, and goes on to the next page, by the keyboard
 /// alone.
@@ -59,6 +60,9 @@ fn a_release_is_taken_along_and_verified_and_its_use_is_stated() {
     site.sign_in("/releases", &released.scene.key("lab"));
     site.shows("Releases");
     site.is_sound("releases");
+    site.go("/releases/1.0/download");
+    site.refused(403, "/releases/1.0/download");
+    assert!(tasks(&site).contains("You must accept the data use agreement"));
     accept(&site);
     site.press("a[href='/releases/1.0']", "Release 1.0");
     let words = site.words();
@@ -66,7 +70,16 @@ fn a_release_is_taken_along_and_verified_and_its_use_is_stated() {
         assert!(words.contains(word), "{word}: {words}");
     }
     site.is_sound("release");
-    verify(&released, &take_along(&site, released.scene.directory.path()));
+    let card = site.browser.text("return document.getElementById('card').innerText");
+    assert!(card.contains("the 2 submissions") && card.contains("Model evaluation\t2"), "{card}");
+    let archive = download(&site, "1.0", released.scene.directory.path());
+    verify(&released, &archive);
+    assert!(tasks(&site).contains("Release 1.0: sign the receipt"));
+    verify_download(&site, &archive);
+    site.is_sound("verify-release");
+    sign_receipt(&site, "1.0");
+    assert!(tasks(&site).contains("Nothing needs your attention."));
+    site.go("/releases/1.0");
     state_use(&site);
     site.go(&format!("/lineage?of={}", released.ids[0]));
     site.shows("Lineage");
@@ -109,30 +122,101 @@ fn accept(site: &Site) {
     let text = site.browser.text("return document.getElementById('text').textContent");
     assert_eq!(text, format!("Use it well.\n{HOSTILE}\n"));
     site.is_sound("agreement");
-    site.keys("main form button", ENTER);
-    sign(site, "agreement-sign", "Releases");
+    accept_agreement(site);
     assert!(site.words().contains("You accepted version 1."), "{}", site.words());
     site.browser.back();
     site.browser.wait("return document.querySelector('header.top') !== null");
     site.go("/releases");
 }
 
-/// Downloads the archive as people do, and unpacks it by the commands that stand there.
-fn take_along(site: &Site, folder: &Path) -> std::path::PathBuf {
-    let browser = &site.browser;
-    let saved = json!({ "behavior": "allow", "downloadPath": folder });
-    browser.devtools("Browser.setDownloadBehavior", saved);
-    browser.click("#content");
-    let (archive, end) = (folder.join("pilot-1.0.tar"), Instant::now() + TIMEOUT);
-    while !archive.exists() {
-        assert!(Instant::now() < end, "nothing was downloaded");
-        std::thread::sleep(Duration::from_millis(50));
+fn preview(site: &Site, version: &str) {
+    site.go("/program/release");
+    site.shows("Create a release");
+    site.browser.write("#version", version);
+    site.browser.click("#evaluation");
+    site.press("main form > button", "Release preview");
+}
+
+/// An administrator previews and creates a release for evaluation.
+pub(super) fn create_release(site: &Site, version: &str) {
+    preview(site, version);
+    site.press("#create", &format!("Release {version}"));
+}
+
+/// A consumer signs the data use agreement.
+pub(super) fn accept_agreement(site: &Site) {
+    site.go("/agreement");
+    site.shows("Data use agreement");
+    site.keys("main form button", ENTER);
+    sign(site, "agreement-sign", "Releases");
+}
+
+/// Downloads a release into a new folder within `folder`, and returns the ZIP file.
+pub(super) fn download(site: &Site, version: &str, folder: &Path) -> PathBuf {
+    let folder = tempfile::tempdir_in(folder).unwrap().keep();
+    site.go(&format!("/releases/{version}"));
+    site.browser.devtools(
+        "Browser.setDownloadBehavior",
+        json!({ "behavior": "allow", "downloadPath": folder }),
+    );
+    site.browser.click("#content");
+    wait::until("the download", || {
+        let mut files = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path());
+        files.find(|path| path.to_string_lossy().ends_with(&format!("-{version}.zip")))
+    })
+}
+
+fn open_verifier(site: &Site) {
+    site.go("/verify");
+    site.browser.wait("return document.documentElement.dataset.ready === 'yes'");
+    site.browser.click("#own-key");
+}
+
+/// Chooses a file on the open verifier, and returns the verdict and the text of the result.
+fn verdict_on(site: &Site, file: &Path) -> (String, String) {
+    let (browser, verdict) = (&site.browser, "document.getElementById('verdict').dataset.verdict");
+    browser.run(&format!("{verdict} = 'running'"));
+    browser.choose("#pack-file", file);
+    browser.wait(&format!("return {verdict} !== 'running'"));
+    (
+        browser.text(&format!("return {verdict}")),
+        browser.text("return document.getElementById('result').innerText"),
+    )
+}
+
+/// Verifies a download on `/verify`, with this log's key.
+pub(super) fn verify_download(site: &Site, archive: &Path) {
+    open_verifier(site);
+    let (verdict, text) = verdict_on(site, archive);
+    assert_eq!(verdict, "verified", "{text}");
+}
+
+/// Signs the receipt that [`verify_download`] offers.
+pub(super) fn sign_receipt(site: &Site, version: &str) {
+    site.browser.click("#receipt button");
+    sign(site, "receipt-sign", &format!("Release {version}"));
+    assert!(site.words().contains("Receipt signed"), "{}", site.words());
+}
+
+fn open_deletion_request(site: &Site) {
+    until(site, "/releases", "to delete");
+    site.press(OPEN_REQUEST, "Confirm deletion");
+}
+
+/// Waits for a deletion request, and confirms that nothing remains.
+pub(super) fn confirm_deletion(site: &Site) {
+    open_deletion_request(site);
+    for control in ["#copies-gone", "#backups-none", "#derived-none", "main form > button"] {
+        site.browser.click(control);
     }
-    let commands = browser.text("return document.getElementById('unpack').textContent");
-    let unpacked = Command::new("sh").args(["-euc", &commands]).current_dir(folder).output();
-    let unpacked = unpacked.unwrap();
-    assert!(unpacked.status.success(), "{unpacked:?}");
-    folder.join("pilot-1.0")
+    sign(site, "deletion-sign", "Deletion requests");
+    assert!(site.words().contains("Deletion confirmed"), "{}", site.words());
+}
+
+/// The consumer's to-do list.
+fn tasks(site: &Site) -> String {
+    site.go("/releases");
+    site.browser.text("return document.getElementById('tasks').innerText")
 }
 
 fn verify(released: &Released, directory: &Path) {
@@ -188,12 +272,13 @@ fn whoever_took_a_release_along_sees_what_to_remove_and_how() {
     is_told_as_it_happens(&site, gone, || released.withdraw(gone));
     until(&site, "/removals", gone);
     site.is_sound("removals");
-    let command = site.browser.text("return document.querySelector('main pre code').textContent");
     site.press("main form button", "Deletion requests");
     site.browser.wait("return document.querySelector('main form') === null");
     assert!(site.words().contains("Acknowledged"), "{}", site.words());
+    site.press(OPEN_REQUEST, "Confirm deletion");
+    let command = site.browser.text("return document.querySelector('main pre code').textContent");
     until(&site, "/releases/1.0", gone);
-    let tag = "return document.querySelector('main .tag').textContent";
+    let tag = "return document.querySelector('#back ~ .cards .badge').textContent";
     assert_eq!(site.browser.text(tag), "Recalled");
     site.is_sound("release-taken-back");
 
@@ -292,5 +377,117 @@ fn releases_are_for_those_who_use_or_make_them() {
     site.shows("Release 1.0");
     assert_eq!(site.browser.run("return document.getElementById('content')"), json!(null));
     site.keeps_out(403, "/releases/1.0/use");
+    site.keeps_out(403, "/releases/1.0/download");
     site.keeps_out(404, "/releases/2.0");
+}
+
+#[test]
+fn a_release_has_the_members_of_its_preview_and_is_announced_once() {
+    let Released { scene, ids } = Released::new();
+    let (scene, mut post) = with_mail(scene);
+    let released = Released { scene, ids };
+    let (scene, site) = (&released.scene, Site::of(&released.scene));
+    let text =
+        |id: &str| site.browser.text(&format!("return document.getElementById('{id}').innerText"));
+    let counts = || ["included", "left-out", "notified"].map(text);
+    scene.join("pilot", "contractor", "cleo");
+    scene.submission_of("cleo");
+    site.sign_in("/releases", &scene.key("eve"));
+    site.shows("Releases");
+    preview(&site, "1.0");
+    assert_eq!(counts(), ["2", "1", "1"]);
+    assert!(text("occupations").contains("2\t1\tNot yet cleared: 1"), "{}", text("occupations"));
+
+    released.withdraw(&released.ids[0]);
+    site.browser.click("#create");
+    site.refused(409, "/program/release");
+    site.shows("Release preview");
+    assert_eq!(counts(), ["1", "2", "1"]);
+    assert!(text("reasons").contains("Withdrawn or erased"), "{}", text("reasons"));
+    site.is_sound("release-preview");
+    site.press("#create", "Release 1.0");
+    site.is_sound("release-created");
+
+    // Repeating a version creates nothing, and so announces nothing.
+    assert_eq!(released.create("1.0")["count"], 1);
+    released.create("1.1");
+    create_release(&site, "1.2");
+    let mut announced = Vec::new();
+    while announced.len() < 3 {
+        let mail = post.message();
+        if let Some(version) = mail["subject"].as_str().unwrap().strip_prefix("New release: pilot ")
+        {
+            assert_eq!(mail["to"], json!(["lab@example.org"]));
+            let link = format!("{}/releases/{version}", scene.url());
+            assert!(mail["body"].as_str().unwrap().contains(&link), "{mail}");
+            announced.push(version.to_owned());
+        }
+    }
+    announced.sort();
+    assert_eq!(announced, ["1.0", "1.1", "1.2"]);
+}
+
+#[test]
+fn a_deletion_is_confirmed_in_the_page_and_spares_what_is_held() {
+    let released = Released::taken_along();
+    let (scene, site) = (&released.scene, Site::of(&released.scene));
+    let (browser, [kept, gone]) = (&site.browser, &released.ids);
+    scene.join("pilot", "legal", "lena");
+    let hold = |id: &str| {
+        let place = [
+            "hold",
+            "place",
+            "--program",
+            "pilot",
+            "--submission",
+            id,
+            "--matter",
+            "A v. B",
+            "--authority",
+            "A letter.",
+            "--yes",
+        ];
+        scene.run("lena", &place).exits(DONE).json()["hold"].as_str().unwrap().to_owned()
+    };
+    released.withdraw(gone);
+    site.sign_in("/releases", &scene.key("lab"));
+    site.shows("Releases");
+    until(&site, "/releases", "Release 1.0: 1 submission to delete");
+    assert!(tasks(&site).contains("Deadline:"), "{}", site.words());
+    site.is_sound("releases-to-do");
+    open_deletion_request(&site);
+    assert!(site.words().contains("Delete the ZIP file and every folder"), "{}", site.words());
+    assert_eq!(browser.run("return document.querySelector('main :checked')"), json!(null));
+
+    let (form, pause) = (site.path(), hold(gone));
+    site.go(&form);
+    assert!(site.words().contains("That request is not open"), "{}", site.words());
+    assert!(!tasks(&site).contains("to delete"));
+    scene.run("lena", &["hold", "release", &pause, "--reason", "Settled.", "--yes"]).exits(DONE);
+    hold(kept);
+    open_deletion_request(&site);
+    let words = site.words();
+    assert!(words.contains("Do not delete the whole release"), "{words}");
+    assert!(words.contains(gone) && !words.contains(kept), "{words}");
+
+    for answer in ["#copies-gone", "#backups-remains", "#derived-none"] {
+        browser.click(answer);
+    }
+    browser.write("#backups-what", HOSTILE);
+    browser.click("main form > button");
+    site.refused(422, &form);
+    site.shows("Confirm deletion");
+    site.is_sound("deletion");
+    browser.write("#backups-why", "It is overwritten in March.");
+    browser.click("main form > button");
+    sign(&site, "deletion-remains-sign", "Deletion requests");
+    let case =
+        || scene.run("lena", &["case", "show", form.split('/').nth(2).unwrap()]).exits(DONE).json();
+    let recipient = &case()["recipients"][0];
+    assert_eq!(recipient["state"], "escalated", "{recipient}");
+    assert!(recipient["remains"][0].as_str().unwrap().contains(HOSTILE), "{recipient}");
+
+    confirm_deletion(&site);
+    assert_eq!(case()["recipients"][0]["state"], "purge-confirmed");
+    assert!(!tasks(&site).contains("to delete"));
 }

@@ -56,7 +56,7 @@ class Examination {
 
   async run() {
     const found = await openArchive(this.file);
-    require(found.has("pack.json"), "this archive is not an audit pack: it has no pack.json. " +
+    require(found.has("pack.json"), "this archive is not an audit pack or a release: it has no pack.json or members.jsonl. " +
       "To verify it as a submitted file, choose its opening first");
     require(found.has("pack.cose"), "pack.cose, the signature over the index, is missing");
     this.indexBytes = await readEntry(this.file, found.get("pack.json"));

@@ -21,6 +21,8 @@ const CHECKPOINT = /^[^\n]+\n\d+\n[A-Za-z0-9+/]{43}=\n([^\n]+\n)*\n— /;
 const page = {
   run: 0,
   pack: null,
+  // The examination of the release that is shown.
+  release: null,
   // Compares a file with those of the pack that is shown.
   compare: null,
   // Files that are checked without a pack, by what they are.
@@ -54,6 +56,7 @@ function verdict(kind, word, ...sentences) {
   const panel = page.at("verdict");
   panel.dataset.verdict = kind;
   panel.replaceChildren(html("strong", {}, word), ...sentences.map((sentence) => html("p", {}, sentence)));
+  panel.dispatchEvent(new Event("verdict"));
 }
 
 async function fingerprint(vkey) {
@@ -287,16 +290,44 @@ async function attachedSections(found, isTrusted) {
   return [...proven, log, checksSection(found.passed, [say("not-pages")]), statementsSection(found)];
 }
 
+/**
+ * @param {ReleaseExamination} found
+ * @param {boolean} isTrusted
+ * @returns {Promise<HTMLElement[]>}
+ */
+async function releaseSections(found, isTrusted) {
+  const { release, members, ignored, uncomparedTasks } = found;
+  const absent = release.count - members.size;
+  const purposes = { training: say("release-training"), evaluation: say("release-evaluation"), redistribution: say("release-redistribution") };
+  const about = html("section", {}, html("h2", {}, `${kindName("release")} ${release.program} ${release.version}`), facts([
+    [say("release-name"), release.name],
+    [say("release-purpose"), purposes[release.purpose]],
+    [say("release-contents"), `${say("members", { count: members.size })}, ${say("files", { count: found.fileCount })}`],
+    ...(absent > 0 ? [[say("release-absent"), say("members", { count: absent })]] : []),
+    ...(await logFacts(found, isTrusted)),
+  ]));
+  const vouched = [...members.values()].filter((member) => member.isVouched).length;
+  const unchecked = [say("not-recalls"), say("not-attested-truth"), say("not-documents")];
+  if (uncomparedTasks > 0) unchecked.push(say("not-task-texts", { count: uncomparedTasks }));
+  if (vouched > 0) unchecked.push(say("not-vouched", { count: vouched }));
+  if (ignored.length > 0) unchecked.push(say("not-ignored", { count: ignored.length, paths: ignored.slice(0, 5).join(", ") }));
+  return [about, checksSection(found.passed, unchecked)];
+}
+
 async function showFound(found, isTrusted) {
+  const isRelease = found instanceof ReleaseExamination;
   const isPdf = found instanceof AttachedExamination;
   let sections;
-  if (isPdf) sections = await attachedSections(found, isTrusted);
+  if (isRelease) sections = await releaseSections(found, isTrusted);
+  else if (isPdf) sections = await attachedSections(found, isTrusted);
   else if (found instanceof CombinedExamination) sections = await combinedSections(found, isTrusted);
   else {
     const checks = checksSection(found.passed, NOT_CHECKED);
     sections = [await aboutSection(found, isTrusted), checks, custodySection(found), filesSection(found), statementsSection(found)];
   }
-  const limit = isPdf ? say("limit-pages") : say("limit-completeness");
+  if (found.file !== page.pack) return;
+  page.release = isRelease ? found : null;
+  const limit = isRelease ? say("limit-recalls") : isPdf ? say("limit-pages") : say("limit-completeness");
   if (isTrusted) {
     const seen = found.newest.isWitnessed
       ? say("witnessed")
@@ -304,18 +335,22 @@ async function showFound(found, isTrusted) {
     verdict("verified", `${say("verified")}: ${limit}`, say("pack-verified", { size: found.index.size }), seen);
   } else {
     verdict("unconfirmed", `${say("unconfirmed")}; ${limit}`, say("pack-unconfirmed"),
-      say("pack-trust"));
+      say(isRelease ? "release-trust" : "pack-trust"));
   }
   show("found", ...sections);
 }
 
-function showFault(error, passed) {
+function showFault(error, passed, ...advice) {
   const isFault = error instanceof Fault;
   const sentence = isFault ? error.message : `the page could not read it (${error?.name ?? "error"})`;
-  if (error instanceof Missing) {
+  if (error instanceof Missing && Object.keys(page.parts).join() === "file") {
+    const { name } = page.parts.file;
+    const next = say(/\.(tar|tgz|gz|7z|rar)$/i.test(name) ? "next-zip" : "next-other-file");
+    verdict("unconfirmed", say("incomplete"), say("no-proof", { name }), next, `${say("next-single-file")} ${sentence}.`);
+  } else if (error instanceof Missing) {
     verdict("unconfirmed", say("incomplete"), say("choose-next"), `${sentence}.`);
   } else {
-    verdict("failed", say("failed"), say("first-fault"), html("span", { lang: "en" }, `${sentence}.`), say("do-not-rely"));
+    verdict("failed", say("failed"), say("first-fault"), html("span", { lang: "en" }, `${sentence}.`), say("do-not-rely"), ...advice);
   }
   const list = html("ul", { class: "passed" }, ...passed.map((it) => html("li", {}, it)));
   const before = html("section", {}, html("h2", {}, say("checked-before")), list);
@@ -418,6 +453,7 @@ async function readTrust() {
 async function examine() {
   const run = ++page.run;
   page.compare = null;
+  page.release = null;
   const policy = await readTrust();
   const given = page.pack === null ? Object.values(page.parts) : [page.pack];
   if (given.length === 0 || run !== page.run) return;
@@ -439,12 +475,14 @@ async function examine() {
     await new Promise((resume) => setTimeout(resume));
   };
   const { pack } = page;
-  const examination = new ((await examinationFor(pack)) ?? Examination)(pack, policy, progress);
+  const kind = await examinationFor(pack);
+  const advice = kind === null ? [say("next-other-file")] : kind === ReleaseExamination ? [say("next-download")] : [];
+  const examination = new (kind ?? Examination)(pack, policy, progress);
   try {
     const found = await examination.run();
     if (run === page.run) await showFound(found, policy !== null);
   } catch (error) {
-    if (run === page.run) showFault(error, examination.passed);
+    if (run === page.run) showFault(error, examination.passed, ...advice);
   }
   if (run !== page.run) return;
   bar.hidden = true;
@@ -501,9 +539,10 @@ async function kindOf(file) {
  */
 async function examinationFor(file) {
   if (await attachmentOf(file).catch(() => null)) return AttachedExamination;
-  const found = await openArchive(file).catch(() => new Map());
-  if (found.has("pack.json")) return Examination;
-  return found.has("index.cose") ? CombinedExamination : null;
+  const { entries } = await listArchive(file).catch(() => ({ entries: [] }));
+  if (entries.some(({ name }) => name === "pack.json")) return Examination;
+  if (entries.some(({ name }) => name === "index.cose")) return CombinedExamination;
+  return releaseRoot(entries) === null ? null : ReleaseExamination;
 }
 
 // The verdict on one would be taken for that on both.
@@ -577,6 +616,11 @@ async function begin() {
   page.at("trust-file").addEventListener("change", async ({ target }) => {
     const [file] = target.files;
     if (file === undefined) return;
+    // The wrong file does not replace a key that is already there.
+    if (page.at("trust-text").value.trim() !== "" && (await kindOf(file)) !== "trust") {
+      page.at("trust-problem").replaceChildren(html("span", { lang: LANGUAGE }, say("trust-kept", { name: file.name })));
+      return;
+    }
     await showTrust(file);
     await examine();
   });

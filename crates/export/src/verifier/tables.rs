@@ -9,13 +9,16 @@ pub(super) fn public_types() -> String {
     format!("const PUBLIC_TYPES = {};\n", public.map(|kind| kind.as_str()).collect::<Value>())
 }
 
-/// Defines `NOTES` and `TERMS`, the tables of [`crate::names`].
+/// Defines `NOTES` and `TERMS`, the tables of [`crate::names`], and `LITTER_NAMES`.
 pub(super) fn names() -> String {
     let table = |name: &str, rows: Vec<[&str; 3]>| {
         let rows: String = rows.iter().map(|row| format!("  {},\n", json!(row))).collect();
         format!("const {name} = [\n{rows}];\n")
     };
-    table("NOTES", crate::names::NOTES.to_vec()) + &table("TERMS", crate::names::terms().collect())
+    let litter = json!(attestry_proof::litter::NAMES.map(|(pattern, _)| pattern));
+    table("NOTES", crate::names::NOTES.to_vec())
+        + &table("TERMS", crate::names::terms().collect())
+        + &format!("const LITTER_NAMES = {litter};\n")
 }
 
 /// Defines `STATEMENT_TYPES` (each type's speaker and subject field) and `ROLES` (the roles of each speaker).

@@ -128,19 +128,35 @@ async function findData(file, entry, limit) {
   require(entry.data + entry.packed <= limit, `${entry.name} overlaps the next entry`);
 }
 
-// The files of an archive, by name, unread.
-async function openArchive(file) {
+/**
+ * @param {Blob} file
+ * @returns {Promise<{entries: any[], start: number}>} the entries of the central directory, and its offset
+ */
+async function listArchive(file) {
   const directory = await findDirectory(file);
   const { entries: count, bytes, start, end } = directory;
   require(count <= ENTRIES_MAX, `the archive has ${count} entries, more than ${ENTRIES_MAX}`);
   require(start + bytes === end, "the archive's directory is at the wrong offset");
-  const entries = readDirectory(await slice(file, start, bytes), count);
+  return { entries: readDirectory(await slice(file, start, bytes), count), start };
+}
+
+/**
+ * @param {Blob} file
+ * @returns {Promise<any[]>} the entries, each with the offset of its data; none overlap
+ */
+async function locateEntries(file) {
+  const { entries, start } = await listArchive(file);
   const byPlace = [...entries].sort((a, b) => a.start - b.start);
   for (const [number, entry] of byPlace.entries()) {
     await findData(file, entry, byPlace[number + 1]?.start ?? start);
   }
+  return entries;
+}
+
+// The files of an archive, by name, unread.
+async function openArchive(file) {
   const files = new Map();
-  for (const entry of entries) {
+  for (const entry of await locateEntries(file)) {
     const isFolder = entry.name.endsWith("/") && entry.size === 0;
     const path = isFolder ? entry.name.slice(0, -1) : entry.name;
     require(isPath(path), `the archive contains ${JSON.stringify(entry.name)}, which is not a valid path in a pack`);

@@ -97,12 +97,23 @@ impl Rules {
         history: &[(State, DateTime<Utc>)],
         now: DateTime<Utc>,
     ) -> bool {
+        self.recipients_due(ground, history, now).is_some_and(|due| due <= now)
+    }
+
+    /// When recipients must have confirmed deletion; `None` if no such deadline is running.
+    #[must_use]
+    pub fn recipients_due(
+        &self,
+        ground: &Ground,
+        history: &[(State, DateTime<Utc>)],
+        now: DateTime<Utc>,
+    ) -> Option<DateTime<Utc>> {
         let times = ground.deadlines.iter().filter(|deadline| deadline.concerns_recipients());
-        let mut due = times.flat_map(|deadline| {
+        let due = times.flat_map(|deadline| {
             let running = deadline.runs(history).into_iter().filter(|run| run.ended.is_none());
             running.map(|run| self.due(deadline, run.started, &[], now).0)
         });
-        due.any(|due| due <= now)
+        due.min()
     }
 
     fn clock<'a>(

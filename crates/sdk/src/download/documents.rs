@@ -9,7 +9,7 @@ use std::{
 
 use attestry_export::{
     card::Card,
-    croissant::{Listing, with_tasks},
+    croissant::{Listing, file_row, with_tasks},
     provenance::provenance,
 };
 use attestry_proof::{
@@ -17,12 +17,12 @@ use attestry_proof::{
 };
 use attestry_verify::release::{
     ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT,
-    MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements, TASKS, front_matter,
-    is_litter, place_in, read_whole,
+    MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements, TASKS, TaskOrder,
+    front_matter, is_litter, place_in, read_whole,
 };
 use uuid::Uuid;
 
-use super::task_order::TaskOrder;
+use super::task_order;
 use crate::scan::files::sha256_of;
 
 const README: &str = "README.md";
@@ -80,7 +80,7 @@ pub fn write(directory: &Path) -> io::Result<Card> {
         list_files(directory, &member, &mut files)?;
     }
     tasks.flush()?;
-    order.apply(&directory.join(TASKS))?;
+    task_order::apply(order, &directory.join(TASKS))?;
     files.flush()?;
     let readme =
         format!("{}\n{}", front_matter(sha256_of(&directory.join(TASKS))?), card.to_markdown());
@@ -123,10 +123,7 @@ fn list_files(
 ) -> io::Result<()> {
     for side in [&member.request, &member.deliverable] {
         for (file, path) in side.files().iter().zip(paths(directory, member.submission, side)) {
-            let row = serde_json::json!({
-                "path": path, "submission": member.submission, "role": side.role().as_str(),
-                "media_type": file.media_type,
-            });
+            let row = file_row(&path, member.submission, side.role(), file);
             writeln!(list, "{row}")?;
         }
     }

@@ -129,7 +129,7 @@ impl ClearanceService {
     }
 
     /// What the newest status of a member, which was `earlier` suspended or recalled, means for a release.
-    pub(super) async fn disposition_now(
+    pub(crate) async fn disposition_now(
         &self,
         submission: Uuid,
         release: &ReleaseRecord,

@@ -30,7 +30,7 @@ use super::{
     cases::{
         Answer, Arrival, AttachedFile, CaseAction, CaseOnBoard, CaseTold, FieldFault, FollowedCase,
         FormField, NextStep, Notice, NoticeForm, NoticeReceived, OwnCase, PublicCase, StepTold,
-        YearOfCases, requester::Contractor,
+        YearOfCases, deletions::DeletionRequest, requester::Contractor,
     },
     holds::{HoldTold, Holds},
     inventory::{Listing, Within},
@@ -91,6 +91,10 @@ delegate! {
     async fn unhandled_notices(&'a self, caller: &'a KeyRecord) -> Result<u32, ServiceError>;
     #[doc(hidden)]
     async fn lacks_notice_officer(&'a self) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
+    async fn next_deadlines(&'a self, caller: &'a KeyRecord) -> Result<Vec<Option<i64>>, ServiceError>;
+    #[doc(hidden)]
+    async fn officer_count(&'a self, program: Option<&'a str>) -> Result<usize, ServiceError>;
     #[doc(hidden)]
     async fn overdue_cases(&'a self) -> Result<usize, ServiceError>;
     async fn attach_by_link(
@@ -279,6 +283,11 @@ delegate! {
         seen_to: &'a SeenTo<'a>,
     ) -> Result<Vec<RecipientTold>, ServiceError>;
     async fn removals(&'a self, caller: &'a KeyRecord) -> Result<Vec<Removal>, ServiceError>;
+    #[doc(hidden)]
+    async fn deletion_requests(
+        &'a self,
+        caller: &'a KeyRecord,
+    ) -> Result<Vec<DeletionRequest>, ServiceError>;
     async fn acknowledge_removal(
         &'a self,
         caller: &'a KeyRecord,

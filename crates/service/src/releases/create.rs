@@ -4,6 +4,7 @@
 use attestry_log::LogError;
 use attestry_proof::{
     cose::{ContentType, Subject},
+    hash::Hash,
     payload::{
         Announcement, Payload,
         fields::{Digest, SubmissionId},
@@ -19,7 +20,7 @@ use attestry_store::{
     releases::{MemberRecord, ReleaseDraft},
 };
 
-use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService, Selection};
+use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService, Selection, preview::Fingerprint};
 use crate::{
     ServiceError,
     kernel::{
@@ -36,6 +37,9 @@ const ATTEMPTS_MAX: u32 = 5;
 /// Age at which a draft that nobody finished is dropped, in seconds.
 const DRAFT_SECONDS_MAX: i64 = 24 * 3600;
 
+/// Marks the error for an outdated preview, which never leaves this module.
+const PREVIEW: &str = "preview";
+
 /// A release to be made.
 #[derive(Clone, Copy, Debug)]
 pub struct NewRelease<'a> {
@@ -50,12 +54,14 @@ pub struct NewRelease<'a> {
 }
 
 /// The same, as statements hold it.
-struct Named {
+pub(super) struct Named {
     program: Name,
     version: Name,
-    name: Line,
+    pub(super) name: Line,
     purpose: Purpose,
     selection: Option<Selection>,
+    /// The fingerprint that the members must have.
+    previewed: Option<Hash>,
 }
 
 impl ReleasesService {
@@ -71,13 +77,37 @@ impl ReleasesService {
         program: &str,
         new: NewRelease<'_>,
     ) -> Result<(ReleaseTold, bool), ServiceError> {
+        self.create(caller, program, new, None).await
+    }
+
+    /// As [`Self::create_release`], but only with the members of a preview; `None` if they have changed since.
+    pub(super) async fn create_previewed_release(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        new: NewRelease<'_>,
+        fingerprint: Hash,
+    ) -> Result<Option<ReleaseTold>, ServiceError> {
+        match self.create(caller, program, new, Some(fingerprint)).await {
+            Err(ServiceError::Malformed { what: PREVIEW, .. }) => Ok(None),
+            created => Ok(Some(created?.0)),
+        }
+    }
+
+    async fn create(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        new: NewRelease<'_>,
+        previewed: Option<Hash>,
+    ) -> Result<(ReleaseTold, bool), ServiceError> {
         let (mut attempt, mut is_new) = (1, false);
         loop {
             // Before the rules are asked, so that what the decision rests on is never newer.
             let policy = Precondition::Policy { version: self.kernel.policy_version() };
             self.kernel.authorize(Some(caller), Action::CreateRelease, Thing::Program(program))?;
             self.identity.require_program(program).await?;
-            let named = Named::of(program, new)?;
+            let named = Named { previewed, ..Named::of(program, new)? };
             if let Some(record) =
                 self.kernel.ledger.releases().release(program, new.version).await?
             {
@@ -138,7 +168,7 @@ impl ReleasesService {
                 break;
             }
         }
-        let members = self.commit_to_members(draft, named.selection.as_ref()).await?;
+        let members = self.commit_to_members(draft, named).await?;
         let previous = releases.last_release(&draft.program, draft.purpose).await?;
         let now = self.kernel.clock.now();
         let body = Release {
@@ -153,6 +183,8 @@ impl ReleasesService {
             judged_at: judged_at.0,
             created_at: timestamp(now)?,
         };
+        let mut effects = vec![Effect::Release { release: draft.id }];
+        effects.extend(self.announcements(&body).await?);
         let payload = Payload::from(Announcement::new(body)?);
         preconditions.push(Precondition::Releasable { release: draft.id, judged_at });
         let candidate = state(
@@ -161,7 +193,7 @@ impl ReleasesService {
             now.timestamp(),
             (ContentType::Release, Subject::Submission(draft.id)),
             &payload,
-            (preconditions, vec![Effect::Release { release: draft.id }]),
+            (preconditions, effects),
         )?;
         self.kernel.log.append(candidate).await?;
         Ok(())
@@ -170,9 +202,9 @@ impl ReleasesService {
     async fn commit_to_members(
         &self,
         draft: &ReleaseDraft,
-        selection: Option<&Selection>,
+        named: &Named,
     ) -> Result<MemberList, ServiceError> {
-        let mut members = MemberList::default();
+        let (mut members, mut fingerprint) = (MemberList::default(), Fingerprint::default());
         let mut after = None;
         loop {
             let releases = self.kernel.ledger.releases();
@@ -181,14 +213,21 @@ impl ReleasesService {
             after = Some(last.member.submission);
             let mut others = Vec::new();
             for MemberRecord { member, .. } in &page {
-                match selection {
+                match &named.selection {
                     Some(selection) if !self.is_selected(selection, member).await? => {
                         others.push(member.submission);
                     }
-                    _ => members.push(member)?,
+                    _ => {
+                        members.push(member)?;
+                        fingerprint.add(member);
+                    }
                 }
             }
             releases.leave_out(draft.id, &others).await?;
+        }
+        if named.previewed.is_some_and(|previewed| previewed != fingerprint.hash()) {
+            let reason = "the members have changed".to_owned();
+            return Err(ServiceError::Malformed { what: PREVIEW, reason });
         }
         if members.count() == 0 {
             let (program, purpose) = (draft.program.clone(), draft.purpose);
@@ -199,7 +238,7 @@ impl ReleasesService {
 }
 
 impl Named {
-    fn of(program: &str, new: NewRelease<'_>) -> Result<Self, ServiceError> {
+    pub(super) fn of(program: &str, new: NewRelease<'_>) -> Result<Self, ServiceError> {
         let malformed = |what: &'static str| {
             move |error: attestry_proof::payload::text::ValueError| ServiceError::Malformed {
                 what,
@@ -217,6 +256,7 @@ impl Named {
             name: Line::new(&name).map_err(malformed("name"))?,
             purpose: new.purpose,
             selection: new.selection.cloned(),
+            previewed: None,
         })
     }
 }

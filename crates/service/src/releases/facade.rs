@@ -5,7 +5,10 @@ use std::{io, sync::Arc};
 use attestry_proof::{
     hash::Hash, key::Thumbprint, payload::access::SessionMethod, release::Member, size::LeafIndex,
 };
-use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
+use attestry_store::{
+    ledger::KeyRecord,
+    releases::{ReleaseRecord, overview::Delivery},
+};
 use bytes::Bytes;
 use futures_util::Stream;
 use uuid::Uuid;
@@ -13,11 +16,14 @@ use uuid::Uuid;
 use super::{
     ReleaseTold,
     agreements::{AgreementTold, Party},
+    contents::{Availability, MemberSummary},
     create::NewRelease,
     evidence::Download,
     links::{OpenedLink, ReleaseLink},
+    preview::Preview,
     uses::{Lineage, UseTold},
     withdrawals::{Disposed, Withdrawal, Withdrawals},
+    zip::ZipDownload,
 };
 use crate::{Service, ServiceError};
 
@@ -43,6 +49,45 @@ delegate! {
         program: &'a str,
         new: NewRelease<'a>,
     ) -> Result<(ReleaseTold, bool), ServiceError>;
+    #[doc(hidden)]
+    async fn preview_release(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+        new: NewRelease<'a>,
+    ) -> Result<Preview, ServiceError>;
+    #[doc(hidden)]
+    async fn create_previewed_release(
+        &'a self,
+        caller: &'a KeyRecord,
+        program: &'a str,
+        new: NewRelease<'a>,
+        fingerprint: Hash,
+    ) -> Result<Option<ReleaseTold>, ServiceError>;
+    #[doc(hidden)]
+    async fn release_contents(
+        &'a self,
+        release: &'a ReleaseTold,
+        after: Option<Uuid>,
+        limit: u32,
+    ) -> Result<Vec<MemberSummary>, ServiceError>;
+    #[doc(hidden)]
+    async fn release_availability(
+        &'a self,
+        release: &'a ReleaseTold,
+    ) -> Result<Availability, ServiceError>;
+    #[doc(hidden)]
+    async fn deliveries(
+        &'a self,
+        caller: &'a KeyRecord,
+    ) -> Result<Vec<Delivery>, ServiceError>;
+    #[doc(hidden)]
+    async fn download_zip(
+        &'a self,
+        caller: &'a KeyRecord,
+        version: &'a str,
+        session: SessionMethod,
+    ) -> Result<ZipDownload, ServiceError>;
     async fn download_release(
         &'a self,
         caller: &'a KeyRecord,
@@ -125,6 +170,15 @@ delegate! {
 }
 
 impl Service {
+    /// Streams a release as a ZIP archive.
+    #[doc(hidden)]
+    pub fn send_zip(
+        self: Arc<Self>,
+        download: ZipDownload,
+    ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
+        Arc::clone(&self.releases).send_zip(download)
+    }
+
     pub fn send_release(
         self: Arc<Self>,
         download: Download,

@@ -73,7 +73,7 @@ impl ReleasesService {
         &self,
         submission: Uuid,
         snapshot: &Snapshot,
-    ) -> Result<(Vec<u8>, HashSet<Thumbprint>), ServiceError> {
+    ) -> Result<(Vec<Vec<u8>>, HashSet<Thumbprint>), ServiceError> {
         let positions = self.kernel.statements_about(submission).await?.positions(&SHOWN);
         let mut sequence = Vec::new();
         for (index, _) in positions.iter().filter(|(index, _)| index.0 < snapshot.head.size.0) {
@@ -98,7 +98,7 @@ impl ReleasesService {
                 .transpose()?;
             let envelope = self.transparent_entry(&entry, snapshot, None, false).await?;
             let facts = Some(SignedFacts { facts, by_contractor, by_service });
-            sequence.extend(FactsAttachments { facts, joint }.attach_to(&envelope)?);
+            sequence.push(FactsAttachments { facts, joint }.attach_to(&envelope)?);
         }
         Ok((sequence, positions.into_iter().map(|(_, issuer)| issuer).collect()))
     }

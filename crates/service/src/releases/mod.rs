@@ -1,6 +1,9 @@
 //! Releases: cleared submissions that go to consumers together, under one signed commitment.
 
 pub mod agreements;
+mod announce;
+#[doc(hidden)]
+pub mod contents;
 mod create;
 mod evidence;
 mod facade;
@@ -8,10 +11,14 @@ pub(crate) mod facts;
 mod links;
 mod narrowed;
 mod notify;
+#[doc(hidden)]
+pub mod preview;
 mod select;
 mod stream;
 pub mod uses;
 pub mod withdrawals;
+#[doc(hidden)]
+pub mod zip;
 
 use std::sync::Arc;
 

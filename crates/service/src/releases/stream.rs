@@ -103,14 +103,14 @@ impl ReleasesService {
     }
 
     /// Whoever takes the release may do so still: a key can end and rules can change while it is sent.
-    async fn require_entitled(&self, download: &Download) -> Result<(), ServiceError> {
+    pub(super) async fn require_entitled(&self, download: &Download) -> Result<(), ServiceError> {
         let key = self.kernel.valid_key(download.by).await?;
         let program = &download.release.record.program;
         self.kernel.authorize(Some(&key), Action::DownloadRelease, Thing::Program(program))
     }
 
     /// The member that comes after this one is to be handed over still.
-    async fn require_current(
+    pub(super) async fn require_current(
         &self,
         download: &Download,
         (member, before): (&Member, Option<Uuid>),
@@ -153,7 +153,10 @@ impl ReleasesService {
         }
     }
 
-    async fn records_of(&self, members: &[Uuid]) -> Result<Vec<SubmissionRecord>, ServiceError> {
+    pub(super) async fn records_of(
+        &self,
+        members: &[Uuid],
+    ) -> Result<Vec<SubmissionRecord>, ServiceError> {
         if members.is_empty() {
             return Ok(Vec::new());
         }
@@ -180,7 +183,7 @@ impl ReleasesService {
         for record in archive.wait(self.records_of(&[id]))? {
             archive.add_statements(archive.wait(self.narrowing_status(download, &record))?)?;
         }
-        archive.add(&format!("attestations/{id}"), &attestations)?;
+        archive.add(&format!("attestations/{id}"), &attestations.concat())?;
         archive.add(&format!("openings/{id}"), &openings.to_line())?;
         let begun = download.begun.filter(|begun| begun.submission == id);
         let (whole, bytes) = begun.map_or((0, 0), |begun| (begun.files, begun.bytes));
@@ -199,7 +202,7 @@ impl ReleasesService {
     }
 
     /// The file lists that the release commits to.
-    async fn openings_of(
+    pub(super) async fn openings_of(
         &self,
         member: &Member,
         by_link: bool,

@@ -6,6 +6,8 @@
 
 pub mod agreements;
 pub mod notices;
+#[doc(hidden)]
+pub mod overview;
 pub mod recalls;
 pub mod uses;
 
@@ -75,6 +77,12 @@ pub trait Releases: Send + Sync {
     /// Suspensions and recalls. Without them only a full withdrawal or erasure recalls, and nobody is notified of a
     /// suspension.
     fn recalls(&self) -> Option<&dyn Recalls> {
+        None
+    }
+
+    /// Queries for pages. Without them there is no preview, and consumers see no open tasks.
+    #[doc(hidden)]
+    fn overview(&self) -> Option<&dyn overview::Overview> {
         None
     }
 

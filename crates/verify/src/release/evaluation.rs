@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use attestry_proof::cose::statement::MAX_STATEMENT_BYTES;
 use attestry_proof::cose::{SignedStatement, Subject};
 use attestry_proof::hash::Hash;
-use attestry_proof::manifest::{Manifest, Role};
+use attestry_proof::manifest::{FileRecord, Manifest, Role};
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::codes::ListedOccupation;
 use attestry_proof::payload::effort::OccupationCode;
@@ -204,7 +204,7 @@ impl Stated {
 }
 
 /// The directory of a release, with the statuses in it. They are not verified here: a status can only take purposes away.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct EvaluationSet {
     directory: PathBuf,
     /// The last status of each submission, and the purposes that all of its statuses leave.
@@ -220,20 +220,26 @@ impl EvaluationSet {
         let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
         let mut names: Vec<String> = names.filter(|name| name.ends_with("-status.cose")).collect();
         names.sort_unstable_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
-        let payload = |name: &String| {
-            let bytes = lines::read_up_to(&folder.join(name), MAX_STATEMENT_BYTES).ok()?;
-            Payload::parse(&SignedStatement::parse(&bytes).ok()?.1.payload?, false).ok()
-        };
-        let mut statuses = HashMap::new();
-        for payload in names.iter().filter_map(payload) {
-            let Payload::Status(said) = payload else { continue };
-            let said = said.body();
-            let (status, purposes) =
-                statuses.entry(said.subject.0).or_insert((said.status, said.purposes.clone()));
-            *status = said.status;
-            purposes.retain(|purpose| said.purposes.contains(purpose));
+        let mut set = Self { directory: directory.to_owned(), ..Self::default() };
+        for name in names {
+            if let Ok(bytes) = lines::read_up_to(&folder.join(name), MAX_STATEMENT_BYTES) {
+                set.add_status(&bytes);
+            }
         }
-        Self { directory: directory.to_owned(), statuses }
+        set
+    }
+
+    /// Adds a statement if it is a status. Those of one submission must come in log order.
+    pub fn add_status(&mut self, statement: &[u8]) {
+        let payload = SignedStatement::parse(statement).ok().and_then(|(_, it)| it.payload);
+        let Some(Ok(Payload::Status(said))) = payload.map(|it| Payload::parse(&it, false)) else {
+            return;
+        };
+        let said = said.body();
+        let (status, purposes) =
+            self.statuses.entry(said.subject.0).or_insert((said.status, said.purposes.clone()));
+        *status = said.status;
+        purposes.retain(|purpose| said.purposes.contains(purpose));
     }
 
     /// The members that must not be used for the purpose, ascending, each with its last status.
@@ -254,24 +260,32 @@ impl EvaluationSet {
     pub fn row(&self, member: &MemberOpenings, stated: &Stated) -> TaskRow {
         let submission = member.submission;
         let folder = self.directory.join(place_of(submission, Role::Request, ""));
-        let files = member.request.files();
+        let place = |role, path: &str| place_in(&self.directory, submission, role, path);
+        self.row_from(member, stated, &place, &mut |file| {
+            let path = folder.join(&*locate(&folder, &file.path));
+            lines::read_up_to(&path, usize::try_from(file.size).ok()?).ok()
+        })
+    }
+
+    /// As [`Self::row`] without a directory: `place` gives a file's path in the release, and `read` a request file's content.
+    #[must_use]
+    pub fn row_from(
+        &self,
+        member: &MemberOpenings,
+        stated: &Stated,
+        place: &dyn Fn(Role, &str) -> String,
+        read: &mut dyn FnMut(&FileRecord) -> Option<Vec<u8>>,
+    ) -> TaskRow {
+        let (submission, files) = (member.submission, member.request.files());
         let listed = Vec::from_iter(files.iter().map(|file| (file.path.as_str(), file.size)));
         let request = Request::read(&listed, &mut |at| {
-            let path = folder.join(&*locate(&folder, &files[at].path));
-            let bytes = lines::read_up_to(&path, usize::try_from(files[at].size).ok()?).ok();
-            bytes.filter(|bytes| Hash::of(bytes) == files[at].sha256)
+            read(&files[at]).filter(|bytes| Hash::of(bytes) == files[at].sha256)
         });
         let placed = |paths: Vec<&str>| -> Vec<String> {
-            paths
-                .into_iter()
-                .map(|path| place_in(&self.directory, submission, Role::Request, path))
-                .collect()
+            paths.into_iter().map(|path| place(Role::Request, path)).collect()
         };
         let all = |side: &Manifest| -> Vec<String> {
-            let files = side.files().iter();
-            files
-                .map(|file| place_in(&self.directory, submission, side.role(), &file.path))
-                .collect()
+            side.files().iter().map(|file| place(side.role(), &file.path)).collect()
         };
         let mut permitted_purposes = stated.consent.clone().unwrap_or_default();
         if let Some((_, left)) = self.statuses.get(&submission) {

@@ -25,6 +25,7 @@ mod scan;
 mod status;
 pub(crate) mod stored;
 mod tally;
+mod task_order;
 mod tasks;
 mod words;
 
@@ -62,12 +63,12 @@ use self::scan::Scan;
 pub use self::status::StatusError;
 pub(crate) use self::status::read_status;
 #[doc(hidden)]
-pub use self::stored::place_in;
+pub use self::stored::{place_in, stored_path};
 use self::tally::Tally;
 pub use self::tally::{FINDINGS_MAX, Progress};
-pub use self::tasks::Task;
 #[doc(hidden)]
-pub use self::tasks::{EARLY_LINE_BYTES_MAX, SAMPLE_BYTES};
+pub use self::task_order::TaskOrder;
+pub use self::tasks::Task;
 use self::words::Words;
 use crate::follow::Follower;
 use crate::settle::KnownKeys;

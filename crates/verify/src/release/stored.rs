@@ -26,6 +26,12 @@ pub fn place_in(directory: &Path, submission: Uuid, role: Role, path: &str) -> S
     format!("{side}{}", locate(&directory.join(&side), path))
 }
 
+/// Where a new copy of a release stores a file of a member.
+#[must_use]
+pub fn stored_path(submission: Uuid, role: Role, path: &str) -> String {
+    place_of(submission, role, &encoded(path))
+}
+
 /// As [`place_in`], within the folder of a request or deliverable.
 pub(super) fn locate<'p>(side: &Path, path: &'p str) -> Cow<'p, str> {
     let is_there = |name: &str| side.join(name).symlink_metadata().is_ok();

@@ -31,9 +31,9 @@ const TASK_ID: &[u8] = br#","task_id":"#;
 /// So many lines may stand before their turn, to show loaders the type of each column.
 const EARLY_LINES_MAX: usize = 8;
 /// Most bytes of such a line.
-pub const EARLY_LINE_BYTES_MAX: usize = 1 << 20;
+pub(super) const EARLY_LINE_BYTES_MAX: usize = 1 << 20;
 /// Loaders read at least this much before they infer types, so no line of a shorter file may be early.
-pub const SAMPLE_BYTES: u64 = 32 << 10;
+pub(super) const SAMPLE_BYTES: u64 = 32 << 10;
 const README: &str = "README.md";
 
 /// What was asked for, and the work that answered it. Paths are relative to the directory. Version 0.1.0

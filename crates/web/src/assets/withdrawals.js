@@ -7,6 +7,7 @@ const [heard, over, list] = ["heard", "over", "taken-back"].map((id) => document
 
 function rowOf({ index, submission, disposition, purposes, effective_at: at, releases }) {
   const row = document.getElementById("blank").content.cloneNode(true);
+  row.querySelector("strong").append(` (${submission.slice(0, 8)})`);
   row.querySelector("code").textContent = submission;
   for (const word of row.querySelectorAll("[data-word]")) {
     if (![disposition, ...purposes].includes(word.dataset.word)) word.remove();

@@ -70,5 +70,5 @@ pub(super) async fn draft(
         text: Digest(told.sha256),
     };
     let payload = official(&app, key, body).await?;
-    sign::ask(&app, &f, &[payload], ("/releases", f.path()))
+    sign::ask(&app, &f, &[payload], ("/releases", f.path())).await
 }

@@ -22,7 +22,7 @@ use axum::{
 use serde::Deserialize;
 use uuid::Uuid;
 
-use super::used::Run;
+use super::used::{Run, named_runs};
 use crate::{frame::Frame, identity::session::to_sign_in, titles::SubmissionNames};
 
 /// Lets a drawing have its own style and nothing else, also where somebody opens it alone.
@@ -118,7 +118,7 @@ async fn page(
         None => String::new(),
     };
     let older = uses.last().filter(|_| uses.len() == USES_MAX as usize).map(|told| told.index.0);
-    let runs = uses.iter().filter(|_| !is_submission).map(|told| Run::of(f, key, told)).collect();
+    let runs = if is_submission { Vec::new() } else { named_runs(app, f, key, &uses).await? };
     Ok(f.show(&LineagePage { f, of, is_submission, name, branches, runs, older }))
 }
 

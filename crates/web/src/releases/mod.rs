@@ -2,8 +2,12 @@
 //! where work went.
 
 mod agreement;
+mod contents;
+mod deletion;
+mod download;
 mod lineage;
 mod one;
+mod receipt;
 mod removal;
 mod used;
 mod withdrawals;
@@ -13,9 +17,10 @@ use attestry_api::problem::Problem;
 use attestry_http::{App, AppState};
 use attestry_proof::size::LeafIndex;
 use attestry_service::{
-    legal::recipients::Removal,
+    kernel::authorize::{Action, Thing},
     releases::{RELEASES_MAX, ReleaseTold, agreements::AgreementTold},
 };
+use attestry_store::releases::overview::Delivery;
 use axum::{
     Router,
     extract::{Query, State},
@@ -31,10 +36,13 @@ pub(super) fn routes() -> Router<AppState> {
         .route("/releases", get(list))
         .route("/releases/{version}", get(one::show))
         .route("/releases/{version}/use", get(used::form).post(used::draft))
+        .route("/releases/{version}/download", get(download::zip))
+        .route("/releases/{version}/receipt", post(receipt::draft))
         .route("/withdrawals", get(withdrawals::list))
         .route("/agreement", get(agreement::show).post(agreement::draft))
         .route("/removals", get(removal::list))
         .route("/removals/{case}", post(removal::acknowledge))
+        .route("/removals/{case}/{version}", get(deletion::form).post(deletion::draft))
         .route("/lineage", get(lineage::show).post(lineage::find))
         .route("/lineage/picture", get(lineage::picture))
 }
@@ -43,10 +51,15 @@ pub(super) fn routes() -> Router<AppState> {
 #[template(path = "releases.html")]
 struct ListPage<'a> {
     f: &'a Frame,
-    program: &'a str,
     agreement: Option<AgreementTold>,
     /// What the reader has to remove and did not confirm.
-    waiting: usize,
+    deletions: Vec<removal::Row>,
+    /// Versions that the reader downloaded without signing a receipt.
+    receipts: Vec<String>,
+    /// These two, and an agreement that is due.
+    tasks: usize,
+    is_consumer: bool,
+    may_create: bool,
     rows: Vec<Row>,
     older: Option<u64>,
 }
@@ -57,6 +70,8 @@ struct Row {
     purpose: &'static str,
     count: u64,
     created: Time,
+    /// Tone and label of the status of the reader's copy.
+    status: (&'static str, &'static str),
 }
 
 /// `GET /releases`.
@@ -66,28 +81,41 @@ async fn list(State(app): App, f: Frame, Query(page): Query<Before>) -> Result<R
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
     let releases = app.service.releases(key, &key.program, before).await?;
     let has_more = releases.len() == RELEASES_MAX as usize;
-    let removals = app.service.removals(key).await?;
+    let may =
+        |action| app.service.authorize(Some(key), action, Thing::Program(&key.program)).is_ok();
+    let is_consumer = may(Action::StateUse);
+    let requests = app.service.deletion_requests(key).await?;
+    let open = requests.iter().filter(|it| it.record.confirmed.is_none());
+    let deletions = Vec::from_iter(open.map(|it| removal::Row::of(&app, &f, it)));
+    let deliveries = app.service.deliveries(key).await?;
+    let unsigned = deliveries.iter().filter(|it| is_consumer && it.receipt.is_none());
+    let receipts = Vec::from_iter(unsigned.map(|it| it.release.version.clone()));
+    let agreement = agreement::told(&app, key).await?;
+    let is_due = agreement.as_ref().is_some_and(|it| it.is_due);
     Ok(f.show(&ListPage {
         f: &f,
-        program: &key.program,
-        agreement: agreement::told(&app, key).await?,
-        waiting: removals.iter().filter(|removal| is_waiting(removal)).count(),
+        tasks: deletions.len() + receipts.len() + usize::from(is_due),
+        agreement,
+        deletions,
+        receipts,
+        is_consumer,
+        may_create: may(Action::CreateRelease),
         older: releases.last().filter(|_| has_more).map(|last| last.record.index.0),
-        rows: releases.iter().map(|release| row(&f, release)).collect(),
+        rows: releases.iter().map(|release| row(&f, release, &deliveries)).collect(),
     }))
 }
 
-fn row(f: &Frame, ReleaseTold { said, .. }: &ReleaseTold) -> Row {
+fn row(f: &Frame, ReleaseTold { said, record }: &ReleaseTold, deliveries: &[Delivery]) -> Row {
     Row {
         version: said.version.to_string(),
         name: said.name.to_string(),
         purpose: said.purpose.as_str(),
         count: said.count,
         created: f.time(said.created_at.unix_seconds()),
+        status: match deliveries.iter().find(|it| it.release.id == record.id) {
+            None => ("muted", "release-not-downloaded"),
+            Some(Delivery { receipt: None, .. }) => ("warn", "receipt-due"),
+            Some(_) => ("good", "receipt-signed"),
+        },
     }
-}
-
-/// Whether somebody still has to say that it is gone.
-const fn is_waiting(removal: &Removal) -> bool {
-    removal.record.confirmed.is_none()
 }

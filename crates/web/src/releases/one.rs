@@ -12,6 +12,7 @@ use attestry_service::{
     releases::{
         ReleaseTold,
         withdrawals::{Disposed, Withdrawal},
+        zip::fits_zip,
     },
 };
 use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
@@ -22,7 +23,11 @@ use axum::{
 use serde::Deserialize;
 use uuid::Uuid;
 
-use super::{agreement, used};
+use super::{
+    agreement,
+    contents::{CARD_MAX, Card, Contents},
+    used,
+};
 use crate::{
     frame::Frame, identity::session::to_sign_in, intake::submission::size, titles::SubmissionNames,
     words::Time,
@@ -38,8 +43,6 @@ const FEED_PAGES_MAX: usize = 2;
 struct ReleasePage<'a> {
     f: &'a Frame,
     url: &'a str,
-    /// Entries in the log now.
-    log_size: u64,
     id: Uuid,
     program: &'a str,
     version: String,
@@ -56,6 +59,12 @@ struct ReleasePage<'a> {
     may_download: bool,
     is_due: bool,
     may_state: bool,
+    fits_zip: bool,
+    /// Log index of the reader's receipt.
+    receipt: Option<u64>,
+    contents: Contents,
+    card: Option<Card>,
+    offers_card: bool,
     taken_back: Vec<TakenBack>,
     /// Where the log has to be looked at for more.
     further: Option<u64>,
@@ -77,6 +86,11 @@ struct TakenBack {
 pub(super) struct From {
     /// Look for what was taken back from this position on.
     from: Option<u64>,
+    /// List the members after this one.
+    after: Option<Uuid>,
+    /// Show the card of a large release.
+    #[serde(default)]
+    card: bool,
 }
 
 /// `GET /releases/{version}`.
@@ -103,10 +117,11 @@ pub(super) async fn show(
     let ids: Vec<Uuid> = taken_back.iter().map(|(it, _)| it.said.subject.0).collect();
     let names = SubmissionNames::load(&app, &f, &ids).await?;
     let files = app.service.size_of_release(&release).await?;
+    let deliveries = app.service.deliveries(key).await?;
+    let delivery = deliveries.iter().find(|it| it.release.id == record.id);
     Ok(f.show(&ReleasePage {
         f: &f,
         url: &app.base_url,
-        log_size: app.service.log().head().size.0,
         id: record.id,
         program,
         version: said.version.to_string(),
@@ -121,6 +136,11 @@ pub(super) async fn show(
         may_download: may(Action::DownloadRelease),
         is_due: agreement::told(&app, key).await?.is_some_and(|told| told.is_due),
         may_state: may(Action::StateUse),
+        fits_zip: files.is_some_and(|(files, _)| fits_zip(said.count, files)),
+        receipt: delivery.and_then(|it| it.receipt).map(|index| index.0),
+        contents: Contents::load(&app, &f, &release, page.after).await?,
+        card: Card::load(&app, &release, page.card).await?,
+        offers_card: said.count <= u64::from(CARD_MAX),
         taken_back: taken_back.iter().map(|it| row(&f, &names, it)).collect(),
         is_whole: page.from.is_none() && further.is_none(),
         further: further.map(|index| index.0),

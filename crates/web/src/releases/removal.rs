@@ -1,61 +1,101 @@
-//! What the reader has to remove from releases that they took along. That it is gone is a statement by the
-//! program that deleted it; here they say that they read it.
+//! The reader's deletion requests, and their acknowledgment.
 
 use askama::Template;
 use attestry_api::problem::Problem;
-use attestry_http::App;
-use attestry_service::legal::recipients::Removal;
+use attestry_http::{App, AppState};
+use attestry_service::legal::cases::deletions::DeletionRequest;
 use attestry_store::legal::recipients::RecipientState;
 use axum::{
-    extract::{Path, State},
+    extract::{Path, Query, State},
     response::{IntoResponse as _, Redirect, Response},
 };
+use serde::Deserialize;
+use uuid::Uuid;
 
-use super::is_waiting;
-use crate::{act::Act, frame::Frame, identity::session::to_sign_in, words::Time};
+use crate::{
+    act::Act, frame::Frame, identity::session::to_sign_in, titles::SubmissionNames, words::Time,
+};
 
 #[derive(Template)]
 #[template(path = "removals.html")]
 struct RemovalsPage<'a> {
     f: &'a Frame,
-    url: &'a str,
     rows: Vec<Row>,
+    closed: bool,
 }
 
-struct Row {
-    case: String,
-    program: String,
-    version: String,
+/// A deletion request.
+pub(super) struct Row {
+    pub case: Uuid,
+    pub program: String,
+    pub version: String,
+    pub count: usize,
+    /// Names and IDs, if they were loaded.
+    pub submissions: Vec<(String, Uuid)>,
+    pub due: Option<Time>,
+    pub is_overdue: bool,
     state: &'static str,
+    tone: &'static str,
     since: Time,
-    submissions: Vec<String>,
-    is_waiting: bool,
     may_acknowledge: bool,
-    /// Position of the statement by which they confirmed.
+    /// Log index of the confirmation.
     confirmed: Option<u64>,
 }
 
-/// `GET /removals`.
-pub(super) async fn list(State(app): App, f: Frame) -> Result<Response, Problem> {
-    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let removals = app.service.removals(&member.caller.key).await?;
-    let rows = removals.iter().map(|removal| row(&f, removal)).collect();
-    Ok(f.show(&RemovalsPage { f: &f, url: &app.base_url, rows }))
+impl Row {
+    pub(super) fn of(app: &AppState, f: &Frame, request: &DeletionRequest) -> Self {
+        let DeletionRequest { record, submissions, due, .. } = request;
+        Self {
+            case: record.case,
+            program: record.release.program.clone(),
+            version: record.release.version.clone(),
+            count: submissions.len(),
+            submissions: Vec::new(),
+            due: due.map(|due| f.time(due)),
+            is_overdue: due.is_some_and(|due| due <= app.service.now()),
+            state: record.state.as_str(),
+            tone: match record.state {
+                RecipientState::PurgeConfirmed => "good",
+                RecipientState::Acknowledged => "info",
+                RecipientState::Escalated => "bad",
+                RecipientState::Due | RecipientState::Sent | RecipientState::Failed => "warn",
+            },
+            since: f.time(record.changed_at),
+            may_acknowledge: record.state.may_become(RecipientState::Acknowledged),
+            confirmed: record.confirmed.map(|index| index.0),
+        }
+    }
+
+    pub(super) async fn named(
+        app: &AppState,
+        f: &Frame,
+        request: &DeletionRequest,
+    ) -> Result<Self, Problem> {
+        let names = SubmissionNames::load(app, f, &request.submissions).await?;
+        let submissions = request.submissions.iter().map(|id| (names.of(*id), *id)).collect();
+        Ok(Self { submissions, ..Self::of(app, f, request) })
+    }
 }
 
-fn row(f: &Frame, removal: &Removal) -> Row {
-    let record = &removal.record;
-    Row {
-        case: record.case.to_string(),
-        program: record.release.program.clone(),
-        version: record.release.version.clone(),
-        state: record.state.as_str(),
-        since: f.time(record.changed_at),
-        submissions: removal.submissions.iter().map(ToString::to_string).collect(),
-        is_waiting: is_waiting(removal),
-        may_acknowledge: record.state.may_become(RecipientState::Acknowledged),
-        confirmed: record.confirmed.map(|index| index.0),
+#[derive(Deserialize)]
+pub(super) struct Arrival {
+    /// Whether the reader asked for a request that is not open.
+    #[serde(default)]
+    closed: bool,
+}
+
+/// `GET /removals`.
+pub(super) async fn list(
+    State(app): App,
+    f: Frame,
+    Query(Arrival { closed }): Query<Arrival>,
+) -> Result<Response, Problem> {
+    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
+    let mut rows = Vec::new();
+    for request in app.service.deletion_requests(&member.caller.key).await? {
+        rows.push(Row::named(&app, &f, &request).await?);
     }
+    Ok(f.show(&RemovalsPage { f: &f, rows, closed }))
 }
 
 /// `POST /removals/{case}`: the reader has read what it asks.

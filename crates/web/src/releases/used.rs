@@ -1,14 +1,20 @@
 //! Which runs used a release: a form that becomes a statement to sign, and what was stated so far.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState};
-use attestry_proof::payload::{
-    consumer::{RunKind, Use, UsedMembers},
-    fields::{Date, Digest, SubmissionId, Timestamp},
-    text::Line,
+use attestry_proof::{
+    key::Thumbprint,
+    payload::{
+        consumer::{RunKind, Use, UsedMembers},
+        fields::{Date, Digest, SubmissionId, Timestamp},
+        text::Line,
+    },
 };
 use attestry_service::{
+    ServiceError,
     kernel::authorize::{Action, Thing},
     releases::{
         ReleaseTold,
@@ -22,12 +28,14 @@ use axum::{
     http::StatusCode,
     response::Response,
 };
+use uuid::Uuid;
 
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     legal::office::official,
     registration::sign,
+    titles::{SubmissionNames, short_id},
     typed::Typed,
     words::Time,
 };
@@ -42,15 +50,17 @@ pub(super) struct Run {
     pub program: String,
     pub version: String,
     /// Submissions that it used; none where it used all.
-    pub only: Vec<String>,
+    pub only: Vec<(Uuid, String)>,
     /// Key of whoever stated it, if that is somebody else.
-    pub by: Option<String>,
+    pub by: Option<Thumbprint>,
+    /// Their name, if the reader may see it.
+    pub by_name: Option<String>,
 }
 
 impl Run {
     pub(super) fn of(f: &Frame, reader: &KeyRecord, told: &UseTold) -> Self {
         let UseTold { index, by, release, said } = told;
-        let only = said.members.named().iter().map(ToString::to_string).collect();
+        let only = said.members.named().iter().map(|id| (id.0, short_id(id.0))).collect();
         Self {
             index: index.0,
             name: said.run.to_string(),
@@ -60,7 +70,8 @@ impl Run {
             program: release.program.clone(),
             version: release.version.clone(),
             only,
-            by: (*by != reader.key.thumbprint()).then(|| by.to_string()),
+            by: (*by != reader.key.thumbprint()).then_some(*by),
+            by_name: None,
         }
     }
 }
@@ -73,7 +84,29 @@ pub(super) async fn runs_of(
     release: &ReleaseRecord,
 ) -> Result<Vec<Run>, Problem> {
     let uses = app.service.uses_of_release(key, release).await?;
-    Ok(uses.iter().map(|told| Run::of(f, key, told)).collect())
+    named_runs(app, f, key, &uses).await
+}
+
+/// Runs with the names of their submissions and consumers.
+pub(super) async fn named_runs(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    uses: &[UseTold],
+) -> Result<Vec<Run>, Problem> {
+    let mut runs = Vec::from_iter(uses.iter().map(|told| Run::of(f, key, told)));
+    let people =
+        match app.service.names_of(key, runs.iter().filter_map(|run| run.by).collect()).await {
+            Err(ServiceError::Forbidden { .. }) => BTreeMap::new(),
+            names => names?,
+        };
+    let ids = Vec::from_iter(runs.iter().flat_map(|run| &run.only).map(|(id, _)| *id));
+    let names = SubmissionNames::load(app, f, &ids).await?;
+    for run in &mut runs {
+        run.by_name = run.by.and_then(|key| people.get(&key).cloned());
+        run.only.iter_mut().for_each(|(id, name)| *name = names.of(*id));
+    }
+    Ok(runs)
 }
 
 #[derive(Template)]
@@ -127,7 +160,7 @@ pub(super) async fn draft(
     match official(&app, key, body).await {
         Ok(payload) => {
             let place = format!("/releases/{version}");
-            sign::ask(&app, &f, &[payload], (&place, f.path()))
+            sign::ask(&app, &f, &[payload], (&place, f.path())).await
         }
         Err(problem) => match refused(problem.status(), &typed) {
             Some(fault) => ask(&app, &f, &version, (&typed, Some(fault))),
@@ -148,7 +181,7 @@ fn refused(status: StatusCode, typed: &Typed) -> Option<Fault> {
 }
 
 /// The release, for somebody who may state what became of it.
-async fn to_be_used(
+pub(super) async fn to_be_used(
     app: &AppState,
     key: &KeyRecord,
     version: &str,
@@ -170,7 +203,7 @@ fn ask(
     Ok(f.show_as(status, Kept::No, &page))
 }
 
-fn day_of(time: Timestamp) -> String {
+pub(super) fn day_of(time: Timestamp) -> String {
     time.to_string().chars().take("YYYY-MM-DD".len()).collect()
 }
 
@@ -198,7 +231,7 @@ fn read(typed: &Typed, release: &ReleaseTold, now: Timestamp) -> Result<Use, Fau
 }
 
 /// The beginning of a day in the past, or now for today; `None` for a day to come.
-fn used_at(day: &str, now: Timestamp) -> Option<Timestamp> {
+pub(super) fn used_at(day: &str, now: Timestamp) -> Option<Timestamp> {
     let day = day.trim().parse::<Date>().ok()?.to_string();
     if day == day_of(now) {
         return Some(now);

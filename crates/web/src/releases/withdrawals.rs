@@ -14,7 +14,10 @@ use axum::{
     response::Response,
 };
 
-use crate::{frame::Frame, identity::session::to_sign_in, transparency::log::Before, words::Time};
+use crate::{
+    frame::Frame, identity::session::to_sign_in, titles::SubmissionNames,
+    transparency::log::Before, words::Time,
+};
 
 #[derive(Template)]
 #[template(path = "withdrawals.html")]
@@ -33,6 +36,7 @@ struct WithdrawalsPage<'a> {
 /// That a submission may not be used any more as it was released.
 struct Row {
     submission: String,
+    name: String,
     /// Suspended or recalled; both in the row that the script copies.
     dispositions: Vec<&'static str>,
     /// What it may still be used for.
@@ -54,20 +58,27 @@ pub(super) async fn list(
     let end = app.service.log().head().size.0;
     let before = LeafIndex(page.before.unwrap_or(end));
     let (found, older) = app.service.newest_dispositions(key, before).await?;
+    let ids = Vec::from_iter(found.iter().map(|(it, _)| it.said.subject.0));
+    let names = SubmissionNames::load(&app, &f, &ids).await?;
     Ok(f.show(&WithdrawalsPage {
         f: &f,
         url: &app.base_url,
         program: &key.program,
-        rows: found.iter().map(|it| row(&f, it)).collect(),
+        rows: found.iter().map(|it| row(&f, &names, it)).collect(),
         blank: blank(&f),
         from: page.before.is_none().then_some(end),
         older: older.map(|index| index.0),
     }))
 }
 
-fn row(f: &Frame, (Withdrawal { index, said, releases }, disposition): &Disposed) -> Row {
+fn row(
+    f: &Frame,
+    names: &SubmissionNames,
+    (Withdrawal { index, said, releases }, disposition): &Disposed,
+) -> Row {
     Row {
         submission: said.subject.to_string(),
+        name: names.of(said.subject.0),
         dispositions: vec![disposition.as_str()],
         purposes: said.purposes.iter().map(|purpose| purpose.as_str()).collect(),
         at: f.time(said.effective_at.unix_seconds()),
@@ -79,6 +90,7 @@ fn row(f: &Frame, (Withdrawal { index, said, releases }, disposition): &Disposed
 fn blank(f: &Frame) -> Row {
     Row {
         submission: String::new(),
+        name: f.say("lineage-submission"),
         dispositions: vec![Disposition::Suspended.as_str(), Disposition::Recalled.as_str()],
         purposes: Purpose::ALL.iter().map(|purpose| purpose.as_str()).collect(),
         at: f.time(0),

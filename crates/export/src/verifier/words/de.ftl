@@ -287,3 +287,36 @@ kind-key-revoked = Schlüsselwiderruf
 kind-status = Status der Einreichung
 kind-release = Release
 rotations-unsigned = Schlüsselwechsel ohne Signatur der Schlüssel, nur vom Dienst bezeugt: { $unsigned }.
+
+## Releases
+
+limit-recalls = spätere Rückrufe wurden nicht geprüft
+release-trust = Geben Sie oben eine Vertrauensdatei oder den Schlüssel des Logs an, aus einer anderen Quelle als diesem Release.
+release-name = Bezeichnung
+release-purpose = Zweck
+release-training = Training von Modellen
+release-evaluation = Evaluierung von Modellen
+release-redistribution = Weitergabe
+release-contents = In dieser Kopie
+release-absent = Als zurückgerufen oder ausgesetzt ausgelassen
+passed-release = Der Dienst hat dieses Release signiert, und es ist Eintrag { $index } des Logs
+passed-release-members = Jede Einreichung des Release ist vorhanden, sofern sie nicht nachweislich zurückgerufen oder ausgesetzt ist
+passed-release-attestations = Die Erklärungen jedes Auftragnehmers sind signiert und protokolliert, betreffen diese Dateien und willigen in den Zweck ein
+passed-release-files = Alle { $count } eingereichten Dateien stimmen Byte für Byte mit dem Release überein
+passed-release-tasks = tasks.jsonl passt zu den Dateien und Erklärungen, soweit unten nichts anderes steht
+passed-release-nothing-added = Es wurden keine Inhalte hinzugefügt
+not-recalls = Rückrufe und Aussetzungen seit dem Download. Die Seite des Release nennt sie
+not-attested-truth = Ob die Erklärungen zutreffen
+not-documents = README.md samt Ladeeinstellungen, croissant.json, provenance.json, files.jsonl, SHA256SUMS, .gitattributes sowie Titel, Sektor und Schema des Berufs in tasks.jsonl
+not-task-texts = Prompts, Bewertungsschemata und Referenzlisten in tasks.jsonl, deren Quelle eine E-Mail oder kein UTF-8 ist (Aufgaben: { $count }). attestry verify prüft sie
+not-vouched = Die eigene Signatur des Auftragnehmers unter Einwilligung, Beruf und Aufwand, wo nur der Dienst dafür bürgt (Einreichungen: { $count })
+not-ignored = Ignorierte Desktop- und Git-Dateien ({ $count }), etwa { $paths }
+
+## What to do next
+
+no-proof = { $name } ist kein Nachweis, den diese Seite für sich allein prüfen kann.
+next-other-file = Wählen Sie die ZIP-Datei eines Release oder Prüfpakets, wie Sie sie heruntergeladen haben. Wurde der Download unterbrochen, wiederholen Sie ihn. Hat Ihr Browser sie entpackt, packen Sie den Ordner des Release als ZIP.
+next-zip = Diese Seite liest nur ZIP-Archive. Laden Sie die ZIP-Datei von der Seite des Release herunter und wählen Sie diese.
+next-single-file = Um sie stattdessen als einzelne eingereichte Datei zu prüfen, wählen Sie als Nächstes:
+next-download = Prüfen Sie den Schlüssel des Logs, oder laden Sie das Release erneut herunter und wählen Sie die neue ZIP-Datei. Schlägt die Prüfung weiter fehl, wenden Sie sich an den Administrator des Programms.
+trust-kept = { $name } ist keine Vertrauensdatei; der Schlüssel oben bleibt erhalten. Wählen Sie eine Datei wie log.policy.

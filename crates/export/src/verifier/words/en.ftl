@@ -287,3 +287,36 @@ kind-key-revoked = Key revocation
 kind-status = Submission status
 kind-release = Release
 rotations-unsigned = Key rotations that rest on the service’s word, because the keys did not sign them: { $unsigned }.
+
+## Releases
+
+limit-recalls = later recalls were not checked
+release-trust = Provide a trust file or the log’s key above, from a source other than this release.
+release-name = Name
+release-purpose = Purpose
+release-training = Model training
+release-evaluation = Model evaluation
+release-redistribution = Redistribution
+release-contents = In this copy
+release-absent = Left out as recalled or suspended
+passed-release = The service signed this release, and it is entry { $index } of the log
+passed-release-members = Every submission of the release is present, unless it is proven to be recalled or suspended
+passed-release-attestations = Each contractor’s attestations are signed and logged, cover these files and consent to the purpose
+passed-release-files = All { $count } submitted files match the release, byte for byte
+passed-release-tasks = tasks.jsonl matches the files and attestations, except as noted below
+passed-release-nothing-added = No content was added
+not-recalls = Recalls and suspensions since the download. The release’s page lists them
+not-attested-truth = Whether the attestations are true
+not-documents = README.md with its loader settings, croissant.json, provenance.json, files.jsonl, SHA256SUMS, .gitattributes, and the occupation’s title, sector and scheme in tasks.jsonl
+not-task-texts = Prompts, rubrics and reference lists in tasks.jsonl where the source is an e-mail or is not UTF-8 (tasks: { $count }). attestry verify checks them
+not-vouched = The contractor’s own signature on consent, occupation and effort, where only the service vouches for them (submissions: { $count })
+not-ignored = Ignored desktop and git files ({ $count }), such as { $paths }
+
+## What to do next
+
+no-proof = { $name } is not a proof that this page can verify by itself.
+next-other-file = Choose the ZIP file of a release or an audit pack, as you downloaded it. If the download was interrupted, download it again. If your browser extracted it, zip the release’s folder.
+next-zip = This page reads only ZIP archives. Download the ZIP file from the release’s page, and choose that.
+next-single-file = To verify it as a single submitted file instead, choose next:
+next-download = Check the log’s key, or download the release again and choose the new ZIP file. If it still fails, tell the program’s administrator.
+trust-kept = { $name } is not a trust file, so the key above was kept. Choose a file such as log.policy.

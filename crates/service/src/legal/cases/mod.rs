@@ -9,6 +9,8 @@ mod attach;
 mod certificate;
 mod claimant;
 mod counter;
+#[doc(hidden)]
+pub mod deletions;
 mod extend;
 mod follow;
 mod forms;

@@ -4,6 +4,7 @@ pub(super) mod agreements;
 pub(super) mod effects;
 pub(super) mod facts;
 pub(super) mod notices;
+mod overview;
 mod recalls;
 pub(super) mod uses;
 
@@ -22,7 +23,10 @@ use crate::{
     confidential::MASKED,
     db::{self, Connection, Row},
     ledger::{PurposeSet, StoreError},
-    releases::{MemberRecord, ReleaseDraft, ReleaseRecord, Releases, WordRecord, recalls::Recalls},
+    releases::{
+        MemberRecord, ReleaseDraft, ReleaseRecord, Releases, WordRecord, overview::Overview,
+        recalls::Recalls,
+    },
 };
 
 pub(super) const RELEASE_COLUMNS: &str = "id, program, version, purpose, leaf_index, leaf_hash";
@@ -105,21 +109,9 @@ async fn choose(
     limit: u32,
 ) -> Result<Option<LeafIndex>, StoreError> {
     // Looked for where others read, so that nobody who appends waits for more than the insertion.
-    let rows = db::query(sqlx::AssertSqlSafe(chosen()))
-        .bind(bit(draft.purpose))
-        .bind(&draft.program)
-        .bind(after.map_or(-1, |after| number(after.0)))
-        .bind(limit)
-        .fetch_all(&ledger.readers)
-        .await?;
-    let Some(last) = rows.last() else { return Ok(None) };
-    let last = index_of(last.try_get(4)?)?;
-    let mut members = Vec::with_capacity(rows.len());
-    for row in &rows {
-        if row.try_get(5)? {
-            members.push(member_of(row)?);
-        }
-    }
+    let candidates = ledger.candidates(&draft.program, draft.purpose, after, limit).await?;
+    let Some(last) = candidates.last().map(|it| it.opened) else { return Ok(None) };
+    let members: Vec<Member> = candidates.iter().filter_map(|it| it.member).collect();
     let mut transaction = ledger.writer.begin().await?;
     const INTO: &str = "INSERT INTO release_members (release, submission, request, deliverable, clearance) VALUES ";
     insert_rows(&mut transaction, INTO, 5, &members, |query, member| {
@@ -223,6 +215,10 @@ async fn drop_draft(connection: &mut Connection, id: Uuid) -> Result<(), StoreEr
 
 impl Releases for SqlLedger {
     fn recalls(&self) -> Option<&dyn Recalls> {
+        Some(self)
+    }
+
+    fn overview(&self) -> Option<&dyn Overview> {
         Some(self)
     }
 

@@ -1,13 +1,25 @@
 //! Making a release of what is cleared, or of some of it.
 
+use std::{cmp::Reverse, sync::Arc};
+
 use askama::Template;
-use attestry_api::{problem::Problem, releases::ReleaseRequest};
+use attestry_api::problem::Problem;
 use attestry_export::card::KINDS;
-use attestry_http::{App, AppState, routes::releases};
-use attestry_proof::payload::withdrawal::Purpose;
-use attestry_service::kernel::authorize::{Action, Thing};
+use attestry_http::{App, AppState};
+use attestry_proof::{hash::Hash, payload::withdrawal::Purpose};
+use attestry_service::{
+    Service, ServiceError,
+    kernel::authorize::{Action, Thing},
+    releases::{
+        NewRelease, ReleaseTold, Selection,
+        contents::Occupation,
+        preview::{Counts, Exclusion, OCCUPATIONS_READ_MAX, Preview},
+    },
+};
+use attestry_store::ledger::KeyRecord;
 use axum::{
     extract::State,
+    http::StatusCode,
     response::{IntoResponse as _, Redirect, Response},
 };
 
@@ -16,7 +28,7 @@ use crate::{
     act::Act,
     frame::{Frame, Kept},
     identity::session::to_sign_in,
-    typed::Typed,
+    typed::{Typed, mend},
 };
 
 #[derive(Template)]
@@ -25,13 +37,14 @@ struct ReleasePage<'a> {
     f: &'a Frame,
     purposes: &'a [Purpose],
     kinds: Vec<&'static str>,
+    has_filters: bool,
     typed: &'a Typed,
     trouble: Option<Problem>,
 }
 
 impl ReleasePage<'_> {
     fn is_ticked(&self, kind: &str) -> bool {
-        self.typed.all("file").any(|word| word == kind)
+        self.typed.all("file").chain(self.typed.all("has")).any(|word| word == kind)
     }
 }
 
@@ -40,22 +53,142 @@ pub(super) async fn blank(State(app): App, f: Frame) -> Result<Response, Problem
     ask(&app, &f, (&Typed::default(), None))
 }
 
-/// `POST /program/release`: leads to the release that was made.
+#[derive(Template)]
+#[template(path = "program-release-preview.html")]
+struct PreviewPage<'a> {
+    f: &'a Frame,
+    typed: &'a Typed,
+    preview: Preview,
+    /// Whether it replaces a preview that was outdated when the release was to be created.
+    has_changed: bool,
+}
+
+impl PreviewPage<'_> {
+    /// The answers, to be sent again.
+    fn answers(&self) -> Vec<(&'static str, &str)> {
+        let fields = "version purpose name occupation file has hours-from hours-until attested-from attested-until";
+        fields
+            .split(' ')
+            .flat_map(|name| self.typed.all(name).map(move |value| (name, value)))
+            .collect()
+    }
+
+    /// The label, explanation and count of each reason.
+    fn reasons(&self, counts: &Counts) -> Vec<(String, String, u64)> {
+        let row = |(reason, count): (&Exclusion, &u64)| {
+            let (label, hint) = match reason {
+                Exclusion::Filtered => ("excluded-filtered", "excluded-filtered-hint"),
+                Exclusion::Incomplete => ("excluded-incomplete", "excluded-incomplete-hint"),
+                Exclusion::Pending => ("excluded-pending", "excluded-pending-hint"),
+                Exclusion::SentBack => ("excluded-sent-back", "excluded-sent-back-hint"),
+                Exclusion::NotCleared => ("excluded-not-cleared", "excluded-not-cleared-hint"),
+                Exclusion::OtherPurpose => ("excluded-purpose", "excluded-purpose-hint"),
+                Exclusion::Restricted => ("excluded-restricted", "excluded-restricted-hint"),
+                Exclusion::Removed => ("excluded-removed", "excluded-removed-hint"),
+            };
+            (self.f.say(label), self.f.say(hint), *count)
+        };
+        counts.excluded.iter().map(row).collect()
+    }
+
+    /// Those with the most submissions in the release come first, and the unknown one last.
+    fn occupations(&self) -> Vec<(Option<&Occupation>, &Counts)> {
+        let mut rows = Vec::from_iter(
+            self.preview.occupations.iter().map(|(it, counts)| (it.as_ref(), counts)),
+        );
+        rows.sort_by_key(|(occupation, counts)| (occupation.is_none(), Reverse(counts.included)));
+        rows
+    }
+}
+
+/// `POST /program/release`: goes back to the form, previews the release or creates it, as the field `step` says.
 pub(super) async fn make(State(app): App, f: Frame, act: Act) -> Result<Response, Problem> {
     let Act { key, typed } = act;
-    let request = ReleaseRequest {
-        version: typed.filled("version").unwrap_or_default().to_owned(),
-        purpose: typed.get("purpose").to_owned(),
-        name: typed.filled("name").map(str::to_owned),
-        select: Some(conditions(&typed)).filter(|conditions| !conditions.is_empty()),
-        submissions: None,
-    };
-    let program = key.program.clone();
-    match releases::make(&app, key, program, request).await {
-        Ok((made, _)) => {
-            Ok(Redirect::to(&format!("/releases/{}", made.said.version)).into_response())
-        }
+    if typed.is("step", "edit") {
+        return ask(&app, &f, (&typed, None));
+    }
+    match preview_or_create(&app, &f, key, &typed).await {
         Err(problem) => ask(&app, &f, (&typed, Some(to_mend(problem)?))),
+        page => page,
+    }
+}
+
+async fn preview_or_create(
+    app: &AppState,
+    f: &Frame,
+    key: Arc<KeyRecord>,
+    typed: &Typed,
+) -> Result<Response, Problem> {
+    let (answers, creates) = (Answers::read(typed)?, !typed.is("step", "preview"));
+    if creates {
+        let previewed = Hash::from_hex(typed.get("previewed"));
+        // A task of its own, because a large release can take longer than a request may.
+        let created = tokio::spawn(create(
+            Arc::clone(&app.service),
+            Arc::clone(&key),
+            answers.clone(),
+            previewed,
+        ));
+        let failed = |_| {
+            Problem::new(
+                StatusCode::INTERNAL_SERVER_ERROR,
+                "internal",
+                "Internal error",
+                "the release could not be created",
+            )
+        };
+        if let Some(release) = created.await.map_err(failed)?? {
+            return Ok(Redirect::to(&format!("/releases/{}", release.said.version)).into_response());
+        }
+    }
+    let preview = app.service.preview_release(&key, &key.program, answers.release()).await?;
+    let status = if creates { StatusCode::CONFLICT } else { StatusCode::OK };
+    Ok(f.show_as(status, Kept::No, &PreviewPage { f, typed, preview, has_changed: creates }))
+}
+
+/// `None` if the members are not those of the preview.
+async fn create(
+    service: Arc<Service>,
+    key: Arc<KeyRecord>,
+    answers: Answers,
+    previewed: Option<Hash>,
+) -> Result<Option<ReleaseTold>, ServiceError> {
+    let (program, new) = (&key.program, answers.release());
+    match previewed {
+        Some(members) => service.create_previewed_release(&key, program, new, members).await,
+        None => Ok(Some(service.create_release(&key, program, new).await?.0)),
+    }
+}
+
+#[derive(Clone)]
+struct Answers {
+    version: String,
+    purpose: Purpose,
+    name: Option<String>,
+    selection: Option<Selection>,
+}
+
+impl Answers {
+    fn read(typed: &Typed) -> Result<Self, Problem> {
+        let selection = conditions(typed)
+            .parse::<Selection>()
+            .map_err(|error| Problem::malformed(error.to_string()))?;
+        Ok(Self {
+            version: typed.filled("version").unwrap_or_default().to_owned(),
+            purpose: Purpose::parse(typed.get("purpose"))
+                .ok_or_else(|| mend("purpose", "preview-choose-purpose"))?,
+            name: typed.filled("name").map(str::to_owned),
+            selection: Some(selection).filter(|it| *it != Selection::default()),
+        })
+    }
+
+    fn release(&self) -> NewRelease<'_> {
+        NewRelease {
+            version: &self.version,
+            purpose: self.purpose,
+            name: self.name.as_deref(),
+            selection: self.selection.as_ref(),
+        }
     }
 }
 
@@ -72,7 +205,14 @@ fn ask(
     Ok(f.show_as(
         status,
         Kept::No,
-        &ReleasePage { f, purposes: Purpose::ALL, kinds, typed, trouble },
+        &ReleasePage {
+            f,
+            purposes: Purpose::ALL,
+            kinds,
+            has_filters: !conditions(typed).is_empty(),
+            typed,
+            trouble,
+        },
     ))
 }
 
@@ -90,6 +230,7 @@ fn conditions(typed: &Typed) -> String {
         ("file", kinds.join(",")),
         ("hours", between("hours-from", "hours-until")),
         ("attested", between("attested-from", "attested-until")),
+        ("has", Vec::from_iter(typed.all("has")).join(",")),
     ];
     let given = all.iter().filter(|(_, value)| !value.is_empty());
     given.map(|(name, value)| format!("{name}:{value}")).collect::<Vec<_>>().join(" ")
@@ -97,8 +238,6 @@ fn conditions(typed: &Typed) -> String {
 
 #[cfg(test)]
 mod tests {
-    use attestry_service::releases::Selection;
-
     use super::*;
 
     #[test]

@@ -1,16 +1,9 @@
-
 # Using releases
 
 nav-releases = Releases
 release = Release
 releases-all = Alle Releases
 releases-empty = Es gibt noch keine Releases. Sobald ein Administrator eines erstellt, erscheint es hier.
-releases-waiting = { $count ->
-    [one] { $count } Löschaufforderung erwartet Ihre Antwort
-   *[other] { $count } Löschaufforderungen erwarten Ihre Antwort
-}
-releases-waiting-hint = Ein Teil eines von Ihnen heruntergeladenen Release wurde zurückgerufen. Löschen Sie ihn und bestätigen Sie die Löschung.
-releases-waiting-go = Löschaufforderungen ansehen
 release-for = { $count ->
     [one] { $count } Einreichung, für
    *[other] { $count } Einreichungen, für
@@ -20,20 +13,19 @@ release-made = Erstellt
 release-judged = Größe des Logs bei der Freigabeprüfung
 release-commitment = Commitment des Manifests
 release-take = Herunterladen
-release-take-hint = Wir protokollieren jeden Download. Zurückgerufene oder ausgesetzte Einreichungen sind nicht enthalten.
-release-take-go = Archiv herunterladen (.tar)
-release-take-tool = Verwenden Sie für große Releases das Kommandozeilenprogramm. Es setzt unterbrochene Downloads fort, prüft das Release und ergänzt ein Datenblatt:
-release-check = Unabhängig prüfen
+release-take-hint = Eine Datei enthält die Aufgaben, das Datenblatt und die Nachweise. Zurückgerufene und ausgesetzte Einreichungen fehlen darin. Wir protokollieren jeden Download.
+release-take-go = ZIP-Datei herunterladen
+release-take-tool = Das Kommandozeilenprogramm lädt dieselben Dateien herunter, setzt nach einer Unterbrechung fort und prüft das Ergebnis:
+release-check = Download prüfen
 release-check-trust = Einmal: Holen Sie den Schlüssel des Logs, und vergleichen Sie seinen Fingerabdruck mit dem, der Ihnen genannt wurde.
-release-check-unpack = Packen Sie das Archiv aus:
-release-check-offline = Die Prüfung läuft offline. Sie vergleicht jede Datei mit dem Manifest und das Manifest mit dem Log:
-release-check-state = Das Log hat derzeit { $size } Einträge. Um spätere Rückrufe und Aussetzungen zu prüfen, synchronisieren Sie es zuerst:
+release-check-offline = Prüfen Sie einen Ordner oder die ZIP-Datei offline:
+release-check-state = Um spätere Rückrufe und Aussetzungen zu prüfen, synchronisieren Sie zuerst das Log:
 release-back = Rückrufe und Aussetzungen
 release-back-warning = Einreichungen dieses Release sind ausgesetzt oder zurückgerufen. Ansehen, welche und was zu tun ist.
 release-back-none = Es gibt keine Rückrufe oder Aussetzungen.
 release-back-part = Nur ein Teil des Logs wurde geprüft. Der Rest kann Rückrufe oder Aussetzungen enthalten.
 release-back-newest = Neueste Rückrufe und Aussetzungen ansehen
-release-back-hint = Diese dürfen nicht mehr so genutzt werden, wie sie freigegeben wurden. Der Befehl attestry purge löscht zurückgerufene Einreichungen aus Ihrer Kopie und behält ausgesetzte.
+release-back-hint = Diese Einreichungen dürfen nicht mehr wie freigegeben genutzt werden. Ein neuer Download enthält sie nicht.
 release-back-further = Weiter im Log suchen
 release-runs = Erfasste Nutzungen
 release-runs-none = Niemand hat eine Nutzung angegeben, die Sie sehen können.
@@ -94,12 +86,11 @@ removal-what = { $count ->
    *[other] { $count } Einreichungen zu löschen
 }
 removal-how = So löschen Sie die Inhalte
-removal-how-hint = Das Kommandozeilenprogramm liest die Rückrufe aus dem Log, löscht die betroffenen Inhalte aus Ihrer Kopie und prüft den Rest. Geben Sie den Ordner des Release an:
-removal-left = Sehen Sie dann nach, was anderswo übrig ist, und verwenden Sie denselben Befehl noch einmal mit drei Antworten: --copies für weitere Kopien, --backups für Sicherungen, --derived für alles, was daraus gemacht wurde. Schreiben Sie jeweils none, wenn es nie etwas gab, gone, wenn es gelöscht ist, oder was bleibt und warum: 'a tape until 2027-01-31: it is overwritten then'. Das Programm zeigt Ihnen eine Erklärung darüber, und Sie signieren sie.
+removal-how-hint = Dieser Befehl löscht zurückgerufene Einreichungen aus einer entpackten Kopie, behält ausgesetzte und prüft den Rest. Löschen Sie die ZIP-Datei selbst und bestätigen Sie dann auf dieser Seite.
 removal-read = Aufforderung bestätigen
-removal-read-hint = Damit wissen die Rechtsbeauftragten, dass Sie daran arbeiten. Die Löschbestätigung müssen Sie trotzdem signieren.
-removal-due = Benachrichtigung ausstehend
-removal-means-due = Sie bekommen gleich eine Nachricht.
+removal-read-hint = Wenn Sie mehr Zeit brauchen, bestätigen Sie den Erhalt. Die Frist verlängert sich dadurch nicht, und die Löschung müssen Sie weiterhin bestätigen.
+removal-due = Offen
+removal-means-due = Löschen Sie die Inhalte und bestätigen Sie die Löschung.
 removal-sent = Benachrichtigt
 removal-means-sent = Löschen Sie die Inhalte und bestätigen Sie die Löschung.
 removal-acknowledged = Zur Kenntnis genommen
@@ -138,3 +129,131 @@ lineage-runs = Läufe
 lineage-arrived = Empfangen und geprüft:
 lineage-drawn = Diagramm der Datenherkunft
 lineage-drawn-hint = Das Diagramm führt von der Einreichung links über Releases zu Läufen rechts. Die Liste darunter enthält dieselben Angaben.
+
+# Overview and contents
+
+releases-todo = Zu erledigen
+releases-todo-none = Es ist nichts zu erledigen.
+releases-records = Aufzeichnungen
+release-submissions = Einreichungen
+release-status = Status
+release-not-downloaded = Nicht heruntergeladen
+release-details = Details
+release-contents = Inhalt
+release-contents-next = Nächste Seite
+release-occupation = Beruf
+release-hours = Stunden
+release-size = Größe
+release-check-hint = Prüfen Sie die ZIP-Datei im Browser. Sie wird nicht hochgeladen.
+release-too-large = Dieses Release hat zu viele Dateien für einen Download im Browser. Verwenden Sie das Kommandozeilenprogramm.
+release-commands = Stattdessen die Kommandozeile verwenden
+release-key-file = ist Ihre Schlüsseldatei.
+release-key-file-go = Laden Sie sie auf Ihrer Kontoseite herunter.
+
+# Dataset card
+
+card-title = Datenblatt
+card-lead = { $count ->
+    [one] Die Zahlen umfassen { $count } derzeit nutzbare Einreichung.
+   *[other] Die Zahlen umfassen die { $count } derzeit nutzbaren Einreichungen.
+}
+card-effort = Aufwand in Stunden
+card-type = Dateityp
+card-consent = Einwilligung für
+card-show = Zahlen anzeigen
+card-in-download = Die Zahlen für ein Release dieser Größe stehen in der Datei README.md des Downloads.
+card-before = Vor der Nutzung
+card-purpose = Dieses Release hat einen zulässigen Zweck:
+card-sharing = Teilen oder veröffentlichen Sie eine Aufgabe nur, wenn in die Weitergabe eingewilligt wurde.
+card-recalls = Prüfen Sie diese Seite vor jeder Nutzung. Nutzen Sie ausgesetzte Einreichungen nicht weiter und bewahren Sie sie auf. Löschen Sie zurückgerufene.
+card-limits = Beruf und Aufwand beruhen auf Erklärungen der Auftragnehmer. Eine Erklärung belegt, was signiert wurde, nicht, dass es zutrifft.
+card-layout = Im Download enthält tasks.jsonl zu jeder Aufgabe Prompt, Bewertungsschema, Dateien und zulässige Zwecke; README.md enthält das Datenblatt.
+
+# Receipts
+
+receipt-due = Empfang unbestätigt
+receipt-signed = Empfang bestätigt
+receipt-todo = Empfang bestätigen
+receipt-hint = Prüfen Sie die ZIP-Datei im Browser und bestätigen Sie dann, dass sie unversehrt angekommen ist.
+receipt-verify = Prüfen und Empfang bestätigen
+receipt-trust = Um den Empfang zu bestätigen, geben Sie oben den Schlüssel des Logs an.
+receipt-ready = Bestätigen Sie, dass dieses Release unversehrt angekommen ist. Die Bestätigung nennt, wie viele Einreichungen und Dateien Ihr Browser geprüft hat.
+receipt-sign = Empfang bestätigen
+receipt-unverified = Die geprüfte Datei ist nicht das Release dieses Programms. Wechseln Sie in das passende Programm, oder laden Sie das Release herunter und prüfen Sie es erneut.
+receipt-outdated = Seit Ihrem Download wurden Einreichungen Ihrer Kopie ausgesetzt oder zurückgerufen. Prüfen Sie vor der Nutzung die Seite des Release.
+
+# Confirming a deletion
+
+deletion-title = Löschung bestätigen
+deletion-go = Prüfen und bestätigen
+deletion-due = Frist:
+deletion-overdue = Überfällig
+deletion-closed = Diese Aufforderung ist nicht offen: Sie wurde bestätigt, ausgesetzt oder zurückgenommen. Löschen Sie nur, was eine offene Aufforderung unten nennt.
+deletion-preserve = Löschen Sie nicht das ganze Release. Ihre Kopie kann andere Einreichungen enthalten, die Sie aufbewahren müssen.
+deletion-whole = Löschen Sie die ZIP-Datei und jeden daraus entpackten Ordner. Leeren Sie den Papierkorb.
+deletion-extract = Entpacken Sie die ZIP-Datei, falls noch nicht geschehen, und löschen Sie dann die ZIP-Datei.
+deletion-folders = Löschen Sie die oben genannten Ordner sowie die Zeilen mit ihren IDs in tasks.jsonl, files.jsonl, openings.jsonl und SHA256SUMS. Behalten Sie alles andere und leeren Sie den Papierkorb.
+deletion-elsewhere = Löschen Sie die genannten Einreichungen aus anderen Kopien, Sicherungen und abgeleiteten Daten.
+deletion-download = Laden Sie das Release erneut herunter.
+deletion-download-hint = Die neue Kopie enthält nur, was Sie weiter nutzen dürfen.
+deletion-report = Was ist anderswo noch vorhanden?
+deletion-copies = Andere Kopien
+deletion-copies-hint = Auf anderen Computern, auf gemeinsamen Laufwerken oder bei Kollegen.
+deletion-backups = Sicherungen
+deletion-backups-hint = Einschließlich Snapshots und Versionsverlauf.
+deletion-derived = Abgeleitete Daten
+deletion-derived-hint = Evaluierungsprotokolle, Indizes, Embeddings und trainierte Modelle.
+deletion-none = Es gab keine
+deletion-gone = Alle gelöscht
+deletion-remains = Einige sind noch vorhanden
+deletion-what = Was noch vorhanden ist
+deletion-why = Grund
+deletion-until = Wird gelöscht bis
+deletion-day = Datum der Löschung
+deletion-choose = Wählen Sie eine Antwort
+deletion-describe = Geben Sie in einer Zeile an, was noch vorhanden ist, und nennen Sie den Grund
+deletion-date = Geben Sie ein gültiges Datum ein oder lassen Sie das Feld leer
+deletion-changed = Die Liste der Einreichungen hat sich geändert. Prüfen Sie sie und fahren Sie dann fort.
+deletion-stays-open = Sie melden verbleibende Inhalte, daher bleibt diese Aufforderung offen. Bestätigen Sie erneut, sobald sie gelöscht sind.
+
+# Previewing a release
+
+preview-go = Vorschau anzeigen
+preview-title = Vorschau des Release
+preview-has = Aufgaben müssen enthalten
+preview-has-prompt = Einen Prompt als Text
+preview-has-rubric = Ein Bewertungsschema als Text
+preview-choose-purpose = Wählen Sie einen Zweck.
+preview-included = Enthalten
+preview-left-out = Nicht enthalten
+preview-notified = Zu benachrichtigen
+preview-final = Es wurde noch nichts erstellt. Ein Release lässt sich nachträglich nicht ändern.
+preview-no-mail = Es wird keine E-Mail gesendet, weil das Programm keine Datennutzer hat oder E-Mail nicht eingerichtet ist.
+preview-empty = Dieses Release wäre leer. Ändern Sie den Zweck oder die Filter, oder warten Sie, bis Einreichungen freigegeben sind.
+preview-create = Release erstellen
+preview-edit = Bearbeiten
+preview-changed = Das Release wurde nicht erstellt
+preview-changed-hint = Die Einreichungen haben sich seit Ihrer Vorschau geändert. Prüfen Sie die aktualisierte Vorschau und erstellen Sie dann das Release.
+preview-why = Warum Einreichungen fehlen
+preview-all = Es fehlt keine Einreichung.
+preview-reason = Grund
+preview-by-occupation = Nach Beruf
+preview-unknown = Nicht verfügbar
+preview-unknown-hint = Nicht angegeben, oder die Arbeit ist gesperrt, zurückgezogen oder gelöscht
+preview-partial = Berufe werden für die ersten { $count } Einreichungen gezeigt. Die übrigen zählen unter „Nicht verfügbar“.
+excluded-filtered = Herausgefiltert
+excluded-filtered-hint = Freigegeben, passt aber nicht zu Ihren Filtern.
+excluded-incomplete = Unvollständig
+excluded-incomplete-hint = Es sind noch nicht alle Erklärungen signiert.
+excluded-pending = Noch nicht freigegeben
+excluded-pending-hint = Wartet auf Prüfung oder Freigabe.
+excluded-sent-back = Zurückgeschickt
+excluded-sent-back-hint = Bei der Prüfung wurden Änderungen verlangt.
+excluded-not-cleared = Nicht freigegeben
+excluded-not-cleared-hint = Geprüft, erfüllt aber die Freigaberichtlinie nicht.
+excluded-purpose = Nur andere Zwecke
+excluded-purpose-hint = Für diesen Zweck fehlt die Einwilligung oder die Freigabe.
+excluded-restricted = Gesperrt
+excluded-restricted-hint = Nicht verfügbar, solange eine Rechtssache offen ist.
+excluded-removed = Zurückgezogen oder gelöscht
+excluded-removed-hint = Die Einwilligung wurde widerrufen oder der Inhalt gelöscht.

@@ -5,12 +5,6 @@ nav-releases = Releases
 release = Release
 releases-all = All releases
 releases-empty = There are no releases yet. Releases that an administrator creates appear here.
-releases-waiting = { $count ->
-    [one] { $count } deletion request needs your response
-   *[other] { $count } deletion requests need your response
-}
-releases-waiting-hint = Part of a release that you downloaded has been recalled. Delete it and confirm the deletion.
-releases-waiting-go = View deletion requests
 release-for = { $count ->
     [one] { $count } submission, for
    *[other] { $count } submissions, for
@@ -20,20 +14,19 @@ release-made = Created
 release-judged = Log size at clearance check
 release-commitment = Manifest commitment
 release-take = Download
-release-take-hint = We record every download. Submissions that have been recalled or suspended are excluded.
-release-take-go = Download archive (.tar)
-release-take-tool = For a large release, use the command-line tool. It resumes interrupted downloads, verifies the release and adds a data card:
-release-check = Verify independently
+release-take-hint = One file has the tasks, the dataset card and the proofs. Recalled and suspended submissions are left out. We record every download.
+release-take-go = Download ZIP file
+release-take-tool = The command-line tool downloads the same files, resumes after an interruption and verifies the result:
+release-check = Verify download
 release-check-trust = First, save the log’s key and compare its fingerprint with one from a source that you trust. You need to do this only once.
-release-check-unpack = Extract the archive:
-release-check-offline = Verification works offline. It checks every file against the manifest, and the manifest against the log:
-release-check-state = The log currently has { $size } entries. To check for later recalls and suspensions, sync the log first:
+release-check-offline = Verify a folder or the ZIP file offline:
+release-check-state = To check for later recalls and suspensions, sync the log first:
 release-back = Recalls and suspensions
 release-back-warning = Submissions in this release are suspended or recalled. See which, and what to do.
 release-back-none = There are no recalls or suspensions.
 release-back-part = Only part of the log was checked. The rest may contain recalls or suspensions.
 release-back-newest = View the latest recalls and suspensions
-release-back-hint = These submissions may no longer be used as released. The command attestry purge deletes recalled submissions from your copy and keeps suspended ones.
+release-back-hint = These submissions may no longer be used as released. A new download leaves them out.
 release-back-further = Check more of the log
 release-runs = Recorded uses
 release-runs-none = There are no recorded uses that you can view.
@@ -94,12 +87,11 @@ removal-what = { $count ->
    *[other] { $count } submissions to delete
 }
 removal-how = How to delete the content
-removal-how-hint = The command-line tool reads the recalls from the log, deletes the affected content from your copy and verifies the rest. Specify the folder that contains the release:
-removal-left = Then check for content elsewhere and run the command again with three options: --copies for other copies, --backups for backups and --derived for derived data. For each, enter none if it never existed, gone if you deleted it, or what remains and why, such as 'a tape until 2027-01-31: it is overwritten then'. The tool then shows a deletion confirmation for you to sign.
+removal-how-hint = This command deletes recalled submissions from an extracted copy, keeps suspended ones and verifies the rest. Delete the ZIP file yourself, then confirm on this page.
 removal-read = Acknowledge request
-removal-read-hint = This tells the legal officers that you are working on it. You must still sign a deletion confirmation.
-removal-due = Notification pending
-removal-means-due = You will be notified shortly.
+removal-read-hint = If you need more time, acknowledge the request. This does not extend the deadline, and you must still confirm the deletion.
+removal-due = Open
+removal-means-due = Delete the content and confirm the deletion.
 removal-sent = Notified
 removal-means-sent = Delete the content and confirm the deletion.
 removal-acknowledged = Acknowledged
@@ -138,3 +130,131 @@ lineage-runs = Runs
 lineage-arrived = Received and verified:
 lineage-drawn = Lineage diagram
 lineage-drawn-hint = The diagram leads from the submission on the left through releases to runs on the right. The list below gives the same information.
+
+# Overview and contents
+
+releases-todo = To do
+releases-todo-none = Nothing needs your attention.
+releases-records = Records
+release-submissions = Submissions
+release-status = Status
+release-not-downloaded = Not downloaded
+release-details = Details
+release-contents = Contents
+release-contents-next = Next page
+release-occupation = Occupation
+release-hours = Hours
+release-size = Size
+release-check-hint = Verify the ZIP file in your browser. It is not uploaded.
+release-too-large = This release has too many files for a browser download. Use the command-line tool.
+release-commands = Use the command line instead
+release-key-file = is your key file.
+release-key-file-go = Download it from your account page.
+
+# Dataset card
+
+card-title = Dataset card
+card-lead = { $count ->
+    [one] The figures cover the { $count } submission that may be used now.
+   *[other] The figures cover the { $count } submissions that may be used now.
+}
+card-effort = Effort in hours
+card-type = File type
+card-consent = Consent given for
+card-show = Show figures
+card-in-download = The figures for a release of this size are in README.md in the download.
+card-before = Before you use it
+card-purpose = This release has one permitted purpose:
+card-sharing = Share or publish a task only if its contractor consented to redistribution.
+card-recalls = Check this page before each use. Stop using suspended submissions and preserve them. Delete recalled ones.
+card-limits = Contractors attested to the occupation and the effort. An attestation proves what was signed, not that it is true.
+card-layout = In the download, tasks.jsonl has each task’s prompt, rubric, files and permitted purposes, and README.md has the dataset card.
+
+# Receipts
+
+receipt-due = Receipt due
+receipt-signed = Receipt signed
+receipt-todo = sign the receipt
+receipt-hint = Verify the ZIP file in your browser, then sign that it arrived intact.
+receipt-verify = Verify and sign receipt
+receipt-trust = To sign a receipt, provide the log’s key above.
+receipt-ready = Confirm that this release arrived intact. The receipt states how many submissions and files your browser verified.
+receipt-sign = Sign receipt
+receipt-unverified = The verified file is not this program’s release. Switch to its program, or download the release and verify it again.
+receipt-outdated = Submissions in your copy have been suspended or recalled since you downloaded it. Check the release’s page before you use it.
+
+# Confirming a deletion
+
+deletion-title = Confirm deletion
+deletion-go = Review and confirm
+deletion-due = Deadline:
+deletion-overdue = Overdue
+deletion-closed = That request is not open: it has been confirmed, paused or withdrawn. Delete only what an open request below lists.
+deletion-preserve = Do not delete the whole release. Your copy may contain other submissions that you must preserve.
+deletion-whole = Delete the ZIP file and every folder that you extracted from it. Empty the recycle bin.
+deletion-extract = Extract the ZIP file if you have not yet done so, then delete the ZIP file.
+deletion-folders = Delete the folders listed above, and the lines with their IDs in tasks.jsonl, files.jsonl, openings.jsonl and SHA256SUMS. Keep everything else, and empty the recycle bin.
+deletion-elsewhere = Delete the listed submissions from other copies, backups and derived data.
+deletion-download = Download the release again.
+deletion-download-hint = The new copy has only what you may still use.
+deletion-report = What remains elsewhere?
+deletion-copies = Other copies
+deletion-copies-hint = On other computers, on shared drives or with colleagues.
+deletion-backups = Backups
+deletion-backups-hint = Including snapshots and version history.
+deletion-derived = Derived data
+deletion-derived-hint = Evaluation logs, indexes, embeddings and trained models.
+deletion-none = There were none
+deletion-gone = All deleted
+deletion-remains = Some remain
+deletion-what = What remains
+deletion-why = Why it remains
+deletion-until = To be deleted by
+deletion-day = Date of deletion
+deletion-choose = Select an answer
+deletion-describe = Say what remains, on one line, and why
+deletion-date = Enter a valid date, or leave it empty
+deletion-changed = The list of submissions has changed. Check it, then continue.
+deletion-stays-open = You report that some content remains, so this request stays open. Confirm again once it is deleted.
+
+# Previewing a release
+
+preview-go = Preview release
+preview-title = Release preview
+preview-has = Tasks must have
+preview-has-prompt = A prompt as text
+preview-has-rubric = A rubric as text
+preview-choose-purpose = Select a purpose.
+preview-included = Included
+preview-left-out = Left out
+preview-notified = Consumers to notify
+preview-final = Nothing has been created yet. A release cannot be changed afterward.
+preview-no-mail = No e-mail will be sent, because the program has no dataset consumers or e-mail is not set up.
+preview-empty = This release would be empty. Change the purpose or the filters, or wait until submissions are cleared.
+preview-create = Create release
+preview-edit = Edit
+preview-changed = The release was not created
+preview-changed-hint = The submissions have changed since your preview. Check the updated preview, then create the release.
+preview-why = Why submissions are left out
+preview-all = No submission is left out.
+preview-reason = Reason
+preview-by-occupation = By occupation
+preview-unknown = Not available
+preview-unknown-hint = Not stated, or the work is restricted, withdrawn or erased
+preview-partial = Occupations are shown for the first { $count } submissions. The rest are counted under “Not available”.
+excluded-filtered = Filtered out
+excluded-filtered-hint = Cleared, but does not match your filters.
+excluded-incomplete = Incomplete
+excluded-incomplete-hint = The contractor has not signed every attestation.
+excluded-pending = Not yet cleared
+excluded-pending-hint = Awaits a review or clearance.
+excluded-sent-back = Sent back
+excluded-sent-back-hint = A reviewer asked the contractor for changes.
+excluded-not-cleared = Not cleared
+excluded-not-cleared-hint = Reviewed, but does not meet the clearance policy.
+excluded-purpose = Other purposes only
+excluded-purpose-hint = Lacks consent or clearance for this purpose.
+excluded-restricted = Restricted
+excluded-restricted-hint = Unavailable while a legal matter is open.
+excluded-removed = Withdrawn or erased
+excluded-removed-hint = Consent was withdrawn, or the content was erased.

@@ -1,0 +1,138 @@
+//! The members of a release as its page describes them: the facts that consumers receive, and the number and type of
+//! the files. File names and contents are left to the download, which is logged.
+
+use std::collections::BTreeMap;
+
+use attestry_export::card::kind_of;
+use attestry_proof::payload::{codes::ListedOccupation, recall::Disposition, withdrawal::Purpose};
+use attestry_store::{ledger::KeyRecord, releases::overview::Delivery};
+use uuid::Uuid;
+
+use super::{MEMBERS_PER_PAGE, RELEASES_MAX, ReleaseTold, ReleasesService};
+use crate::{
+    ServiceError,
+    kernel::authorize::{Action, Thing},
+};
+
+/// An occupation under its classification's title, never the contractor's own.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Occupation {
+    /// The title, or that of the major group for an unlisted code.
+    pub title: &'static str,
+    /// O*NET-SOC or ISCO-08 code.
+    pub code: String,
+}
+
+/// A member of a release. A suspended or recalled one has only its ID and disposition.
+#[derive(Clone, Debug, Default)]
+pub struct MemberSummary {
+    /// Its ID.
+    pub submission: Uuid,
+    /// `None` if it may be used.
+    pub disposition: Option<Disposition>,
+    /// The occupation and the minutes of work.
+    pub effort: Option<(Occupation, u32)>,
+    /// What it is cleared for.
+    pub purposes: Vec<Purpose>,
+    /// The number of files and their bytes, by type.
+    pub files: BTreeMap<&'static str, (u64, u64)>,
+}
+
+/// How many members of a release are in each state.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Availability {
+    /// They may be used.
+    pub usable: u64,
+    /// They must be preserved, and not used.
+    pub suspended: u64,
+}
+
+impl ReleasesService {
+    /// Up to `limit` members of a release that the caller was shown, in ascending order.
+    pub(super) async fn release_contents(
+        &self,
+        release: &ReleaseTold,
+        after: Option<Uuid>,
+        limit: u32,
+    ) -> Result<Vec<MemberSummary>, ServiceError> {
+        let mut summaries = Vec::new();
+        for record in self.members_after(release.record.id, after, limit).await? {
+            let submission = record.member.submission;
+            let mut summary = MemberSummary { submission, ..MemberSummary::default() };
+            if record.current {
+                summary.effort = self.effort_of(submission).await?;
+                if let Some(stored) = self.kernel.ledger.submission(submission).await? {
+                    summary.purposes = stored.cleared.iter().collect();
+                }
+                let (lists, _turn) = self.openings_of(&record.member, false).await?;
+                for file in lists.request.files().iter().chain(lists.deliverable.files()) {
+                    let (files, bytes) =
+                        summary.files.entry(kind_of(&file.media_type).0).or_default();
+                    (*files, *bytes) = (*files + 1, *bytes + file.size);
+                }
+            } else {
+                summary.disposition = Some(self.disposition_of(submission, release).await?);
+            }
+            summaries.push(summary);
+        }
+        Ok(summaries)
+    }
+
+    /// Counts the members of a release that the caller was shown.
+    pub(super) async fn release_availability(
+        &self,
+        release: &ReleaseTold,
+    ) -> Result<Availability, ServiceError> {
+        let (mut counts, mut after) = (Availability::default(), None);
+        loop {
+            let page = self.members_after(release.record.id, after, MEMBERS_PER_PAGE).await?;
+            let Some(last) = page.last() else { return Ok(counts) };
+            after = Some(last.member.submission);
+            for record in &page {
+                if record.current {
+                    counts.usable += 1;
+                } else if self.disposition_of(record.member.submission, release).await?
+                    == Disposition::Suspended
+                {
+                    counts.suspended += 1;
+                }
+            }
+        }
+    }
+
+    /// The releases that the caller has downloaded, newest first.
+    pub(super) async fn deliveries(
+        &self,
+        caller: &KeyRecord,
+    ) -> Result<Vec<Delivery>, ServiceError> {
+        self.kernel.authorize(
+            Some(caller),
+            Action::ReadReleases,
+            Thing::Program(&caller.program),
+        )?;
+        let Some(store) = self.kernel.ledger.releases().overview() else { return Ok(Vec::new()) };
+        Ok(store.deliveries(caller.key.thumbprint(), RELEASES_MAX).await?)
+    }
+
+    /// A member that is no longer delivered is suspended, unless a status recalls it.
+    async fn disposition_of(
+        &self,
+        submission: Uuid,
+        release: &ReleaseTold,
+    ) -> Result<Disposition, ServiceError> {
+        let now =
+            self.clearance.disposition_now(submission, &release.record, Disposition::Suspended);
+        Ok(now.await?.unwrap_or(Disposition::Suspended))
+    }
+
+    pub(super) async fn effort_of(
+        &self,
+        submission: Uuid,
+    ) -> Result<Option<(Occupation, u32)>, ServiceError> {
+        Ok(self.kernel.statements_about(submission).await?.effort().map(|effort| {
+            let code = effort.occupation.code;
+            let title = ListedOccupation::of(&code).map_or(code.major_group(), |it| it.title);
+            (Occupation { title, code: code.as_str().to_owned() }, effort.minutes)
+        }))
+    }
+}
