@@ -21,7 +21,7 @@ const PAGES_MAX = 150;
 // Long tasks are told a little after they end.
 const SETTLE_MS = 60;
 // No pages, or none of ours.
-const NO_PAGE = /^\/(api|docs|checkpoint|verify\.html|sign-in)(\/|$)|^\/cases\/[^/]+\/files\//;
+const NO_PAGE = /^\/(api|docs|demo\/sample|checkpoint|verify\.html|sign-in)(\/|$)|^\/cases\/[^/]+\/files\//;
 // Pages without a link to them.
 const UNLINKED = ["/sign-in?anew=yes", "/enroll", "/replace"];
 

@@ -83,9 +83,10 @@ fn unlisted_paths() -> Vec<String> {
     let mut paths = Vec::new();
     for entry in rooms.into_iter().flatten() {
         let entry = entry.unwrap();
-        // A witness is a server of its own.
+        // A witness and the demo are servers of their own.
         if entry.path().extension().is_some_and(|extension| extension == "rs")
             && !entry.path().ends_with("http/src/witness.rs")
+            && !entry.path().ends_with("web/src/demo.rs")
         {
             let text = std::fs::read_to_string(entry.path()).unwrap();
             for part in text.split(".route(").skip(1) {

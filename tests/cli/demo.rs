@@ -12,10 +12,10 @@ use crate::cli::{
 /// Where each link leads, in their order, and what is on that page because somebody worked there.
 const BEHIND_DOORS: [(&str, &str); 11] = [
     ("/submissions", ".cards a"),
-    ("/review", ".cards a"),
+    ("/review", "tbody a"),
     ("/cases", "tbody a"),
     ("/search", "#words"),
-    ("/releases", ".cards a"),
+    ("/releases", "tbody a"),
     ("/program", "tbody a"),
     ("/rules", ".cards"),
     ("/verify", "#pack-file"),
@@ -55,6 +55,8 @@ fn the_demonstration_holds_is_told_and_does_not_run_twice_in_one_place() {
         assert!(told.contains(words), "{words} is not in\n{told}");
     }
     assert!(!told.contains('\u{1b}'), "no colours where there is no terminal");
+    assert!(told.lines().count() <= 42, "{told}");
+    assert!(told.lines().last().unwrap().contains("attestry demo --keep"), "{told}");
     let tried = told.lines().find_map(|line| line.split_once("try it yourself: attestry "));
     let (_, command) = tried.expect("a command to try");
     let arguments: Vec<&str> = command.split_whitespace().collect();
@@ -68,6 +70,45 @@ fn the_demonstration_holds_is_told_and_does_not_run_twice_in_one_place() {
     again.says("is not empty");
     let again = attestry(&["--json", "demo", "--data", text(&data)]).exits(USAGE);
     assert_eq!(again.json()["exit_code"], USAGE);
+}
+
+#[test]
+fn the_demo_refuses_other_addresses_before_it_writes_anything() {
+    let directory = tempfile::tempdir().unwrap();
+    let data = directory.path().join("demo");
+    let run = attestry(&["demo", "--keep", "--listen", "0.0.0.0:0", "--data", text(&data)]);
+    run.exits(USAGE).says("--listen 127.0.0.1:0");
+    assert!(!data.exists());
+}
+
+#[test]
+#[ignore = "runs the whole demo a second time"]
+fn verbose_adds_details_and_a_kept_demo_is_populated_once() {
+    let directory = tempfile::tempdir().unwrap();
+    let data = directory.path().join("demo");
+    let told = attestry(&["demo", "--verbose", "--data", text(&data)]).exits(DONE).stdout;
+    for words in TOLD.into_iter().chain(["enrolled at entry", "nothing was rewritten"]) {
+        assert!(told.contains(words), "{words} is not in\n{told}");
+    }
+    for _ in 0..2 {
+        let service = Service::of(&["--json", "demo", "--keep", "--data", text(&data)], &data);
+        work_is_in_every_state(service.url(), &data);
+        assert_eq!(service.stop(), (DONE, String::new()));
+    }
+}
+
+fn work_is_in_every_state(url: &str, data: &Path) {
+    let (key, trust) = (data.join("demo/keys/mara.pem"), data.join("demo/trust.policy"));
+    let caller = ["--server", url, "--key", text(&key), "--trust", text(&trust)];
+    let listed =
+        attestry(&[&["--json", "program", "work", "demo", "--show", "all"], &caller[..]].concat());
+    let listed = listed.exits(DONE).json();
+    let submissions = listed["submissions"].as_array().unwrap();
+    assert!(submissions.iter().any(|it| it["withdrawn"] == true), "{listed}");
+    assert_eq!(submissions.len(), 18, "{listed}");
+    for state in "received attested sent-back reviewed cleared quarantined erased".split(' ') {
+        assert!(submissions.iter().any(|it| it["state"] == state), "{state}: {listed}");
+    }
 }
 
 fn each_door_opens_into_a_filled_site(doors: &Value) {
@@ -90,6 +131,9 @@ fn what_it_left_is_what_it_says(service: Service, directory: &Path) {
     // It answers, and this is refused only because nobody compared the fingerprint.
     attestry(&pin).exits(USAGE).says("fingerprint");
     each_door_opens_into_a_filled_site(&service.announced()["doors"]);
+    assert_eq!(service.announced()["page"], format!("{}/demo", service.url()));
+    work_is_in_every_state(service.url(), &data);
+    super::web::demo::explore(service.url(), directory);
     assert_eq!(service.stop(), (DONE, String::new()));
     assert!(facts["submissions"].as_u64().unwrap() >= 5, "{facts}");
     assert!(facts["refusal"].as_str().unwrap().len() > 10, "{facts}");

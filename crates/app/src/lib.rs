@@ -374,6 +374,19 @@ impl Listening {
         self.application.close().await;
         Ok(served?)
     }
+
+    /// As [`Self::serve`], with the demo's entry page. The caller must listen on loopback only.
+    #[doc(hidden)]
+    pub async fn serve_demo(
+        self,
+        demo: web::demo::Demo,
+        stop: impl Future<Output = ()> + Send + 'static,
+    ) -> Result<(), StartError> {
+        let router = web::demo::router(self.state, self.limits, demo);
+        let served = self.listener.serve(router, stop).await;
+        self.application.close().await;
+        Ok(served?)
+    }
 }
 
 /// Records the other stores' locations in the data directory.

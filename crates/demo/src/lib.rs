@@ -6,16 +6,20 @@
 #![forbid(unsafe_code)]
 
 mod links;
+mod members;
 mod packs;
+mod populate;
 mod release;
 mod review;
 mod samples;
 mod scan;
 mod steps;
 mod takedown;
+mod unredacted;
+mod work;
 
 use std::{
-    net::SocketAddr,
+    net::{Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
     process::ExitCode,
 };
@@ -30,6 +34,7 @@ use attestry_connectors::webhook::Reach;
 use attestry_http::EntriesAccess;
 use attestry_service::{identity::enroll::Invited, intake::browser_module::BrowserModule};
 use attestry_terminal::{Output, block_on, stop_signal};
+use attestry_web::demo::Demo;
 use tokio::{sync::oneshot, task::JoinHandle};
 
 /// Demo options.
@@ -38,19 +43,25 @@ pub struct Arguments {
     /// Empty directory for the demo's files. Default: a new temporary directory.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Address to listen on. Port 0 picks a free port.
+    /// Loopback address to listen on. Port 0 picks a free port.
     #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:0")]
     listen: SocketAddr,
-    /// Keep the service running at the end, until Ctrl-C. With the directory of an earlier demo,
-    /// serve that demo again.
+    /// Add more sample data and serve it until Ctrl-C, with a page to enter as any role. With the
+    /// directory of an earlier demo, serve that demo again.
     #[arg(long)]
     keep: bool,
+    /// Print the details of each step.
+    #[arg(long)]
+    verbose: bool,
 }
 
 /// Origin of the demo's log.
 const ORIGIN: &str = "demo.attestry.example/log";
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    check_address(&arguments, output)?;
+    // JSON mode prints no lines.
+    let details = &if arguments.verbose { *output } else { Output::new(true) };
     let data = match arguments.data {
         Some(data) => data,
         None => {
@@ -71,37 +82,61 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     block_on(async {
         let summary = match earlier {
             Some(summary) => summary,
-            None => run_steps(&installation, output).await?,
+            None => run_steps(&installation, output, details).await?,
         };
         if !arguments.keep {
+            output.line(format_args!(
+                "  explore it in a browser: attestry demo --keep --data {}",
+                data.display()
+            ));
             output.json(&summary);
             return Ok(());
         }
+        let out_dir = installation.out_dir();
+        let running = installation.start_with(Some(links::entry_page(&out_dir, &summary)?)).await?;
+        installation.populate(&running, output).await?;
         let stop = stop_signal()?;
-        let running = installation.start().await?;
-        output.heading("Explore: each link signs you in with a different role");
-        let links = links::show(&running.url, &installation.out_dir(), &summary, output)?;
-        output.line(format_args!(
-            "\nThe service is running at {} (press Ctrl-C to stop). The API reference is at /docs.",
-            running.url
-        ));
-        output.json(&serde_json::json!({ "demo": summary, "url": running.url, "doors": links }));
+        details.heading("Direct links");
+        let links = links::show(&running.url, &out_dir, &summary, details)?;
+        let (url, page) = (&running.url, format!("{}/demo", running.url));
+        output.heading(format_args!("Open {page} and choose a role."));
+        output.line("  Press Ctrl-C to stop.");
+        output.json(
+            &serde_json::json!({ "demo": summary, "url": url, "page": page, "doors": links }),
+        );
         stop.await;
         running.stop().await
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
+/// The entry page gives out private keys, so no other computer may reach it.
+fn check_address(arguments: &Arguments, output: &Output) -> Result<(), Failure> {
+    let ip = arguments.listen.ip();
+    if !ip.is_loopback() {
+        return Err(Failure::usage(format!(
+            "the demo lets anyone sign in as any member, so it listens only on loopback; use \
+             --listen 127.0.0.1:{}",
+            arguments.listen.port()
+        )));
+    }
+    if arguments.keep && ip.is_ipv4() && ip != Ipv4Addr::LOCALHOST {
+        output.caution("the demo's sign-in links work only on 127.0.0.1 and [::1]");
+    }
+    Ok(())
+}
+
 /// Runs all steps and saves the summary.
 async fn run_steps(
     installation: &Installation,
     output: &Output,
+    details: &Output,
 ) -> Result<serde_json::Value, Failure> {
-    let summary = steps::run_steps(installation, output).await?;
+    let summary = steps::run_steps(installation, output, details).await?;
     let facts = serde_json::to_value(summary).map_err(Failure::service)?;
     write(&installation.summary_path(), format!("{facts:#}\n").as_bytes())?;
     output.heading("All steps passed.");
-    output.line(format_args!("  the demo's files are in {}", installation.out_dir().display()));
+    details.line(format_args!("  the demo's files are in {}", installation.out_dir().display()));
     output.line(format_args!(
         "  try it yourself: attestry verify {0} --trust {0}/trust.policy",
         installation.out_dir().display()
@@ -155,7 +190,33 @@ impl Installation {
         serde_json::from_slice(&std::fs::read(self.summary_path()).ok()?).ok()
     }
 
+    /// Adds the data for visitors, once.
+    async fn populate(&self, running: &RunningService, output: &Output) -> Result<(), Failure> {
+        const DONE: &[u8] = b"done\n";
+        let (marker, out_dir) = (self.storage.data.join("demo.populated"), self.out_dir());
+        let has_members = steps::key_path(&out_dir, members::SECOND_COUNSEL).exists();
+        match std::fs::read(&marker) {
+            Ok(state) if state == DONE => {}
+            Err(_) if has_members => {
+                output.heading("Adding submissions, cases and releases to explore");
+                // After an interruption, a second attempt would submit duplicates.
+                write(&marker, b"started\n")?;
+                populate::populate(running, &out_dir).await?;
+                write(&marker, DONE)?;
+            }
+            _ => output.caution(
+                "this demo was interrupted or is from an earlier version, so it lacks some sample \
+                 data; for all of it, run `attestry demo --keep` without --data",
+            ),
+        }
+        Ok(())
+    }
+
     async fn start(&self) -> Result<RunningService, Failure> {
+        self.start_with(None).await
+    }
+
+    async fn start_with(&self, entry_page: Option<Demo>) -> Result<RunningService, Failure> {
         let identity = Identity {
             origin: Some(ORIGIN.to_owned()),
             entries: EntriesAccess::Public,
@@ -184,9 +245,13 @@ impl Installation {
         let invitation = listening.first_invitation().await.map_err(start_failure)?;
         let url = listening.base_url().to_owned();
         let (stop, stopped) = oneshot::channel();
-        let task = tokio::spawn(listening.serve(async {
+        let stopped = async {
             let _asked = stopped.await;
-        }));
+        };
+        let task = match entry_page {
+            Some(page) => tokio::spawn(listening.serve_demo(page, stopped)),
+            None => tokio::spawn(listening.serve(stopped)),
+        };
         Ok(RunningService { url, invitation: invitation.map(|(invited, _)| invited), stop, task })
     }
 }

@@ -56,8 +56,7 @@ pub fn verify_again(
 ) -> Result<(), Failure> {
     let statements = check(&exported.file, out_dir)?;
     output.good(format_args!(
-        "the earlier audit pack still verifies: {statements} statements, and every file by its \
-         hash"
+        "the earlier audit pack still verifies: {statements} statements and every file"
     ));
     Ok(())
 }

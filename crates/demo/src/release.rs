@@ -24,7 +24,8 @@ use super::{
 pub const KEEPER: &str = "dora";
 /// The dataset consumer.
 pub const CONSUMER: &str = "lab";
-const PROGRAM: &str = "demo";
+/// The program that collects the work.
+pub const PROGRAM: &str = "demo";
 const RUN: &str = "baseline-1";
 /// The data use agreement.
 const TERMS: &str = "This dataset may be used only to evaluate models, by staff who need it for that purpose. \
@@ -39,15 +40,8 @@ pub async fn release(
 ) -> Result<LineageInfo, Failure> {
     let submitted = submissions.first();
     let submitted = submitted.ok_or_else(|| Failure::usage("this build has no samples"))?;
-    let new = ReleaseRequest {
-        version: "1.0".into(),
-        purpose: "evaluation".into(),
-        name: None,
-        select: None,
-        submissions: None,
-    };
     let release_admin = client(running, out_dir, KEEPER).await?;
-    let release = release_admin.create_release(PROGRAM, &new).await?;
+    let release = release_admin.create_release(PROGRAM, &request("1.0")).await?;
     output.good(format_args!(
         "{KEEPER} creates a release for {}: {} cleared submissions, entry {}",
         release.purpose, release.count, release.index
@@ -75,7 +69,7 @@ pub async fn release(
 
     let results = own.join("results.json");
     write(&results, &evaluate(&folder)?)?;
-    let mut run = Run::new(RUN, RunKind::Evaluation, "the people who did the work");
+    let mut run = Run::new(RUN, RunKind::Evaluation, "Human baseline");
     run.results = Some(&results);
     let index =
         record_use(&consumer, PROGRAM, &release.version, run, &signing, &progress).await?.index();
@@ -89,6 +83,17 @@ pub async fn release(
         false => Err(Failure::refused(
             "the run was recorded, but is missing from the submission's lineage",
         )),
+    }
+}
+
+/// A release of everything that is cleared for evaluation.
+pub fn request(version: &str) -> ReleaseRequest {
+    ReleaseRequest {
+        version: version.into(),
+        purpose: "evaluation".into(),
+        name: None,
+        select: None,
+        submissions: None,
     }
 }
 

@@ -16,6 +16,7 @@ use attestry_sdk::{
     statements::{ReviewDecision, draft_review},
 };
 use attestry_terminal::{Output, print_decision};
+use uuid::Uuid;
 
 use super::{
     RunningService,
@@ -53,7 +54,7 @@ pub async fn review(
     for decision in reviewer.clear(accepted.id, &[]).await? {
         print_decision(&decision, output);
     }
-    submit_review(&reviewer, out_dir, accepted, Vec::new()).await?;
+    submit_review(&reviewer, out_dir, accepted.id, Vec::new()).await?;
     let state = reviewer.submission(accepted.id).await?;
     if state.cleared_for.is_empty() {
         return Err(Failure::refused("the submission was accepted, but not cleared"));
@@ -70,14 +71,14 @@ pub async fn review(
         code: SendBackCode::NotRedacted,
         text: Passage::new(text).map_err(Failure::usage)?,
     };
-    submit_review(&reviewer, out_dir, sent_back, vec![reason]).await?;
+    submit_review(&reviewer, out_dir, sent_back.id, vec![reason]).await?;
     let state_of_other = reviewer.submission(sent_back.id).await?.state;
     output.good(format_args!(
         "{REVIEWER} sends {} back: its status is {state_of_other}",
         sent_back.sample
     ));
     // This one will be erased after its release.
-    submit_review(&reviewer, out_dir, to_erase, Vec::new()).await?;
+    submit_review(&reviewer, out_dir, to_erase.id, Vec::new()).await?;
     output.good(format_args!("{REVIEWER} also accepts {}", to_erase.sample));
     for submitted in [accepted, sent_back, to_erase] {
         save_statements(running, out_dir, submitted).await?;
@@ -92,10 +93,10 @@ async fn attempt_self_review(
     submitted: &SubmittedSample,
     output: &Output,
 ) -> Result<String, Failure> {
-    let owner = client(running, out_dir, submitted.owner).await?;
+    let owner = client(running, out_dir, &submitted.owner).await?;
     // Keep rejected statements out of the evidence folder.
     let scratch = tempfile::tempdir().map_err(Failure::usage)?;
-    match submit_review(&owner, scratch.path(), submitted, Vec::new()).await {
+    match submit_review(&owner, scratch.path(), submitted.id, Vec::new()).await {
         Ok(()) => Err(Failure::refused("a contractor could review their own work")),
         Err(refused) => {
             output.good(format_args!(
@@ -108,17 +109,17 @@ async fn attempt_self_review(
     }
 }
 
-async fn submit_review(
+pub async fn submit_review(
     client: &Client,
     out_dir: &Path,
-    submitted: &SubmittedSample,
+    id: Uuid,
     reasons: Vec<SendBackReason>,
 ) -> Result<(), Failure> {
     let catalogue = catalogue(client).await?;
     let signing = SigningOptions::default();
     let verdict = ReviewDecision { reasons, findings: Vec::new() };
-    let payload = draft_review(client, &catalogue, submitted.id, &signing, verdict).await?;
-    register(client, Subject::Submission(submitted.id), &payload, out_dir).await?;
+    let payload = draft_review(client, &catalogue, id, &signing, verdict).await?;
+    register(client, Subject::Submission(id), &payload, out_dir).await?;
     Ok(())
 }
 
@@ -128,7 +129,7 @@ async fn save_statements(
     out_dir: &Path,
     submitted: &SubmittedSample,
 ) -> Result<(), Failure> {
-    let owner = client(running, out_dir, submitted.owner).await?;
+    let owner = client(running, out_dir, &submitted.owner).await?;
     // Only officers and auditors read access records.
     let events = owner.custody(submitted.id).await?;
     for event in events.into_iter().filter(|event| event.summary.is_some()) {

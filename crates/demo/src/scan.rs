@@ -2,12 +2,14 @@
 
 use std::{path::Path, time::Duration};
 
-use attestry_client::{failure::Failure, write};
+use attestry_api::intake::submissions::CustodyInfo;
+use attestry_client::{Client, failure::Failure, write};
 use attestry_sdk::{
     Error, Progress,
     submit::{Submission, prepare},
 };
 use attestry_terminal::Output;
+use uuid::Uuid;
 
 use super::{
     RunningService,
@@ -58,21 +60,8 @@ pub async fn wait_for_scans(
     output: &Output,
 ) -> Result<(), Failure> {
     for submitted in submissions {
-        let owner = client(running, out_dir, submitted.owner).await?;
-        let mut asked = 0;
-        let scan = loop {
-            let events = owner.custody(submitted.id).await?;
-            if let Some(scan) =
-                events.into_iter().find(|event| event.kind.as_deref() == Some("scan"))
-            {
-                break scan;
-            }
-            if asked == POLLS_MAX {
-                return Err(Failure::service("the service did not scan the submission"));
-            }
-            asked += 1;
-            tokio::time::sleep(POLL_INTERVAL).await;
-        };
+        let owner = client(running, out_dir, &submitted.owner).await?;
+        let scan = wait_for_scan(&owner, submitted.id).await?;
         let field = |label: &str| {
             let lines = scan.summary.iter().flatten();
             let values = lines.filter(|(name, _)| name == label).map(|(_, value)| value.as_str());
@@ -90,4 +79,16 @@ pub async fn wait_for_scans(
         }
     }
     Ok(())
+}
+
+/// Waits for the custody event of the service's scan.
+pub async fn wait_for_scan(owner: &Client, id: Uuid) -> Result<CustodyInfo, Failure> {
+    for _ in 0..POLLS_MAX {
+        let mut events = owner.custody(id).await?.into_iter();
+        if let Some(scan) = events.find(|event| event.kind.as_deref() == Some("scan")) {
+            return Ok(scan);
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Err(Failure::service("the service did not scan the submission"))
 }

@@ -2,10 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use attestry_api::{
-    identity::{keys::PersonRequest, programs::OpenRequest},
-    releases::uses::LineageInfo,
-};
+use attestry_api::{identity::programs::OpenRequest, releases::uses::LineageInfo};
 use attestry_client::{Client, failure::Failure, pin::Pin, write};
 use attestry_platform::{
     entropy::OsEntropy,
@@ -32,7 +29,7 @@ use attestry_sdk::{
         receipts::{register, write_context},
     },
     statements::draft_withdrawal,
-    submit::{LoggedAttestation, Submission, prepare, send},
+    submit::{LoggedAttestation, Submission, send},
 };
 use attestry_terminal::Output;
 use attestry_verify::{Report, Verdict};
@@ -40,12 +37,14 @@ use uuid::Uuid;
 
 use super::{
     Installation, RunningService,
-    packs::{self, COUNSEL, ExportedPack},
-    release::{self, CONSUMER, KEEPER},
+    members::{CONTRACTOR, MEMBERS, Member},
+    packs::{self, ExportedPack},
+    release::{self, PROGRAM},
     review::{self, REVIEWER, ReviewOutcome},
     samples::{self, Sample},
     scan,
-    takedown::{self, LEGAL_PROGRAM, OFFICERS, PurgeOutcome, TakedownOutcome},
+    takedown::{self, PurgeOutcome, TakedownOutcome},
+    work::Portfolio,
 };
 
 /// The demo's results, for `--json`.
@@ -79,55 +78,70 @@ pub struct Summary {
 pub(super) struct SubmittedSample {
     pub id: Uuid,
     pub sample: String,
-    pub owner: &'static str,
+    pub owner: String,
     statements: Vec<LoggedAttestation>,
 }
 
-pub async fn run_steps(installation: &Installation, output: &Output) -> Result<Summary, Failure> {
+/// Prints each step's result to `output`, and how it came about to `details`.
+pub async fn run_steps(
+    installation: &Installation,
+    output: &Output,
+    details: &Output,
+) -> Result<Summary, Failure> {
     let out_dir = installation.out_dir();
     output.heading("1. The service starts with new keys and an empty log");
     let running = installation.start().await?;
-    let trust = write_trust(&running, &out_dir, output).await?;
+    let trust = write_trust(&running, &out_dir, details).await?;
+    output.good(format_args!("listening at {}", running.url));
 
-    output.heading(
-        "2. Members enroll: the administrator with a one-time link, the others by invitation",
-    );
-    enroll(&running, &out_dir, output).await?;
+    output.heading("2. Members enroll by invitation");
+    enroll(&running, &out_dir, details).await?;
+    output.good(format_args!("{} members enrolled, each with their own key", MEMBERS.len() + 1));
 
-    output.heading("3. Contractors submit real work: they scan, attest, sign and upload");
-    let submissions = submit(&running, &out_dir, output).await?;
+    output.heading("3. Contractors scan, attest, sign and upload their work");
+    let submissions = submit(&running, &out_dir, details).await?;
     collect(&running, &out_dir, &submissions).await?;
-    scan::wait_for_scans(&running, &out_dir, &submissions, output).await?;
+    scan::wait_for_scans(&running, &out_dir, &submissions, details).await?;
+    output.good(format_args!(
+        "{} submissions logged; an unredacted draft was stopped",
+        submissions.len()
+    ));
 
-    output.heading("4. The policy decides who may review, and what is cleared for which purpose");
-    let review = review::review(&running, &out_dir, &submissions, output).await?;
+    output.heading("4. A reviewer accepts work or sends it back, and the policy clears it");
+    let review = review::review(&running, &out_dir, &submissions, details).await?;
+    output.good(format_args!(
+        "the first is cleared for {}; self-review was denied",
+        review.cleared.join(" and ")
+    ));
 
-    output.heading("5. Cleared work is released to a consumer, and its lineage is recorded");
-    let lineage = release::release(&running, &out_dir, &submissions, output).await?;
+    output.heading("5. Cleared work is released");
+    let lineage = release::release(&running, &out_dir, &submissions, details).await?;
+    output.good("a consumer downloaded and verified the release, and recorded its use");
 
-    output.heading("6. The service stops. Verification needs only the files and the trust policy");
+    output.heading("6. With the service stopped, the evidence still verifies");
     let before = Client::new(&running.url)?.checkpoint().await?;
     write(&out_dir.join("checkpoint"), &before)?;
     running.stop().await?;
     let verified = verify(&out_dir, output)?;
 
     output.heading("7. Tampering is detected");
-    let refusal = tamper(&out_dir, &submissions, output)?;
+    let refusal = tamper(&out_dir, &submissions, details)?;
+    output.good("a payload and a signature, each with one bit changed, were rejected");
 
-    output.heading(
-        "8. The service restarts and the log grows: a contractor withdraws consent for one purpose",
-    );
+    output.heading("8. A contractor withdraws consent to training");
     let running = installation.start().await?;
-    withdraw(&running, &out_dir, &submissions, output).await?;
-    let consistent = prove_consistency(&running, &trust, &before, output).await?;
+    withdraw(&running, &out_dir, &submissions, details).await?;
+    let consistent = prove_consistency(&running, &trust, &before, details).await?;
     running.stop().await?;
+    output.good("that clearance ended at once, and no earlier log entry was rewritten");
 
     let (pack, taken_down) =
-        erase_and_restore(installation, &out_dir, &submissions, output).await?;
+        erase_and_restore(installation, &out_dir, &submissions, output, details).await?;
 
-    output.heading("11. The recipient deletes their copy and confirms it, and the case closes");
+    output.heading("11. The consumer deletes the erased work from their copy");
     let running = installation.start().await?;
-    let purged = takedown::purge_copy(&running, &out_dir, &taken_down, output).await?;
+    let purged = takedown::purge_copy(&running, &out_dir, &taken_down, details).await?;
+    output.good("every recipient has confirmed deletion, and the case is closed");
     let entries = Client::new(&running.url)?.about().await?.size;
     running.stop().await?;
     Ok(Summary {
@@ -151,23 +165,20 @@ async fn erase_and_restore(
     out_dir: &Path,
     submissions: &[SubmittedSample],
     output: &Output,
+    details: &Output,
 ) -> Result<(ExportedPack, TakedownOutcome), Failure> {
-    output.heading(
-        "9. An erasure request arrives, two legal officers approve it, and the content is erased",
-    );
+    output.heading("9. A rights holder requests the erasure of released work");
     let backup = takedown::back_up(installation)?;
     let running = installation.start().await?;
-    let pack = packs::export(&running, out_dir, submissions, output).await?;
-    let taken_down = takedown::take_down(&running, out_dir, submissions, output).await?;
+    let pack = packs::export(&running, out_dir, submissions, details).await?;
+    let taken_down = takedown::take_down(&running, out_dir, submissions, details).await?;
     running.stop().await?;
-    output.line("  earlier proofs remain valid, even for erased content:");
-    verify(out_dir, output)?;
+    output.good("one legal officer cannot erase it alone; a second approved, and it is erased");
+    details.line("  earlier proofs remain valid, even for erased content:");
+    verify(out_dir, details)?;
     packs::verify_again(&pack, out_dir, output)?;
 
-    output.heading(
-        "10. In a copy of the service, keys and files are restored from a backup made before \
-             the erasure",
-    );
+    output.heading("10. A copy of the service is restored from a backup made before the erasure");
     let (_copy, copied) = takedown::restored(backup.path(), installation)?;
     let running = copied.start().await?;
     takedown::check_still_erased(&running, out_dir, (submissions, &taken_down), output).await?;
@@ -184,7 +195,6 @@ async fn write_trust(
     let key = VerifierKey::parse(&about.note_vkey).map_err(Failure::service)?;
     let policy = TrustPolicy::of_log(&key, None).map_err(Failure::service)?;
     write(&out_dir.join("trust.policy"), &policy.to_bytes())?;
-    output.good(format_args!("{} is listening at {}", about.origin, running.url));
     output.line(format_args!("  entries 0 and 1 record its keys and policies; log key {key}"));
     Ok(policy)
 }
@@ -208,49 +218,31 @@ pub(super) async fn client(
     Client::pinned(&running.url, signer(out_dir, member)?, pin).await
 }
 
-fn person(member: &str) -> PersonRequest {
-    PersonRequest { name: member.to_owned(), email: format!("{member}@example.org") }
-}
-
-/// The contractors.
-pub(super) const CONTRACTORS: [&str; 2] = ["tomas", "amara"];
-
-/// Reads policies and access records.
-pub(super) const AUDITOR: &str = "iris";
-
 async fn enroll(running: &RunningService, out_dir: &Path, output: &Output) -> Result<(), Failure> {
     let invitation = running.invitation.as_ref();
     let code = &invitation.ok_or_else(|| Failure::service("the log is not new"))?.code;
     let admin = client(running, out_dir, "admin").await?;
     let answer = admin.enroll(code).await?;
     output.good(format_args!(
-        "admin  enrolled at entry {}, key {}",
+        "admin    enrolled at entry {}, key {}",
         answer.registered.index, answer.key.thumbprint
     ));
     let terms = OpenRequest {
-        name: "demo".into(),
+        name: PROGRAM.into(),
         clearance_policy: "standard".into(),
         allowed_risk: "low".into(),
         retention_days: None,
-        title: Some("Built-in work samples".into()),
+        title: Some("Professional Work Benchmark".into()),
         client: None,
     };
     admin.open_program(&terms).await?;
-    let contractors = CONTRACTORS.map(|member| (member, "contractor", "demo"));
-    let officers = OFFICERS.map(|member| (member, "legal", LEGAL_PROGRAM));
-    let members = contractors
-        .into_iter()
-        .chain([(REVIEWER, "reviewer", "demo"), (COUNSEL, "legal", "demo")])
-        .chain([(KEEPER, "admin", "demo"), (CONSUMER, "consumer", "demo")])
-        .chain([(AUDITOR, "auditor", "demo")])
-        .chain(officers);
-    for (member, role, program) in members {
-        let person = person(member);
-        let invited = admin.invite(&[role.to_owned()], program, Some(person)).await?;
+    for entry in &MEMBERS {
+        let Member { id: member, role, program, .. } = *entry;
+        let invited = admin.invite(&[role.to_owned()], program, Some(entry.person())).await?;
         let client = client(running, out_dir, member).await?;
         let answer = client.enroll(&invited.code).await?;
         output.good(format_args!(
-            "{member}  enrolled at entry {}, key {}",
+            "{member:<7}  enrolled at entry {}, key {}",
             answer.registered.index, answer.key.thumbprint
         ));
     }
@@ -266,21 +258,25 @@ async fn submit(
     let mut submissions = Vec::new();
     let unpacked = samples::unpack(&out_dir.join("samples"))?;
     if let Some(first) = unpacked.first() {
-        scan::unredacted(running, out_dir, (CONTRACTORS[0], first), output).await?;
+        scan::unredacted(running, out_dir, (CONTRACTOR, first), output).await?;
     }
-    for (number, sample) in unpacked.into_iter().enumerate() {
-        let owner = CONTRACTORS[number % CONTRACTORS.len()];
-        let client = client(running, out_dir, owner).await?;
+    let portfolio = Portfolio::read()?;
+    for sample in unpacked {
+        let work = portfolio.samples.get(&sample.name);
+        let work =
+            work.ok_or_else(|| Failure::service(format!("{} has no answers", sample.name)))?;
+        let owner = work.contractor.clone();
+        let client = client(running, out_dir, &owner).await?;
         let out = out_dir.join("submissions").join(&sample.name);
-        let Sample { name, request, rubric, deliverable, answers } = sample;
+        let Sample { name, request, rubric, deliverable, .. } = sample;
         let mut submission = Submission::new([request], [deliverable], &out);
         submission.rubric = vec![rubric];
         submission.unread_because = Some(scan::UNREAD.to_owned());
-        let prepared = prepare(&client, &submission, &answers, &quiet, |_| Ok(())).await?;
+        let prepared = portfolio.sign(&client, work, &submission).await?;
         let statements = send(&client, &out, &prepared, &quiet).await?.statements;
         let files: usize = prepared.sources.len() - prepared.manifests.len() - 1;
         output.good(format_args!(
-            "{owner}  {name:<22} {files:>3} files, {} statements, entries {}–{}",
+            "{owner:<7}  {name:<22} {files:>3} files, {} statements, entries {}–{}",
             statements.len(),
             statements.first().map_or(0, |statement| statement.index),
             statements.last().map_or(0, |statement| statement.index),
@@ -307,7 +303,9 @@ async fn collect(
         }
     }
     let mut keys: Vec<PublicKey> = Vec::new();
-    for member in ["admin", REVIEWER].into_iter().chain(CONTRACTORS) {
+    for member in
+        ["admin", REVIEWER].into_iter().chain(submissions.iter().map(|it| it.owner.as_str()))
+    {
         let client = client(running, out_dir, member).await?;
         write_context(&client, out_dir).await?;
         keys.push(client.signer()?.public_key());
@@ -436,7 +434,7 @@ async fn withdraw(
 ) -> Result<(), Failure> {
     let submitted =
         submissions.first().ok_or_else(|| Failure::usage("this build has no samples"))?;
-    let client = client(running, out_dir, submitted.owner).await?;
+    let client = client(running, out_dir, &submitted.owner).await?;
     let catalogue = catalogue(&client).await?;
     let scope = Scope::Purposes(vec![Purpose::Training]);
     let details = (WithdrawalReason::ChangedMind, false);

@@ -129,10 +129,10 @@ pub async fn take_down(
     let submitted = submissions.last();
     let submitted = submitted.ok_or_else(|| Failure::usage("this build has no samples"))?;
     let [first, second] = OFFICERS;
-    let NoticeAnswer { case, link } = request_erasure(running, submitted, output).await?;
+    let NoticeAnswer { case, link } = request_erasure(running, output).await?;
     let handler = CaseHandler { running, out_dir, case };
     let target = handler.target(submitted).await?;
-    handler.wait_for_state(CaseState::Acknowledged).await?;
+    handler.wait_for_state(OFFICERS[0], CaseState::Acknowledged).await?;
 
     handler.step(first, CaseState::Triaged, "content-identified", None, Some(submitted.id)).await?;
     handler.step(first, CaseState::Quarantined, "content-locked", None, None).await?;
@@ -155,7 +155,7 @@ pub async fn take_down(
     output.line(format_args!("  {alone}"));
     handler.approve(second).await?;
     handler.step(first, CaseState::Remediating, "erasure-approved", None, None).await?;
-    handler.wait_for_state(CaseState::Propagating).await?;
+    handler.wait_for_state(OFFICERS[0], CaseState::Propagating).await?;
     output.good(format_args!("{second} approves; the keys and the files are erased"));
     let refusal = target.refused(running, out_dir).await?;
     output.line(format_args!("  {} requests the file: {refusal}", submitted.owner));
@@ -203,8 +203,7 @@ pub async fn purge_copy(
          confirmation: entry {confirmed}"
     ));
     output.line("  the rest of the release still verifies");
-    handler.wait_for_state(CaseState::Closed).await?;
-    output.good("every recipient has confirmed deletion, and the case is closed");
+    handler.wait_for_state(OFFICERS[0], CaseState::Closed).await?;
     Ok(PurgeOutcome { submissions: asked.submissions.clone(), confirmed })
 }
 
@@ -216,7 +215,7 @@ pub async fn check_still_erased(
     output: &Output,
 ) -> Result<(), Failure> {
     for submitted in submissions {
-        let owner = client(running, out_dir, submitted.owner).await?;
+        let owner = client(running, out_dir, &submitted.owner).await?;
         let state = owner.submission(submitted.id).await?;
         let file = state.manifests.first().and_then(|it| Hash::from_hex(&it.openings));
         match (file, submitted.id == taken.submission) {
@@ -230,23 +229,19 @@ pub async fn check_still_erased(
             }
         }
     }
-    output.good(
-        "the erased content was erased again before the service started serving; everything \
-             else is intact",
-    );
+    output.good("the work was erased again before the service started serving");
     Ok(())
 }
 
 async fn request_erasure(
     running: &RunningService,
-    submitted: &SubmittedSample,
     output: &Output,
 ) -> Result<NoticeAnswer, Failure> {
     let fields = [
-        ("claimant", "Ingrid Exempel"),
+        ("claimant", "Ingrid Strand"),
         ("contact-email", "ingrid@example.org"),
         ("relation", "It contains my name and home address."),
-        ("material", submitted.sample.as_str()),
+        ("material", "The ground floor plan of our family's bakery"),
         ("erasure-ground", "d"),
     ];
     let fields: BTreeMap<String, String> =
@@ -262,10 +257,10 @@ async fn request_erasure(
 }
 
 /// The officers and their case.
-struct CaseHandler<'a> {
-    running: &'a RunningService,
-    out_dir: &'a Path,
-    case: Uuid,
+pub struct CaseHandler<'a> {
+    pub running: &'a RunningService,
+    pub out_dir: &'a Path,
+    pub case: Uuid,
 }
 
 impl CaseHandler<'_> {
@@ -274,7 +269,7 @@ impl CaseHandler<'_> {
     }
 
     async fn target<'p>(&self, submitted: &'p SubmittedSample) -> Result<Target<'p>, Failure> {
-        let owner = client(self.running, self.out_dir, submitted.owner).await?;
+        let owner = client(self.running, self.out_dir, &submitted.owner).await?;
         let manifests = owner.submission(submitted.id).await?.manifests;
         let file = manifests.first().and_then(|manifest| Hash::from_hex(&manifest.openings));
         let file = file.ok_or_else(|| Failure::service("the submission has no files"))?;
@@ -282,7 +277,7 @@ impl CaseHandler<'_> {
         Ok(Target { submitted, file })
     }
 
-    async fn step(
+    pub async fn step(
         &self,
         officer: &str,
         to: CaseState,
@@ -303,7 +298,7 @@ impl CaseHandler<'_> {
         self.sign_and_register(&client, body).await
     }
 
-    async fn approve(&self, officer: &str) -> Result<(), Failure> {
+    pub async fn approve(&self, officer: &str) -> Result<(), Failure> {
         let client = self.client(officer).await?;
         let body = case_approval(&client.case(self.case).await?, None)?;
         self.sign_and_register(&client, body).await
@@ -328,8 +323,8 @@ impl CaseHandler<'_> {
         copy_tree(scratch.path(), &kept)
     }
 
-    async fn wait_for_state(&self, state: CaseState) -> Result<(), Failure> {
-        let client = self.client(OFFICERS[0]).await?;
+    pub async fn wait_for_state(&self, officer: &str, state: CaseState) -> Result<(), Failure> {
+        let client = self.client(officer).await?;
         for _ in 0..POLLS_MAX {
             if client.case(self.case).await?.case.state == state.as_str() {
                 return Ok(());
@@ -343,7 +338,7 @@ impl CaseHandler<'_> {
 impl Target<'_> {
     /// The error for the owner's download attempt.
     async fn refused(&self, running: &RunningService, out_dir: &Path) -> Result<String, Failure> {
-        let owner = client(running, out_dir, self.submitted.owner).await?;
+        let owner = client(running, out_dir, &self.submitted.owner).await?;
         match owner.file(self.submitted.id, self.file).await {
             Ok(_) => Err(Failure::refused("the owner can still download the file")),
             Err(refused) => Ok(refused.to_string()),

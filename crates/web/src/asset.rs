@@ -137,6 +137,7 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
             ]),
         ),
         Asset::new("proof.css", style, include_str!("assets/proof.css").into()),
+        Asset::new("demo.css", style, include_str!("assets/demo.css").into()),
         Asset::new("office.css", style, include_str!("assets/office.css").into()),
         Asset::new("admin.css", style, include_str!("assets/admin.css").into()),
         #[cfg(debug_assertions)]

@@ -9,6 +9,8 @@
 mod act;
 mod asset;
 mod clearance;
+#[doc(hidden)]
+pub mod demo;
 mod difference;
 mod fault;
 mod frame;
@@ -51,8 +53,12 @@ const FORM_BYTES_MAX: usize = 4 * NOTICE_BYTES_MAX;
 
 /// The pages and every route of the API, with these limits.
 pub fn router(app: AppState, limits: Limits) -> Router {
+    router_with(app, limits, Router::new())
+}
+
+fn router_with(app: AppState, limits: Limits, more_pages: Router<AppState>) -> Router {
     let pages = [
-        pages(),
+        pages().merge(more_pages),
         intake::submit::patient()
             .merge(legal::notice::attach::patient())
             .merge(identity::admin::patient())

@@ -23,6 +23,7 @@ macro_rules! catalogue {
             include_str!(concat!("words/", $language, "/flags.ftl")),
             include_str!(concat!("words/", $language, "/releases.ftl")),
             include_str!(concat!("words/", $language, "/admin.ftl")),
+            include_str!(concat!("words/", $language, "/demo.ftl")),
         )
     };
 }

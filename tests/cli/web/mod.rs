@@ -3,6 +3,7 @@
 mod admin;
 mod approvals;
 mod crowd;
+pub(super) mod demo;
 mod detours;
 mod device;
 mod flags;
