@@ -15,10 +15,14 @@ use attestry_proof::{
         Payload, envelope::ClauseReference, fields::Digest, flags::Flag, text::is_shown_as_written,
     },
 };
+use futures_util::future::try_join_all;
 use serde::Serialize;
 
 use super::facts::facts_section;
 use crate::Warning;
+
+/// Clause texts that are requested at the same time.
+const PARALLEL_FETCHES: usize = 4;
 
 /// Statements that are about to be signed, with the texts they name.
 pub struct Preview<'a> {
@@ -180,16 +184,19 @@ pub(crate) fn text_path(out: &Path, set: &str, version: &str, locale: &str) -> P
 /// # Errors
 /// A [`Failure`] if one does not match its published hash, or has invisible or control characters.
 pub async fn catalogue(client: &Client) -> Result<ClauseCatalogue, Failure> {
+    let sets = client.about().await?.clause_sets;
     let mut texts = Vec::new();
-    for set in client.about().await?.clause_sets {
-        let text = client.clause_text(&set.set, &set.version, &set.locale).await?;
-        if Hash::of(&text).to_hex() != set.sha256 {
+    for batch in sets.chunks(PARALLEL_FETCHES) {
+        let requests = batch.iter().map(|it| client.clause_text(&it.set, &it.version, &it.locale));
+        texts.extend(try_join_all(requests).await?);
+    }
+    for (set, text) in sets.iter().zip(&texts) {
+        if Hash::of(text).to_hex() != set.sha256 {
             return Err(Failure::service(format!(
                 "the service's clause text {} does not match its published hash",
                 set.set
             )));
         }
-        texts.push(text);
     }
     let catalogue = ClauseCatalogue::from_texts(&texts).map_err(|error| {
         Failure::service(format!("the service's clause texts cannot be read: {error}"))
