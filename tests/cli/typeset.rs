@@ -154,7 +154,7 @@ fn the_report_names_people_for_a_legal_officer_and_shows_each_answer_and_clause(
     for words in ["Attested by cara, on", "cara@example.org", "Accepted by rosa", "in no release"] {
         assert!(first.contains(words), "{words} is not in {first}");
     }
-    let (question, clause) = ("Your job title there", "The submission breaks none of them");
+    let (question, clause) = ("Your job title there", "2. No breach");
     for words in [question, "Logistics manager", clause, "Agreed", "株式会社"] {
         assert!(all.contains(words), "{words} is not in {all}");
     }
