@@ -1,6 +1,7 @@
 //! `attestry invite`: invites one person or a list of them, or resends invitations.
 
 use std::{
+    collections::BTreeMap,
     fs::File,
     io::Read as _,
     path::{Path, PathBuf},
@@ -12,11 +13,11 @@ use attestry_api::identity::{
     keys::{InviteRequest, PersonRequest},
 };
 use attestry_client::Client;
-use attestry_sdk::members::sign_grants;
+use attestry_sdk::members::{program_or_own, sign_grants};
 use attestry_service::{
     identity::{
         invitee::Invitee,
-        roster::{self, ROSTER_BYTES_MAX, RosterError, Row},
+        roster::{self, ROSTER_BYTES_MAX, RoleColumn, RosterError, Row},
     },
     kernel::policies::Policies,
     notifications::invitations::Outcome,
@@ -49,19 +50,19 @@ const TOTALS: [(&str, &str); 7] = [
 pub struct Arguments {
     #[command(flatten)]
     caller: Caller,
-    /// Role to grant; may be repeated. Default with --from: contractor.
+    /// Role to grant; may be repeated. With --from, it replaces the file's Role column; rows without a role are contractors.
     #[arg(long = "role", value_name = "ROLE", required_unless_present_any = ["from", "resend"])]
     roles: Vec<String>,
-    /// Program to invite the member to.
-    #[arg(long, default_value = "main")]
-    program: String,
+    /// Program to invite the member to. Default: your own, or main for an administrator of operations.
+    #[arg(long)]
+    program: Option<String>,
     /// The person's name, stored encrypted. Reviews and clearance require a known identity.
     #[arg(long, requires = "email")]
     name: Option<String>,
     /// The person's e-mail address, stored encrypted. It identifies the person and receives the invitation.
     #[arg(long)]
     email: Option<String>,
-    /// CSV or xlsx file with the columns Name, Email and optionally External ID. Skips members and people with an open
+    /// CSV or xlsx file with the columns Name, Email and optionally Role and External ID. Skips members and people with an open
     /// invitation, so it is safe to run again.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["name", "email"])]
     from: Option<PathBuf>,
@@ -76,10 +77,15 @@ pub struct Arguments {
     resend: bool,
 }
 
+/// Rows by the roles that they get.
+type Groups = BTreeMap<Vec<String>, Vec<Row>>;
+
 /// A row, and what happened to it.
 #[derive(Serialize)]
 struct Line {
     row: u32,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    roles: Vec<String>,
     #[serde(flatten)]
     invitee: Invitee,
     #[serde(flatten)]
@@ -87,27 +93,35 @@ struct Line {
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let rows = match (&arguments.from, &arguments.email) {
-        (Some(path), _) => read(path, arguments.sheet.as_deref())?,
+    let groups = match (&arguments.from, &arguments.email) {
+        (Some(path), _) => read(path, arguments, output)?,
         (None, Some(email)) if arguments.resend => {
             let invitee = Invitee { email: email.clone(), ..Invitee::default() };
-            vec![Row { number: 1, invitee, problem: None }]
+            Groups::from([(Vec::new(), vec![Row { number: 1, invitee, problem: None }])])
         }
         (None, None) if arguments.resend => {
             return Err(Failure::usage("--resend needs --email ADDRESS or --from FILE"));
         }
         (None, _) => return invite_one(arguments, output),
     };
-    let mut lines = Vec::with_capacity(rows.len());
+    let mut lines = Vec::<Line>::new();
     let sent = block_on(async {
         let client = arguments.caller.connect().await?;
-        send(&client, arguments, rows, &mut lines).await?;
-        let waits =
-            |line: &&Line| line.result.invitation.as_ref().is_some_and(|it| it.awaits_approval);
-        let waiting: Vec<&str> =
-            lines.iter().filter(waits).map(|line| line.invitee.email.as_str()).collect();
-        let roles = (!arguments.resend).then_some(&arguments.roles[..]);
-        sign_grants(&client, &arguments.program, roles, &waiting).await.map(drop)
+        let program = program_or_own(&client, arguments.program.as_deref()).await?;
+        for (roles, rows) in groups {
+            let first = lines.len();
+            send(&client, arguments, &program, &roles, rows, &mut lines).await?;
+            let waits =
+                |line: &&Line| line.result.invitation.as_ref().is_some_and(|it| it.awaits_approval);
+            let waiting: Vec<&str> = lines[first..]
+                .iter()
+                .filter(waits)
+                .map(|line| line.invitee.email.as_str())
+                .collect();
+            sign_grants(&client, &program, (!arguments.resend).then_some(&roles[..]), &waiting)
+                .await?;
+        }
+        Ok(())
     });
     lines.sort_by_key(|line| line.row);
     match sent {
@@ -132,13 +146,13 @@ fn invite_one(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failur
         return Err(Failure::usage("--email needs --name"));
     }
     let person = arguments.name.clone().zip(arguments.email.clone());
-    let request = InviteRequest {
-        roles: arguments.roles.clone(),
-        program: arguments.program.clone(),
-        person: person.map(|(name, email)| PersonRequest { name, email }),
-    };
     let (answer, signed) = block_on(async {
         let client = arguments.caller.connect().await?;
+        let request = InviteRequest {
+            roles: arguments.roles.clone(),
+            program: program_or_own(&client, arguments.program.as_deref()).await?,
+            person: person.map(|(name, email)| PersonRequest { name, email }),
+        };
         Ok(attestry_sdk::members::invite(&client, &request).await?)
     })?;
     if answer.link.is_empty() {
@@ -165,25 +179,44 @@ fn invite_one(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failur
     Ok(ExitCode::SUCCESS)
 }
 
-fn read(path: &Path, sheet: Option<&str>) -> Result<Vec<Row>, Failure> {
+fn read(path: &Path, arguments: &Arguments, output: &Output) -> Result<Groups, Failure> {
     let unusable = |cause: String| Failure::usage(format!("{}: {cause}", path.display()));
     let mut bytes = Vec::new();
     File::open(path)
         .and_then(|file| file.take(ROSTER_BYTES_MAX as u64 + 1).read_to_end(&mut bytes))
         .map_err(|error| unusable(error.to_string()))?;
     let policies = Policies::load_trusted(crate::assets::policies()).map_err(Failure::usage)?;
-    match roster::read(policies.reading_rules().map_err(Failure::usage)?, &bytes, sheet) {
-        Ok(roster) => Ok(roster.rows),
-        Err(error @ RosterError::ChooseSheet(_)) => {
-            Err(unusable(format!("{error} (--sheet NAME)")))
-        }
-        Err(error) => Err(unusable(error.to_string())),
+    let rules = policies.reading_rules().map_err(Failure::usage)?;
+    let reads_roles = arguments.roles.is_empty() && !arguments.resend;
+    let roster = roster::read_with_roles(rules, &bytes, arguments.sheet.as_deref(), reads_roles);
+    let roster = roster.map_err(|error| match error {
+        RosterError::ChooseSheet(_) => unusable(format!("{error} (--sheet NAME)")),
+        _ => unusable(error.to_string()),
+    })?;
+    let default = if reads_roles { vec!["contractor".to_owned()] } else { arguments.roles.clone() };
+    if roster.role_column == RoleColumn::Ignored && !arguments.resend {
+        let cause =
+            if reads_roles { "too few of its cells name a role" } else { "--role is given" };
+        output.caution(format_args!(
+            "the Role column is ignored because {cause}; everyone gets: {}",
+            default.join(", ")
+        ));
     }
+    let mut groups = Groups::new();
+    for row in roster.rows {
+        let own = roster.roles.get(&row.number);
+        let own =
+            own.map(|roles| roles.as_slice().iter().map(|it| it.as_str().to_owned()).collect());
+        groups.entry(own.unwrap_or_else(|| default.clone())).or_default().push(row);
+    }
+    Ok(groups)
 }
 
 async fn send(
     client: &Client,
     arguments: &Arguments,
+    program: &str,
+    roles: &[String],
     rows: Vec<Row>,
     lines: &mut Vec<Line>,
 ) -> Result<(), Failure> {
@@ -192,10 +225,6 @@ async fn send(
         (false, true) => BatchMode::Preview,
         (false, false) => BatchMode::Invite,
     };
-    let mut roles = arguments.roles.clone();
-    if roles.is_empty() {
-        roles.push("contractor".to_owned());
-    }
     let (usable, skipped): (Vec<Row>, Vec<Row>) =
         rows.into_iter().partition(|row| row.problem.is_none());
     for batch in usable.chunks(BATCH_MAX) {
@@ -203,28 +232,38 @@ async fn send(
             let Invitee { name, email, external_id } = row.invitee.clone();
             BatchPerson { name, email, external_id }
         });
-        let (program, roles) = (arguments.program.clone(), roles.clone());
+        let (program, roles) = (program.to_owned(), roles.to_vec());
         let request = BatchRequest { program, roles, mode, people: people.collect() };
         let answer: BatchAnswer =
             client.send_json(Method::POST, "/api/v1/invitations/batch", &request).await?;
         for (row, result) in batch.iter().zip(answer.results) {
-            lines.push(Line { row: row.number, invitee: row.invitee.clone(), result });
+            lines.push(Line {
+                row: row.number,
+                roles: request.roles.clone(),
+                invitee: row.invitee.clone(),
+                result,
+            });
         }
     }
     lines.extend(skipped.into_iter().filter_map(|Row { number, invitee, problem }| {
         let problem = problem?;
         let status = Outcome::Skipped(problem).as_str().to_owned();
         let result = BatchResult { status, problem: Some(problem.to_string()), invitation: None };
-        Some(Line { row: number, invitee, result })
+        Some(Line { row: number, roles: Vec::new(), invitee, result })
     }));
     Ok(())
 }
 
 fn report(lines: &[Line], output: &Output) {
     let (mut emailed, mut unsent, mut waiting) = (0, 0, 0);
-    for Line { row, invitee, result } in lines {
+    for Line { row, roles, invitee, result } in lines {
         // The file's text must not control the terminal.
         let email = invitee.email.replace(char::is_control, " ");
+        if ["new", "invited"].contains(&result.status.as_str())
+            && roles.iter().any(|it| it != "contractor")
+        {
+            output.line(format_args!("row {row} ({email}): as {}", roles.join(", ")));
+        }
         match (&result.problem, &result.invitation) {
             (Some(problem), _) if email.is_empty() => {
                 output.line(format_args!("row {row}: {problem}"))

@@ -50,6 +50,7 @@ mod rotation;
 mod routes;
 mod scans;
 mod sessions;
+mod setup;
 mod shutdown;
 mod slow_scan;
 mod statements;

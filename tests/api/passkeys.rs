@@ -104,3 +104,38 @@ async fn a_subdomain_that_has_a_passkeys_secret_gets_no_key() {
             .status(200);
     }
 }
+
+#[tokio::test]
+async fn one_passkey_opens_several_programs_and_each_key_ends_alone() {
+    let server = Server::start().await;
+    let origin = server.url.replace("127.0.0.1", "localhost");
+    let first = server.person_in("pilot", &["contractor"], "ada@example.org").await;
+    let second = server.person_in("main", &["reviewer"], "ada@example.org").await;
+    let (passkey, intruder) = (Passkey::new(), server.contractor().await);
+    let forged = Passkey { secret: passkey.secret.clone(), ..Passkey::new() };
+    let sign_in = async |passkey: &Passkey| {
+        look_up(&server, passkey, passkey.assertion(&challenge(&server).await, &origin, VERIFIED))
+            .await
+    };
+    let released = async || {
+        let found = sign_in(&passkey).await.status(200).json();
+        let all = [&found["wrapped_key"]].into_iter().chain(found["others"].as_array().unwrap());
+        Value::from_iter(all.map(|it| it["ciphertext"].clone()))
+    };
+    let store = async |member, mut slot: Value, ciphertext: &str| {
+        slot["ciphertext"] = ciphertext.into();
+        server.post("/api/v1/wrapped-keys").json(&slot).by(member).send().await
+    };
+    let slot_of =
+        |it: &Passkey| json!({ "passkey_secret": it.secret, "passkey_public_key": it.jwk() });
+    store(&first, slot_of(&passkey), "YQ==").await.status(201);
+    store(&intruder, slot_of(&forged), "eA==").await.status(400);
+    store(&second, sign_in(&passkey).await.json()["free_slot"].clone(), "Yg==").await.status(201);
+    assert_eq!(released().await, json!(["YQ==", "Yg=="]));
+
+    server.revoke(&server.admin, &first, "left-program").await.status(201);
+    assert_eq!(released().await, json!(["Yg=="]));
+    store(&intruder, slot_of(&forged), "eA==").await.status(400);
+    sign_in(&forged).await.status(401);
+    look_up(&server, &passkey, Value::Null).await.status(401);
+}

@@ -106,3 +106,23 @@ fn without_a_mail_server_the_links_are_printed() {
     invite(&["--role", "legal", "--email", "a@example.org"]).exits(USAGE).says("--name");
     scene.run("me", &["invite", "--from", &file]).exits(REFUSED);
 }
+
+#[test]
+fn a_list_gives_its_roles_in_the_administrators_own_program() {
+    let scene = Scene::new();
+    scene.open("pilot", "reviewed");
+    scene.join("pilot", "admin", "eve");
+    let list = "Name;Email;Role\nRosa;rosa@example.org;Reviewer\nCara;cara@example.org;\n";
+    std::fs::write(scene.path("list.csv"), list).unwrap();
+    let invite = |more: &[&str]| {
+        let answer =
+            scene.run("eve", &[&["invite", "--from", &scene.at("list.csv")], more].concat());
+        answer.exits(DONE).json()["rows"].clone()
+    };
+    assert_eq!(invite(&["--dry-run", "--role", "auditor"])[0]["roles"], json!(["auditor"]));
+    let rows = invite(&[]);
+    assert_eq!(rows[1]["roles"], json!(["contractor"]));
+    scene.enroll("rosa", rows[0]["invitation"]["link"].as_str().unwrap());
+    let members = scene.run("eve", &["program", "members", "pilot"]).exits(DONE).json();
+    assert!(members.to_string().contains(r#"["reviewer"]"#), "{members}");
+}

@@ -107,3 +107,15 @@ pub async fn sign_own(
     }
     Ok(signed)
 }
+
+/// The chosen program, or else the caller's own. `operations` collects no work, so its members get `main`.
+#[doc(hidden)]
+pub async fn program_or_own(client: &Client, chosen: Option<&str>) -> Result<String, Failure> {
+    if let Some(program) = chosen {
+        return Ok(program.to_owned());
+    }
+    Ok(match &client.programs().await?[..] {
+        [own] if own.name != "operations" => own.name.clone(),
+        _ => "main".to_owned(),
+    })
+}

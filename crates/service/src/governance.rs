@@ -7,7 +7,7 @@ use attestry_proof::{
     key::Thumbprint,
     payload::{
         fields::KeyId,
-        governance::{APPROVALS, AdminEvent, ApprovedAct, staff_digest},
+        governance::{APPROVALS, AdminEvent, ApprovedAct, is_staff, staff_digest},
     },
     size::LeafIndex,
 };
@@ -76,6 +76,64 @@ impl Service {
             let pending = self.notifications.ask_officers(by, program, act, subject, None).await?;
             self.view(pending).await
         })
+    }
+
+    /// Requests dual control for a program that has no staff yet. No one can sign that request; it stands for the
+    /// choice until [`Self::renew_dual_control`] replaces it.
+    pub(crate) async fn plan_dual_control(
+        &self,
+        admin: &KeyRecord,
+        program: &str,
+    ) -> Result<(), ServiceError> {
+        let (by, subject) =
+            (Requester::Member(admin.key.thumbprint()), staff_digest([]).to_string());
+        self.identity
+            .request_approval(by, program, ApprovedAct::DualControl, subject, None)
+            .await
+            .map(drop)
+    }
+
+    /// Whether a program has an open request for dual control, signable or not.
+    pub fn awaits_dual_control<'a>(
+        &'a self,
+        program: &'a str,
+    ) -> BoxFuture<'a, Result<bool, ServiceError>> {
+        Box::pin(async move { Ok(self.dual_control_request(program).await?.is_some()) })
+    }
+
+    async fn dual_control_request(
+        &self,
+        program: &str,
+    ) -> Result<Option<ApprovalRequest>, ServiceError> {
+        let Some(store) = self.kernel.ledger.governance() else { return Ok(None) };
+        let requests = store.requests(program, self.kernel.now()).await?;
+        Ok(requests.into_iter().find(|it| it.act == ApprovedAct::DualControl))
+    }
+
+    /// After an enrollment, asks the officers to sign an open request for dual control for the present staff. It waits
+    /// for staff who are still invited, because turning dual control on would end their invitations. A failure is only
+    /// logged: the key is enrolled, and an administrator can ask again.
+    pub fn renew_dual_control<'a>(&'a self, enrolled: &'a KeyRecord) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            if is_staff(enrolled.roles.as_slice())
+                && let Err(error) = self.ask_present_officers(&enrolled.program).await
+            {
+                tracing::info!(%error, program = enrolled.program, "dual control cannot be requested yet");
+            }
+        })
+    }
+
+    async fn ask_present_officers(&self, program: &str) -> Result<(), ServiceError> {
+        let request = self.dual_control_request(program).await?;
+        let Some(by) = request.and_then(|it| it.requested_by) else { return Ok(()) };
+        let (invited, now) =
+            (self.identity.directory()?.unused_invitations(program).await?, self.kernel.now());
+        if invited.iter().any(|it| it.is_open(now) && is_staff(it.invitation.roles.as_slice())) {
+            return Ok(());
+        }
+        let subject = staff_digest(self.staff_for_dual_control(program).await?).to_string();
+        let (by, act) = (Requester::Member(by), ApprovedAct::DualControl);
+        self.notifications.ask_officers(by, program, act, subject, None).await.map(drop)
     }
 
     /// The requests of the officer's program that await signatures, or that could not be carried out yet.

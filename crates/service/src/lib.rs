@@ -68,6 +68,8 @@ pub mod recovery;
 pub mod registration;
 mod rejection;
 pub mod releases;
+#[doc(hidden)]
+pub mod setup;
 mod startup;
 pub mod transparency;
 #[doc(hidden)]

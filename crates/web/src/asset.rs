@@ -97,15 +97,9 @@ fn selecting() -> String {
     format!("const LITTER = {litter};\n{}", include_str!("intake/submit/select.js"))
 }
 
-/// The script of the verification page. With every language, it would be too large.
-fn verifying(language: &str) -> String {
-    verifier::script_in(language) + include_str!("assets/verify.js")
-}
-
 /// What lists files beside a page, which stays awake meanwhile.
 fn listing() -> String {
-    let parts = [include_str!("intake/submit/sha256.js"), include_str!("intake/submit/listing.js")];
-    verifier::list_library() + &parts.concat()
+    verifier::list_library() + include_str!("intake/submit/listing.js")
 }
 
 /// A file that pages refer to.
@@ -136,8 +130,10 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
                 include_str!("assets/print.css"),
             ]),
         ),
+        Asset::new("workspace.css", style, include_str!("assets/workspace.css").into()),
         Asset::new("proof.css", style, include_str!("assets/proof.css").into()),
         Asset::new("demo.css", style, include_str!("assets/demo.css").into()),
+        Asset::new("releases.css", style, include_str!("releases/releases.css").into()),
         Asset::new("office.css", style, include_str!("assets/office.css").into()),
         Asset::new("admin.css", style, include_str!("assets/admin.css").into()),
         #[cfg(debug_assertions)]
@@ -159,8 +155,9 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
             concat!(include_str!("assets/times.js"), include_str!("assets/withdrawals.js")).into(),
         ),
         Asset::new("notice.js", script, QUESTIONS.to_owned() + include_str!("assets/notice.js")),
-        Asset::new("verify.js", script, verifying("en")),
-        Asset::new("verify-de.js", script, verifying("de")),
+        Asset::new("verify.js", script, verifier::code() + include_str!("assets/verify.js")),
+        Asset::new("verify-en.js", script, verifier::tables_in("en")),
+        Asset::new("verify-de.js", script, verifier::tables_in("de")),
         Asset::new("entry.js", script, verifier::library() + include_str!("assets/entry.js")),
         Asset::new("sign.js", script, signing()),
         Asset::new("submit.css", style, include_str!("intake/submit/submit.css").into()),
@@ -193,6 +190,8 @@ fn key_modules(kind: &'static str) -> Vec<Asset> {
         ("unlock.js", include_str!("assets/unlock.js")),
         ("sign-in.js", include_str!("assets/sign-in.js")),
         ("enroll.js", include_str!("assets/enroll.js")),
+        ("first-run.js", include_str!("assets/first-run.js")),
+        ("programs.js", include_str!("assets/programs.js")),
         ("account.js", include_str!("assets/account.js")),
         ("approvals.js", include_str!("assets/approvals.js")),
     ];

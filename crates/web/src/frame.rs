@@ -19,6 +19,7 @@ use super::{
     asset,
     clearance::flags,
     fault::{self, Explanation},
+    navigation::Context,
     packed,
     words::{Language, Marked, Time},
 };
@@ -65,6 +66,7 @@ pub struct Frame {
     is_https: bool,
     is_packed: bool,
     unhandled_notices: u32,
+    pub(crate) context: Context,
 }
 
 /// Somebody who is signed in.
@@ -104,9 +106,13 @@ impl Frame {
             Some(member) => app.service.unhandled_notices(&member.caller.key).await.unwrap_or(0),
             None => 0,
         };
+        let (language, reader) =
+            (Language::of(&parts.headers), member.as_ref().map(|it| &*it.caller.key));
+        let context = Box::pin(Context::load(app, language, parts.uri.path(), reader)).await;
         Self {
+            context,
             unhandled_notices,
-            language: Language::of(&parts.headers),
+            language,
             path: parts.uri.path().to_owned(),
             place: parts.uri.path_and_query().map_or("/", |it| it.as_str()).to_owned(),
             member,
@@ -205,7 +211,7 @@ impl Frame {
     /// A message.
     #[must_use]
     pub fn say(&self, id: impl AsRef<str>) -> String {
-        self.language.say(id.as_ref())
+        self.language.say(self.context.truthful(id.as_ref()))
     }
 
     /// A message with one blank.
@@ -217,7 +223,7 @@ impl Frame {
     /// What a word of the service is called: the message `group-word`.
     #[must_use]
     pub fn word(&self, group: &str, word: impl Display) -> String {
-        self.language.say(&format!("{group}-{word}"))
+        self.say(format!("{group}-{word}"))
     }
 
     /// The title of a clause text; its identifier if only the policy knows it.

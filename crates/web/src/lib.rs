@@ -19,6 +19,7 @@ mod intake;
 mod layout;
 mod legal;
 mod loopback;
+mod navigation;
 mod packed;
 mod prefix;
 mod registration;
@@ -175,6 +176,8 @@ fn pages() -> Router<AppState> {
             get(legal::withdraw::form).post(legal::withdraw::draft),
         )
         .merge(releases::routes())
+        .route("/programs", get(identity::programs::show))
+        .merge(identity::first_run::routes())
         .merge(identity::account::routes())
         .merge(identity::admin::routes());
     #[cfg(debug_assertions)]

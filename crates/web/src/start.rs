@@ -32,6 +32,9 @@ struct StartPage<'a> {
 
 /// `GET /`.
 pub(super) async fn start(State(app): App, _: ReadsLog, f: Frame) -> Response {
+    if let Some(home) = f.home() {
+        return Redirect::to(home).into_response();
+    }
     f.show(&StartPage { f: &f, size: app.service.log().head().size.0 })
 }
 

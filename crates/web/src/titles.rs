@@ -11,7 +11,7 @@ use uuid::Uuid;
 
 use crate::frame::Frame;
 
-/// Most submissions that one page looks up; further ones show their IDs.
+/// Most submissions that one page looks up; further ones show the start of their IDs.
 const LOOKED_UP_MAX: usize = 200;
 
 /// The names of some submissions: the title if the reader may see it, or else the date and the start of the ID.
@@ -40,7 +40,7 @@ impl SubmissionNames {
     }
 
     pub fn of(&self, id: Uuid) -> String {
-        self.0.get(&id).cloned().unwrap_or_else(|| id.to_string())
+        self.0.get(&id).cloned().unwrap_or_else(|| short_id(id))
     }
 }
 

@@ -23,6 +23,8 @@ macro_rules! catalogue {
             include_str!(concat!("words/", $language, "/flags.ftl")),
             include_str!(concat!("words/", $language, "/releases.ftl")),
             include_str!(concat!("words/", $language, "/admin.ftl")),
+            include_str!(concat!("words/", $language, "/setup.ftl")),
+            include_str!(concat!("words/", $language, "/navigation.ftl")),
             include_str!(concat!("words/", $language, "/demo.ftl")),
         )
     };
@@ -266,6 +268,13 @@ impl Marked {
             last.push('.');
         }
         Self(parts)
+    }
+
+    /// The UUID that the text begins with, and the rest.
+    pub(crate) fn leading_id(&self) -> Option<(uuid::Uuid, String)> {
+        let text = self.0.concat();
+        let (id, rest) = text.trim_start_matches("urn:uuid:").split_at_checked(36)?;
+        Some((id.parse().ok()?, rest.to_owned()))
     }
 
     /// A value in the summary of a statement. Summaries are in English.

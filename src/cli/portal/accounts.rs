@@ -25,9 +25,9 @@ pub enum Command {
 /// The program, and who asks.
 #[derive(clap::Args)]
 pub struct Program {
-    /// Program of the service account.
-    #[arg(long, default_value = "main", value_parser = name)]
-    program: String,
+    /// Program of the service account. Default: your own, or main for an administrator of operations.
+    #[arg(long, value_parser = name)]
+    program: Option<String>,
     #[command(flatten)]
     caller: Caller,
 }
@@ -69,8 +69,12 @@ fn name(text: &str) -> Result<String, &'static str> {
 }
 
 impl Program {
-    fn path(&self) -> String {
-        format!("/api/v1/programs/{}/service-accounts", self.program)
+    /// A client, and the path of the program's service accounts.
+    async fn connect(&self) -> Result<(attestry_client::Client, String), Failure> {
+        let client = self.caller.connect().await?;
+        let program =
+            attestry_sdk::members::program_or_own(&client, self.program.as_deref()).await?;
+        Ok((client, format!("/api/v1/programs/{program}/service-accounts")))
     }
 }
 
@@ -79,7 +83,8 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Create(arguments) => create(arguments, output)?,
         Command::List(within) => {
             let accounts: Vec<ServiceAccountInfo> = block_on(async {
-                within.caller.connect().await?.get_signed(&within.path()).await
+                let (client, path) = within.connect().await?;
+                client.get_signed(&path).await
             })?;
             if accounts.is_empty() {
                 output.line("the program has no service accounts");
@@ -91,9 +96,9 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
             output.json(&serde_json::json!({ "service_accounts": accounts }));
         }
         Command::Revoke(Named { name, within }) => {
-            let path = format!("{}/{name}", within.path());
             block_on(async {
-                within.caller.connect().await?.send_signed(Method::DELETE, &path).await
+                let (client, path) = within.connect().await?;
+                client.send_signed(Method::DELETE, &format!("{path}/{name}")).await
             })?;
             output.good(format_args!("revoked the service account {name}"));
             output.json(&serde_json::json!({ "revoked": name }));
@@ -106,9 +111,10 @@ fn create(arguments: &CreateArguments, output: &Output) -> Result<(), Failure> {
     let CreateArguments { account: Named { name, within }, scopes, webhook, token_file } =
         arguments;
     let request = ServiceAccountRequest { scopes: scopes.clone(), webhook_url: webhook.clone() };
-    let path = format!("{}/{name}", within.path());
+
     let mut account: ServiceAccountInfo = block_on(async {
-        within.caller.connect().await?.send_json(Method::PUT, &path, &request).await
+        let (client, path) = within.connect().await?;
+        client.send_json(Method::PUT, &format!("{path}/{name}"), &request).await
     })?;
     output.good(format_args!("service account {name} may: {}", account.scopes.join(", ")));
     if let Some(file) = token_file {

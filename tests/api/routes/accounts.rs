@@ -11,6 +11,7 @@ use crate::api::{
 pub fn has(path: &str) -> bool {
     let starts = [
         "enrollments",
+        "setup",
         "recoveries",
         "wrapped-key",
         "account-links",
@@ -29,6 +30,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
     let (body, by) = match path {
         "/api/v1/enrollments" => (new_key(&world.invitation("pilot").await.0), Some(&new)),
         "/api/v1/recoveries" | "/api/v1/sessions/current/key" => (new_key("unknown"), Some(&new)),
+        "/api/v1/setup" => {
+            (crate::api::setup::answers(&world.invitation("pilot").await.0, &new), Some(&new))
+        }
         "/api/v1/wrapped-key-lookups" => (json!({ "code": "unknown" }), None),
         "/api/v1/account-links" => (json!({ "email": "ann@example.org" }), None),
         "/api/v1/passkey-challenges" => (json!({}), None),

@@ -62,6 +62,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         ),
         route if programs::has(route) => programs::form(route, caller.name, by_session.as_ref()),
         "POST /language" => "language=de&back=/log".to_owned(),
+        "POST /setup" | "POST /setup/mail" => {
+            format!("people=[]&email=ann@example.org&code={}", world.invitation("pilot").await.0)
+        }
         "POST /replace" => "code=unknown".to_owned(),
         "POST /enroll" if target == "unknown" => "code=unknown".to_owned(),
         "POST /enroll" => format!("code={}", world.invitation("pilot").await.0),

@@ -34,6 +34,7 @@ pub async fn key(
 /// The path with everything that there is.
 pub async fn path(world: &World, path: &str, target: &str, about: Option<Member>) -> String {
     match path {
+        "/removals/{case}/{version}" => format!("/removals/{}/1.0", world.matter("pilot").case),
         "/removals/{case}" => format!("/removals/{}", world.matter(target).case),
         "/program/invitations/{id}" => {
             format!("/program/invitations/{}", world.invitation(target).await.1)
@@ -65,6 +66,8 @@ pub fn form(route: &str, caller: &str, browser: Option<&Browser>) -> String {
         "POST /agreement" => format!("shown={}", Hash::of(AGREEMENT.as_bytes())),
         "POST /program/new" => format!("name=page-{caller}&clearance=standard&risk=low"),
         "POST /program/retention" => "days=36500".to_owned(),
+        "POST /program/title" => "title=Pilot".to_owned(),
+        "POST /program/join" => "program=pilot".to_owned(),
         "POST /program/originals" => "allowed=true".to_owned(),
         "POST /program/agreement" => format!("text={}", AGREEMENT.replace(' ', "+")),
         "POST /program/release" => format!("version=page-{caller}&purpose=evaluation"),

@@ -14,8 +14,8 @@ use crate::cli::{
     takedown::{office, reaches, until},
 };
 
-const COMPANY: &str = "Quillfeather";
-const GROUND: &str = "Personal data: erasure under the GDPR";
+pub(super) const COMPANY: &str = "Quillfeather";
+pub(super) const GROUND: &str = "Personal data: erasure under the GDPR";
 /// Writes a workbook with one cell.
 const WORKBOOK: &str = r#"
 import sys, zipfile
@@ -48,7 +48,7 @@ fn submission(scene: &Scene) -> String {
 }
 
 /// Files a notice, and returns the case link and the case ID once it is acknowledged.
-fn notice(site: &Site) -> (String, String) {
+pub(super) fn notice(site: &Site) -> (String, String) {
     let browser = &site.browser;
     site.go("/notices/new/gdpr-erasure");
     let answers = json!({
@@ -75,7 +75,7 @@ fn notice(site: &Site) -> (String, String) {
 }
 
 /// Searches on the page of the case, and selects the submission.
-fn find(site: &Site, case: &str, id: &str) {
+pub(super) fn find(site: &Site, case: &str, id: &str) {
     until("a result", || {
         site.go(&format!("/cases/{case}"));
         site.shows(GROUND);

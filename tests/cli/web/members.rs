@@ -113,7 +113,7 @@ fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     browser.choose("#key-file", &backup);
     site.enter_passphrase(PASSPHRASE);
     site.shows("Your submission");
-    site.proves(".timeline a[href^='/log/']");
+    site.proves(".timeline > li > p a[href^='/log/']");
 
     // A session that is over elsewhere is over here.
     site.end_session();

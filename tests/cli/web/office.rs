@@ -222,7 +222,7 @@ fn pages_of_officers_are_for_nobody_else() {
     site.browser.write("#words", HOSTILE);
     site.browser.click("main form button");
     site.browser.wait("return document.getElementById('found') !== null");
-    site.press(".top a[href='/holds']", "Legal holds");
+    site.press("a[href='/holds']", "Legal holds");
     site.browser.back();
     site.shows("Search");
     assert_eq!(site.browser.text("return document.getElementById('words').value"), HOSTILE);
@@ -316,7 +316,7 @@ fn a_hold_can_be_on_the_work_of_somebody_who_left() {
     // Whoever is in no office finds the holds that name them, too.
     change_to(&site, &scene, "rosa", "/review");
     site.shows("Review queue");
-    site.press(".top a[href='/holds']", "Legal holds");
+    site.press("a[href='/holds']", "Legal holds");
     assert!(site.words().contains("You are not a custodian of any legal hold"), "{}", site.words());
 }
 

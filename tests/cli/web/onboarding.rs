@@ -73,8 +73,7 @@ fn accept_and_next_takes_one_confirmation_for_each_submission() {
         assert_eq!(site.path(), format!("/review/{id}"));
         super::view::shows_text(&site, "Please write the memo.");
         site.keys("#accept [value=accept-next]", ENTER);
-        site.browser.wait("return document.getElementById('sign')?.disabled === false");
-        site.keys("#sign", ENTER);
+        site.browser.wait(&format!("return location.pathname !== '/review/{id}'"));
         site.shows(next);
         assert!(site.words().contains("Your review was signed"), "{}", site.words());
         let custody = scene.run("rosa", &["custody", id, "--purpose", "review"]).exits(DONE).json();

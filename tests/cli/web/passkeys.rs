@@ -55,7 +55,7 @@ impl Site {
 
     /// Clears cookies and storage, as on another device, and opens the sign-in page.
     pub fn on_another_device(&self) {
-        self.go("/");
+        self.go("/log");
         self.browser.devtools("Network.clearBrowserCookies", json!({}));
         let everything = json!({ "origin": self.url, "storageTypes": "all" });
         self.browser.devtools("Storage.clearDataForOrigin", everything);
@@ -117,7 +117,7 @@ fn on_localhost(url: &str) -> String {
 }
 
 /// The link with this path in the next e-mail to this member that has one.
-fn link_for(post: &mut MailServer, member: &str, path: &str) -> String {
+pub(super) fn link_for(post: &mut MailServer, member: &str, path: &str) -> String {
     loop {
         let message = post.message();
         let mut words = message["body"].as_str().unwrap().split_whitespace();
@@ -129,7 +129,7 @@ fn link_for(post: &mut MailServer, member: &str, path: &str) -> String {
     }
 }
 
-fn ask_for_link(site: &Site, member: &str) {
+pub(super) fn ask_for_link(site: &Site, member: &str) {
     site.on_another_device();
     site.keys("#email", &format!("{member}@example.org{ENTER}"));
     site.reports("email-sent", "we have sent a link");

@@ -110,6 +110,19 @@ impl Courier {
         Ok(Self { settings, tls, hello, connection: None })
     }
 
+    /// A courier for the same server, with a connection of its own.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn another(&self) -> Self {
+        let Self { settings, tls, hello, .. } = self;
+        Self {
+            settings: settings.clone(),
+            tls: tls.clone(),
+            hello: hello.clone(),
+            connection: None,
+        }
+    }
+
     /// Hands over one message, over the open connection if it is still good.
     pub async fn deliver(&mut self, outgoing: &Outgoing) -> Delivery {
         let message = match self.message(outgoing) {

@@ -28,6 +28,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(identity::invitations::routes())
         .merge(identity::key_changes::routes())
         .merge(identity::new_keys::routes())
+        .merge(identity::setup::routes())
         .merge(identity::wrapped_keys::routes())
         .merge(identity::programs::routes())
         .merge(identity::sessions::routes())

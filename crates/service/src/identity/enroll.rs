@@ -274,7 +274,7 @@ impl IdentityService {
     }
 
     /// Whether it is for a new log's first administrator, and not a recovery.
-    async fn is_bootstrap(&self, invitation: &Invitation) -> Result<bool, ServiceError> {
+    pub(crate) async fn is_bootstrap(&self, invitation: &Invitation) -> Result<bool, ServiceError> {
         Ok(invitation.opens_the_log() && self.recorded_route(invitation).await?.is_none())
     }
 
@@ -296,6 +296,16 @@ impl IdentityService {
         &self,
         code: &str,
         key: PublicKey,
+    ) -> Result<(KeyRecord, Logged), ServiceError> {
+        self.enroll_as(code, key, None).await
+    }
+
+    /// As [`Self::enroll`]. `holder` is for the first administrator, whose invitation names no one.
+    pub(crate) async fn enroll_as(
+        &self,
+        code: &str,
+        key: PublicKey,
+        holder: Option<Uuid>,
     ) -> Result<(KeyRecord, Logged), ServiceError> {
         let (invitation, mut preconditions) = self.invitation(code).await?;
         let (now, code_digest) = (self.kernel.clock.now(), invitation.code_digest);
@@ -333,7 +343,7 @@ impl IdentityService {
                         key: Box::new(key),
                         roles: invitation.roles,
                         program: invitation.program,
-                        person: invitation.person,
+                        person: invitation.person.or(holder),
                         replaces: None,
                     },
                     Effect::UseInvitation { code_digest, by: thumbprint },

@@ -81,6 +81,11 @@ pub enum RowProblem {
     /// It is hidden in the spreadsheet.
     #[error("the row is hidden or filtered out; show it or delete it")]
     Hidden,
+    /// Its role is unknown, or another row gives the person a different one.
+    #[error(
+        "give each person one row, with roles from: contractor, reviewer, legal, consumer, admin, auditor"
+    )]
+    BadRole,
     /// There is nothing to resend.
     #[error("this address has no invitation to resend")]
     NotInvited,

@@ -9,6 +9,8 @@ mod facade;
 pub(crate) mod fingerprint;
 #[doc(hidden)]
 pub mod invitee;
+#[doc(hidden)]
+pub mod labels;
 pub(crate) mod mailbox;
 pub mod members;
 mod originals;
@@ -31,6 +33,10 @@ pub mod sessions;
 pub mod sign_in;
 mod succession;
 pub mod tickets;
+#[doc(hidden)]
+pub mod unlocking;
+#[doc(hidden)]
+pub mod workload;
 #[doc(hidden)]
 pub mod wrapped_keys;
 

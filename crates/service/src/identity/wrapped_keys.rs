@@ -18,11 +18,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::{
-    IdentityService,
-    fingerprint::ADDRESS_BOOK,
-    passkeys::{Assertion, PasskeyPublicKey, RelyingParty},
-};
+use super::{IdentityService, fingerprint::ADDRESS_BOOK, passkeys::PasskeyPublicKey};
 use crate::{
     Service, ServiceError,
     kernel::authorize::{Action, Thing},
@@ -77,7 +73,7 @@ pub struct WrappedKey {
     pub ciphertext: String,
     /// Unix seconds.
     pub created_at: i64,
-    public_keys: Vec<PasskeyPublicKey>,
+    pub(super) public_keys: Vec<PasskeyPublicKey>,
 }
 
 impl WrappedKey {
@@ -107,10 +103,6 @@ delegate! {
     async fn wrapped_keys(&'a self, caller: &'a KeyRecord) -> Result<Vec<WrappedKey>, ServiceError>;
     #[doc(hidden)]
     async fn remove_wrapped_key(&'a self, caller: &'a KeyRecord, id: Hash) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn wrapped_key_for_passkey(&'a self, secret: Hash, assertion: Option<(&'a RelyingParty, &'a Assertion)>) -> Result<(WrappedKey, bool), ServiceError>;
-    #[doc(hidden)]
-    async fn wrapped_key_for_link(&'a self, code: &'a str) -> Result<WrappedKey, ServiceError>;
     #[doc(hidden)]
     async fn address_of(&'a self, person: Option<Uuid>) -> Result<Option<String>, ServiceError>;
 }
@@ -143,7 +135,7 @@ impl IdentityService {
     }
 
     /// Refuses a key that is already enrolled, and stores its wrapped copy unless the holder keeps a key file.
-    pub(super) async fn store_for_new_key(
+    pub(crate) async fn store_for_new_key(
         &self,
         key: PublicKey,
         person: Option<Uuid>,
@@ -196,9 +188,13 @@ impl IdentityService {
         let stored = Stored::new(ciphertext.clone(), public_keys.clone());
         let sealed = self.seal_profile(person.unwrap_or(ADDRESS_BOOK), &stored).await?;
         let record = WrappedKeyRecord { id, thumbprint, person, is_passkey, sealed, created_at };
-        if !self.accounts()?.put_wrapped_key(&record, WRAPPED_KEYS_MAX).await? {
+        let is_closed = match wrapped.passkey_secret {
+            Some(secret) => self.has_only_slots(secret).await?,
+            None => false,
+        };
+        if is_closed || !self.accounts()?.put_wrapped_key(&record, WRAPPED_KEYS_MAX).await? {
             return Err(malformed(format!(
-                "a key can have at most {WRAPPED_KEYS_MAX} sign-in methods, and a passkey serves \
+                "a key can have at most {WRAPPED_KEYS_MAX} sign-in methods, and a passkey secret serves \
                  one key; remove a method or create another passkey"
             )));
         }
@@ -223,42 +219,7 @@ impl IdentityService {
         }
     }
 
-    /// The key that a passkey wraps, and whether it still waits for approval to replace a lost one.
-    async fn wrapped_key_for_passkey(
-        &self,
-        secret: Hash,
-        assertion: Option<(&RelyingParty, &Assertion)>,
-    ) -> Result<(WrappedKey, bool), ServiceError> {
-        let unknown =
-            || ServiceError::NotFound { what: "active key", id: "for this passkey".to_owned() };
-        let record = self.accounts()?.wrapped_key(passkey_id(secret)).await?.ok_or_else(unknown)?;
-        // Requests are read first, because a request is deleted only after its key is enrolled.
-        let requests = self.accounts()?.recoveries(self.kernel.now()).await?;
-        let is_enrolled = self.kernel.ledger.key(record.thumbprint).await?.is_some();
-        if !is_enrolled
-            && requests.iter().all(|it| it.replacement.thumbprint() != record.thumbprint)
-        {
-            return Err(unknown());
-        }
-        let mut wrapped = self.open_wrapped(&record).await?;
-        match assertion {
-            None if wrapped.is_verified() => {
-                let reason = "this passkey must sign a challenge from /api/v1/passkey-challenges; reload the page";
-                return Err(ServiceError::Unauthenticated { reason: reason.to_owned() });
-            }
-            None => {}
-            Some((party, assertion)) => {
-                let learned = self.verify_assertion(party, assertion, &wrapped.public_keys).await?;
-                if !learned.is_empty() {
-                    wrapped.public_keys = learned;
-                    self.store_again(record, &wrapped).await?;
-                }
-            }
-        }
-        Ok((wrapped, !is_enrolled))
-    }
-
-    async fn store_again(
+    pub(super) async fn store_again(
         &self,
         record: WrappedKeyRecord,
         wrapped: &WrappedKey,
@@ -269,19 +230,6 @@ impl IdentityService {
             .put_wrapped_key(&WrappedKeyRecord { sealed, ..record }, WRAPPED_KEYS_MAX)
             .await?;
         Ok(())
-    }
-
-    /// Spends a link that was sent by e-mail, and returns the key that its holder's passphrase wraps.
-    async fn wrapped_key_for_link(&self, code: &str) -> Result<WrappedKey, ServiceError> {
-        let link = self.account_link(code).await?;
-        let record = self.accounts()?.wrapped_key(passphrase_id(link.thumbprint)).await?;
-        let record = record.filter(|_| link.by_email).ok_or_else(|| ServiceError::NotFound {
-            what: "passphrase",
-            id: "for this link".to_owned(),
-        })?;
-        let wrapped = self.open_wrapped(&record).await?;
-        self.spend_link(&link).await?;
-        Ok(wrapped)
     }
 
     pub(crate) async fn has_passphrase(&self, key: Thumbprint) -> Result<bool, ServiceError> {
@@ -311,7 +259,10 @@ impl IdentityService {
         Ok(!copies.is_empty() && copies.iter().all(|copy| !copy.is_passkey))
     }
 
-    async fn open_wrapped(&self, record: &WrappedKeyRecord) -> Result<WrappedKey, ServiceError> {
+    pub(super) async fn open_wrapped(
+        &self,
+        record: &WrappedKeyRecord,
+    ) -> Result<WrappedKey, ServiceError> {
         let under = record.person.unwrap_or(ADDRESS_BOOK);
         let (ciphertext, public_keys) = match self.open_profile(under, &record.sealed).await? {
             Stored::Ciphertext(ciphertext) => (ciphertext, Vec::new()),
@@ -322,10 +273,10 @@ impl IdentityService {
     }
 }
 
-fn passkey_id(secret: Hash) -> Hash {
+pub(super) fn passkey_id(secret: Hash) -> Hash {
     Hash::of_parts(&[b"attestry/passkey/v1", secret.as_bytes()])
 }
 
-fn passphrase_id(key: Thumbprint) -> Hash {
+pub(super) fn passphrase_id(key: Thumbprint) -> Hash {
     Hash::of_parts(&[b"attestry/passphrase/v1", key.0.as_bytes()])
 }

@@ -1,4 +1,5 @@
-//! Background jobs: one [`Runner`], driven by an injected [`Tick`].
+//! Background jobs: each [`Runner`] is driven by an injected [`Tick`]. The service starts one for its own upkeep, and
+//! the application another for everything else.
 //!
 //! Every job is idempotent and keeps its progress in the ledger, so a run that fails or is cut off is made up for by
 //! the next one.

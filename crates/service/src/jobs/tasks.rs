@@ -200,6 +200,9 @@ impl Task<Service> for Mail {
 
     fn start(&mut self, service: &Service) -> Next {
         service.notifications.has_mail_server.store(self.courier.is_some(), Ordering::Relaxed);
+        let for_tests =
+            self.courier.as_ref().map(|it| tokio::sync::Mutex::new(it.another()).into());
+        service.notifications.test_courier.set(for_tests);
         Next::Tick
     }
 

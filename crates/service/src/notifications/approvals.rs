@@ -102,7 +102,8 @@ impl NotificationsService {
         let mut invited =
             self.identity.new_invitation(roles, program, grant.requested_by, Some(person));
         invited.invitation.expires_at = self.kernel.now() + INVITATION_SECONDS;
-        let message = self.invitation_mail(&invited, person, to).await?;
+        let sender = self.identity.sender(program, grant.requested_by).await?;
+        let message = self.invitation_mail(&invited, &sender, person, to).await?;
         let store = self.identity.governance()?;
         store.set_routes(&[invited.invitation.code_digest], LinkRoute::Mailbox).await?;
         let stored = [(invited.invitation, Some(message))];

@@ -8,19 +8,19 @@ use attestry_proof::{
 };
 use attestry_store::{
     identity::directory::{INVITATION_MAIL, invitation_message},
-    ledger::{Invitation, KeyRecord, Role, Roles},
+    ledger::{Invitation, KeyRecord, Roles},
     notifications::outbox::NewMessage,
 };
-use chrono::DateTime;
 use uuid::Uuid;
 
-use super::{NotificationsService, members::link, outbox::Recipient};
+use super::{NotificationsService, invitation_text::invitation_text, outbox::Recipient};
 use crate::{
     Service, ServiceError,
     identity::{
         directory::{Person, Standing},
         enroll::Invited,
         invitee::{INVITEES_MAX, Invitee, RowProblem, address_key, check},
+        labels::Sender,
     },
     kernel::authorize::{Action, Thing},
 };
@@ -126,7 +126,9 @@ impl NotificationsService {
     pub(super) async fn email_invitation(&self, invited: &Invited) -> Result<bool, ServiceError> {
         let Some(person) = invited.invitation.person else { return Ok(false) };
         let Some(to) = self.recipient(person).await? else { return Ok(false) };
-        let message = self.invitation_mail(invited, person, to).await?;
+        let Invitation { program, inviter, .. } = &invited.invitation;
+        let sender = self.identity.sender(program, *inviter).await?;
+        let message = self.invitation_mail(invited, &sender, person, to).await?;
         self.kernel.ledger.outbox().queue(&[message]).await?;
         Ok(true)
     }
@@ -338,15 +340,16 @@ impl NotificationsService {
         if is_controlled {
             self.require_mailbox(program, true)?;
         }
+        let inviter = Some(caller.key.thumbprint());
+        let sender = self.identity.sender(program, inviter).await?;
         let (mut made, mut stored) = (Vec::new(), Vec::new());
         for (person, roles, invitee) in wanted.iter().copied() {
-            let inviter = Some(caller.key.thumbprint());
             let mut invited =
                 self.identity.new_invitation(roles.clone(), program, inviter, Some(person));
             let mut message = None;
             if self.can_send() && (!is_controlled || self.is_granted(&invited.invitation).await?) {
                 let to = Recipient::person(person, invitee.profile());
-                message = Some(self.invitation_mail(&invited, person, to).await?);
+                message = Some(self.invitation_mail(&invited, &sender, person, to).await?);
             }
             stored.push((invited.invitation.clone(), message));
             if is_controlled {
@@ -367,36 +370,13 @@ impl NotificationsService {
 
     pub(super) async fn invitation_mail(
         &self,
-        Invited { code, invitation }: &Invited,
+        invited: &Invited,
+        sender: &Sender,
         person: Uuid,
         to: Recipient,
     ) -> Result<NewMessage, ServiceError> {
-        let (log, program) = (self.kernel.log.origin(), &invitation.program);
-        let roles: Vec<&str> = invitation.roles.as_slice().iter().copied().map(title_of).collect();
-        let expiry = DateTime::from_timestamp(invitation.expires_at, 0).unwrap_or_default();
-        let body = format!(
-            "You have been invited to the program \"{program}\" on {log} as {}.\n\n\
-             Set up your account:\n\n{}\n\n\
-             The link works once and expires on {} UTC. Do not forward it: anyone who has it can enroll\n\
-             in your name. If you have received several invitations, use the newest one.\n\n\
-             If you did not expect this invitation, ignore this e-mail.\n",
-            roles.join(" and "),
-            link(&format!("/enroll#{code}")),
-            expiry.format("%Y-%m-%d at %H:%M"),
-        );
-        let id = invitation_message(invitation.code_digest);
-        let text = (format!("Your invitation to {log}"), body);
+        let id = invitation_message(invited.invitation.code_digest);
+        let text = invitation_text(self.kernel.log.origin(), sender, invited);
         self.message_with(id, person, INVITATION_MAIL, to, text).await
-    }
-}
-
-const fn title_of(role: Role) -> &'static str {
-    match role {
-        Role::Contractor => "a contractor",
-        Role::Reviewer => "a reviewer",
-        Role::Legal => "a legal officer",
-        Role::Consumer => "a dataset consumer",
-        Role::Admin => "an administrator",
-        Role::Auditor => "an auditor",
     }
 }

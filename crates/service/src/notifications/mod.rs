@@ -3,14 +3,19 @@
 mod accounts;
 mod approvals;
 mod facade;
+mod invitation_text;
 #[doc(hidden)]
 pub mod invitations;
 pub(crate) mod members;
 pub(crate) mod notices;
 pub mod outbox;
+#[doc(hidden)]
+pub mod test_mail;
 pub mod webhooks;
 
 use std::sync::{Arc, atomic::AtomicBool};
+
+use attestry_connectors::mail::Courier;
 
 use crate::{
     identity::IdentityService,
@@ -25,6 +30,8 @@ pub(crate) struct NotificationsService {
     pub(crate) has_mail_server: AtomicBool,
     /// What links in e-mails begin with.
     public_url: Slot<String>,
+    /// Sends test e-mails, one at a time.
+    pub(crate) test_courier: Slot<Arc<tokio::sync::Mutex<Courier>>>,
 }
 
 impl NotificationsService {
@@ -34,6 +41,7 @@ impl NotificationsService {
             identity: Arc::clone(identity),
             has_mail_server: AtomicBool::new(false),
             public_url: Slot::new(),
+            test_courier: Slot::new(),
         })
     }
 }

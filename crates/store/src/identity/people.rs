@@ -119,6 +119,38 @@ pub trait People: Send + Sync {
         Box::pin(async { Ok(false) })
     }
 
+    /// Replaces a program's encrypted title and client; returns whether they were stored.
+    fn set_program_profile<'a>(
+        &'a self,
+        _program: &'a str,
+        _profile: &'a [u8],
+    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(async { Ok(false) })
+    }
+
+    /// How many submissions of a program match a filter and were opened within a range of the log, and where the
+    /// oldest of them was opened.
+    fn count_submissions<'a>(
+        &'a self,
+        program: &'a str,
+        filter: WorkFilter,
+        opened: Range<LeafIndex>,
+    ) -> BoxFuture<'a, Result<(u32, Option<LeafIndex>), StoreError>> {
+        Box::pin(async move {
+            let (mut count, mut oldest) = (0, None);
+            loop {
+                let before = oldest.unwrap_or(opened.end);
+                let page = self.submissions_in(program, filter, before, 1_000).await?;
+                for record in page.iter().filter(|it| it.opened >= opened.start) {
+                    (count, oldest) = (count + 1, Some(record.opened));
+                }
+                if page.last().is_none_or(|last| last.opened < opened.start) {
+                    return Ok((count, oldest));
+                }
+            }
+        })
+    }
+
     /// A person by id.
     fn person(&self, id: Uuid) -> BoxFuture<'_, Result<Option<PersonRecord>, StoreError>>;
 

@@ -2,8 +2,8 @@
 // exported, and a session alone must not be enough.
 
 import { at, attempt } from "./elements.js";
-import { REMEMBERED, request, saveKeyFile } from "./key.js";
-import { canUsePasskeys, wrapWithNewPasskey } from "./passkey.js";
+import { REMEMBERED, memberKey, request, saveKeyFile, startSession } from "./key.js";
+import { canUsePasskeys, createPasskey, unwrapWithPasskey } from "./passkey.js";
 import { offerFirstKey, wrapWithNewPassphrase } from "./setup.js";
 import { offerUnlock, requireKey, storedKeys } from "./unlock.js";
 
@@ -61,9 +61,9 @@ async function list(key) {
   at("no-methods").hidden = stored.length > 0;
 }
 
-/** @param {import("./unlock.js").Unlocked} unlocked */
-async function manage({ bytes, method }) {
-  const key = await requireKey(bytes, page.thumbprint);
+/** @param {import("./unlock.js").Unlocked[]} unlocked */
+async function manage(unlocked) {
+  const { bytes, method, key } = await requireKey(unlocked, page.thumbprint);
   working.add(method);
   await list(key);
 
@@ -78,7 +78,16 @@ async function manage({ bytes, method }) {
   };
   at(canUsePasskeys() ? "add-passkey" : "no-passkeys").hidden = false;
   at("add-passkey").addEventListener("click", () => attempt("account-problem", async () => {
-    await add(await wrapWithNewPasskey(bytes, page.name ?? ""), page.passkeyAdded);
+    const wrap = await createPasskey(page.name ?? "");
+    await add(await wrap(bytes), page.passkeyAdded);
+  }));
+  at("share-passkey").hidden = !canUsePasskeys();
+  at("share-passkey").addEventListener("click", () => attempt("account-problem", async () => {
+    const { keys, wrap } = await unwrapWithPasskey();
+    const others = await Promise.all(keys.map((it) => memberKey(it.bytes)));
+    if (others.some((it) => it.thumbprint === key.thumbprint)) throw new Error(page.passkeyKnown);
+    await startSession(key, others);
+    await add(await wrap(bytes), page.passkeyAdded);
   }));
   at("make").addEventListener("input", () => (at("make-problem").textContent = ""));
   at("make").addEventListener("submit", (event) => {
@@ -97,7 +106,7 @@ async function manage({ bytes, method }) {
   });
   at("confirm").hidden = true;
   at("manage").hidden = false;
-  at("manage").focus();
+  at(location.hash === "#key-file" ? "chosen" : "manage").focus();
 }
 
 if (at("first-key") === null) offerUnlock(manage, await storedKeys());

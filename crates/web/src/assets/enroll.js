@@ -5,8 +5,7 @@ import { request } from "./key.js";
 import { onLocalhost } from "./passkey.js";
 import { enrollAndSignIn, offerSetup } from "./setup.js";
 
-/** @typedef {import("./setup.js").MemberKey} MemberKey */
-/** @typedef {import("./passkey.js").WrappedKey} WrappedKey */
+/** @typedef {import("./setup.js").Protected} Protected */
 
 const page = at("enroll").dataset;
 const code = location.hash.slice(1);
@@ -21,14 +20,14 @@ function explain(error) {
   throw new Error(page.invalid);
 }
 
-/** @type {(key: MemberKey, wrapped: WrappedKey | undefined) => Promise<void>} */
-async function enroll(key, wrapped) {
-  await enrollAndSignIn("/api/v1/enrollments", key, wrapped, code).catch(explain);
-  location.assign("/submissions");
+/** @param {Protected[]} keys */
+async function enroll(keys) {
+  await enrollAndSignIn("/api/v1/enrollments", keys, code).catch(explain);
+  location.assign("/");
 }
 
-/** @type {(key: MemberKey, wrapped: WrappedKey | undefined) => Promise<void>} */
-async function recover(key, wrapped) {
+/** @param {Protected[]} keys */
+async function recover([{ key, wrapped }]) {
   const json = { code, public_key: key.publicKey, wrapped_key: wrapped };
   await request("POST", "/api/v1/recoveries", { key, json }).catch(explain);
   at("number").textContent = key.thumbprint;
@@ -41,6 +40,7 @@ async function start() {
   if (code === "") throw new Error(page.noCode);
   // This spends nothing, so a mail scanner that opens the link does no harm.
   const account = await request("POST", location.pathname, { form: { code } }).catch(explain);
+  if (account.is_first) return location.replace(`/setup#${code}`);
   for (const [term, values] of account.facts) {
     /** @type {(tag: string, textContent: string) => HTMLElement} */
     const element = (tag, textContent) => Object.assign(document.createElement(tag), { textContent });
@@ -48,7 +48,7 @@ async function start() {
     details.append(...values.map((/** @type {string} */ value) => element("p", value)));
     at("account").append(element("dt", term), details);
   }
-  await offerSetup(account.name, account.stores_passphrase, page.recovers === undefined ? enroll : recover);
+  await offerSetup({ name: account.name, storesPassphrase: account.stores_passphrase }, page.recovers === undefined ? enroll : recover);
 }
 
 const target = code === "" ? null : onLocalhost();

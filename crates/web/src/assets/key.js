@@ -4,8 +4,10 @@ const PEM = /-----BEGIN ((?:ENCRYPTED )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]+)----
 const PROTECTED = "ENCRYPTED PRIVATE KEY";
 const KEY_FILE_BYTES_MAX = 16 << 10;
 const TOKEN_SECONDS = 60;
-// The key under its passphrase, kept until sign-out so that this browser needs no further e-mail link.
+// Keys under their passphrase, separated by spaces, kept until sign-out so that this browser needs no further e-mail link.
 const REMEMBERED = "passphrase-key";
+// The ID of the key that signed in last, so that the next sign-in opens the same program.
+const LAST_KEY = "last-key";
 
 // The service's URL and origin, and the page's messages (unlock.html).
 const settings = document.getElementById("locked").dataset;
@@ -19,24 +21,31 @@ async function memberKey(bytes) {
   return { privateKey, publicKey: String(x), thumbprint };
 }
 
-// The PKCS #8 bytes in a key file, whose passphrase is asked for if it has one.
-async function readKeyFile(file) {
-  require(file.size <= KEY_FILE_BYTES_MAX, settings.noKey);
-  const [, label, body] = PEM.exec(await file.text()) ?? [];
-  const stored = body ? bytesOfBase64(body.replace(/\s/g, "")) : null;
-  require(stored !== null, settings.noKey);
-  const bytes = label === PROTECTED ? await unlock(stored) : stored;
-  await memberKey(bytes).catch(() => fail(settings.noKey));
-  return bytes;
+// The PKCS #8 bytes in some key files. A passphrase is asked for once.
+async function readKeyFiles(files) {
+  const [keys, encrypted] = [[], []];
+  for (const file of files) {
+    require(file.size <= KEY_FILE_BYTES_MAX, settings.noKey);
+    const [, label, body] = PEM.exec(await file.text()) ?? [];
+    const stored = body ? bytesOfBase64(body.replace(/\s/g, "")) : null;
+    require(stored !== null, settings.noKey);
+    (label === PROTECTED ? encrypted : keys).push(stored);
+  }
+  if (encrypted.length > 0) keys.push(...(await unlock(encrypted)));
+  await Promise.all(keys.map(memberKey)).catch(() => fail(settings.noKey));
+  return keys;
 }
 
+/** @returns {string[]} */
+const rememberedKeys = () => localStorage.getItem(REMEMBERED)?.split(" ") ?? [];
+
 // Downloads a key file, and returns a link that downloads it again.
-function saveKeyFile(key, ciphertext) {
+function saveKeyFile(key, ciphertext, program = "") {
   const lines = ciphertext.match(/.{1,64}/g).join("\n");
   const text = `-----BEGIN ${PROTECTED}-----\n${lines}\n-----END ${PROTECTED}-----\n`;
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([text], { type: "application/x-pem-file" }));
-  link.download = `attestry-${key.thumbprint.slice(0, 8)}.pem`;
+  link.download = `attestry-${program && `${program}-`}${key.thumbprint.slice(0, 8)}.pem`;
   link.textContent = link.download;
   link.click();
   return link;
@@ -78,15 +87,27 @@ async function request(method, path, { json, form, key, nonce } = {}) {
   return said;
 }
 
-// Signs in with a key, which the browser keeps for the session.
-async function startSession(key) {
+/**
+ * Signs in with a key. The browser keeps it for the session, with the member's keys for other programs.
+ * @param {any} key
+ * @param {object[]} others
+ */
+async function startSession(key, others = []) {
   const { nonce } = await request("POST", "/api/v1/sessions/challenges", { json: { thumbprint: key.thumbprint } });
   // No page takes the key for one that an earlier session left (site.js).
   await navigator.locks.request("session", async () => {
     const { csrf_token: csrfToken } = await request("POST", "/api/v1/sessions", { key, nonce });
     for (const field of csrfFields()) field.value = csrfToken;
-    await keepKey(key);
+    const signIn = key.signIn ?? crypto.randomUUID();
+    for (const each of [key, ...others]) await keepKey({ ...each, signIn });
+    localStorage.setItem(LAST_KEY, key.thumbprint);
   });
+}
+
+// The keys that were unlocked together with this one. Those of someone who signed in earlier are not among them.
+async function keysBeside(key) {
+  const all = await inStore("keys", "readonly", (keys) => keys.getAll());
+  return all.filter(({ signIn, thumbprint }) => signIn && signIn === key.signIn && thumbprint !== key.thumbprint);
 }
 
 async function isAble() {
@@ -94,6 +115,6 @@ async function isAble() {
 }
 
 export {
-  REMEMBERED, base64, bytesOfBase64, concat, hex, isAble, keptKey, memberKey, protect, readKeyFile, request, saveKeyFile, settings,
-  startSession, unlock, utf8,
+  LAST_KEY, REMEMBERED, base64, bytesOfBase64, concat, hex, isAble, keptKey, keysBeside, memberKey, openAll, protect,
+  readKeyFiles, rememberedKeys, request, saveKeyFile, settings, startSession, unlock, utf8,
 };

@@ -5,6 +5,8 @@
 import { base64, bytesOfBase64, concat, hex, request, settings, utf8 } from "./key.js";
 
 /** @typedef {{ciphertext: string, passkey_secret?: string, passkey_public_key?: JsonWebKey}} WrappedKey */
+/** @typedef {(bytes: Uint8Array<ArrayBuffer>) => Promise<WrappedKey>} Wrap Encrypts a key, given in PKCS #8. */
+/** @typedef {{bytes: Uint8Array<ArrayBuffer>, method: string}} Unlocked `method` is a passkey's ID, "passphrase" or "file". */
 
 // Changing any of these labels makes every stored key unreadable.
 const PRF = { eval: { first: utf8("attestry/passkey/v1") } };
@@ -98,12 +100,25 @@ async function publicKeyOf(created) {
 let unfinished = null;
 
 /**
- * Creates a passkey and wraps a key with it.
- * @param {Uint8Array<ArrayBuffer>} bytes The key, in PKCS #8.
- * @param {string} name What the member's password manager shows.
- * @returns {Promise<WrappedKey>}
+ * @param {CryptoKey} cipher
+ * @param {Omit<WrappedKey, "ciphertext"> | undefined} slot Where the service is to store the ciphertext.
+ * @returns {Wrap}
  */
-export async function wrapWithNewPasskey(bytes, name) {
+function wrapping(cipher, slot) {
+  return async (bytes) => {
+    if (slot === undefined) throw new Error(settings.passkeyFull);
+    const iv = random(NONCE_BYTES);
+    const sealed = new Uint8Array(await crypto.subtle.encrypt({ name: "AES-GCM", iv }, cipher, bytes));
+    return { ciphertext: base64(concat(iv, sealed)), ...slot };
+  };
+}
+
+/**
+ * Creates a passkey.
+ * @param {string} name What the member's password manager shows.
+ * @returns {Promise<Wrap>}
+ */
+export async function createPasskey(name) {
   unfinished ??= await completed(navigator.credentials.create({
     publicKey: {
       rp: { name: "Attestry" },
@@ -129,14 +144,12 @@ export async function wrapWithNewPasskey(bytes, name) {
     throw new UnsupportedPasskey(settings.passkeyUnsupported);
   }
   const { cipher, secret } = await derive(output);
-  const iv = random(NONCE_BYTES);
-  const sealed = new Uint8Array(await crypto.subtle.encrypt({ name: "AES-GCM", iv }, cipher, bytes));
-  return { ciphertext: base64(concat(iv, sealed)), passkey_secret: secret, passkey_public_key: await publicKeyOf(created) };
+  return wrapping(cipher, { passkey_secret: secret, passkey_public_key: await publicKeyOf(created) });
 }
 
 /**
- * Lets the member choose a passkey, and unwraps the key that the service stores for it.
- * @returns {Promise<{bytes: Uint8Array<ArrayBuffer>, method: string}>} The key, and the ID of its wrapped copy.
+ * Lets the member choose a passkey, and unwraps the keys that the service stores for it.
+ * @returns {Promise<{keys: Unlocked[], wrap: Wrap}>} The keys, newest first, and how to wrap one more.
  */
 export async function unwrapWithPasskey() {
   const { challenge } = await request("POST", "/api/v1/passkey-challenges");
@@ -154,8 +167,12 @@ export async function unwrapWithPasskey() {
   const found = await request("POST", "/api/v1/wrapped-key-lookups", { json: { passkey_secret: secret, assertion } })
     .catch((error) => Promise.reject(error.status === 404 ? new Error(settings.passkeyUnknown) : error));
   if (found.awaits_approval) throw new Error(settings.awaitsApproval);
-  const stored = bytesOfBase64(found.wrapped_key.ciphertext) ?? new Uint8Array();
-  const iv = stored.subarray(0, NONCE_BYTES);
-  const bytes = await crypto.subtle.decrypt({ name: "AES-GCM", iv }, cipher, stored.subarray(NONCE_BYTES));
-  return { bytes: new Uint8Array(bytes), method: found.wrapped_key.id };
+  const unwrap = async (/** @type {{id: string, ciphertext: string}} */ { id, ciphertext }) => {
+    const stored = bytesOfBase64(ciphertext) ?? new Uint8Array();
+    const iv = stored.subarray(0, NONCE_BYTES);
+    const bytes = await crypto.subtle.decrypt({ name: "AES-GCM", iv }, cipher, stored.subarray(NONCE_BYTES));
+    return { bytes: new Uint8Array(bytes), method: id };
+  };
+  const keys = await Promise.all([found.wrapped_key, ...found.others].reverse().map(unwrap));
+  return { keys, wrap: wrapping(cipher, found.free_slot) };
 }

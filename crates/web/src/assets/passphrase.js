@@ -25,11 +25,17 @@ function isAnswered(dialog) {
   });
 }
 
-// Opens a protected key: asks for its passphrase until that is the right one, or nobody wants to say it. The source
-// is the key's bytes, or a function that fetches them once a passphrase has been entered.
+// Those of some protected keys that this passphrase opens, each with its position.
+async function openAll(keys, passphrase) {
+  const open = async (stored, position) => ({ position, bytes: partsOf(stored) && (await unprotect(partsOf(stored), passphrase)) });
+  return (await Promise.all(keys.map(open))).filter(({ bytes }) => bytes !== null);
+}
+
+// Asks for a passphrase until it opens at least one of some protected keys, or the member cancels, and returns all
+// that it opens. The source is a list of their bytes, or a function that fetches it once a passphrase has been entered.
 async function unlock(source) {
   const dialog = document.getElementById("locked").content.cloneNode(true).firstElementChild;
-  const parse = (bytes) => partsOf(bytes) ?? fail(dialog.dataset.unknown);
+  const parse = (keys) => (keys.some(partsOf) ? keys : fail(dialog.dataset.unknown));
   let parts = typeof source === "function" ? null : parse(source);
   document.body.append(dialog);
   const [typed, problem] = [dialog.querySelector("[type=password]"), dialog.querySelector(".fault")];
@@ -39,8 +45,8 @@ async function unlock(source) {
       // Said anew each time, so that it is read out each time.
       problem.textContent = "";
       parts ??= parse(await source());
-      const key = await unprotect(parts, typed.value);
-      if (key !== null) return key;
+      const opened = await openAll(parts, typed.value);
+      if (opened.length > 0) return opened.map(({ bytes }) => bytes);
       problem.textContent = dialog.dataset.wrong;
       typed.select();
     }

@@ -1,7 +1,7 @@
 // The sign-in page.
 
-import { at, attempt, input } from "./elements.js";
-import { bytesOfBase64, isAble, memberKey, request, settings, startSession } from "./key.js";
+import { at, attempt, input, statusOf } from "./elements.js";
+import { LAST_KEY, bytesOfBase64, isAble, memberKey, request, settings, startSession } from "./key.js";
 import { onLocalhost } from "./passkey.js";
 import { offerFirstKey } from "./setup.js";
 import { offerUnlock, storedKeys } from "./unlock.js";
@@ -12,16 +12,25 @@ const page = at("sign-in").dataset;
 const fragment = new URLSearchParams(location.hash.slice(1));
 const goOn = () => location.assign(page.next ?? "/");
 
-/** @param {{bytes: Uint8Array}} unlocked */
-async function signIn({ bytes }) {
-  const key = await memberKey(bytes);
-  bytes.fill(0);
+/** @param {{bytes: Uint8Array}[]} unlocked One key for each program. */
+async function signIn(unlocked) {
+  const keys = await Promise.all(unlocked.map(({ bytes }) => memberKey(bytes)));
+  for (const { bytes } of unlocked) bytes.fill(0);
+  // An e-mail link is for the program of the first key.
+  const last = fragment.has("code") ? null : localStorage.getItem(LAST_KEY);
+  keys.sort((a, b) => Number(b.thumbprint === last) - Number(a.thumbprint === last));
   at("key-status").textContent = page.busy ?? "";
-  await startSession(key).catch((error) => {
-    at("key-status").textContent = "";
-    throw error;
-  });
-  goOn();
+  for (const [position, key] of keys.entries()) {
+    try {
+      await startSession(key, keys.slice(position + 1));
+      return goOn();
+    } catch (error) {
+      // A revoked key does not keep the member out of their other programs.
+      if (position + 1 < keys.length && [401, 403].includes(statusOf(error) ?? 0)) continue;
+      at("key-status").textContent = "";
+      throw error;
+    }
+  }
 }
 
 // The demo's links contain a key. Anywhere else, such a link could sign a victim in to the sender's account.
@@ -32,7 +41,7 @@ function signInToDemo() {
   history.replaceState(null, "", location.pathname + location.search);
   const body = key.replaceAll("-", "+").replaceAll("_", "/");
   const bytes = bytesOfBase64(body.padEnd(Math.ceil(body.length / 4) * 4, "=")) ?? new Uint8Array();
-  attempt("key-problem", () => signIn({ bytes }));
+  attempt("key-problem", () => signIn([{ bytes }]));
 }
 
 // A passkey that was created on a loopback address belongs to localhost.

@@ -146,3 +146,4 @@ at("sign").addEventListener("click", async () => {
 for (const clause of toSign.querySelectorAll("pre.clause")) typeset(clause);
 await takeUpKey();
 toSign.dataset.ready = "yes";
+if (document.querySelector("[data-confirmed]")) at("sign").click();

@@ -1,14 +1,14 @@
-// Unlocks a member's key with a passkey, a passphrase or a key file (unlock-methods.html). Signing pages load this
+// Unlocks a member's keys with a passkey, a passphrase or a key file (unlock-methods.html). Signing pages load this
 // module only when the browser does not have the key.
 
 import { at, attempt, input, statusOf } from "./elements.js";
-import { REMEMBERED, bytesOfBase64, memberKey, readKeyFile, request, settings, startSession, unlock } from "./key.js";
+import { REMEMBERED, bytesOfBase64, memberKey, readKeyFiles, rememberedKeys, request, settings, startSession, unlock } from "./key.js";
 import { canUsePasskeys, unwrapWithPasskey } from "./passkey.js";
 import { offerFirstKey } from "./setup.js";
 
 /** @typedef {import("./setup.js").MemberKey} MemberKey */
 /** @typedef {{id: string, method: string, ciphertext: string, created_at: number}} StoredKey */
-/** @typedef {{bytes: Uint8Array<ArrayBuffer>, method: string}} Unlocked `method` is a passkey's ID, "passphrase" or "file". */
+/** @typedef {import("./passkey.js").Unlocked} Unlocked */
 
 /** @returns {Promise<StoredKey[] | null>} The wrapped copies of the signed-in member's key; null without a session. */
 export async function storedKeys() {
@@ -19,47 +19,50 @@ export async function storedKeys() {
 
 /**
  * @param {string} code The code of a link that was sent by e-mail.
- * @returns {Promise<string>}
+ * @returns {Promise<string[]>}
  */
 async function redeem(code) {
   try {
     const found = await request("POST", "/api/v1/wrapped-key-lookups", { json: { code } });
+    const ciphertexts = [found.wrapped_key, ...found.others].map((it) => it.ciphertext);
     // The link is spent, so a reload must not lose what it released.
-    localStorage.setItem(REMEMBERED, found.wrapped_key.ciphertext);
+    localStorage.setItem(REMEMBERED, ciphertexts.join(" "));
     history.replaceState(null, "", location.pathname + location.search);
-    return found.wrapped_key.ciphertext;
+    return ciphertexts;
   } catch (error) {
     throw statusOf(error) === 404 ? new Error(at("sign-in").dataset.linkInvalid) : error;
   }
 }
 
 /**
- * @param {(unlocked: Unlocked) => Promise<void>} use
+ * @param {(unlocked: Unlocked[]) => Promise<void>} use
  * @param {StoredKey[] | null} stored
  * @param {string} [code] The code of an e-mail link. It is spent only once a passphrase has been entered, so a mail
  *   scanner that opens the link does not use it up.
  */
 export function offerUnlock(use, stored, code) {
   const isStored = stored !== null && !code;
-  /** @type {string | null | undefined} */
-  let ciphertext = isStored ? stored.find((it) => it.method === "passphrase")?.ciphertext : null;
-  if (stored === null && !code) ciphertext = localStorage.getItem(REMEMBERED);
-  at("use-passphrase").hidden = !ciphertext && !code;
+  let ciphertexts = isStored ? stored.filter((it) => it.method === "passphrase").map((it) => it.ciphertext) : [];
+  if (stored === null && !code) ciphertexts = rememberedKeys();
+  at("use-passphrase").hidden = ciphertexts.length === 0 && !code;
   at("use-passkey").hidden = !canUsePasskeys() || (isStored && stored.every((it) => it.method !== "passkey"));
 
   at("use-passkey").addEventListener("click", () => {
-    if (canUsePasskeys()) attempt("key-problem", async () => use(await unwrapWithPasskey()));
+    if (canUsePasskeys()) attempt("key-problem", async () => use((await unwrapWithPasskey()).keys));
   });
   at("use-passphrase").addEventListener("click", () => attempt("key-problem", async () => {
-    const bytes = await unlock(async () => bytesOfBase64((ciphertext ??= await redeem(code ?? ""))));
-    await use({ bytes, method: "passphrase" });
-    localStorage.setItem(REMEMBERED, ciphertext ?? "");
+    const keys = await unlock(async () => {
+      if (ciphertexts.length === 0) ciphertexts = await redeem(code ?? "");
+      return ciphertexts.map((it) => bytesOfBase64(it));
+    });
+    if (!rememberedKeys().includes(ciphertexts[0])) localStorage.setItem(REMEMBERED, ciphertexts.join(" "));
+    await use(/** @type {Unlocked["bytes"][]} */ (keys).map((bytes) => ({ bytes, method: "passphrase" })));
   }));
   at("key-file").addEventListener("change", () => attempt("key-problem", async () => {
-    const file = input("key-file").files?.[0];
-    if (!file) return;
+    const files = [...(input("key-file").files ?? [])];
+    if (files.length === 0) return;
     try {
-      await use({ bytes: await readKeyFile(file), method: "file" });
+      await use((await readKeyFiles(files)).map((bytes) => ({ bytes, method: "file" })));
     } finally {
       input("key-file").value = "";
     }
@@ -67,15 +70,16 @@ export function offerUnlock(use, stored, code) {
 }
 
 /**
- * The key in these bytes, if it is the one that the page was made for.
- * @param {Uint8Array} bytes
+ * Picks the key that the page was made for.
+ * @param {Unlocked[]} unlocked
  * @param {string | undefined} thumbprint
- * @returns {Promise<MemberKey>}
+ * @returns {Promise<Unlocked & {key: MemberKey, others: MemberKey[]}>}
  */
-export async function requireKey(bytes, thumbprint) {
-  const key = await memberKey(bytes);
-  if (key.thumbprint !== thumbprint) throw new Error(settings.otherKey);
-  return key;
+export async function requireKey(unlocked, thumbprint) {
+  const keys = await Promise.all(unlocked.map(({ bytes }) => memberKey(bytes)));
+  const position = keys.findIndex((key) => key.thumbprint === thumbprint);
+  if (position < 0) throw new Error(settings.otherKey);
+  return { ...unlocked[position], key: keys[position], others: keys.toSpliced(position, 1) };
 }
 
 /**
@@ -85,10 +89,10 @@ export async function requireKey(bytes, thumbprint) {
  */
 export async function offerKeyForSigning(thumbprint, use) {
   if (at("first-key") !== null) return offerFirstKey(use);
-  offerUnlock(async ({ bytes }) => {
-    const key = await requireKey(bytes, thumbprint);
-    bytes.fill(0);
-    await startSession(key);
+  offerUnlock(async (unlocked) => {
+    const { key, others } = await requireKey(unlocked, thumbprint);
+    for (const { bytes } of unlocked) bytes.fill(0);
+    await startSession(key, others);
     await use(key);
   }, await storedKeys());
 }

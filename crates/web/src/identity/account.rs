@@ -4,6 +4,7 @@
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, open::Enrolls};
+use attestry_proof::size::LeafIndex;
 use attestry_store::{identity::sessions::SessionMethod, ledger::Role};
 use axum::{
     Form, Json, Router,
@@ -15,7 +16,7 @@ use axum::{
 use serde::{Deserialize, Serialize};
 
 use super::session::to_sign_in;
-use crate::frame::Frame;
+use crate::{frame::Frame, navigation::title_of};
 
 pub(crate) fn routes() -> Router<AppState> {
     Router::new()
@@ -28,11 +29,14 @@ pub(crate) fn routes() -> Router<AppState> {
 #[template(path = "enroll.html")]
 struct EnrollPage<'a> {
     f: &'a Frame,
+    /// Whether no one is enrolled, so that a link can only have come from the service's own output.
+    is_new: bool,
 }
 
 /// `GET /enroll`.
-async fn enroll(_: Enrolls, f: Frame) -> Response {
-    f.show(&EnrollPage { f: &f })
+async fn enroll(State(app): App, _: Enrolls, f: Frame) -> Response {
+    let keys = app.service.ledger().keys(LeafIndex(0), 1).await;
+    f.show(&EnrollPage { f: &f, is_new: keys.is_ok_and(|keys| keys.is_empty()) })
 }
 
 #[derive(Template)]
@@ -61,15 +65,18 @@ struct Described {
     name: String,
     /// Whether a key that a passphrase wraps could be released again. If not, the fallback is a key file.
     stores_passphrase: bool,
+    /// Whether it is the first link of a new service, which leads to the set-up page.
+    is_first: bool,
 }
 
 impl Described {
-    fn new(app: &AppState, f: &Frame, program: &str, email: Option<String>) -> Self {
-        let name = account_name(program, email.as_deref());
+    async fn new(app: &AppState, f: &Frame, program: &str, email: Option<String>) -> Self {
+        let name = email.clone().unwrap_or_else(|| program.to_owned());
         let stores_passphrase = email.is_some() && app.service.can_send_mail();
-        let mut facts = vec![(f.say("account-program"), vec![program.to_owned()])];
+        let mut facts =
+            vec![(f.say("account-program"), vec![title_of(app, f.language(), program).await])];
         facts.extend(email.map(|email| (f.say("account-email"), vec![email])));
-        Self { facts, name, stores_passphrase }
+        Self { facts, name, stores_passphrase, is_first: false }
     }
 
     fn respond(self) -> Response {
@@ -77,11 +84,7 @@ impl Described {
     }
 }
 
-fn account_name(program: &str, email: Option<&str>) -> String {
-    email.map_or_else(|| program.to_owned(), |email| format!("{email} ({program})"))
-}
-
-/// `POST /enroll`: what the invitation is for. It gives the inviter's capacity, because members' names are not public.
+/// `POST /enroll`: who invites, to what, and what to have ready.
 async fn invitation(
     State(app): App,
     _: Enrolls,
@@ -99,7 +102,7 @@ async fn invitation(
         None => "enroll-by-sign-in",
     };
     let email = app.service.address_of(invitation.person).await?;
-    let mut described = Described::new(&app, &f, &invitation.program, email);
+    let mut described = Described::new(&app, &f, &invitation.program, email).await;
     described.stores_passphrase |= invitation.inviter.is_none() && !invitation.opens_the_log();
     let role = |role: &Role| {
         let word = role.as_str();
@@ -107,7 +110,15 @@ async fn invitation(
     };
     let roles = invitation.roles.as_slice().iter().map(role).collect();
     described.facts.push((f.say("enroll-invited-as"), roles));
-    described.facts.push((f.say("enroll-invited-by"), vec![f.say(by)]));
+    let sender = app.service.sender(&invitation.program, invitation.inviter).await?;
+    let inviter =
+        sender.inviter.map_or_else(|| f.say(by), |it| format!("{} ({})", it.name, it.email));
+    let lines = [inviter].into_iter().chain(sender.organization).collect();
+    described.facts.insert(0, (f.say("enroll-invited-by"), lines));
+    if invitation.roles.contains(Role::Contractor) {
+        described.facts.push((f.say("enroll-ready"), vec![f.say("enroll-ready-contractor")]));
+    }
+    described.is_first = app.service.require_setup_code(&code).await.is_ok();
     Ok(described.respond())
 }
 
@@ -121,7 +132,7 @@ async fn recovery_link(
     let link = app.service.account_link(&code).await?;
     let lost = app.service.key(link.thumbprint).await?;
     let email = app.service.address_of(Some(link.person)).await?;
-    let mut described = Described::new(&app, &f, &lost.program, email);
+    let mut described = Described::new(&app, &f, &lost.program, email).await;
     // An officer's link is for members whom e-mail may not reach.
     described.stores_passphrase &= link.by_email;
     Ok(described.respond())
@@ -141,7 +152,8 @@ async fn account(State(app): App, f: Frame) -> Result<Response, Problem> {
     let key = &member.caller.key;
     let stored = app.service.wrapped_keys(key).await?;
     let email = app.service.address_of(key.person).await?;
-    let Described { name, stores_passphrase, .. } = Described::new(&app, &f, &key.program, email);
+    let Described { name, stores_passphrase, .. } =
+        Described::new(&app, &f, &key.program, email).await;
     let is_single_sign_on =
         member.caller.session.is_some_and(|it| it.method == SessionMethod::Oidc);
     let stores_passphrase =

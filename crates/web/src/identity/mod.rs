@@ -2,4 +2,6 @@
 
 pub(super) mod account;
 pub(super) mod admin;
+pub(super) mod first_run;
+pub(super) mod programs;
 pub(super) mod session;

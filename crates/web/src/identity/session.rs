@@ -19,20 +19,6 @@ use crate::{frame::Frame, start::own_path};
 
 /// Where members begin; whoever hands nothing in is led on to their own work.
 pub(crate) const HOME: &str = "/submissions";
-/// Where the others begin.
-const WORK: [(&str, &str); 5] = [
-    ("reviewer", "/review"),
-    ("legal", "/cases"),
-    ("admin", "/program"),
-    ("consumer", "/releases"),
-    ("auditor", "/rules"),
-];
-
-/// Where somebody works who hands nothing in; `None` for contractors.
-pub(crate) fn other_work(f: &Frame) -> Option<&'static str> {
-    let own = WORK.iter().find(|(role, _)| f.is_any_of(role)).map(|(_, place)| *place);
-    own.filter(|_| !f.is_any_of("contractor"))
-}
 
 #[derive(Template)]
 #[template(path = "sign-in.html")]
@@ -68,8 +54,7 @@ pub(crate) async fn sign_in(
 
 /// The page that asks somebody to sign in, and then brings them back.
 pub(crate) fn to_sign_in(f: &Frame) -> Response {
-    // All else that an address can have means itself in a query.
-    let next = f.place().replace('%', "%25").replace('&', "%26").replace('+', "%2B");
+    let next = f.place_as_parameter();
     Redirect::to(&format!("/sign-in?next={next}")).into_response()
 }
 

@@ -14,12 +14,7 @@ use axum::{
 use uuid::Uuid;
 
 use super::{submission::status, submit::may_submit};
-use crate::{
-    frame::Frame,
-    identity::session::{other_work, to_sign_in},
-    transparency::log::Before,
-    words::Time,
-};
+use crate::{frame::Frame, identity::session::to_sign_in, transparency::log::Before, words::Time};
 
 /// Submissions on one page.
 const SUBMISSIONS: u32 = 25;
@@ -28,7 +23,6 @@ const SUBMISSIONS: u32 = 25;
 #[template(path = "submissions.html")]
 struct ListPage<'a> {
     f: &'a Frame,
-    program: &'a str,
     rows: Vec<Row>,
     /// The first drafts that wait for a signature: ID and title.
     prepared: Vec<(Uuid, String)>,
@@ -39,6 +33,20 @@ struct ListPage<'a> {
 }
 
 impl ListPage<'_> {
+    /// Labels and counts. They cover the listed submissions, so they are shown only if those are all.
+    fn counts(&self) -> Vec<(&'static str, usize)> {
+        if self.rows.is_empty() || self.older.is_some() || self.f.place().contains("before=") {
+            return Vec::new();
+        }
+        let at = |state| self.rows.iter().filter(|row| row.state == state).count();
+        let own = self.rows.iter().filter(|row| row.action.is_some()).count() + self.prepared.len();
+        vec![
+            ("count-your-turn", own),
+            ("review-show-waiting", at("attested")),
+            ("review-show-cleared", at("cleared")),
+        ]
+    }
+
     fn offers_withdrawal(&self) -> bool {
         self.older.is_some() || self.rows.iter().any(|row| row.may_withdraw)
     }
@@ -65,7 +73,7 @@ pub(crate) async fn list(
     Query(page): Query<Before>,
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    if let Some(place) = other_work(&f) {
+    if let Some(place) = f.home().filter(|_| !f.is_any_of("contractor")) {
         return Ok(Redirect::to(place).into_response());
     }
     let key = &member.caller.key;
@@ -86,8 +94,8 @@ pub(crate) async fn list(
     let prepared = drafts.into_iter().take(SUBMISSIONS as usize).map(|draft| {
         (draft.id, draft.content.and_then(|content| content.title).unwrap_or(draft.external_id))
     });
-    let (program, prepared) = (key.program.as_str(), prepared.collect());
-    Ok(f.show(&ListPage { f: &f, program, rows, prepared, has_more_prepared, older, submits }))
+    let prepared = prepared.collect();
+    Ok(f.show(&ListPage { f: &f, rows, prepared, has_more_prepared, older, submits }))
 }
 
 async fn row(

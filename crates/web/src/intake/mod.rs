@@ -4,4 +4,5 @@ pub(super) mod copy;
 pub(super) mod list;
 pub(super) mod submission;
 pub(super) mod submit;
+mod timeline;
 pub(crate) mod wording;

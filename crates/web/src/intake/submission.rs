@@ -4,16 +4,15 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use attestry_api::problem::Problem;
-use attestry_export::{names, timeline::is_waiver};
+use attestry_export::timeline::is_waiver;
 use attestry_http::{
     App, AppState, auth::Caller, purpose::PurposeQuery, routes::intake::submissions::submission_id,
 };
 use attestry_policy::words::State as Standing;
 use attestry_proof::{
-    custody::PayloadState,
     hash::Hash,
     manifest::{FileRecord, Manifest},
-    payload::{Speaker, StatementKind, access::AccessPurpose, case::CaseState},
+    payload::{StatementKind, access::AccessPurpose, case::CaseState},
     size::LeafIndex,
 };
 use attestry_service::{
@@ -31,17 +30,19 @@ use axum::{
 };
 use uuid::Uuid;
 
-use super::list::{may_withdraw, own_status};
+use super::{
+    list::{may_withdraw, own_status},
+    timeline::{self, Event},
+};
 use crate::{
     clearance::review::{LISTED, Part},
     frame::Frame,
     identity::session::to_sign_in,
+    titles::SubmissionNames,
     transparency::log::Before,
-    words::{Language, Marked, Time},
+    words::Time,
 };
 
-/// Lines of statements that the page has already, or that tell people nothing.
-const NOT_TOLD: [&str; 6] = ["Statement", "Submission", "Action", "Accessed at", "Salt", "Schema"];
 /// Why others than the owner open a record, the most frequent first.
 const PURPOSES: [AccessPurpose; 5] = [
     AccessPurpose::Legal,
@@ -96,7 +97,9 @@ struct SubmissionPage<'a> {
     /// Why the reader cannot open files that they handed in.
     kept_back: Option<&'static str>,
     cases: Vec<Case>,
-    events: Vec<Event>,
+    steps: Vec<Vec<Event>>,
+    /// The submissions that its flags refer to.
+    titles: SubmissionNames,
     /// The first of these events, if there are others before it.
     older: Option<u64>,
     /// For which purpose the reader opened it, if they had to say.
@@ -146,27 +149,8 @@ struct Case {
 struct PurposePage<'a> {
     f: &'a Frame,
     id: Uuid,
+    name: String,
     purposes: &'a [AccessPurpose],
-}
-
-/// One event of the timeline.
-struct Event {
-    index: u64,
-    kind: String,
-    /// Who acted, as a class of the style sheet.
-    actor: &'static str,
-    at: Time,
-    /// What it came to, in the reader's language.
-    outcome: Option<String>,
-    /// The recorded note, in English, where there is no outcome.
-    note: Option<Marked>,
-    payload: &'static str,
-    /// What it says, where that is for the reader.
-    lines: Vec<(&'static str, String)>,
-    /// Whether that is shown without asking: it is the review that sent the work back.
-    is_told: bool,
-    /// Whether somebody only looked: most events of a long record, which take one line.
-    is_look: bool,
 }
 
 /// `GET /submissions/{id}`.
@@ -186,7 +170,8 @@ pub(crate) async fn show(
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
     let events = match app.service.last_custody(&caller.key, id, before, &stated).await {
         Err(ServiceError::PurposeMissing) => {
-            return Ok(f.show(&PurposePage { f: &f, id, purposes: &PURPOSES }));
+            let name = SubmissionNames::load(&app, &f, &[id]).await?.of(id);
+            return Ok(f.show(&PurposePage { f: &f, id, name, purposes: &PURPOSES }));
         }
         events => events?,
     };
@@ -214,6 +199,7 @@ pub(crate) async fn show(
         true => app.service.listed_files(&caller.key, id, &stated).await?,
         false => Sides::default(),
     };
+    let others: Vec<Uuid> = obstacles.raised.iter().flat_map(|it| it.others.clone()).collect();
     let title = app.service.submission_titles(&caller.key, &[id]).await?.remove(&id);
     Ok(f.show(&SubmissionPage {
         f: &f,
@@ -236,7 +222,8 @@ pub(crate) async fn show(
         from,
         kept_back: (is_own && !reads).then(|| kept_back(&record)),
         cases: cases.iter().map(|case| case_of(&f, case)).collect(),
-        events: events.iter().rev().map(|event| event_of(&f, event, told)).collect(),
+        steps: timeline::steps(&app, &f, &caller.key, &events, told).await?,
+        titles: SubmissionNames::load(&app, &f, &others).await?,
     }))
 }
 
@@ -305,100 +292,6 @@ fn case_of(f: &Frame, case: &OwnCase) -> Case {
     }
 }
 
-fn event_of(f: &Frame, full: &CustodyEvent, told: Option<LeafIndex>) -> Event {
-    let event = &full.record;
-    let kind = StatementKind::parse(&event.event);
-    let actor = match kind.map(StatementKind::speaker) {
-        None => "unreadable",
-        Some(Speaker::Contractor) => "contractor",
-        Some(Speaker::Reviewer) if is_waiver(event) => "legal",
-        Some(Speaker::Reviewer) => "reviewer",
-        Some(Speaker::Officer | Speaker::Legal | Speaker::Custodian) => "legal",
-        Some(Speaker::Consumer) => "consumer",
-        Some(Speaker::Service) => "service",
-    };
-    // The service records a later match of a hold by search as its own access.
-    let is_match = event.received_by.as_ref().is_some_and(|by| by.key == event.signed_by.key);
-    let note = event.note.as_deref().filter(|_| !is_match);
-    let outcome = kind.zip(note).and_then(|(kind, note)| outcome(f.language(), kind, note));
-    let outcome = match (outcome, kind, event.purpose.as_deref()) {
-        // There is one decision for each purpose.
-        (Some(outcome), Some(StatementKind::Clearance), Some(purpose)) => {
-            Some(format!("{} – {outcome}", f.word("decided", purpose)))
-        }
-        (outcome, ..) => outcome,
-    };
-    Event {
-        index: event.index,
-        kind: match (kind, event.payload) {
-            _ if is_waiver(event) => f.say("waiver-title"),
-            _ if is_match => f.say("event-hold-matched"),
-            (Some(kind), _) => f.word("kind", kind),
-            (None, PayloadState::Withheld) => f.say("kind-sealed"),
-            (None, _) => f.say("kind-unreadable"),
-        },
-        actor,
-        at: f.time(event.logged_at.unix_seconds()),
-        note: note
-            .filter(|_| outcome.is_none())
-            .map(|note| Marked::new(&names::note(&event.event, note))),
-        outcome,
-        payload: match event.payload {
-            PayloadState::Readable => "readable",
-            PayloadState::Withheld => "withheld",
-            PayloadState::Erased => "erased",
-        },
-        lines: full
-            .summary
-            .iter()
-            .flatten()
-            .filter(|(label, _)| !NOT_TOLD.contains(label))
-            .cloned()
-            .collect(),
-        is_look: kind == Some(StatementKind::Access) && full.summary.is_some(),
-        is_told: told == Some(full.index),
-    }
-}
-
-/// Translates the note of an event. Audit packs record notes verbatim, so their form is fixed.
-fn outcome(language: Language, kind: StatementKind, note: &str) -> Option<String> {
-    use StatementKind as Kind;
-    let (head, rest) = note.split_once(": ").unwrap_or((note, ""));
-    let last = note.rsplit(": ").next()?;
-    let reasons = || {
-        let reason =
-            |word: &str| language.find("uncleared", word).or_else(|| language.find("flag", word));
-        Some(rest.split(", ").map(reason).collect::<Option<Vec<_>>>()?.join(" "))
-    };
-    match kind {
-        Kind::Manifest => language.find("side", head),
-        Kind::RedactionCheck | Kind::Scan => {
-            let risk = language.say_with("event-risk", "risk", language.find("risk", last)?);
-            let originals = match note.split_once("; ") {
-                Some(("originals uploaded", _)) => "event-originals-uploaded",
-                Some(("originals not uploaded", _)) => "event-originals-not-uploaded",
-                _ => return Some(risk),
-            };
-            Some(format!("{}; {risk}", language.say(originals)))
-        }
-        Kind::Withdrawal => language.find("reason", last),
-        Kind::Review if head == "waived" => reasons(),
-        Kind::Review => language.find("verdict", note),
-        Kind::Clearance if head == "not cleared" => {
-            Some(format!("{} {}", language.say("flags-refused"), reasons()?))
-        }
-        Kind::Clearance | Kind::Status => language.find("work", note),
-        Kind::Access => language.find("act", head),
-        Kind::CaseStep | Kind::CaseMoved => language.find("case", head.split_once(" to ")?.1),
-        Kind::CounterNotice => Some(language.say("event-countered")),
-        Kind::ErasureOrdered => Some(match rest.strip_suffix(" files") {
-            Some(count) => language.say_with("files", "count", count),
-            None => language.say("event-erase-all"),
-        }),
-        _ => None,
-    }
-}
-
 /// Those of a submission's listed files that have been erased, all by their hashes in hex. The caller has checked access.
 pub(crate) async fn erased_among(
     app: &AppState,
@@ -424,40 +317,6 @@ pub(crate) fn size(bytes: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn recorded_notes_are_translated_or_left_as_they_are() {
-        use StatementKind as Kind;
-        let english = |kind, note: &str| outcome(Language::English, kind, note);
-        let refused = english(Kind::Clearance, "not cleared: risk, duplicate").unwrap();
-        assert!(refused.starts_with("Not cleared: The scan found sensitive"), "{refused}");
-        assert!(refused.ends_with("submitted the same deliverable."), "{refused}");
-        assert_eq!(english(Kind::Status, "uncleared").unwrap(), "Not cleared");
-        let check = english(Kind::RedactionCheck, "originals not uploaded; residual risk: low");
-        assert!(check.unwrap().starts_with("original files not uploaded; residual risk: "));
-        let step = "reviewing to partly-upheld: erasure-due";
-        assert_eq!(english(Kind::CaseStep, step).unwrap(), "Partly upheld");
-        assert_eq!(
-            outcome(Language::German, Kind::Review, "sent-back").unwrap(),
-            "Zurückgeschickt"
-        );
-        assert_eq!(english(Kind::Clearance, "not cleared: unknown-word"), None);
-        assert_eq!(english(Kind::ErasureOrdered, "to be erased: 1 files").unwrap(), "1 file");
-        let all = english(Kind::ErasureOrdered, "to be erased: everything");
-        assert_eq!(all.unwrap(), "Entire submission");
-    }
-
-    #[test]
-    fn documents_name_what_the_pages_name() {
-        for state in attestry_policy::takedown::State::ALL {
-            let name = Language::English.find("case", state.as_str()).unwrap();
-            assert_eq!(names::case(state.as_str()), name.to_lowercase());
-        }
-        for missing in attestry_policy::clearance::Missing::ALL {
-            let note = names::note("clearance", &format!("not cleared: {}", missing.as_str()));
-            assert!(!note.contains("requirement ID"), "{note}");
-        }
-    }
 
     #[test]
     fn sizes_are_short() {

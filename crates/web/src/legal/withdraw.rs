@@ -85,7 +85,7 @@ pub(crate) async fn draft(
     match statement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/submissions/{id}");
-            sign::ask(&app, &f, &[payload], (&place, f.path()))
+            sign::ask(&app, &f, &[payload], (&place, f.path())).await
         }
         Err(problem) => ask_again(&f, Some(id), &typed, problem),
     }
@@ -136,7 +136,7 @@ pub(crate) async fn draft_for_all(
         }
         names.push(titles.remove(&id).unwrap_or_else(|| id.to_string()));
     }
-    sign::ask_together(&app, &f, &payloads, &names, (HOME, f.path()))
+    sign::ask_together(&app, &f, &payloads, &names, (HOME, f.path())).await
 }
 
 /// The caller's submissions that still have consent, the newest first.

@@ -30,6 +30,7 @@ use serde::Serialize;
 
 use crate::{
     frame::{Frame, Kept},
+    titles::SubmissionNames,
     words::Marked,
 };
 
@@ -48,6 +49,7 @@ struct SignPage<'a> {
     back: &'a str,
     /// Whether the browser goes on to `next` without a result page.
     advances: bool,
+    is_confirmed: bool,
     /// What the signer should know first.
     warning: Option<String>,
 }
@@ -105,41 +107,44 @@ pub(crate) struct Text {
 }
 
 /// Shows what is to be signed. `next` is where it leads once signed, `back` where it is changed.
-pub(crate) fn ask(
+pub(crate) async fn ask(
     app: &AppState,
     f: &Frame,
     payloads: &[Payload],
     places: (&str, &str),
 ) -> Result<Response, Problem> {
-    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, Options::default())
+    page(app, f, (titled(app, f, payloads).await?, None), places, Options::default())
 }
 
 /// As [`ask`], with a warning above the statements.
-pub(crate) fn ask_with_warning(
+pub(crate) async fn ask_with_warning(
     app: &AppState,
     f: &Frame,
     payloads: &[Payload],
     places: (&str, &str),
     warning: Option<String>,
 ) -> Result<Response, Problem> {
-    let options = Options { advances: false, warning };
-    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, options)
+    let options = Options { warning, ..Options::default() };
+    page(app, f, (titled(app, f, payloads).await?, None), places, options)
 }
 
-/// As [`ask`], but the browser opens `next` as soon as it has checked the receipts.
-pub(crate) fn ask_and_advance(
+/// As [`ask`], but the browser opens `next` as soon as it has checked the receipts. `is_confirmed` means that
+/// the previous page showed the whole statement and the signer chose to sign it, so the browser does not ask again.
+pub(crate) async fn ask_and_advance(
     app: &AppState,
     f: &Frame,
     payloads: &[Payload],
     places: (&str, &str),
+    is_confirmed: bool,
 ) -> Result<Response, Problem> {
-    let options = Options { advances: true, warning: None };
-    page(app, f, (shown(f, payloads, &app.service.policies())?, None), places, options)
+    let options = Options { advances: true, is_confirmed, warning: None };
+    page(app, f, (titled(app, f, payloads).await?, None), places, options)
 }
 
 #[derive(Default)]
 struct Options {
     advances: bool,
+    is_confirmed: bool,
     warning: Option<String>,
 }
 
@@ -148,7 +153,7 @@ fn page(
     f: &Frame,
     (statements, together): (Vec<Shown>, Option<Together>),
     (next, back): (&str, &str),
-    Options { advances, warning }: Options,
+    Options { advances, is_confirmed, warning }: Options,
 ) -> Result<Response, Problem> {
     let member = f.member().ok_or_else(|| Problem::malformed("only members sign"))?;
     let page = SignPage {
@@ -160,21 +165,22 @@ fn page(
         next,
         back,
         advances,
+        is_confirmed,
         warning,
     };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
 }
 
 /// As [`ask`], for many statements of one kind, each with a name. What they have in common is shown once.
-pub(crate) fn ask_together(
+pub(crate) async fn ask_together(
     app: &AppState,
     f: &Frame,
     payloads: &[Payload],
     names: &[String],
     places: (&str, &str),
 ) -> Result<Response, Problem> {
-    let mut statements = shown(f, payloads, &app.service.policies())?;
-    let Some(first) = statements.first() else { return ask(app, f, payloads, places) };
+    let mut statements = titled(app, f, payloads).await?;
+    let Some(first) = statements.first() else { return ask(app, f, payloads, places).await };
     let (title, mut lines) = (first.title.clone(), first.lines.clone());
     // The names stand for the submissions' IDs.
     lines.retain(|line| {
@@ -190,14 +196,14 @@ pub(crate) fn ask_together(
 }
 
 /// As [`ask`], for consecutive steps in a case, each with a name. What an earlier step said is not repeated.
-pub(crate) fn ask_in_sequence(
+pub(crate) async fn ask_in_sequence(
     app: &AppState,
     f: &Frame,
     payloads: &[Payload],
     names: &[String],
     places: (&str, &str),
 ) -> Result<Response, Problem> {
-    let mut statements = shown(f, payloads, &app.service.policies())?;
+    let mut statements = titled(app, f, payloads).await?;
     let mut seen = Vec::new();
     for (statement, name) in statements.iter_mut().zip(names) {
         statement.title.clone_from(name);
@@ -210,6 +216,22 @@ pub(crate) fn ask_in_sequence(
 /// The key that receipts are signed by, as pages check them.
 pub(crate) fn receipt_key(app: &AppState) -> String {
     URL_SAFE_NO_PAD.encode(app.service.log().signers().receipt.public_key().as_bytes())
+}
+
+/// As [`shown`], with the titles of submissions for their IDs, which move to the technical lines.
+async fn titled(app: &AppState, f: &Frame, payloads: &[Payload]) -> Result<Vec<Shown>, Problem> {
+    let mut statements = shown(f, payloads, &app.service.policies())?;
+    let lines = statements.iter().flat_map(|it| &it.lines);
+    let ids: Vec<_> = lines.filter_map(|(_, value)| value.leading_id()).map(|(id, _)| id).collect();
+    let names = SubmissionNames::load(app, f, &ids).await?;
+    for Shown { lines, technical, .. } in &mut statements {
+        for (label, value) in lines {
+            let Some((id, rest)) = value.leading_id() else { continue };
+            let named = Marked::from(names.of(id) + &rest);
+            technical.push((*label, std::mem::replace(value, named)));
+        }
+    }
+    Ok(statements)
 }
 
 /// Statements as they are read. Each text is there once, with the first statement that names it.

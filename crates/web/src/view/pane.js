@@ -70,7 +70,7 @@ export class Pane {
   #section(section) {
     const { kind, page, chunks } = section;
     const title = titleOf(section);
-    const body = element("div", { className: `view-${kind}` }, ...(kind === "sheet" ? [element("div", { className: "columns" })] : []));
+    const body = element("div", { className: `view-${kind}` }, ...(kind === "sheet" ? [element("div", { className: "view-columns" })] : []));
     if (kind === "sheet") body.style.width = sheetWidth(section);
     for (const own of page ? [chunks] : chunks.map((chunk) => [chunk])) {
       const slot = { element: body.appendChild(element("div", { className: "slot" })), section, chunks: own };
@@ -135,7 +135,7 @@ export class Pane {
     const { page, number } = section;
     const content = page ? holder.appendChild(this.#surface([page[0], number], titleOf(section), true)) : holder;
     content.toggleAttribute("data-editable", page !== undefined);
-    holder.parentElement?.querySelector(".columns:empty")?.append(columnHeadings(section));
+    holder.parentElement?.querySelector(".view-columns:empty")?.append(columnHeadings(section));
     for (const [at, chunk] of chunks.entries()) {
       if (at > 0) await pause();
       content.append(...render(section, itemsOf(chunk), (item) => this.#figure(item)));

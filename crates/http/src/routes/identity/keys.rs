@@ -218,6 +218,7 @@ async fn enroll(
     app.service.require_invitation(&asked.code).await?;
     let proven = Possession::verify(&app, &parts, key, bytes).await?;
     let (record, logged) = app.service.enroll(&asked.code, proven.key).await?;
+    app.service.renew_dual_control(&record).await;
     let answer = EnrollAnswer { key: KeyInfo::from(&record), registered: Registered::new(&logged) };
     Ok((StatusCode::CREATED, Json(answer)))
 }

@@ -9,4 +9,5 @@ pub(super) mod new_keys;
 pub mod oidc;
 pub mod programs;
 pub mod sessions;
+pub(super) mod setup;
 pub(super) mod wrapped_keys;

@@ -93,6 +93,7 @@ async fn enroll(
     new.verify(&app).await?;
     let (record, logged) =
         app.service.enroll_wrapped(&new.code, new.key, new.wrapped.as_ref()).await?;
+    app.service.renew_dual_control(&record).await;
     let answer = EnrollAnswer { key: KeyInfo::from(&record), registered: Registered::new(&logged) };
     Ok((StatusCode::CREATED, Json(answer)))
 }

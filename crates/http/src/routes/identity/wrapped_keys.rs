@@ -9,6 +9,7 @@ use attestry_service::{
     identity::{
         members::PROFILE_TEXT_BYTES_MAX,
         passkeys::{Assertion, PasskeyPublicKey, RelyingParty},
+        unlocking::Slot,
         wrapped_keys::{NewWrappedKey, WrappedKey},
     },
 };
@@ -253,6 +254,28 @@ struct WrappedKeyFound {
     wrapped_key: WrappedKeyInfo,
     /// Whether it cannot sign in yet, because it waits for approval to replace a lost key.
     awaits_approval: bool,
+    /// Your keys in other programs that the same passkey or address releases.
+    others: Vec<WrappedKeyInfo>,
+    /// What to send with a ciphertext in order to store another key under this passkey; absent if it has 32.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    free_slot: Option<PasskeySlot>,
+}
+
+/// Where a passkey can store another key.
+#[derive(Serialize, ToSchema)]
+pub(super) struct PasskeySlot {
+    /// 32 bytes, hex.
+    passkey_secret: String,
+    /// The passkey's public key, as a JSON Web Key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    passkey_public_key: Option<PasskeyPublicKey>,
+}
+
+impl From<Slot> for PasskeySlot {
+    fn from(slot: Slot) -> Self {
+        Self { passkey_secret: slot.secret.to_hex(), passkey_public_key: slot.public_key }
+    }
 }
 
 /// Get your encrypted key in order to sign in.
@@ -266,17 +289,22 @@ struct WrappedKeyFound {
 )]
 async fn look_up(State(app): App, _: SignsIn, body: Bytes) -> Result<Response, Problem> {
     let request: WrappedKeyLookup = json_body(&body)?;
-    let (key, awaits_approval) = match (request.passkey_secret, request.code) {
+    let released = match (request.passkey_secret, request.code) {
         (Some(text), None) => {
             let party = relying_party(&app.base_url)?;
             let assertion = request.assertion.map(PasskeyAssertion::parse).transpose()?;
             let assertion = assertion.as_ref().map(|assertion| (&party, assertion));
-            app.service.wrapped_key_for_passkey(secret(&text)?, assertion).await?
+            app.service.keys_for_passkey(secret(&text)?, assertion).await?
         }
-        (None, Some(code)) => (app.service.wrapped_key_for_link(&code).await?, false),
+        (None, Some(code)) => app.service.keys_for_link(&code).await?,
         _ => return Err(Problem::malformed("give either passkey_secret or code")),
     };
-    let found = WrappedKeyFound { wrapped_key: key.into(), awaits_approval };
+    let found = WrappedKeyFound {
+        wrapped_key: released.key.into(),
+        awaits_approval: released.awaits_approval,
+        others: released.others.into_iter().map(Into::into).collect(),
+        free_slot: released.free_slot.map(Into::into),
+    };
     Ok(([NO_STORE], Json(found)).into_response())
 }
 

@@ -101,13 +101,13 @@ fn has_address(cell: &str) -> bool {
 }
 
 /// A header without a remark in parentheses, such as "(optional)", and without case, accents and punctuation.
-fn label(header: &str) -> String {
+pub(super) fn label(header: &str) -> String {
     let [label, _] = spellings(header.split('(').next().unwrap_or(header));
     label
 }
 
 /// The columns that have the first of these names that occurs in the row.
-fn named(row: &SheetRow, names: &str) -> Vec<u32> {
+pub(super) fn named(row: &SheetRow, names: &str) -> Vec<u32> {
     let labels: Vec<(u32, String)> = row.cells.iter().map(|(at, it)| (*at, label(it))).collect();
     let having = |name: &str| -> Vec<u32> {
         labels.iter().filter(|(_, label)| label == name).map(|(at, _)| *at).collect()

@@ -2,14 +2,19 @@
 
 pub(crate) mod cells;
 mod columns;
+mod roles;
 #[cfg(test)]
 mod tests;
 
+use std::collections::HashMap;
+
 use attestry_scrub::{Limits, RuleSet, Scanner, Sheet, SheetRow, SheetsError};
+use attestry_store::ledger::Roles;
 use unicode_normalization::UnicodeNormalization as _;
 
 use self::columns::{Columns, has_addresses};
-use super::invitee::{INVITEES_MAX, Invitee, RowProblem, check};
+pub use self::roles::RoleColumn;
+use super::invitee::{INVITEES_MAX, Invitee, RowProblem, address_key, check};
 
 /// Largest file.
 pub const ROSTER_BYTES_MAX: usize = 8 << 20;
@@ -23,6 +28,10 @@ pub struct Roster {
     pub sheet: String,
     /// The headers of the columns that were read.
     pub columns: Vec<String>,
+    /// What became of its Role column.
+    pub role_column: RoleColumn,
+    /// The roles of the rows that name any, by row number.
+    pub roles: HashMap<u32, Roles>,
     /// The rows that are not blank.
     pub rows: Vec<Row>,
 }
@@ -66,13 +75,57 @@ pub enum RosterError {
 /// # Errors
 /// See [`RosterError`].
 pub fn read(rules: RuleSet, bytes: &[u8], sheet: Option<&str>) -> Result<Roster, RosterError> {
+    read_with_roles(rules, bytes, sheet, false)
+}
+
+/// As [`read`], and with `reads_roles` also the Role column.
+///
+/// # Errors
+/// See [`RosterError`].
+pub fn read_with_roles(
+    rules: RuleSet,
+    bytes: &[u8],
+    sheet: Option<&str>,
+    reads_roles: bool,
+) -> Result<Roster, RosterError> {
     let sheets = sheets(rules, bytes)?;
     let (sheet, columns) = choose(&sheets, sheet)?;
-    Ok(Roster {
+    let mut roster = Roster {
         sheet: sheet.name.clone(),
         columns: columns.titles(sheet, columns.others().chain([columns.email])),
+        role_column: RoleColumn::of(sheet, columns.header, reads_roles),
+        roles: HashMap::new(),
         rows: rows(sheet, &columns)?,
-    })
+    };
+    if let RoleColumn::Read(column) = roster.role_column {
+        roster.columns.extend(columns.titles(sheet, [column]));
+        roster.read_roles(sheet, column);
+    }
+    Ok(roster)
+}
+
+impl Roster {
+    /// Roles cannot change after enrollment, so a person whose rows disagree is not invited at all.
+    fn read_roles(&mut self, sheet: &Sheet, column: u32) {
+        let is_usable = |row: &Row| matches!(row.problem, None | Some(RowProblem::Duplicate));
+        let mut by_address: HashMap<String, Option<Roles>> = HashMap::new();
+        for row in self.rows.iter().filter(|row| is_usable(row)) {
+            let cell = sheet.rows.get(&row.number).and_then(|row| row.cells.get(&column));
+            let roles = roles::parse(cell.map_or("", String::as_str));
+            let agreed =
+                by_address.entry(address_key(&row.invitee.email)).or_insert_with(|| roles.clone());
+            if *agreed != roles {
+                *agreed = None;
+            }
+        }
+        for row in self.rows.iter_mut().filter(|row| is_usable(row)) {
+            match &by_address[&address_key(&row.invitee.email)] {
+                None => row.problem = Some(RowProblem::BadRole),
+                Some(roles) if roles.as_slice().is_empty() => {}
+                Some(roles) => drop(self.roles.insert(row.number, roles.clone())),
+            }
+        }
+    }
 }
 
 /// The cells of a file, within the limits of a list.

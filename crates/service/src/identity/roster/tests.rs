@@ -95,3 +95,36 @@ fn an_unusable_file_is_refused_with_its_cause() {
     assert_eq!(refusal(many.as_bytes()), RosterError::TooLarge);
     assert_eq!(refusal(&vec![b'a'; ROSTER_BYTES_MAX + 1]), RosterError::TooLarge);
 }
+
+#[test]
+fn a_role_column_is_read_unless_it_has_job_titles() {
+    let roles = |header: &str, cells: &[&str], reads_roles| {
+        let row = |(at, cell)| format!("Person,p{}@example.com,\"{cell}\"\n", at % 6_usize);
+        let text = format!("Name,Email,{header}\n")
+            + &String::from_iter(cells.iter().enumerate().map(row));
+        let roster = read_with_roles(rules(), text.as_bytes(), None, reads_roles).unwrap();
+        let of = |row: &Row| match row.problem {
+            Some(problem) => format!("{problem:?}"),
+            None => roster.roles.get(&row.number).map(Roles::to_words).unwrap_or_default(),
+        };
+        (
+            roster.role_column == RoleColumn::Ignored,
+            Vec::from_iter(roster.rows.iter().map(of)).join("|"),
+        )
+    };
+    let cells = [" REVIEWERS ", "Legal officer", "", "Prüferin", "reviewr", "Reviewer and legal"];
+    let both = Roles::from_words("reviewer legal").unwrap().to_words();
+    for header in ["Role", "Rolle", "Role(s) *"] {
+        assert_eq!(
+            roles(header, &cells, true),
+            (false, format!("reviewer|legal||reviewer|BadRole|{both}"))
+        );
+    }
+    assert_eq!(roles("Role", &cells, false), (true, "|||||".to_owned()));
+    assert_eq!(roles("Role", &["Accountant", "Auditor", "Nurse"], true), (true, "||".to_owned()));
+    // The seventh row repeats the first person.
+    assert_eq!(
+        roles("Role", &["admin", "", "", "", "", "", "legal"], true).1,
+        "BadRole||||||BadRole"
+    );
+}

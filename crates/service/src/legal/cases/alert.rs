@@ -154,6 +154,18 @@ impl LegalService {
         Ok(notices.unhandled(program).await?)
     }
 
+    /// How many legal officers can act in a program; without one, on a public notice that names no submission.
+    pub(in crate::legal) async fn officer_count(
+        &self,
+        program: Option<&str>,
+    ) -> Result<usize, ServiceError> {
+        let Some(notices) = self.kernel.ledger.notices() else { return Ok(0) };
+        let staff = self.staff(notices).await?;
+        let referral = staff.referral(&[]);
+        let program = program.or(referral.as_deref()).unwrap_or(OPERATIONS);
+        Ok(staff.officers.iter().filter(|key| key.program == program).count())
+    }
+
     /// Whether `operations` lacks a legal officer, so that some notices could reach no one.
     pub(in crate::legal) async fn lacks_notice_officer(&self) -> Result<bool, ServiceError> {
         let Some(notices) = self.kernel.ledger.notices() else { return Ok(false) };

@@ -265,6 +265,25 @@ impl LegalService {
         caller: &KeyRecord,
         from: usize,
     ) -> Result<(Vec<CaseOnBoard>, bool), ServiceError> {
+        let mut board = self.all_open(caller).await?;
+        board.sort_unstable_by_key(|case| {
+            let due = case.clocks.iter().map(|clock| clock.due).min();
+            (due.is_none(), due, case.record.opened, case.record.id)
+        });
+        let has_more = board.len() > from.saturating_add(OPEN_MAX);
+        Ok((board.into_iter().skip(from).take(OPEN_MAX).collect(), has_more))
+    }
+
+    /// The next deadline of each open case, in Unix seconds.
+    pub(in crate::legal) async fn next_deadlines(
+        &self,
+        caller: &KeyRecord,
+    ) -> Result<Vec<Option<i64>>, ServiceError> {
+        let next = |case: &CaseOnBoard| case.clocks.iter().map(|clock| clock.due.timestamp()).min();
+        Ok(self.all_open(caller).await?.iter().map(next).collect())
+    }
+
+    async fn all_open(&self, caller: &KeyRecord) -> Result<Vec<CaseOnBoard>, ServiceError> {
         let program = caller.program.as_str();
         self.kernel.authorize(Some(caller), Action::HandleCases, Thing::Program(program))?;
         let program = Some(program).filter(|program| *program != OPERATIONS);
@@ -275,13 +294,7 @@ impl LegalService {
             let notices = self.kernel.ledger.legal().open_cases(Some(OPERATIONS)).await?;
             open.extend(notices.into_iter().filter(|it| referred.contains(&it.record.id)));
         }
-        let mut board = self.with_deadlines(open)?;
-        board.sort_unstable_by_key(|case| {
-            let due = case.clocks.iter().map(|clock| clock.due).min();
-            (due.is_none(), due, case.record.opened, case.record.id)
-        });
-        let has_more = board.len() > from.saturating_add(OPEN_MAX);
-        Ok((board.into_iter().skip(from).take(OPEN_MAX).collect(), has_more))
+        self.with_deadlines(open)
     }
 
     /// Open cases, each with its running deadlines.

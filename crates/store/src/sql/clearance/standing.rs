@@ -179,7 +179,25 @@ pub(super) const WAITING: &str = "attested = 127 AND withdrawn = 0 AND ordered_i
 /// A list of work in a program, opened before a position. Each condition is that of the index, term for term.
 pub(in crate::sql) fn listed(filter: WorkFilter) -> String {
     let columns = submission_columns();
-    let (index, which) = match filter {
+    let (index, which) = index_and_condition(filter);
+    format!(
+        "SELECT {columns} FROM submissions INDEXED BY {index}
+         WHERE program = ? AND opened_index < ? AND {which}
+         ORDER BY opened_index DESC LIMIT ?"
+    )
+}
+
+/// Counts the submissions of a program (?1) that were opened from ?2 on and before ?3.
+pub(in crate::sql) fn counted(filter: WorkFilter) -> String {
+    let (index, which) = index_and_condition(filter);
+    format!(
+        "SELECT count(*), min(opened_index) FROM submissions INDEXED BY {index}
+         WHERE program = ? AND opened_index >= ? AND opened_index < ? AND {which}"
+    )
+}
+
+const fn index_and_condition(filter: WorkFilter) -> (&'static str, &'static str) {
+    match filter {
         WorkFilter::All => ("submissions_by_program", "TRUE"),
         WorkFilter::Waiting => ("submissions_waiting", WAITING),
         WorkFilter::SentBack => (
@@ -187,12 +205,7 @@ pub(in crate::sql) fn listed(filter: WorkFilter) -> String {
             "review_accepted = 0 AND withdrawn = 0 AND ordered_index IS NULL AND review_index > attested_index",
         ),
         WorkFilter::Cleared => ("submissions_cleared", "cleared <> 0 AND withdrawn = 0"),
-    };
-    format!(
-        "SELECT {columns} FROM submissions INDEXED BY {index}
-         WHERE program = ? AND opened_index < ? AND {which}
-         ORDER BY opened_index DESC LIMIT ?"
-    )
+    }
 }
 
 pub(in crate::sql) async fn submissions_in(

@@ -246,6 +246,32 @@ impl People for SqlLedger {
         async move { Ok(query.execute(&self.writer).await?.rows_affected() == 1) }.boxed()
     }
 
+    fn set_program_profile<'a>(
+        &'a self,
+        program: &'a str,
+        profile: &'a [u8],
+    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+        let query = db::query("UPDATE programs SET profile = ? WHERE name = ?");
+        let query = query.bind(profile).bind(program);
+        async move { Ok(query.execute(&self.writer).await?.rows_affected() == 1) }.boxed()
+    }
+
+    fn count_submissions<'a>(
+        &'a self,
+        program: &'a str,
+        filter: WorkFilter,
+        opened: Range<LeafIndex>,
+    ) -> BoxFuture<'a, Result<(u32, Option<LeafIndex>), StoreError>> {
+        async move {
+            let sql = crate::sql::clearance::standing::counted(filter);
+            let query = db::query_as(sqlx::AssertSqlSafe(sql)).bind(program);
+            let query = query.bind(number(opened.start.0)).bind(number(opened.end.0));
+            let (count, oldest): (u32, Option<i64>) = query.fetch_one(&self.readers).await?;
+            Ok((count, oldest.map(|index| LeafIndex(index.unsigned_abs()))))
+        }
+        .boxed()
+    }
+
     fn person(&self, id: Uuid) -> BoxFuture<'_, Result<Option<PersonRecord>, StoreError>> {
         async move { person(&mut *self.readers.acquire().await?, id).await }.boxed()
     }

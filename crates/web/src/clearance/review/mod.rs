@@ -48,7 +48,7 @@ use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     intake::submission::{erased_among, size, status},
-    registration::sign,
+    registration::{clause::ClauseView, sign},
     titles::SubmissionNames,
     typed::{Typed, mend},
     words::Time,
@@ -109,6 +109,10 @@ struct ReviewPage<'a> {
     names: Option<NameList>,
     /// Leaf hashes of what the review rests on.
     read: Vec<String>,
+    /// The text to sign on this page, if accepting is routine: there is no flag and no open finding.
+    routine: Option<ClauseView>,
+    /// This submission, and those that its flags refer to.
+    titles: SubmissionNames,
     may_accept: bool,
     may_send_back: bool,
     topics: &'a [ReviewTopic],
@@ -219,15 +223,23 @@ pub(crate) async fn draft(
     let problem = match verdict::statement(&app, &caller.key, id, &typed).await {
         // Officers have no queue; they are shown the result of their waiver.
         Ok(payload) if payload.waiver().is_some() => {
-            return sign::ask(&app, &f, &[payload], (f.path(), f.path()));
+            return sign::ask(&app, &f, &[payload], (f.path(), f.path())).await;
         }
         Ok(payload) => match claim(&app, caller, id).await? {
             Some(_) => mend("claim", "review-claim-lost").with_status(StatusCode::CONFLICT),
             None if typed.get("do").ends_with("-next") => {
                 let next = format!("/review/next?after={id}&signed=true");
-                return sign::ask_and_advance(&app, &f, &[payload], (&next, f.path()));
+                let is_confirmed = is_confirmed(&app, &f, caller, id, &typed).await?;
+                return sign::ask_and_advance(
+                    &app,
+                    &f,
+                    &[payload],
+                    (&next, f.path()),
+                    is_confirmed,
+                )
+                .await;
             }
-            None => return sign::ask(&app, &f, &[payload], ("/review", f.path())),
+            None => return sign::ask(&app, &f, &[payload], ("/review", f.path())).await,
         },
         Err(problem) if problem.status().is_client_error() => problem,
         Err(problem) => return Err(problem),
@@ -236,6 +248,26 @@ pub(crate) async fn draft(
     let status = problem.status();
     page.trouble = Some(problem);
     Ok(f.show_as(status, Kept::No, &page))
+}
+
+/// The text that reviewers sign.
+fn certification(app: &AppState) -> Option<ClauseView> {
+    app.service.policies().clauses().current("review", sign::LOCALE).map(ClauseView::of)
+}
+
+/// Whether the reviewer chose "Accept and sign" under the current text, and no flag has been raised since.
+async fn is_confirmed(
+    app: &AppState,
+    f: &Frame,
+    caller: &Caller,
+    id: Uuid,
+    typed: &Typed,
+) -> Result<bool, Problem> {
+    Ok(typed.is("do", "accept-next")
+        && typed.is("csrf_token", f.csrf_token())
+        && typed.filled("finding").is_none()
+        && certification(app).is_some_and(|text| typed.is("confirmed", &text.sha256))
+        && app.service.obstacles(&caller.key, id).await?.raised.is_empty())
 }
 
 /// Claims the submission if the caller can review it. Returns until when another reviewer has it.
@@ -274,7 +306,13 @@ async fn page<'a>(
     if !waivable.is_empty() && service.waivable(key, id).await.is_err() {
         waivable.clear();
     }
-    let name = SubmissionNames::load(app, f, &[id]).await?.of(id);
+    let mut ids = vec![id];
+    ids.extend(obstacles.raised.iter().flat_map(|it| &it.others));
+    let titles = SubmissionNames::load(app, f, &ids).await?;
+    let name = titles.of(id);
+    let scan = told.scan.as_ref().map(|scan| findings::scanned(scan, &kinds, &told.attested, from));
+    let is_routine =
+        obstacles.raised.is_empty() && scan.iter().flat_map(|it| &it.groups).all(|it| it.open == 0);
     let (shared, statements) = summaries(&told.attested);
     Ok(ReviewPage {
         f,
@@ -298,7 +336,9 @@ async fn page<'a>(
         is_listed_anew: told.is_listed_anew,
         shared,
         statements,
-        scan: told.scan.as_ref().map(|scan| findings::scanned(scan, &kinds, &told.attested, from)),
+        scan,
+        routine: certification(app).filter(|_| is_routine),
+        titles,
         has_model: service.has_name_model(),
         names: None,
         read: told.attested.iter().map(|it| it.leaf.to_hex()).collect(),

@@ -3,8 +3,9 @@
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::App;
+use attestry_policy::words::State as Status;
 use attestry_proof::size::LeafIndex;
-use attestry_service::ServiceError;
+use attestry_service::{ServiceError, identity::progress::STUCK_AFTER_DAYS};
 use attestry_store::identity::people::WorkFilter;
 use axum::{
     extract::{Query, State},
@@ -33,9 +34,11 @@ const FILTERS: [(&str, Option<WorkFilter>); 5] = [
 #[template(path = "review-list.html")]
 struct ListPage<'a> {
     f: &'a Frame,
-    program: &'a str,
+    title: &'static str,
+    /// When the submission that has waited longest was opened.
+    oldest: Option<Time>,
     shown: &'static str,
-    filters: Vec<&'static str>,
+    filters: Vec<(&'static str, Option<u32>)>,
     rows: Vec<Row>,
     older: Option<u64>,
     /// Whether the reader asked for the next submission, and there was none.
@@ -51,6 +54,9 @@ struct Row {
     files: u64,
     /// Whether another reviewer is working on it.
     is_claimed: bool,
+    is_late: bool,
+    /// Whether the reader can open its files; otherwise the row leads to its record.
+    is_readable: bool,
 }
 
 #[derive(Default, Deserialize)]
@@ -89,6 +95,18 @@ pub(crate) async fn list(
     let claimed = app.service.claimed_by_others(key).await?;
     let ledger = app.service.ledger();
     let times = ledger.committed_at(&opened).await.map_err(ServiceError::from)?;
+    let (mut counted, mut oldest) = (Vec::new(), None);
+    for (word, filter) in filters.copied().collect::<Vec<_>>() {
+        let found = match filter {
+            Some(filter) => Some(app.service.work_count(key, filter).await?),
+            None => None,
+        };
+        oldest = oldest.or(found.and_then(|it| it.oldest).filter(|_| word == "waiting"));
+        counted.push((word, found.map(|it| it.count)));
+    }
+    let oldest =
+        ledger.committed_at(oldest.as_slice()).await.map_err(ServiceError::from)?.pop().flatten();
+    let late_before = app.service.now() - STUCK_AFTER_DAYS * 24 * 3600;
     let mut rows = Vec::with_capacity(records.len());
     for (record, time) in records.iter().zip(times) {
         let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
@@ -98,14 +116,18 @@ pub(crate) async fn list(
             state: status(record),
             opened: f.time(time.unwrap_or(0).div_euclid(1000)),
             files: manifests.iter().map(|manifest| manifest.files).sum(),
+            is_late: status(record) == "attested" && time.is_some_and(|at| at / 1000 < late_before),
+            is_readable: record.state() != Status::Erased
+                && (f.is_officer() || !(record.held || record.quarantined)),
             is_claimed: claimed.contains(&record.id) && record.current_review().is_none(),
         });
     }
     Ok(f.show(&ListPage {
         f: &f,
-        program: &key.program,
+        title: if f.is_any_of("reviewer") { "nav-review" } else { "nav-all-submissions" },
+        oldest: oldest.map(|at| f.time(at / 1000)),
         shown,
-        filters: filters.map(|(word, _)| *word).collect(),
+        filters: counted,
         rows,
         older: opened.last().filter(|_| has_more).map(|last| last.0),
         is_exhausted: which.exhausted,

@@ -4,12 +4,12 @@ use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState};
 use attestry_service::{
-    ServiceError,
     identity::{
         enroll::OPERATIONS,
         progress::{Progress, STUCK_AFTER_DAYS},
     },
     kernel::authorize::{Action, Thing},
+    setup::FIRST_PROGRAM,
 };
 use attestry_store::ledger::KeyRecord;
 use axum::{
@@ -18,14 +18,14 @@ use axum::{
 };
 use serde::Deserialize;
 
+use super::{
+    chart::IntakeChart,
+    invite::{ProgramChoice, program_choices},
+};
 use crate::{frame::Frame, identity::session::to_sign_in, words::Time};
 
 /// An older backup does not count.
 const BACKUP_DAYS_MAX: i64 = 7;
-/// Programs that the page links to.
-const PROGRAMS: u32 = 50;
-/// The program that a new service has for work.
-pub(super) const FIRST_PROGRAM: &str = "main";
 
 #[derive(Template)]
 #[template(path = "dashboard.html")]
@@ -33,7 +33,9 @@ struct DashboardPage<'a> {
     f: &'a Frame,
     program: &'a str,
     /// The programs whose dashboards the reader can see, if there are several.
-    programs: Vec<String>,
+    programs: Vec<ProgramChoice>,
+    counts: [(&'static str, u32); 4],
+    intake: IntakeChart,
     checklist: Vec<Check>,
     is_set_up: bool,
     last_backup: Option<Time>,
@@ -88,20 +90,41 @@ pub(super) async fn show(
     let key = &member.caller.key;
     let program = which.program.as_deref().unwrap_or_else(|| default_program(&app, key));
     let progress = app.service.progress(key, program).await?;
-    let programs = match app.service.opened_programs(key, "", PROGRAMS).await {
-        Err(ServiceError::Forbidden(_)) => Vec::new(),
-        programs => programs?,
-    };
     let last_backup = app.service.last_backup(key).await?;
     let since = app.service.now() - BACKUP_DAYS_MAX * 24 * 3600;
     let is_backed_up = last_backup.is_some_and(|at| at > since);
     let is_own = program == key.program;
     let lost_keys = if is_own { app.service.recoveries(key).await?.len() } else { 0 };
-    let checklist = checklist(&app, &progress, is_backed_up);
+    let mut checklist = checklist(&app, &progress, is_backed_up);
+    let is_done = app.service.dual_control_since(program).await?.is_some();
+    if is_done || app.service.awaits_dual_control(program).await? {
+        checklist.insert(
+            4,
+            Check {
+                what: "setup-dual-control",
+                how: "setup-dual-control-how",
+                is_done,
+                role: None,
+            },
+        );
+    }
     Ok(f.show(&DashboardPage {
         f: &f,
         program,
-        programs: programs.into_iter().map(|program| program.name).collect(),
+        programs: program_choices(&app, &f, key).await?,
+        counts: [
+            ("funnel-contractors", progress.enrolled),
+            ("funnel-submissions", progress.submissions.submitted),
+            (
+                "stuck-unreviewed",
+                progress.backlog.iter().find(|it| it.state == "attested").map_or(0, |it| it.count),
+            ),
+            ("funnel-released", progress.submissions.released),
+        ],
+        intake: IntakeChart::new(
+            &f,
+            &app.service.daily_intake(key, program, IntakeChart::DAYS).await?,
+        ),
         is_set_up: checklist.iter().all(|check| check.is_done),
         checklist,
         last_backup: last_backup.map(|at| f.time(at)),

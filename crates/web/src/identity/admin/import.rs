@@ -1,27 +1,33 @@
 //! Inviting the people in a spreadsheet: upload, preview, send. The service stores nothing before the last step, so the
 //! preview's form carries the list.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, routes::identity::keys::parse_roles, session};
 use attestry_service::{
     identity::{
-        enroll::OPERATIONS,
-        invitee::{Invitee, RowProblem},
-        roster::{self, ROSTER_BYTES_MAX, Roster, RosterError, Row},
+        invitee::{INVITEES_MAX, Invitee, RowProblem},
+        roster::{self, ROSTER_BYTES_MAX, RoleColumn, Roster, RosterError, Row},
     },
     kernel::authorize::{Action, Thing},
     notifications::invitations::{Mode, Outcome},
 };
-use attestry_store::ledger::{KeyRecord, Role};
+use attestry_store::ledger::{KeyRecord, Role, Roles};
 use axum::{
     extract::{Multipart, Query, State, multipart::MultipartError},
     http::{HeaderMap, StatusCode},
     response::Response,
 };
+use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 
-use super::{dashboard::default_program, links, status_of, to_mend};
+use super::{
+    dashboard::default_program,
+    invite::{ProgramChoice, program_choices},
+    links, status_of, to_mend,
+};
 use crate::{
     act::Act,
     frame::{Frame, Kept},
@@ -44,8 +50,8 @@ static READING: Semaphore = Semaphore::const_new(1);
 struct ImportPage<'a> {
     f: &'a Frame,
     program: &'a str,
-    /// Whether the reader may invite into other programs too.
-    is_for_any: bool,
+    programs: Vec<ProgramChoice>,
+    ignores_roles: bool,
     roles: &'a [Role],
     role: &'a str,
     sheet: &'a str,
@@ -58,6 +64,9 @@ struct PreviewPage<'a> {
     f: &'a Frame,
     program: &'a str,
     role: &'a str,
+    /// How many of the new people get which roles.
+    by_role: BTreeMap<String, usize>,
+    is_column_ignored: bool,
     sheet: String,
     columns: String,
     /// Message IDs with their counts.
@@ -74,9 +83,21 @@ struct PreviewPage<'a> {
     has_mail: bool,
 }
 
+/// A person in the form that sends the list.
+#[derive(Serialize, Deserialize)]
+struct Listed {
+    #[serde(flatten)]
+    invitee: Invitee,
+    /// Empty for the form's role.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    roles: Vec<String>,
+}
+
 /// A row of the preview.
 struct Line {
     number: u32,
+    /// In the reader's language.
+    roles: String,
     invitee: Invitee,
     /// The ID of the message that says what will happen to it.
     status: &'static str,
@@ -88,10 +109,10 @@ pub(super) async fn blank(
     f: Frame,
     Query(pairs): Query<Vec<(String, String)>>,
 ) -> Result<Response, Problem> {
-    ask(&app, &f, &Typed::new(pairs), None)
+    ask(&app, &f, &Typed::new(pairs), None).await
 }
 
-fn ask(
+async fn ask(
     app: &AppState,
     f: &Frame,
     typed: &Typed,
@@ -104,7 +125,8 @@ fn ask(
     let page = ImportPage {
         f,
         program: program_of(app, key, typed),
-        is_for_any: key.program == OPERATIONS,
+        programs: program_choices(app, f, key).await?,
+        ignores_roles: typed.is("column", "ignored"),
         roles: Role::ALL,
         role: role_of(typed),
         sheet: typed.get("sheet"),
@@ -139,7 +161,7 @@ pub(super) async fn preview(
     }
     match preview_of(&app, &f, key, &typed, file).await {
         Ok(page) => Ok(f.show(&page)),
-        Err(problem) => ask(&app, &f, &typed, Some(to_mend(problem)?)),
+        Err(problem) => ask(&app, &f, &typed, Some(to_mend(problem)?)).await,
     }
 }
 
@@ -179,12 +201,15 @@ fn refusal(error: &RosterError) -> Problem {
     }
 }
 
-async fn read(app: &AppState, bytes: Vec<u8>, sheet: Option<String>) -> Result<Roster, Problem> {
+async fn read(app: &AppState, bytes: Vec<u8>, typed: &Typed) -> Result<Roster, Problem> {
+    let (sheet, reads_roles) =
+        (typed.filled("sheet").map(str::to_owned), !typed.is("column", "ignored"));
     let (policies, turn) = (app.service.policies(), READING.acquire().await);
     let read = tokio::task::spawn_blocking(move || {
         let _turn = turn;
         let rules = policies.reading_rules().map_err(|it| Problem::malformed(it.to_string()))?;
-        roster::read(rules, &bytes, sheet.as_deref()).map_err(|error| refusal(&error))
+        roster::read_with_roles(rules, &bytes, sheet.as_deref(), reads_roles)
+            .map_err(|error| refusal(&error))
     });
     read.await.unwrap_or_else(|_| Err(refusal(&RosterError::Unreadable)))
 }
@@ -198,19 +223,31 @@ async fn preview_of<'a>(
 ) -> Result<PreviewPage<'a>, Problem> {
     let (program, role) = (program_of(app, key, typed), role_of(typed));
     let roles = parse_roles([role].into_iter())?;
-    let sheet = typed.filled("sheet").map(str::to_owned);
-    let roster = read(app, file?, sheet).await?;
+    let roster = read(app, file?, typed).await?;
     let usable: Vec<Invitee> =
         roster.rows.iter().filter(|it| it.problem.is_none()).map(|it| it.invitee.clone()).collect();
     let outcomes = app.service.invite_all(key, program, &roles, &usable, Mode::Preview).await?;
 
     let mut outcomes = outcomes.into_iter();
     let (mut errors, mut rows, mut has_updates) = (Vec::new(), Vec::<Line>::new(), false);
+    let (mut listed, mut by_role) = (Vec::new(), BTreeMap::new());
     for Row { number, invitee, problem } in roster.rows {
         let outcome = problem.map(Outcome::Skipped).or_else(|| outcomes.next());
         let outcome = outcome.unwrap_or(Outcome::New);
         has_updates |= invitee.external_id.is_some() && !matches!(outcome, Outcome::Skipped(_));
-        let line = Line { number, invitee, status: message_of(&outcome) };
+        let own = roster.roles.get(&number).map_or(&[][..], |it| it.as_slice());
+        let given = if own.is_empty() && problem.is_none() { roles.as_slice() } else { own };
+        let roles = Vec::from_iter(given.iter().map(|it| f.word("member", it.as_str()))).join(", ");
+        if matches!(outcome, Outcome::New) {
+            *by_role.entry(roles.clone()).or_default() += 1;
+        }
+        if problem.is_none() {
+            listed.push(Listed {
+                invitee: invitee.clone(),
+                roles: own.iter().map(|it| it.as_str().to_owned()).collect(),
+            });
+        }
+        let line = Line { number, roles, invitee, status: message_of(&outcome) };
         if outcome.as_str() == "error" { errors.push(line) } else { rows.push(line) }
     }
     let count = |status: &str| rows.iter().filter(|line| line.status == status).count();
@@ -219,12 +256,15 @@ async fn preview_of<'a>(
     let mut totals = vec![("import-new", new), ("import-errors", errors.len())];
     totals.extend(skipped.map(|status| (status, count(status))));
     totals.retain(|(_, count)| *count > 0);
-    // Those who will be invited matter most.
-    rows.sort_by_key(|line| line.status != "import-new");
+    // Those who will be invited matter most, and staff among them.
+    let contractor = f.say("member-contractor");
+    rows.sort_by_key(|line| (line.status != "import-new", line.roles == contractor));
     Ok(PreviewPage {
         f,
         program,
         role,
+        by_role,
+        is_column_ignored: roster.role_column == RoleColumn::Ignored,
         sheet: roster.sheet,
         columns: roster.columns.join(", "),
         totals,
@@ -234,7 +274,7 @@ async fn preview_of<'a>(
         rows: rows.into_iter().take(ROWS_SHOWN).collect(),
         new,
         has_updates,
-        people: serde_json::to_string(&usable).unwrap_or_default(),
+        people: serde_json::to_string(&listed).unwrap_or_default(),
         has_mail: app.service.can_send_mail(),
     })
 }
@@ -255,6 +295,7 @@ const fn message_of(outcome: &Outcome) -> &'static str {
             RowProblem::SharedAddress => "import-shared-address",
             RowProblem::ExternalIdTaken => "import-id-taken",
             RowProblem::RoundedId => "import-id-rounded",
+            RowProblem::BadRole => "import-bad-role",
             RowProblem::Hidden => "import-hidden",
         },
     }
@@ -264,13 +305,26 @@ const fn message_of(outcome: &Outcome) -> &'static str {
 pub(super) async fn send(State(app): App, f: Frame, act: Act) -> Result<Response, Problem> {
     let (key, typed) = (&act.key, &act.typed);
     let program = program_of(&app, key, typed);
-    let roles = parse_roles([role_of(typed)].into_iter())?;
-    let people: Vec<Invitee> =
+    app.service.authorize(Some(key), Action::Invite, Thing::Program(program))?;
+    let people: Vec<Listed> =
         serde_json::from_str(typed.get("people")).map_err(|_| mend("file", "mend-file-cut"))?;
-    let outcomes = app.service.invite_all(key, program, &roles, &people, Mode::Invite).await?;
-    let invited = people.into_iter().zip(outcomes).filter_map(|(invitee, outcome)| match outcome {
-        Outcome::Invited(invited) => Some((invitee, *invited)),
-        _ => None,
-    });
-    links::show(&app, &f, program, invited.collect()).await
+    if people.len() > INVITEES_MAX {
+        return Err(refusal(&RosterError::TooLarge));
+    }
+    let mut groups: BTreeMap<String, (Roles, Vec<Invitee>)> = BTreeMap::new();
+    for Listed { invitee, roles } in people {
+        let default = roles.is_empty().then(|| role_of(typed));
+        let roles = parse_roles(roles.iter().map(String::as_str).chain(default))?;
+        groups.entry(roles.to_words()).or_insert((roles, Vec::new())).1.push(invitee);
+    }
+    let mut invited = Vec::new();
+    for (roles, people) in groups.into_values() {
+        let outcomes = app.service.invite_all(key, program, &roles, &people, Mode::Invite).await?;
+        for (invitee, outcome) in people.into_iter().zip(outcomes) {
+            if let Outcome::Invited(invitation) = outcome {
+                invited.push((invitee, *invitation));
+            }
+        }
+    }
+    links::show(&app, &f, program, invited, typed.is("links", "shown")).await
 }

@@ -22,44 +22,73 @@ const SHOWN: usize = 20;
 /// Name, address, external ID and link.
 type Link = [String; 4];
 
+struct Row {
+    invitee: Invitee,
+    roles: String,
+    link: Option<String>,
+}
+
 #[derive(Template)]
 #[template(path = "invited-many.html")]
 struct LinksPage<'a> {
     f: &'a Frame,
     program: &'a str,
     count: usize,
+    has_mail: bool,
     is_emailed: bool,
     awaits_approval: bool,
-    /// The first addresses with their links.
-    shown: Vec<(String, String)>,
+    /// The first invitations.
+    shown: Vec<Row>,
     /// Every link as JSON, for the download: the service does not store them.
     links: String,
 }
 
+/// After a failed test e-mail, the links are shown as if there were no mail server, except under dual control.
 pub(super) async fn show(
     app: &AppState,
     f: &Frame,
     program: &str,
     invited: Vec<(Invitee, Invited)>,
+    has_mail_failed: bool,
 ) -> Result<Response, Problem> {
     let mut awaits_approval = false;
     for (_, invited) in invited.iter().filter(|(_, invited)| invited.code.is_empty()) {
         awaits_approval =
             awaits_approval || app.service.awaits_approval(&invited.invitation).await?;
     }
-    if app.service.can_send_mail() {
+    let has_mail = app.service.can_send_mail();
+    let is_emailed =
+        has_mail && !(has_mail_failed && invited.iter().all(|(_, it)| !it.code.is_empty()));
+    if is_emailed {
         app.service
             .withhold_links(invited.iter().map(|(_, invited)| invited.clone()).collect())
             .await?;
     }
-    let (count, is_emailed) = (invited.len(), app.service.can_send_mail());
+    let count = invited.len();
+    let row = |(invitee, invited): &(Invitee, Invited)| Row {
+        invitee: invitee.clone(),
+        roles: Vec::from_iter(
+            invited.invitation.roles.as_slice().iter().map(|it| f.word("member", it.as_str())),
+        )
+        .join(", "),
+        link: (!is_emailed).then(|| enrolment_link(&app.base_url, &invited.code)),
+    };
+    let shown = invited.iter().take(SHOWN).map(row).collect();
     let link = |(Invitee { name, email, external_id }, invited): (Invitee, Invited)| {
         [name, email, external_id.unwrap_or_default(), enrolment_link(&app.base_url, &invited.code)]
     };
     let links: Vec<Link> = invited.into_iter().filter(|_| !is_emailed).map(link).collect();
-    let shown = links.iter().take(SHOWN).map(|[_, email, _, link]| (email.clone(), link.clone()));
-    let (shown, links) = (shown.collect(), serde_json::to_string(&links).unwrap_or_default());
-    Ok(f.show(&LinksPage { f, program, count, is_emailed, awaits_approval, shown, links }))
+    let links = serde_json::to_string(&links).unwrap_or_default();
+    Ok(f.show(&LinksPage {
+        f,
+        program,
+        count,
+        has_mail,
+        is_emailed,
+        awaits_approval,
+        shown,
+        links,
+    }))
 }
 
 /// `POST /program/import/links`: the links of the form, as a file for a mail merge.
@@ -92,7 +121,7 @@ pub(super) async fn resend(
         Hash::from_hex(&id).ok_or_else(|| Problem::not_found("there is no such invitation"))?;
     let program = act.typed.filled("program").unwrap_or(&act.key.program);
     let resent = app.service.resend_invitation(&act.key, program, id).await?;
-    show(&app, &f, program, resent).await
+    show(&app, &f, program, resent, false).await
 }
 
 /// `POST /program/resend`: new links for everyone whose invitation has expired.
@@ -103,5 +132,5 @@ pub(super) async fn resend_expired(
 ) -> Result<Response, Problem> {
     let program = act.typed.filled("program").unwrap_or(&act.key.program);
     let resent = app.service.resend_expired(&act.key, program).await?;
-    show(&app, &f, program, resent).await
+    show(&app, &f, program, resent, false).await
 }

@@ -5,6 +5,7 @@
 
 mod agreement;
 mod approvals;
+mod chart;
 mod dashboard;
 mod due;
 mod explain;
@@ -38,11 +39,12 @@ pub(crate) fn routes() -> Router<AppState> {
         .route("/program/people", get(people::list).post(people::search))
         .route("/program/new", get(terms::blank).post(terms::open))
         .route("/program/retention", get(due::show).post(terms::retention))
+        .route("/program/title", post(terms::rename))
+        .route("/program/join", post(invite::join))
         .route("/program/originals", post(terms::originals))
         .route("/program/agreement", get(agreement::show).post(agreement::set))
         .route("/program/approvals", get(approvals::show).post(approvals::request))
         .route("/program/approvals/{id}", post(approvals::decline))
-        .route("/program/release", get(release::blank).post(release::make))
         .route("/program/invite", get(invite::blank).post(invite::send))
         .route("/program/invitations/{id}", post(invite::cancel))
         .route("/program/invitations/{id}/resend", post(links::resend))
@@ -60,7 +62,7 @@ pub(crate) fn routes() -> Router<AppState> {
         .route("/log/health", get(health::show))
 }
 
-/// The pages that handle thousands of invitations, and may take longer than other requests.
+/// The pages that handle thousands of invitations or submissions, and may take longer than other requests.
 pub(crate) fn patient() -> Router<AppState> {
     Router::new()
         .route("/program/import", get(import::blank).post(import::preview))
@@ -68,6 +70,7 @@ pub(crate) fn patient() -> Router<AppState> {
         .route("/program/import/links", post(links::download))
         .route("/program/resend", post(links::resend_expired))
         .layer(DefaultBodyLimit::max(import::FORM_BYTES_MAX))
+        .route("/program/release", get(release::blank).post(release::make))
 }
 
 /// What to say above a form that can be filled in otherwise. Other refusals are pages of their own.

@@ -113,7 +113,7 @@ pub(super) async fn draft(
     let officer = &reader.caller.key;
     let lost = Lost::find(&app, officer, &lost).await?;
     match approval(&app, officer, &lost, &typed).await {
-        Ok(payload) => sign::ask(&app, &f, &[payload], (f.path(), f.path())),
+        Ok(payload) => sign::ask(&app, &f, &[payload], (f.path(), f.path())).await,
         Err(problem) => page(&app, &f, lost, None, (&typed, Some(to_mend(problem)?))).await,
     }
 }

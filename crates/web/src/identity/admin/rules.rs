@@ -20,7 +20,7 @@ use serde::Deserialize;
 use crate::{
     difference::{Changes, changes as changes_between},
     frame::Frame,
-    registration::sign::LOCALE,
+    registration::{clause::ClauseView, sign::LOCALE},
     words::Time,
 };
 
@@ -191,7 +191,7 @@ struct TextPage<'a> {
     version: &'a str,
     effective: &'a str,
     sha256: String,
-    content: &'a str,
+    content: ClauseView,
     /// Earlier versions, the newest first, each with what came after it.
     earlier: Vec<Earlier>,
 }
@@ -215,7 +215,7 @@ pub(super) async fn text(
     let texts: Vec<&ClauseText> =
         texts.filter(|text| text.set() == set && text.locale() == LOCALE).collect();
     let newest = texts.last().ok_or_else(|| Problem::not_found("there is no such text"))?;
-    let contents = texts.iter().map(|text| text.content().to_owned());
+    let contents = texts.iter().map(|text| text.plain_text());
     let later = contents.clone().skip(1);
     let compared = changes_between(contents.zip(later).collect()).await?;
     let earlier = texts.iter().zip(compared).rev().map(|(old, groups)| Earlier {
@@ -230,7 +230,7 @@ pub(super) async fn text(
         version: newest.version(),
         effective: newest.effective(),
         sha256: Hash(*newest.sha256()).to_hex(),
-        content: newest.content(),
+        content: ClauseView::of(newest),
         earlier: earlier.collect(),
     }))
 }

@@ -36,7 +36,12 @@ struct NewPage<'a> {
 
 /// `GET /program/new`.
 pub(super) async fn blank(State(app): App, f: Frame) -> Result<Response, Problem> {
-    ask(&app, &f, (&Typed::default(), None))
+    let defaults = [("clearance", "standard"), ("risk", "low")];
+    ask(
+        &app,
+        &f,
+        (&Typed::new(defaults.map(|(name, it)| (name.to_owned(), it.to_owned())).into()), None),
+    )
 }
 
 fn ask(
@@ -96,4 +101,10 @@ pub(super) async fn originals(State(app): App, act: Act) -> Result<Response, Pro
     let allowed = allowed.map_err(|_| Problem::malformed("`allowed` must be true or false"))?;
     app.service.set_allows_originals(&act.key, &act.key.program, allowed).await?;
     Ok(Redirect::to("/program#originals").into_response())
+}
+
+/// `POST /program/title`.
+pub(super) async fn rename(State(app): App, act: Act) -> Result<Response, Problem> {
+    app.service.rename_program(&act.key, act.typed.get("title")).await?;
+    Ok(Redirect::to("/program").into_response())
 }

@@ -112,7 +112,7 @@ pub(crate) async fn draft(
         match statement(&app, key, (id, case.id), (&form.id, &written)).await {
             Ok(payload) => {
                 let place = format!("/submissions/{id}");
-                return sign::ask(&app, &f, &[payload], (&place, f.path()));
+                return sign::ask(&app, &f, &[payload], (&place, f.path())).await;
             }
             Err(problem) if problem.status().is_client_error() => {
                 trouble = Some(problem.clone());

@@ -180,7 +180,7 @@ pub(crate) async fn place(
                 Some(case) => format!("/cases/{case}?{}", selection(&held)),
             };
             let warning = warning(&app, &f, key, &scope).await?;
-            sign::ask_with_warning(&app, &f, &[payload], (&place, f.path()), warning)
+            sign::ask_with_warning(&app, &f, &[payload], (&place, f.path()), warning).await
         }
         Err(problem) if problem.status().is_client_error() => {
             let (members, trouble) = (members(&app, key).await?, Some(problem.clone()));
@@ -469,5 +469,5 @@ pub(crate) async fn answer(
         }
     };
     let place = format!("/holds/{id}");
-    sign::ask(&app, &f, &[payload], (&place, &place))
+    sign::ask(&app, &f, &[payload], (&place, &place)).await
 }

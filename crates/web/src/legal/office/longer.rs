@@ -36,7 +36,7 @@ pub(crate) async fn draft(
     match statement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/cases/{id}");
-            sign::ask(&app, &f, &[payload], (&place, &place))
+            sign::ask(&app, &f, &[payload], (&place, &place)).await
         }
         Err(problem) if problem.status().is_client_error() => {
             show_case(&app, &f, key, (id, Some(Refused { typed, problem }))).await

@@ -121,7 +121,7 @@ fn matter_id(text: &str) -> Result<Uuid, Problem> {
 #[template(path = "cases.html")]
 struct BoardPage<'a> {
     f: &'a Frame,
-    program: &'a str,
+    counts: [(&'static str, usize); 3],
     /// Whether closed cases are there, too.
     has_all: bool,
     rows: Vec<Row>,
@@ -249,7 +249,16 @@ pub(crate) async fn board(
         ..row(&f, &key.program, case, &titles)
     });
     let rows = rows.collect();
-    Ok(f.show(&BoardPage { f: &f, program: &key.program, has_all, rows, older, rest }))
+    let deadlines = app.service.next_deadlines(key).await?;
+    let due_by = |at: i64| deadlines.iter().flatten().filter(|due| **due < at).count();
+    let (overdue, this_week) =
+        (due_by(app.service.now()), due_by(app.service.now() + 7 * 24 * 3600));
+    let counts = [
+        ("count-open-cases", deadlines.len()),
+        ("count-due-soon", this_week - overdue),
+        ("count-overdue", overdue),
+    ];
+    Ok(f.show(&BoardPage { f: &f, counts, has_all, rows, older, rest }))
 }
 
 /// Whether an officer of the program `own` can open the cases of `program` that their board lists.
@@ -306,8 +315,10 @@ struct CasePage<'a> {
     /// Those whose contractor cannot be e-mailed.
     without_address: Vec<Uuid>,
     other_versions: Vec<(Uuid, attestry_proof::hash::Hash)>,
-    /// Keys of contractors, each with the message that says what the case does to their name and address.
+    /// Names or keys of contractors, each with the message that says what the case does to their name and address.
     contractors: Vec<(String, &'static str)>,
+    /// The submissions of the three lists beside the affected ones.
+    names: SubmissionNames,
     copies: Copies,
     alike: Vec<String>,
     duplicates: Vec<attestry_service::clearance::duplicates::CaseDuplicate>,
@@ -417,7 +428,9 @@ async fn show_matter(
     let trouble = refused.as_ref().map(|refused| refused.problem.clone());
     let status =
         trouble.as_ref().or(search.trouble.as_ref()).map_or(StatusCode::OK, Problem::status);
-    let page = CasePage {
+    let holders = app.service.holders(key, contractors.iter().map(|it| it.key).collect()).await?;
+    let mut page = CasePage {
+        names: SubmissionNames::default(),
         f,
         id: id.to_string(),
         ground: titles.ground(&told.record.ground),
@@ -436,7 +449,12 @@ async fn show_matter(
         without_address: app.service.without_address(&told.concerned).await?,
         contractors: contractors
             .iter()
-            .map(|it| (it.key.to_string(), message_of(it.identity)))
+            .map(|it| {
+                (
+                    holders.get(&it.key).map_or_else(|| it.key.to_string(), |it| it.name.clone()),
+                    message_of(it.identity),
+                )
+            })
             .collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
         duplicates: app.service.duplicates_in_case(key, id).await?,
@@ -453,6 +471,10 @@ async fn show_matter(
             .map(|clock| clock_of(f, clock))
             .collect(),
     };
+    let mut listed = page.without_address.clone();
+    listed.extend(page.other_versions.iter().map(|(id, _)| *id));
+    listed.extend(page.duplicates.iter().map(|it| it.submission));
+    page.names = SubmissionNames::load(app, f, &listed).await?;
     Ok(f.show_as(status, Kept::No, &page))
 }
 

@@ -347,7 +347,7 @@ pub(crate) async fn draft(
         Ok(payloads) => {
             let place = format!("/cases/{id}");
             let names: Vec<String> = asked.steps().map(|step| name_of(&f, step)).collect();
-            sign::ask_in_sequence(&app, &f, &payloads, &names, (&place, f.path()))
+            sign::ask_in_sequence(&app, &f, &payloads, &names, (&place, f.path())).await
         }
         Err(problem) if problem.status().is_client_error() => {
             let mut page = asked.page(&app, &f, &typed)?;
@@ -388,7 +388,7 @@ pub(crate) async fn approve(
     match agreement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/cases/{id}");
-            sign::ask(&app, &f, &[payload], (&place, &place))
+            sign::ask(&app, &f, &[payload], (&place, &place)).await
         }
         Err(problem) if problem.status().is_client_error() => {
             show_case(&app, &f, key, (id, Some(Refused { typed, problem }))).await

@@ -1,4 +1,3 @@
-
 # Looking after a program
 
 nav-program = Mitglieder
@@ -301,7 +300,6 @@ action-counter = Gegendarstellung einreichen
 # Dashboard
 nav-dashboard = Übersicht
 start-dashboard = Übersicht öffnen
-start-dashboard-hint = Schließen Sie die Einrichtung ab, laden Sie Auftragnehmer ein und sehen Sie, wo es stockt.
 dashboard-unnamed = Namen sehen nur Administratoren und Rechtsbeauftragte dieses Programms.
 plain-number = { $number }
 setup-title = Einrichtung
@@ -364,7 +362,7 @@ import-lead = Vor dem Versand sehen Sie eine Vorschau. Mitglieder und Personen m
 import-role = Rolle
 import-sheet-hint = Nur nötig, wenn mehrere Tabellenblätter eine Liste enthalten.
 import-file = CSV- oder Excel-Datei
-import-file-hint = Sie braucht die Spalten Name (oder Vorname und Nachname) und E-Mail. Externe ID ist optional. Bis zu 10.000 Zeilen.
+import-file-hint = Sie braucht die Spalten Name (oder Vorname und Nachname) und E-Mail. Rolle und Externe ID sind optional. Bis zu 10.000 Zeilen.
 import-preview = Vorschau anzeigen
 import-not-a-table = Dies ist weder eine CSV-Datei noch eine Tabelle. Speichern Sie die Datei als CSV oder xlsx.
 import-unreadable = Die Datei ist beschädigt oder hat ein Passwort. Öffnen Sie sie und speichern Sie sie erneut als CSV oder xlsx.
@@ -459,3 +457,9 @@ invited-emailed-only = Wegen des Vier-Augen-Prinzips wird der Link nicht angezei
 invited-awaits-approval = Sobald zwei Verantwortliche des Programms zugestimmt haben, geht der Link per E-Mail an
 invited-many-await-approval = Jeder Link wird versendet, sobald zwei Verantwortliche des Programms zugestimmt haben.
 forget-two = Wegen des Vier-Augen-Prinzips wird erst gelöscht, wenn zwei Verantwortliche die Anfrage signiert haben.
+
+# A list's Role column
+import-default-role = Rolle für Zeilen ohne eigene Rolle
+import-ignore-roles = Allen diese Rolle geben und die Spalte „Rolle“ ignorieren
+import-roles-ignored = Die Spalte „Rolle“ wurde ignoriert, weil Sie das gewählt haben oder zu wenige ihrer Zellen eine Rolle nennen.
+import-bad-role = Geben Sie jeder Person eine Zeile mit Rollen aus: Auftragnehmer, Prüfer, Rechtsbeauftragter, Datennutzer, Administrator, Auditor.

@@ -1,4 +1,3 @@
-
 # Looking after a program
 
 nav-program = Members
@@ -301,7 +300,6 @@ action-counter = File a counter-notice
 # Dashboard
 nav-dashboard = Dashboard
 start-dashboard = Open the dashboard
-start-dashboard-hint = Finish the setup, invite contractors and see what is stuck.
 dashboard-unnamed = Only this program’s own administrators and legal officers can see names.
 plain-number = { $number }
 setup-title = Setup
@@ -364,7 +362,7 @@ import-lead = You will see a preview before anything is sent. Members and people
 import-role = Role
 import-sheet-hint = Needed only if several sheets have a list.
 import-file = CSV or Excel file
-import-file-hint = It needs the columns Name (or First name and Last name) and Email. External ID is optional. Up to 10,000 rows.
+import-file-hint = It needs the columns Name (or First name and Last name) and Email. Role and External ID are optional. Up to 10,000 rows.
 import-preview = Preview
 import-not-a-table = This is not a CSV file or a spreadsheet. Save it as CSV or xlsx.
 import-unreadable = The file is damaged or has a password. Open it and save it again as CSV or xlsx.
@@ -459,3 +457,9 @@ invited-emailed-only = Under dual control, the link is not shown. It is being e-
 invited-awaits-approval = Once two officers of the program have approved, the link is e-mailed to
 invited-many-await-approval = Each link is e-mailed once two officers of the program have approved it.
 forget-two = This program is under dual control, so nothing is erased until two officers have signed the request.
+
+# A list's Role column
+import-default-role = Role for rows that name none
+import-ignore-roles = Give everyone this role, and ignore the file’s Role column
+import-roles-ignored = The file’s Role column was ignored, because you chose that or because too few of its cells name a role.
+import-bad-role = Give each person one row, with roles from: Contractor, Reviewer, Legal officer, Dataset consumer, Administrator, Auditor.

@@ -1,0 +1,77 @@
+//! Counts of a program's submissions, for the review queue and the dashboard. Nothing is decrypted.
+
+use attestry_proof::size::LeafIndex;
+use attestry_store::{identity::people::WorkFilter, ledger::KeyRecord};
+
+use super::IdentityService;
+use crate::{
+    Service, ServiceError,
+    kernel::{
+        arrivals::Search,
+        authorize::{Action, Thing},
+    },
+};
+
+const DAY_S: i64 = 24 * 3600;
+
+/// The submissions that match a filter.
+#[derive(Clone, Copy, Debug)]
+pub struct WorkCount {
+    /// How many there are.
+    pub count: u32,
+    /// The entry that opened the oldest.
+    pub oldest: Option<LeafIndex>,
+}
+
+/// The submissions that were opened on one day.
+#[derive(Clone, Copy, Debug)]
+pub struct DailyIntake {
+    /// Midnight UTC, in Unix seconds.
+    pub day: i64,
+    /// How many.
+    pub count: u32,
+}
+
+delegate! {
+    to identity;
+    #[doc(hidden)]
+    async fn work_count(&'a self, caller: &'a KeyRecord, filter: WorkFilter) -> Result<WorkCount, ServiceError>;
+    #[doc(hidden)]
+    async fn daily_intake(&'a self, caller: &'a KeyRecord, program: &'a str, days: u32) -> Result<Vec<DailyIntake>, ServiceError>;
+}
+
+impl IdentityService {
+    async fn work_count(
+        &self,
+        caller: &KeyRecord,
+        filter: WorkFilter,
+    ) -> Result<WorkCount, ServiceError> {
+        let (program, always) = (caller.program.as_str(), LeafIndex(0)..LeafIndex(u64::MAX));
+        self.kernel.authorize(Some(caller), Action::ListSubmissions, Thing::Program(program))?;
+        let (count, oldest) =
+            self.kernel.ledger.people().count_submissions(program, filter, always).await?;
+        Ok(WorkCount { count, oldest })
+    }
+
+    /// The last `days` days, ending today, for those who may invite to the program.
+    async fn daily_intake(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        days: u32,
+    ) -> Result<Vec<DailyIntake>, ServiceError> {
+        self.kernel.authorize(Some(caller), Action::Invite, Thing::Program(program))?;
+        let (size, today) = (self.kernel.log.head().size.0, self.kernel.now().div_euclid(DAY_S));
+        let starts =
+            (0..i64::from(days)).map(|ago| Search::new((today - ago) * DAY_S, size)).collect();
+        let (people, mut end, mut intake) = (self.kernel.ledger.people(), size, Vec::new());
+        for start in self.kernel.ended(starts).await? {
+            let opened = LeafIndex(start.low)..LeafIndex(end);
+            let (count, _) = people.count_submissions(program, WorkFilter::All, opened).await?;
+            intake.push(DailyIntake { day: start.moment, count });
+            end = start.low;
+        }
+        intake.reverse();
+        Ok(intake)
+    }
+}
