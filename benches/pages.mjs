@@ -1,21 +1,21 @@
 // What the pages cost in a browser, in a demonstration that this starts and ends: their weight, the timeline of a
 // submission, the digests of a folder. The method stands in docs/reference/BENCHMARKS.md.
 //
-// node benches/pages.mjs [pages] [timeline] [folder] [--json] [--program FILE]
-//                        [--rounds N] [--events N] [--mib N] [--files N]
+// node benches/pages.mjs [pages] [timeline] [folder] [lists] [--json] [--program FILE]
+//                        [--rounds N] [--events N] [--mib N] [--files N] [--submissions N] [--filled DIR]
 
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
 import { Browser, ended, started } from "./browser.mjs";
 
 const MIB = 2 ** 20;
-const PARTS = ["pages", "timeline", "folder"];
+const PARTS = ["pages", "timeline", "folder", "lists"];
 // Kinds of pages that are opened at most.
 const PAGES_MAX = 150;
 // Long tasks are told a little after they end.
@@ -46,6 +46,7 @@ const READ = `
     interactive_ms: page.domInteractive,
     scripts_ready_ms: page.domContentLoadedEventEnd,
     answer_ms: page.responseStart - page.requestStart,
+    shown_ms: observed.shown,
     render_ms: observed.shown - page.responseStart,
     longest_task_ms: Math.max(0, ...observed.tasks),
   };
@@ -151,6 +152,33 @@ async function measureTimeline(browser, { url, doors }, { rounds, events }) {
   throw new Error("there is no submission that an officer can look at");
 }
 
+// The review queue and the dashboard of a large program, on a service of their own. `--filled` names a folder that
+// `attestry bench fill-queue` has already made.
+async function measureLists(browser, { program, rounds, submissions, filled }, directory) {
+  const folder = filled ?? join(directory, "queue");
+  if (!filled) execFileSync(program, ["bench", "fill-queue", folder, "--submissions", String(submissions)]);
+  const serve = ["--json", "serve", "--no-scan", "--data", join(folder, "data"), "--listen", "127.0.0.1:0"];
+  const [service, { url }] = await started(program, serve, announced);
+  const lists = { reviewer: { queue: "/review", all: "/review?show=all", oldest: "/review?before=500" }, admin: { dashboard: "/dashboard" } };
+  const report = {};
+  try {
+    for (const [role, pages] of Object.entries(lists)) {
+      await browser.open(`${url}/sign-in?anew=yes`);
+      await browser.wait(`return document.getElementById("sign-in").dataset.ready === "yes"`);
+      await browser.choose("#key-file", [resolve(folder, `${role}.pem`)]);
+      await browser.wait(`return location.pathname !== "/sign-in" && document.readyState === "complete"`);
+      report.submissions ??= await browser.run(`return Number(document.querySelector(".count").textContent.replaceAll(",", ""))`);
+      for (const [name, path] of Object.entries(pages)) {
+        const { answer_ms, shown_ms } = await measure(browser, url + path, rounds);
+        Object.assign(report, { [`${name}_answer_ms`]: answer_ms, [`${name}_shown_ms`]: shown_ms });
+      }
+    }
+  } finally {
+    await ended(service);
+  }
+  return report;
+}
+
 // Files of random bytes, no two alike.
 function makeFiles(folder, bytes, count) {
   const piece = randomBytes(MIB);
@@ -214,7 +242,7 @@ async function measureFolder(browser, { url, doors }, { mib, files }, folder) {
   };
 }
 
-function print({ machine, pages, timeline, folder }) {
+function print({ machine, pages, timeline, folder, lists }) {
   const row = (name, ...cells) => console.log(`  ${name.padEnd(44)}${cells.map((it) => it.padStart(16)).join("")}`);
   const kib = (bytes) => (bytes / 1024).toFixed(1);
   console.log(`${machine.cpu}, ${machine.cores} cores, browser and service together`);
@@ -226,7 +254,7 @@ function print({ machine, pages, timeline, folder }) {
       row(it.page, kib(it.transferred_bytes), ...times);
     }
   }
-  for (const [title, numbers] of Object.entries({ timeline, folder })) {
+  for (const [title, numbers] of Object.entries({ timeline, folder, lists })) {
     if (!numbers) continue;
     console.log(`\n${title}`);
     for (const [name, value] of Object.entries(numbers)) {
@@ -246,11 +274,13 @@ function asked() {
       events: text("1000"),
       mib: text("1024"),
       files: text("64"),
+      submissions: text("100000"),
+      filled: { type: "string" },
     },
   });
   const unknown = positionals.find((part) => !PARTS.includes(part));
   if (unknown !== undefined) throw new Error(`${unknown} is none of: ${PARTS.join(", ")}`);
-  const numbers = ["rounds", "events", "mib", "files"].map((name) => [name, Number(values[name])]);
+  const numbers = ["rounds", "events", "mib", "files", "submissions"].map((name) => [name, Number(values[name])]);
   const wrong = numbers.find(([, number]) => !Number.isInteger(number) || number < 1);
   if (wrong !== undefined) throw new Error(`--${wrong[0]} is a whole number from 1 on`);
   const parts = positionals.length > 0 ? positionals : PARTS;
@@ -272,7 +302,7 @@ let demo, browser;
 try {
   const parameters = ["--json", "demo", "--keep", "--data", join(directory, "demo")];
   let site;
-  [demo, site] = await started(options.program, parameters, announced);
+  if (options.parts.some((part) => part !== "lists")) [demo, site] = await started(options.program, parameters, announced);
   browser = await Browser.start();
   await browser.devtools("Page.addScriptToEvaluateOnNewDocument", { source: OBSERVE });
   // Elsewhere than in UTC scripts write each time anew.
@@ -285,6 +315,7 @@ try {
   if (has("pages")) report.pages = await measurePages(browser, site, options);
   if (has("timeline")) report.timeline = await measureTimeline(browser, site, options);
   if (has("folder")) report.folder = await measureFolder(browser, site, options, directory);
+  if (has("lists")) report.lists = await measureLists(browser, options, directory);
   if (options.json) console.log(JSON.stringify(report, null, 2));
   else print(report);
 } finally {

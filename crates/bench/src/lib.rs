@@ -22,6 +22,7 @@ mod monitor;
 mod office;
 mod offline;
 mod pack;
+mod queue;
 mod quotas;
 mod receipts;
 mod release;
@@ -46,6 +47,8 @@ pub enum Command {
     Append(append::Arguments),
     /// Register whole submissions as the browser signs them, until they are searchable.
     Submissions(submissions::Arguments),
+    /// Fill a new log with submissions that await review, for the page benchmark.
+    FillQueue(queue::Arguments),
     /// Take whole submissions of Office files through upload, scan, indexing, review and clearance.
     Intake(intake::Arguments),
     /// Run a mixed load for a long time, then overload the service; fails on errors or growing memory.
@@ -80,6 +83,7 @@ pub enum Command {
 pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Append(arguments) => append::run(&arguments, output),
+        Command::FillQueue(arguments) => queue::run(&arguments, output),
         Command::Submissions(arguments) => submissions::run(&arguments, output),
         Command::Intake(arguments) => intake::run(&arguments, output),
         Command::Soak(arguments) => soak::run(&arguments, output),
