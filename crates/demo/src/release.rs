@@ -91,7 +91,7 @@ pub fn request(version: &str) -> ReleaseRequest {
     ReleaseRequest {
         version: version.into(),
         purpose: "evaluation".into(),
-        name: None,
+        name: Some("Professional Work Benchmark".into()),
         select: None,
         submissions: None,
     }
