@@ -79,8 +79,22 @@ pub fn script() -> String {
 #[doc(hidden)]
 #[must_use]
 pub fn script_in(language: &str) -> String {
+    tables_in(language) + &code()
+}
+
+/// The first part of [`script_in`]: the messages of one language, and the generated tables.
+#[doc(hidden)]
+#[must_use]
+pub fn tables_in(language: &str) -> String {
     let catalogue = CATALOGUES.iter().find(|(code, _)| *code == language);
-    tables::names() + &speaking(&[*catalogue.unwrap_or(&CATALOGUES[0])], &SCRIPT)
+    tables::names() + &speaking(&[*catalogue.unwrap_or(&CATALOGUES[0])], &[])
+}
+
+/// The rest, which all languages share.
+#[doc(hidden)]
+#[must_use]
+pub fn code() -> String {
+    SCRIPT.join("\n")
 }
 
 /// What checks and draws, without the page around it.

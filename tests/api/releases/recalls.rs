@@ -245,9 +245,14 @@ async fn a_takedown_suspends_until_its_files_are_erased() {
     server.send(&approval, &officers.second).await.status(201);
     taken.becomes(work, Some(Suspended)).await;
 
+    let is_asked = async || taken.page("/removals").await.contains(&work.id.to_string());
+    assert!(!is_asked().await);
     taken.release_hold(hold).await;
     server.step(first, case, &Step::new("remediating", "erasure-approved")).await;
     taken.becomes(work, Some(Recalled)).await;
+    officers.until("a deletion request", async || is_asked().await.then_some(())).await;
+    let tasks = taken.page("/releases").await;
+    assert!(tasks.contains("1 submission to delete") && tasks.contains("Receipt due"), "{tasks}");
     officers.objected(whole).await;
     taken.becomes(whole, Some(Recalled)).await;
 }

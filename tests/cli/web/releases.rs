@@ -5,12 +5,18 @@ mod archives;
 use std::{
     fs,
     path::{Path, PathBuf},
+    process::Command,
 };
 
 use serde_json::json;
 
 use super::{ENTER, Site, office::change_to};
-use crate::cli::{mail::with_mail, releases::Released, support::DONE};
+use crate::cli::{
+    mail::with_mail,
+    releases::Released,
+    support::DONE,
+    takedown::{case_of, reaches, step, upheld},
+};
 use crate::support::wait;
 
 /// What would run if anything typed became markup.
@@ -189,6 +195,8 @@ pub(super) fn verify_download(site: &Site, archive: &Path) {
     open_verifier(site);
     let (verdict, text) = verdict_on(site, archive);
     assert_eq!(verdict, "verified", "{text}");
+    let (_, size) = text.split_once("trusted log at ").unwrap();
+    assert!(size.starts_with(|it: char| it.is_ascii_digit()), "{text}");
 }
 
 /// Signs the receipt that [`verify_download`] offers.
@@ -415,7 +423,8 @@ fn a_release_has_the_members_of_its_preview_and_is_announced_once() {
     let mut announced = Vec::new();
     while announced.len() < 3 {
         let mail = post.message();
-        if let Some(version) = mail["subject"].as_str().unwrap().strip_prefix("New release: pilot ")
+        if let Some(version) =
+            mail["headers"]["subject"].as_str().unwrap().strip_prefix("New release: pilot ")
         {
             assert_eq!(mail["to"], json!(["lab@example.org"]));
             let link = format!("{}/releases/{version}", scene.url());
@@ -449,12 +458,12 @@ fn a_deletion_is_confirmed_in_the_page_and_spares_what_is_held() {
         ];
         scene.run("lena", &place).exits(DONE).json()["hold"].as_str().unwrap().to_owned()
     };
-    released.withdraw(gone);
+    let withdraw = ["withdraw", gone, "--erase", "--yes"];
+    assert!(["cara", "carl"].iter().any(|owner| scene.run(owner, &withdraw).code == DONE));
     site.sign_in("/releases", &scene.key("lab"));
     site.shows("Releases");
     until(&site, "/releases", "Release 1.0: 1 submission to delete");
-    assert!(tasks(&site).contains("Deadline:"), "{}", site.words());
-    site.is_sound("releases-to-do");
+    assert!(tasks(&site).contains("No deadline is running"), "{}", site.words());
     open_deletion_request(&site);
     assert!(site.words().contains("Delete the ZIP file and every folder"), "{}", site.words());
     assert_eq!(browser.run("return document.querySelector('main :checked')"), json!(null));
@@ -464,6 +473,13 @@ fn a_deletion_is_confirmed_in_the_page_and_spares_what_is_held() {
     assert!(site.words().contains("That request is not open"), "{}", site.words());
     assert!(!tasks(&site).contains("to delete"));
     scene.run("lena", &["hold", "release", &pause, "--reason", "Settled.", "--yes"]).exits(DONE);
+    let case = case_of(scene, gone);
+    upheld(scene, &case);
+    scene.join("pilot", "legal", "leo");
+    scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
+    step(scene, &case, "remediating", "erasure-approved", &[]);
+    until(&site, "/releases", "Deadline:");
+    site.is_sound("releases-to-do");
     hold(kept);
     open_deletion_request(&site);
     let words = site.words();
@@ -481,13 +497,63 @@ fn a_deletion_is_confirmed_in_the_page_and_spares_what_is_held() {
     browser.write("#backups-why", "It is overwritten in March.");
     browser.click("main form > button");
     sign(&site, "deletion-remains-sign", "Deletion requests");
-    let case =
-        || scene.run("lena", &["case", "show", form.split('/').nth(2).unwrap()]).exits(DONE).json();
-    let recipient = &case()["recipients"][0];
+    let recipient = &reaches(scene, &case, "propagating")["recipients"][0];
     assert_eq!(recipient["state"], "escalated", "{recipient}");
     assert!(recipient["remains"][0].as_str().unwrap().contains(HOSTILE), "{recipient}");
 
     confirm_deletion(&site);
-    assert_eq!(case()["recipients"][0]["state"], "purge-confirmed");
-    assert!(!tasks(&site).contains("to delete"));
+    assert_eq!(reaches(scene, &case, "closed")["recipients"][0]["state"], "purge-confirmed");
+    assert!(tasks(&site).contains("Nothing needs your attention."), "{}", site.words());
+    change_to(&site, scene, "lena", "/releases");
+    site.shows("Releases");
+    let certificate = certificate_text(&site, &case);
+    assert!(certificate.contains("Deletion confirmed"), "{certificate}");
+}
+
+fn certificate_text(site: &Site, case: &str) -> String {
+    let bytes = site.browser.run(&format!("return fetch('/cases/{case}/erasure.pdf').then(it => it.arrayBuffer()).then(it => [...new Uint8Array(it)])"));
+    let file = tempfile::NamedTempFile::new().unwrap();
+    fs::write(&file, serde_json::from_value::<Vec<u8>>(bytes).unwrap()).unwrap();
+    let read = Command::new("pdftotext").arg(file.path()).arg("-").output().unwrap();
+    String::from_utf8(read.stdout).unwrap()
+}
+
+#[test]
+#[ignore = "repeats the accessibility checks in German"]
+fn the_pages_are_sound_in_german() {
+    let released = Released::taken_along();
+    let (scene, site) = (&released.scene, Site::of(&released.scene));
+    let browser = &site.browser;
+    released.withdraw(&released.ids[1]);
+    site.sign_in("/releases", &scene.key("lab"));
+    site.shows("Releases");
+    open_deletion_request(&site);
+    site.press("form[action='/language'] [value=de]", "Löschung bestätigen");
+    site.is_sound("deletion-de");
+    for (path, name) in [
+        ("/releases", "releases-de"),
+        ("/releases/1.0", "release-de"),
+        ("/removals", "removals-de"),
+    ] {
+        site.go(path);
+        site.is_sound(name);
+    }
+    let archive = download(&site, "1.0", scene.directory.path());
+    open_verifier(&site);
+    let (verdict, text) = verdict_on(&site, &archive);
+    assert!(verdict == "verified" && text.contains("spätere Rückrufe"), "{text}");
+    site.is_sound("verify-release-de");
+
+    site.press("form[action='/language'] [value=en]", "Verify a proof");
+    change_to(&site, scene, "eve", "/program/release");
+    site.shows("Create a release");
+    browser.click("form[action='/language'] [value=de]");
+    browser.wait(
+        "return document.documentElement.lang === 'de' && document.readyState === 'complete'",
+    );
+    browser.write("#version", "1.1");
+    browser.click("#redistribution");
+    site.press("main form > button", "Vorschau des Release");
+    assert!(site.words().contains("Nur andere Zwecke: 1"), "{}", site.words());
+    site.is_sound("release-preview-de");
 }

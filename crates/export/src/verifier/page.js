@@ -332,7 +332,7 @@ async function showFound(found, isTrusted) {
     const seen = found.newest.isWitnessed
       ? say("witnessed")
       : say("unwitnessed");
-    verdict("verified", `${say("verified")}: ${limit}`, say("pack-verified", { size: found.index.size }), seen);
+    verdict("verified", `${say("verified")}: ${limit}`, say("pack-verified", { size: found.newest.size }), seen);
   } else {
     verdict("unconfirmed", `${say("unconfirmed")}; ${limit}`, say("pack-unconfirmed"),
       say(isRelease ? "release-trust" : "pack-trust"));

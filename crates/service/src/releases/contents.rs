@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 
 use attestry_export::card::kind_of;
 use attestry_proof::payload::{codes::ListedOccupation, recall::Disposition, withdrawal::Purpose};
-use attestry_store::{ledger::KeyRecord, releases::overview::Delivery};
+use attestry_store::{
+    ledger::KeyRecord,
+    releases::{ReleaseRecord, overview::Delivery},
+};
 use uuid::Uuid;
 
 use super::{MEMBERS_PER_PAGE, RELEASES_MAX, ReleaseTold, ReleasesService};
@@ -98,6 +101,22 @@ impl ReleasesService {
                 }
             }
         }
+    }
+
+    /// Whether any member of a release that the caller was shown may still be used.
+    pub(super) async fn has_usable_member(
+        &self,
+        release: &ReleaseRecord,
+    ) -> Result<bool, ServiceError> {
+        // The first member nearly always decides it.
+        let mut page = self.members_after(release.id, None, 1).await?;
+        while let Some(last) = page.last().map(|record| record.member.submission) {
+            if page.iter().any(|record| record.current) {
+                return Ok(true);
+            }
+            page = self.members_after(release.id, Some(last), MEMBERS_PER_PAGE).await?;
+        }
+        Ok(false)
     }
 
     /// The releases that the caller has downloaded, newest first.

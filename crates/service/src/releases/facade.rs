@@ -77,6 +77,8 @@ delegate! {
         release: &'a ReleaseTold,
     ) -> Result<Availability, ServiceError>;
     #[doc(hidden)]
+    async fn has_usable_member(&'a self, release: &'a ReleaseRecord) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
     async fn deliveries(
         &'a self,
         caller: &'a KeyRecord,

@@ -89,9 +89,16 @@ async fn list(State(app): App, f: Frame, Query(page): Query<Before>) -> Result<R
     let deletions = Vec::from_iter(open.map(|it| removal::Row::of(&app, &f, it)));
     let deliveries = app.service.deliveries(key).await?;
     let unsigned = deliveries.iter().filter(|it| is_consumer && it.receipt.is_none());
-    let receipts = Vec::from_iter(unsigned.map(|it| it.release.version.clone()));
+    let mut receipts = Vec::new();
+    for Delivery { release, .. } in unsigned {
+        // A receipt needs at least one member that verifies.
+        if app.service.has_usable_member(release).await? {
+            receipts.push(release.version.clone());
+        }
+    }
     let agreement = agreement::told(&app, key).await?;
     let is_due = agreement.as_ref().is_some_and(|it| it.is_due);
+    let rows = releases.iter().map(|release| row(&f, release, &deliveries, &receipts)).collect();
     Ok(f.show(&ListPage {
         f: &f,
         tasks: deletions.len() + receipts.len() + usize::from(is_due),
@@ -101,11 +108,16 @@ async fn list(State(app): App, f: Frame, Query(page): Query<Before>) -> Result<R
         is_consumer,
         may_create: may(Action::CreateRelease),
         older: releases.last().filter(|_| has_more).map(|last| last.record.index.0),
-        rows: releases.iter().map(|release| row(&f, release, &deliveries)).collect(),
+        rows,
     }))
 }
 
-fn row(f: &Frame, ReleaseTold { said, record }: &ReleaseTold, deliveries: &[Delivery]) -> Row {
+fn row(
+    f: &Frame,
+    ReleaseTold { said, record }: &ReleaseTold,
+    deliveries: &[Delivery],
+    receipts_due: &[String],
+) -> Row {
     Row {
         version: said.version.to_string(),
         name: said.name.to_string(),
@@ -114,7 +126,8 @@ fn row(f: &Frame, ReleaseTold { said, record }: &ReleaseTold, deliveries: &[Deli
         created: f.time(said.created_at.unix_seconds()),
         status: match deliveries.iter().find(|it| it.release.id == record.id) {
             None => ("muted", "release-not-downloaded"),
-            Some(Delivery { receipt: None, .. }) => ("warn", "receipt-due"),
+            Some(_) if receipts_due.contains(&record.version) => ("warn", "receipt-due"),
+            Some(Delivery { receipt: None, .. }) => ("info", "release-downloaded"),
             Some(_) => ("good", "receipt-signed"),
         },
     }

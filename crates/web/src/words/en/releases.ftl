@@ -1,4 +1,3 @@
-
 # Using releases
 
 nav-releases = Releases
@@ -90,7 +89,7 @@ removal-how = How to delete the content
 removal-how-hint = This command deletes recalled submissions from an extracted copy, keeps suspended ones and verifies the rest. Delete the ZIP file yourself, then confirm on this page.
 removal-read = Acknowledge request
 removal-read-hint = If you need more time, acknowledge the request. This does not extend the deadline, and you must still confirm the deletion.
-removal-due = Open
+removal-due = Notification pending
 removal-means-due = Delete the content and confirm the deletion.
 removal-sent = Notified
 removal-means-sent = Delete the content and confirm the deletion.
@@ -172,6 +171,7 @@ card-layout = In the download, tasks.jsonl has each task’s prompt, rubric, fil
 
 # Receipts
 
+release-downloaded = Downloaded
 receipt-due = Receipt due
 receipt-signed = Receipt signed
 receipt-todo = sign the receipt
@@ -179,6 +179,7 @@ receipt-hint = Verify the ZIP file in your browser, then sign that it arrived in
 receipt-verify = Verify and sign receipt
 receipt-trust = To sign a receipt, provide the log’s key above.
 receipt-ready = Confirm that this release arrived intact. The receipt states how many submissions and files your browser verified.
+receipt-command = Sign the receipt:
 receipt-sign = Sign receipt
 receipt-unverified = The verified file is not this program’s release. Switch to its program, or download the release and verify it again.
 receipt-outdated = Submissions in your copy have been suspended or recalled since you downloaded it. Check the release’s page before you use it.
@@ -188,6 +189,7 @@ receipt-outdated = Submissions in your copy have been suspended or recalled sinc
 deletion-title = Confirm deletion
 deletion-go = Review and confirm
 deletion-due = Deadline:
+deletion-no-deadline = No deadline is running. Delete it as soon as you can.
 deletion-overdue = Overdue
 deletion-closed = That request is not open: it has been confirmed, paused or withdrawn. Delete only what an open request below lists.
 deletion-preserve = Do not delete the whole release. Your copy may contain other submissions that you must preserve.
@@ -196,7 +198,7 @@ deletion-extract = Extract the ZIP file if you have not yet done so, then delete
 deletion-folders = Delete the folders listed above, and the lines with their IDs in tasks.jsonl, files.jsonl, openings.jsonl and SHA256SUMS. Keep everything else, and empty the recycle bin.
 deletion-elsewhere = Delete the listed submissions from other copies, backups and derived data.
 deletion-download = Download the release again.
-deletion-download-hint = The new copy has only what you may still use.
+deletion-download-hint = Save it in a new folder. It has only what you may still use.
 deletion-report = What remains elsewhere?
 deletion-copies = Other copies
 deletion-copies-hint = On other computers, on shared drives or with colleagues.
