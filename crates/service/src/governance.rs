@@ -123,12 +123,22 @@ impl Service {
         })
     }
 
+    /// How many open invitations to staff roles a program has. Turning dual control on ends them.
+    pub fn invited_staff<'a>(
+        &'a self,
+        program: &'a str,
+    ) -> BoxFuture<'a, Result<usize, ServiceError>> {
+        Box::pin(async move {
+            let invited = self.identity.directory()?.unused_invitations(program).await?;
+            let open = invited.iter().filter(|it| it.is_open(self.kernel.now()));
+            Ok(open.filter(|it| is_staff(it.invitation.roles.as_slice())).count())
+        })
+    }
+
     async fn ask_present_officers(&self, program: &str) -> Result<(), ServiceError> {
         let request = self.dual_control_request(program).await?;
         let Some(by) = request.and_then(|it| it.requested_by) else { return Ok(()) };
-        let (invited, now) =
-            (self.identity.directory()?.unused_invitations(program).await?, self.kernel.now());
-        if invited.iter().any(|it| it.is_open(now) && is_staff(it.invitation.roles.as_slice())) {
+        if self.invited_staff(program).await? > 0 {
             return Ok(());
         }
         let subject = staff_digest(self.staff_for_dual_control(program).await?).to_string();

@@ -115,6 +115,7 @@ fn page(frame: &Frame, problem: &Problem, response: &Response) -> Response {
         StatusCode::NOT_FOUND | StatusCode::GONE => "missing",
         StatusCode::UNAUTHORIZED => "unknown",
         StatusCode::FORBIDDEN if problem.is("key-needed") => "key",
+        StatusCode::FORBIDDEN if problem.is("csrf") => "outdated",
         StatusCode::FORBIDDEN => "forbidden",
         StatusCode::TOO_MANY_REQUESTS => "many",
         StatusCode::SERVICE_UNAVAILABLE => "busy",
@@ -122,7 +123,11 @@ fn page(frame: &Frame, problem: &Problem, response: &Response) -> Response {
         _ => "refused",
     };
     let id = response.headers().get("x-request-id").and_then(|value| value.to_str().ok());
-    let told = frame.explain(problem);
+    let mut told = frame.explain(problem);
+    if kind == "outdated" {
+        told =
+            Explanation { technical: Some(problem.detail().to_owned()), ..Explanation::default() };
+    }
     let page = FaultPage { f: frame, kind, told, request_id: id.unwrap_or_default() };
     frame.show_as(problem.status(), Kept::No, &page)
 }

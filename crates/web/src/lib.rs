@@ -74,7 +74,7 @@ fn router_with(app: AppState, limits: Limits, more_pages: Router<AppState>) -> R
         .layer(middleware::from_fn_with_state(state, for_browsers))
 }
 
-/// Shows refusals as pages, and on plain loopback renames cookies.
+/// Follows links into other programs, shows refusals as pages, and on plain loopback renames cookies.
 async fn for_browsers(
     State((is_plain_loopback, app)): State<(bool, Arc<AppState>)>,
     mut request: Request,
@@ -82,6 +82,11 @@ async fn for_browsers(
 ) -> Response {
     if is_plain_loopback {
         loopback::accept_cookies(request.headers_mut());
+    }
+    if let Some(switch) =
+        identity::programs::switch_for(&app, request.uri(), request.headers()).await
+    {
+        return switch;
     }
     let mut response = match fault::is_for_people(&request) {
         true => Box::pin(fault::for_people(&app, request, next)).await,

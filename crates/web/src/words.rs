@@ -37,7 +37,7 @@ const DIGITS_MAX: usize = 15;
 /// Hyphenated words that are ordinary English, although they are also wire values.
 const COMPOUNDS: [&str; 2] = ["e-mail", "counter-notice"];
 /// Labels in a statement's summary whose value is a wire value, with the messages that name it.
-const NAMED_VALUES: [(&str, &str); 9] = [
+const NAMED_VALUES: [(&str, &str); 10] = [
     ("Statement", "kind"),
     ("Reason", "reason"),
     ("Status", "work"),
@@ -45,6 +45,7 @@ const NAMED_VALUES: [(&str, &str); 9] = [
     ("From", "case"),
     ("To", "case"),
     ("Verdict", "verdict"),
+    ("Erasure", "erasure-wish"),
     ("Residual risk", "risk"),
     ("Fact, maximum residual risk", "risk"),
 ];
@@ -406,7 +407,7 @@ mod tests {
         let questions = "what secret order why find who contact more sign";
         add("question", questions.split(' ').collect());
         for group in ["fault-title", "fault-means"] {
-            let kinds = "missing unknown key forbidden many busy failed refused";
+            let kinds = "missing unknown key forbidden outdated many busy failed refused";
             add(group, kinds.split(' ').collect());
         }
         add("role", vec!["request", "deliverable"]);
@@ -435,8 +436,8 @@ mod tests {
         add("reason", WithdrawalReason::ALL.iter().map(|it| it.as_str()).collect());
         add("removal", RecipientState::ALL.iter().map(|it| it.as_str()).collect());
         add("removal-means", RecipientState::ALL.iter().map(|it| it.as_str()).collect());
-        add("disposition", vec!["suspended", "recalled"]);
-        add("disposition-means", vec!["suspended", "recalled"]);
+        add("disposition", vec!["suspended", "recalled", "superseded"]);
+        add("disposition-means", vec!["suspended", "recalled", "superseded"]);
         add("run", RunKind::ALL.iter().map(|it| it.as_str()).collect());
         add("use-kind", RunKind::ALL.iter().map(|it| it.as_str()).collect());
         add("member", words::Role::ALL.iter().map(|it| it.as_str()).collect());
@@ -463,6 +464,7 @@ mod tests {
         for group in ["approval", "approval-check"] {
             add(group, vec!["dual-control", "grant", "erase-identity"]);
         }
+        add("erasure-wish", vec!["requested", "not-requested"]);
         add("act", vec!["view", "download", "export"]);
         add("clauses", vec!["waiver", "declaration", "e-sign", "dtsa-notice"]);
         add("submit-step", vec!["profile", "employer", "work"]);

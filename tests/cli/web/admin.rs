@@ -59,7 +59,8 @@ fn a_program_is_opened_and_its_administrator_invited() {
 
     site.sign_in("/program", &scene.key("eve"));
     site.shows("Members");
-    assert_eq!(site.words().matches(HOSTILE).count(), 3, "{}", site.words());
+    // Her name and the title, each also in the header, and the client.
+    assert_eq!(site.words().matches(HOSTILE).count(), 5, "{}", site.words());
     site.is_sound("program");
     let others = "return document.querySelectorAll('a[href=\"/program/new\"], #programs').length";
     assert_eq!(browser.run(others), json!(0));
@@ -195,11 +196,13 @@ fn a_release_is_made_of_what_is_cleared() {
     browser.click("summary");
     site.is_sound("program-release");
     browser.write("#hours-from", "9999");
-    browser.click("main form > button");
-    browser.wait("return document.querySelector('.summary') !== null");
-    site.refused(409, "/program/release");
+    site.press("main form > button", "Release preview");
+    assert!(site.words().contains("Filtered out: 2"), "{}", site.words());
+    assert_eq!(browser.run("return document.getElementById('create')"), json!(null));
+    site.press("#edit", "Create a release");
     browser.run("document.getElementById('hours-from').value = ''");
-    site.press("main form > button", "Release 1.0");
+    site.press("main form > button", "Release preview");
+    site.press("#create", "Release 1.0");
     assert!(site.words().contains(HOSTILE), "{}", site.words());
     let made = scene.run("lab", &["release", "list", "pilot"]).exits(DONE).json();
     assert_eq!(
@@ -243,7 +246,7 @@ fn rules_are_read_compared_and_asked() {
     site.is_sound("rules-changes");
     site.go("/rules/texts/effort");
     site.shows("Effort attestation");
-    assert!(site.words().contains("+ ## 5. Breaks {#breaks}"), "{}", site.words());
+    assert!(site.words().contains("+ 5. Breaks"), "{}", site.words());
     site.is_sound("rules-text");
     site.keeps_out(404, "/rules/changes/1");
 

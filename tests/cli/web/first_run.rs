@@ -106,6 +106,9 @@ fn mistakes_lose_no_answer_and_one_passkey_opens_every_program() {
     for part in ["Ada Okafor", TITLE, "rosa@example.org · Reviewer", "/enroll#"] {
         assert!(site.words().contains(part), "{part}: {}", site.words());
     }
+    browser.run("location.reload()");
+    site.shows("Dashboard");
+    says(&site, "The mail server cannot be reached");
     site.go("/notices/new");
     says(&site, "No legal officer is appointed");
 
@@ -126,7 +129,7 @@ fn mistakes_lose_no_answer_and_one_passkey_opens_every_program() {
     browser.click("#use-passkey");
     is_in(&site, "Legal tasks");
     assert_eq!(other_programs(&site), "main,operations");
-    site.is_sound("programs");
+    site.is_sound("program-switcher");
     browser.click("[data-program=main]");
     is_in(&site, TITLE);
     site.press(".top a[href='/program']", "Members");
@@ -135,6 +138,16 @@ fn mistakes_lose_no_answer_and_one_passkey_opens_every_program() {
         "{}",
         site.words()
     );
+
+    browser.write("#title", " and 2028");
+    browser.beside(|| {
+        site.go("/program/approvals?program=law");
+        is_in(&site, "Legal tasks");
+        site.shows("Approvals");
+    });
+    browser.click("form[action='/program/title'] button");
+    says(&site, "Not sent: you switched program");
+    assert!(browser.text("return document.getElementById('title').value").contains("2028"));
 }
 
 #[test]

@@ -90,6 +90,7 @@ fn submit_and_accept(scene: &Scene, cara: &Site, rosa: &Site) -> String {
         scene,
         ("memo.txt", &format!("The costs of {} rose.\n", COMPANY.to_lowercase())),
     );
+    cara.browser.click("#anonymize-go");
     is_anonymized(cara);
     answer_all(cara);
     let id = finish(cara);
@@ -138,7 +139,7 @@ fn journey(mut look: impl FnMut([&Site; 5])) {
     let lin = join(&scene, &lin, "Releases");
     for (officer, result) in [(&ada, "You have signed"), (&leo, "is under dual control")] {
         officer.go("/");
-        officer.press(".banner a", "Approvals");
+        officer.press("main .banner a", "Approvals");
         officer.is_ready("approvals");
         officer.browser.click("button[data-request]");
         says(officer, result);
@@ -146,7 +147,7 @@ fn journey(mut look: impl FnMut([&Site; 5])) {
 
     let id = submit_and_accept(&scene, &cara, &rosa);
     create_release(&ada, "1.0");
-    post.body_to("lin@", "/releases/1.0");
+    post.body_to("lin@", "/releases/1.0?program=main");
     verify_download(&lin, &download(&lin, "1.0", scene.directory.path()));
     sign_receipt(&lin, "1.0");
     ada.go("/");
@@ -154,7 +155,7 @@ fn journey(mut look: impl FnMut([&Site; 5])) {
     look([&ada, &cara, &leo, &rosa, &lin]);
 
     let case = take_down(&ada, &leo, &Site::with_passkeys(&scene), &id);
-    post.body_to("lin@", "/removals");
+    post.body_to("lin@", "/removals?program=main");
     confirm_deletion(&lin);
     reload_until(&leo, &case, "Closed");
     assert!(leo.words().contains("Deletion confirmed"), "{}", leo.words());

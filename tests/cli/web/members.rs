@@ -88,8 +88,11 @@ fn a_contractor_joins_submits_with_the_same_key_and_sees_what_became_of_it() {
     site.shows("My submissions");
     site.is_sound("submissions");
     site.press(&format!("a[href='/submissions/{id}']"), "Your submission");
+    browser.click(".timeline > .contractor > details > summary");
     let words = site.words();
-    for word in ["Cleared", "Own-work attestation", "Review", "Clearance decision"] {
+    for word in
+        ["Cleared", "7 signed statements", "Own-work attestation", "Review", "Clearance decision"]
+    {
         assert!(words.contains(word), "{word}: {words}");
     }
     site.is_sound("submission");

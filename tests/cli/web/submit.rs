@@ -20,7 +20,7 @@ use crate::cli::{
 };
 
 pub const NEW: &str = "/submissions/new";
-const SHA256: &str = include_str!("../../../crates/web/src/intake/submit/sha256.js");
+const SHA256: &str = include_str!("../../../crates/export/src/verifier/sha256.js");
 const LISTING: &str = include_str!("../../../crates/web/src/intake/submit/listing.js");
 pub const HOSTILE: &str = "<img src=x onerror=alert(1)>\"'&";
 pub const SECRET: &str = "-----BEGIN PRIVATE KEY-----\n\

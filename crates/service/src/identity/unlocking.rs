@@ -47,6 +47,8 @@ delegate! {
     #[doc(hidden)]
     async fn keys_for_link(&'a self, code: &'a str) -> Result<Released, ServiceError>;
     #[doc(hidden)]
+    async fn wrapped_key_for_passkey(&'a self, secret: Hash) -> Result<(WrappedKey, bool), ServiceError>;
+    #[doc(hidden)]
     async fn wrapped_key_for_link(&'a self, code: &'a str) -> Result<WrappedKey, ServiceError>;
 }
 
@@ -119,6 +121,14 @@ impl IdentityService {
         let free_slot =
             free.filter(|_| assertion.is_some()).map(|secret| Slot { secret, public_key });
         Ok(Released { key, awaits_approval, others: enrolled.collect(), free_slot })
+    }
+
+    /// The released form of [`Self::keys_for_passkey`], for a passkey that needs no assertion.
+    async fn wrapped_key_for_passkey(
+        &self,
+        secret: Hash,
+    ) -> Result<(WrappedKey, bool), ServiceError> {
+        self.keys_for_passkey(secret, None).await.map(|it| (it.key, it.awaits_approval))
     }
 
     /// Verifies the assertion, and returns the passkey's public keys: the known ones, or those that it reveals.

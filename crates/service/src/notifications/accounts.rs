@@ -45,7 +45,8 @@ impl NotificationsService {
                 continue;
             };
             let has_passphrase = self.identity.has_passphrase(thumbprint).await?;
-            let text = link_text(self.kernel.log.origin(), &key.program, &code, has_passphrase);
+            let title = self.identity.sender(&key.program, None).await?.program;
+            let text = link_text(self.kernel.log.origin(), &title, &code, has_passphrase);
             self.send_to(person, "account-link", text).await?;
         }
         Ok(())

@@ -7,7 +7,10 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{NotificationsService, members::link};
+use super::{
+    NotificationsService,
+    members::{link, link_in},
+};
 use crate::{
     ServiceError,
     identity::{
@@ -37,12 +40,13 @@ impl NotificationsService {
             ApprovedAct::Grant => "grant a staff role",
             ApprovedAct::EraseIdentity => "erase a member's identity",
         };
+        let title = self.identity.sender(program, None).await?.program;
         // It names no one, because it is encrypted under the officer's key and could outlive an erasure.
-        let subject = format!("Approval needed: {what} in {program}");
+        let subject = format!("Approval needed: {what} in {title}");
         let body = format!(
-            "There is a request to {what} in the program {program} at {}. Review it:\n\n{}\n",
+            "There is a request to {what} in the program {title} at {}. Review it:\n\n{}\n",
             self.kernel.log.origin(),
-            link("/program/approvals"),
+            link_in(program, "/program/approvals"),
         );
         for officer in self.identity.officers(program).await? {
             if let Some(person) =

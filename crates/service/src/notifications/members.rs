@@ -21,6 +21,11 @@ pub(crate) fn link(path: &str) -> String {
     format!("{SITE}{path}")
 }
 
+/// A link that also switches to the program, for a member of several.
+pub(crate) fn link_in(program: &str, path: &str) -> String {
+    link(&format!("{path}?program={program}"))
+}
+
 impl NotificationsService {
     /// Whether a mail server is configured.
     pub(crate) fn can_send(&self) -> bool {
@@ -96,7 +101,7 @@ impl NotificationsService {
         id.copy_from_slice(&digest.0[..16]);
         let body = format!(
             "{news}\n\n{}\n\nThis is an automated message from {}.\n",
-            link(&format!("/submissions/{}", record.id)),
+            link_in(&record.program, &format!("/submissions/{}", record.id)),
             self.kernel.log.origin()
         );
         let text = (subject.to_owned(), body);

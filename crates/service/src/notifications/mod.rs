@@ -28,6 +28,8 @@ pub(crate) struct NotificationsService {
     identity: Arc<IdentityService>,
     /// Whether a mail server is configured.
     pub(crate) has_mail_server: AtomicBool,
+    /// Whether this process failed to reach it at the last attempt.
+    is_unreachable: AtomicBool,
     /// What links in e-mails begin with.
     public_url: Slot<String>,
     /// Sends test e-mails, one at a time.
@@ -40,6 +42,7 @@ impl NotificationsService {
             kernel: Arc::clone(kernel),
             identity: Arc::clone(identity),
             has_mail_server: AtomicBool::new(false),
+            is_unreachable: AtomicBool::new(false),
             public_url: Slot::new(),
             test_courier: Slot::new(),
         })

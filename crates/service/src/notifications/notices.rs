@@ -7,7 +7,7 @@ use attestry_proof::key::Thumbprint;
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
-use super::{NotificationsService, members::link, outbox::Recipient};
+use super::{NotificationsService, members::link_in, outbox::Recipient};
 use crate::ServiceError;
 
 impl NotificationsService {
@@ -20,7 +20,8 @@ impl NotificationsService {
     ) -> Result<Vec<NewMessage>, ServiceError> {
         let mut notices =
             Vec::from_iter(self.call_about((about, occasion.as_str()), recipient, copies).await?);
-        let Some(person) = self.kernel.key(recipient).await?.person else { return Ok(notices) };
+        let key = self.kernel.key(recipient).await?;
+        let Some(person) = key.person else { return Ok(notices) };
         let Some(profile) = self.identity.profile(person).await? else { return Ok(notices) };
         let to = Recipient::person(person, profile);
         let value = |blank| match blank {
@@ -29,7 +30,7 @@ impl NotificationsService {
             Blank::Log => self.kernel.log.origin().to_owned(),
             Blank::Link => match copies {
                 [(release, _)] if occasion != Occasion::RecipientAsked => release_link(release),
-                _ => link("/removals"),
+                _ => link_in(&key.program, "/removals"),
             },
             Blank::Ground | Blank::Source | Blank::Statement | Blank::Due => String::new(),
         };
@@ -46,7 +47,7 @@ pub(crate) type Copies<'a> = (&'a ReleaseRecord, &'a [Uuid]);
 
 /// The page of a release, which lists its suspensions and recalls.
 pub(crate) fn release_link(release: &ReleaseRecord) -> String {
-    link(&format!("/releases/{}", release.version))
+    link_in(&release.program, &format!("/releases/{}", release.version))
 }
 
 /// Releases, and the submissions in each.

@@ -3,6 +3,8 @@
 //! A message is sent at least once: if the service ends after a server took it and before that is
 //! noted, it goes again under the same Message-ID, by which mail programs know it.
 
+use std::sync::atomic::Ordering;
+
 use attestry_connectors::mail::{Courier, Delivery, Outgoing};
 use attestry_platform::entropy::random_uuid;
 use attestry_policy::letters::{Blank, Occasion};
@@ -179,6 +181,7 @@ impl NotificationsService {
                 if matches!(delivery, Delivery::NoServer(_)) {
                     round = Round::NoServer;
                 }
+                self.is_unreachable.store(round == Round::NoServer, Ordering::Relaxed);
                 attempt_of(&record, now, delivery)
             };
             noted(&record, &attempt);

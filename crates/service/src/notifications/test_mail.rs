@@ -1,6 +1,6 @@
 //! The set-up's test e-mail. It bypasses the outbox, so its result is known at once and nothing is stored or retried.
 
-use std::time::Duration;
+use std::{sync::atomic::Ordering, time::Duration};
 
 use attestry_connectors::mail::{Delivery, Outgoing};
 use attestry_platform::entropy::random_uuid;
@@ -25,6 +25,12 @@ pub enum TestMail {
 }
 
 impl Service {
+    /// Whether a mail server is configured, and this process has not failed to reach it at the last attempt.
+    #[must_use]
+    pub fn is_mail_working(&self) -> bool {
+        self.can_send_mail() && !self.notifications.is_unreachable.load(Ordering::Relaxed)
+    }
+
     /// Sends a fixed text to an address, for the holder of the set-up link.
     pub fn send_test_mail<'a>(
         &'a self,
@@ -53,14 +59,17 @@ impl Service {
                 courier.close().await;
                 delivery
             };
-            Ok(match tokio::time::timeout(WAIT_MAX, send).await {
+            let result = match tokio::time::timeout(WAIT_MAX, send).await {
                 Ok(Delivery::Taken) => TestMail::Accepted,
                 Ok(Delivery::Later(cause) | Delivery::Never(cause)) => TestMail::Refused(cause),
                 Ok(Delivery::NoServer(cause)) => TestMail::Unreachable(cause),
                 Err(_) => {
                     TestMail::Unreachable(format!("no answer in {} seconds", WAIT_MAX.as_secs()))
                 }
-            })
+            };
+            let is_unreachable = matches!(result, TestMail::Unreachable(_));
+            self.notifications.is_unreachable.store(is_unreachable, Ordering::Relaxed);
+            Ok(result)
         })
     }
 }

@@ -11,7 +11,7 @@ use attestry_store::{ledger::Effect, notifications::outbox::OutboxChange};
 use uuid::Uuid;
 
 use super::ReleasesService;
-use crate::{ServiceError, notifications::members::link};
+use crate::{ServiceError, notifications::members::link_in};
 
 const KEYS_PER_PAGE: u32 = 1_000;
 
@@ -48,7 +48,7 @@ impl ReleasesService {
              Name: {name}\nPurpose: {purpose}\nSubmissions: {count}\n\n\
              See its contents and dataset card, and download it here:\n\n{}\n\n\
              This is an automated message to the program's dataset consumers.\n",
-            link(&format!("/releases/{version}"))
+            link_in(program.as_str(), &format!("/releases/{version}"))
         );
         let mut effects = Vec::new();
         for person in self.consumers_to_notify(program.as_str()).await? {

@@ -2,7 +2,7 @@
 
 import { at, attempt, statusOf } from "./elements.js";
 import { request } from "./key.js";
-import { onLocalhost } from "./passkey.js";
+import { moveToLocalhost, onLocalhost } from "./passkey.js";
 import { enrollAndSignIn, offerSetup } from "./setup.js";
 
 /** @typedef {import("./setup.js").Protected} Protected */
@@ -57,5 +57,5 @@ if (target === null) {
   addEventListener("hashchange", () => location.reload());
   page.ready = "yes";
 } else {
-  location.replace(target);
+  moveToLocalhost(target);
 }

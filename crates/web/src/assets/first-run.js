@@ -2,7 +2,7 @@
 
 import { at, attempt, input, statusOf } from "./elements.js";
 import { request } from "./key.js";
-import { onLocalhost } from "./passkey.js";
+import { moveToLocalhost, onLocalhost } from "./passkey.js";
 import { enrollAndSignIn, offerSetup } from "./setup.js";
 
 // Fixing the mail settings takes a restart, which prints a new link, so the answers are kept for every tab.
@@ -145,6 +145,9 @@ async function finish([member, operator]) {
   localStorage.removeItem(DRAFT);
   history.replaceState(null, "", "/dashboard");
   if (people.length === 0) return location.reload();
+  // Reloading the result then opens the dashboard, and sends nothing twice (typed.js).
+  const sent = { place: "/dashboard", action: "/program/import/send", reader: member.key.thumbprint, fields: {} };
+  sessionStorage.setItem("typed", JSON.stringify(sent));
   input("people").value = JSON.stringify(people);
   input("show-links").disabled = account.storesPassphrase;
   input("people").form?.submit();
@@ -174,5 +177,5 @@ if (target === null) {
   addEventListener("hashchange", () => location.reload());
   page.ready = "yes";
 } else {
-  location.replace(target);
+  moveToLocalhost(target);
 }

@@ -36,6 +36,15 @@ export function onLocalhost() {
   return isLoopback ? Object.assign(new URL(location.href), { hostname: "localhost" }) : null;
 }
 
+/** Set at a loopback IP address once this browser has moved to `localhost`, where its session then is. */
+export const MOVED = "uses-localhost";
+
+/** @param {URL} target */
+export function moveToLocalhost(target) {
+  localStorage.setItem(MOVED, "yes");
+  location.replace(target);
+}
+
 /** @param {BufferSource} output The PRF's output. */
 async function derive(output) {
   const material = await crypto.subtle.importKey("raw", output, "HKDF", false, ["deriveKey", "deriveBits"]);

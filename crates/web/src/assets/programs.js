@@ -10,13 +10,14 @@ const page = at("programs").dataset;
 /**
  * @param {MemberKey} from
  * @param {MemberKey} to
+ * @param {string} destination
  */
-async function switchKey(from, to) {
+async function switchKey(from, to, destination) {
   // An expired session must not be renewed without the passkey or passphrase.
   const { session } = await request("GET", "/api/v1/sessions/current");
   await startSession(to);
   await request("DELETE", `/api/v1/sessions/${session.id}`, { key: from }).catch(() => {});
-  location.assign(page.next ?? "/");
+  location.replace(destination);
 }
 
 /**
@@ -33,7 +34,8 @@ async function offer(current, key) {
   const [button, roles] = /** @type {NodeListOf<HTMLElement>} */ (item.querySelectorAll("button, .small"));
   button.textContent = title || known.program;
   button.dataset.program = known.program;
-  button.addEventListener("click", () => attempt("programs-problem", () => switchKey(current, key)));
+  const destination = (["", known.program].includes(page.to) && page.next) || "/";
+  button.addEventListener("click", () => attempt("programs-problem", () => switchKey(current, key, destination)));
   roles.textContent = known.roles.map((/** @type {string} */ role) => page[role]).join(", ");
   at("programs").querySelector(`[data-provider="${CSS.escape(known.program)}"]`)?.remove();
   at("programs").append(item);
@@ -43,4 +45,9 @@ await attempt("programs-problem", async () => {
   const current = await keptKey(page.thumbprint);
   for (const key of current ? await keysBeside(current) : []) await offer(current, key);
 });
+if (page.to) {
+  const wanted = /** @type {HTMLElement | null} */ (document.querySelector(`[data-program="${CSS.escape(page.to)}"]`));
+  if (wanted) wanted.click();
+  else at("programs-problem").textContent ||= page.absent ?? "";
+}
 page.ready = "yes";

@@ -49,6 +49,7 @@ async function generateKey() {
 /** @returns {Promise<Protected[]>} The remembered keys that the passphrase in the form also opens. */
 async function withSamePassphrase() {
   const known = rememberedKeys();
+  /** @type {{position: number, bytes: Uint8Array}[]} */
   const opened = await openAll(known.map((it) => bytesOfBase64(it)), input("chosen").value);
   return Promise.all(opened.map(async ({ position, bytes }) => ({ key: await memberKey(bytes), wrapped: { ciphertext: known[position] } })));
 }
@@ -86,9 +87,9 @@ export async function offerSetup(account, finish) {
     }
   };
   /** @type {(problem: string, action: () => Promise<void>) => Promise<void>} */
-  const checked = (problem, action) => attempt(problem, async () => {
+  const checked = (problem, action) => attempt("setup-problem", async () => {
     await account.check?.().finally(describe);
-    await action();
+    await (problem === "setup-problem" ? action() : attempt(problem, action));
   });
   describe();
   at(canUsePasskeys() ? "by-passkey" : "make").hidden = false;
@@ -113,6 +114,9 @@ export async function offerSetup(account, finish) {
     await finish(byPasskey);
   }));
   at("existing-passkey").hidden = programs.length > 1;
+  if (new URLSearchParams(location.search).has("joining")) {
+    for (const id of ["existing-passkey", "create-passkey"]) at(id).classList.toggle("quiet");
+  }
   at("existing-passkey").addEventListener("click", () => checked("setup-problem", async () => {
     const { keys, wrap } = await unwrapWithPasskey();
     const others = await Promise.all(keys.map(async ({ bytes }) => ({ key: await memberKey(bytes) })));

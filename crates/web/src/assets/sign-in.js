@@ -2,7 +2,7 @@
 
 import { at, attempt, input, statusOf } from "./elements.js";
 import { LAST_KEY, bytesOfBase64, isAble, memberKey, request, settings, startSession } from "./key.js";
-import { onLocalhost } from "./passkey.js";
+import { MOVED, onLocalhost } from "./passkey.js";
 import { offerFirstKey } from "./setup.js";
 import { offerUnlock, storedKeys } from "./unlock.js";
 
@@ -72,6 +72,15 @@ async function offerRemoval() {
   });
 }
 
+// A link in an e-mail comes without the session's cookie. Going on takes a click, because reading a page may be logged.
+async function offerToContinue() {
+  if (location.hash !== "" || new URLSearchParams(location.search).has("anew")) return;
+  const target = localStorage.getItem(MOVED) && onLocalhost();
+  if (target) return location.replace(target);
+  at("signed-in").hidden = (await fetch("/sign-in", { redirect: "manual" })).type !== "opaqueredirect";
+}
+
+offerToContinue().catch(() => {});
 if (page.signedIn === undefined) offerRemoval().catch(() => {});
 document.getElementById("by-email")?.addEventListener("submit", (event) => {
   event.preventDefault();

@@ -1,4 +1,3 @@
-
 // What members typed outlives a session that ended, a refusal, and second thoughts before a signature: the page of the
 // form has it again. Only this tab has it, and forgets it with the next page that is none of these.
 
@@ -66,9 +65,18 @@ if (kept !== null && isBetween) {
   fillIn(asked.fields);
 }
 
-addEventListener("submit", ({ target: form, defaultPrevented }) => {
+const keyAtLoad = localStorage.getItem("last-key");
+
+addEventListener("submit", (event) => {
+  const { target: form, defaultPrevented } = event;
   const isOurs = form.matches("main form[method=post]") && reader !== undefined;
   if (defaultPrevented || !isOurs) return;
+  // Another tab has switched programs, so the form would go to the wrong one.
+  if (![keyAtLoad, reader].includes(localStorage.getItem("last-key"))) {
+    event.preventDefault();
+    Object.assign(document.getElementById("switched"), { hidden: false }).focus();
+    return;
+  }
   // A form with something to mend can be at an address that only takes forms.
   const place = kept?.place ?? address();
   const action = form.getAttribute("action") ?? address();

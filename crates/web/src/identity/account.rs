@@ -72,7 +72,7 @@ struct Described {
 impl Described {
     async fn new(app: &AppState, f: &Frame, program: &str, email: Option<String>) -> Self {
         let name = email.clone().unwrap_or_else(|| program.to_owned());
-        let stores_passphrase = email.is_some() && app.service.can_send_mail();
+        let stores_passphrase = email.is_some() && app.service.is_mail_working();
         let mut facts =
             vec![(f.say("account-program"), vec![title_of(app, f.language(), program).await])];
         facts.extend(email.map(|email| (f.say("account-email"), vec![email])));

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use attestry_api::problem::Problem;
-use attestry_http::App;
+use attestry_http::{App, AppState, session};
 use attestry_service::{
     ServiceError,
     kernel::authorize::{Action, Thing},
@@ -10,7 +10,8 @@ use attestry_service::{
 use attestry_store::{identity::sessions::SessionMethod, ledger::Role};
 use axum::{
     extract::{Query, State},
-    response::Response,
+    http::{HeaderMap, Uri},
+    response::{IntoResponse as _, Redirect, Response},
 };
 use serde::Deserialize;
 
@@ -22,6 +23,8 @@ use crate::{frame::Frame, navigation::title_of, start::own_path};
 struct ProgramsPage<'a> {
     f: &'a Frame,
     next: &'a str,
+    /// The program that a link was for; empty if the reader came to choose one.
+    to: &'a str,
     /// Names and titles of the other programs of a member who came by single sign-on.
     by_provider: Vec<(String, String)>,
     may_create: bool,
@@ -30,6 +33,8 @@ struct ProgramsPage<'a> {
 #[derive(Deserialize)]
 pub(crate) struct Next {
     next: Option<String>,
+    #[serde(default)]
+    to: String,
 }
 
 /// `GET /programs`.
@@ -54,5 +59,19 @@ pub(crate) async fn show(
     }
     let may_create = app.service.authorize(Some(key), Action::CreateProgram, Thing::Log).is_ok();
     let next = own_path(query.next.as_deref().unwrap_or("/"));
-    Ok(f.show(&ProgramsPage { f: &f, next, by_provider, may_create }))
+    Ok(f.show(&ProgramsPage { f: &f, next, to: &query.to, by_provider, may_create }))
+}
+
+/// Pages that e-mails link to with `?program=`. Each shows only the current program.
+const LINKED: [&str; 4] = ["/releases", "/removals", "/submissions", "/program/approvals"];
+
+/// A redirect through the switcher, if a link names a program other than the reader's.
+pub(crate) async fn switch_for(app: &AppState, uri: &Uri, headers: &HeaderMap) -> Option<Response> {
+    let (path, program) = (uri.path(), uri.query()?.strip_prefix("program=")?);
+    if !LINKED.iter().any(|start| path.starts_with(start)) || program.contains('&') {
+        return None;
+    }
+    let reader = Box::pin(session::reader(app, headers)).await.ok()??;
+    (reader.key.program != program)
+        .then(|| Redirect::to(&format!("/programs?to={program}&next={path}")).into_response())
 }

@@ -16,7 +16,10 @@ const NAMES: [(Role, &str); 6] = [
         Role::Reviewer,
         "reviewer prufer pruferin pruefer prueferin relecteur relectrice revisor revisora",
     ),
-    (Role::Legal, "legal legalofficer rechtsbeauftragter rechtsbeauftragte juriste jurista"),
+    (
+        Role::Legal,
+        "legal legalofficer legalcounsel rechtsbeauftragter rechtsbeauftragte juriste jurista",
+    ),
     (Role::Consumer, "consumer datasetconsumer datennutzer datennutzerin"),
     (
         Role::Admin,

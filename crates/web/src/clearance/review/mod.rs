@@ -109,7 +109,7 @@ struct ReviewPage<'a> {
     names: Option<NameList>,
     /// Leaf hashes of what the review rests on.
     read: Vec<String>,
-    /// The text to sign on this page, if accepting is routine: there is no flag and no open finding.
+    /// The text to sign on this page, if accepting is routine: there is no blocking flag and no open finding.
     routine: Option<ClauseView>,
     /// This submission, and those that its flags refer to.
     titles: SubmissionNames,
@@ -255,7 +255,7 @@ fn certification(app: &AppState) -> Option<ClauseView> {
     app.service.policies().clauses().current("review", sign::LOCALE).map(ClauseView::of)
 }
 
-/// Whether the reviewer chose "Accept and sign" under the current text, and no flag has been raised since.
+/// Whether the reviewer chose "Accept and sign" under the current text, and no flag has blocked the work since.
 async fn is_confirmed(
     app: &AppState,
     f: &Frame,
@@ -267,7 +267,7 @@ async fn is_confirmed(
         && typed.is("csrf_token", f.csrf_token())
         && typed.filled("finding").is_none()
         && certification(app).is_some_and(|text| typed.is("confirmed", &text.sha256))
-        && app.service.obstacles(&caller.key, id).await?.raised.is_empty())
+        && !app.service.obstacles(&caller.key, id).await?.blocks())
 }
 
 /// Claims the submission if the caller can review it. Returns until when another reviewer has it.
@@ -311,8 +311,9 @@ async fn page<'a>(
     let titles = SubmissionNames::load(app, f, &ids).await?;
     let name = titles.of(id);
     let scan = told.scan.as_ref().map(|scan| findings::scanned(scan, &kinds, &told.attested, from));
-    let is_routine =
-        obstacles.raised.is_empty() && scan.iter().flat_map(|it| &it.groups).all(|it| it.open == 0);
+    let is_routine = told.record.current_review().is_none()
+        && !obstacles.blocks()
+        && scan.iter().flat_map(|it| &it.groups).all(|it| it.open == 0);
     let (shared, statements) = summaries(&told.attested);
     Ok(ReviewPage {
         f,

@@ -30,6 +30,8 @@ struct ApprovalsPage<'a> {
     /// The entry that turned dual control on.
     since: Option<u64>,
     may_request: bool,
+    /// Staff invitations that turning dual control on would end.
+    ending: usize,
     requests: Vec<ApprovalRequestInfo>,
     trouble: Option<Problem>,
 }
@@ -83,9 +85,10 @@ async fn page(app: &AppState, f: &Frame, trouble: Option<Problem>) -> Result<Res
     let requests =
         app.service.approval_requests(key).await?.into_iter().map(request_info).collect();
     let since = app.service.dual_control_since(&key.program).await?.map(|index| index.0);
+    let ending = if since.is_none() { app.service.invited_staff(&key.program).await? } else { 0 };
     let may_request =
         app.service.authorize(Some(key), Action::Invite, Thing::Program(&key.program)).is_ok();
     let (thumbprint, status) = (key.key.thumbprint().to_string(), status_of(trouble.as_ref()));
-    let page = ApprovalsPage { f, thumbprint, since, may_request, requests, trouble };
+    let page = ApprovalsPage { f, thumbprint, since, may_request, ending, requests, trouble };
     Ok(f.show_as(status, Kept::No, &page))
 }

@@ -144,9 +144,10 @@ pub(super) fn default_program<'a>(app: &AppState, key: &'a KeyRecord) -> &'a str
 }
 
 fn checklist(app: &AppState, progress: &Progress, is_backed_up: bool) -> Vec<Check> {
+    let mail = if app.service.can_send_mail() { "setup-mail-broken" } else { "setup-mail-how" };
     let check = |what, how, is_done, role| Check { what, how, is_done, role };
     vec![
-        check("setup-mail", "setup-mail-how", app.service.can_send_mail(), None),
+        check("setup-mail", mail, app.service.is_mail_working(), None),
         check("setup-admin", "setup-admin-how", progress.administrators >= 1, Some("admin")),
         check("setup-officers", "setup-officers-how", progress.officers >= 2, Some("legal")),
         check("setup-reviewer", "setup-reviewer-how", progress.reviewers >= 1, Some("reviewer")),

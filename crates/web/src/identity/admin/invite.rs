@@ -134,7 +134,10 @@ pub(super) async fn send(State(app): App, f: Frame, act: Act) -> Result<Response
         }
         Ok(mut told) => {
             // Turning dual control on ends every invitation whose link was shown.
-            if told.emailed && app.service.awaits_dual_control(&program).await? {
+            if told.emailed
+                && app.service.is_mail_working()
+                && app.service.awaits_dual_control(&program).await?
+            {
                 let invitation = app.service.require_invitation(&told.code).await?;
                 app.service
                     .withhold_links(vec![Invited { code: String::new(), invitation }])
@@ -204,5 +207,5 @@ pub(super) async fn join(State(app): App, act: Act) -> Result<Response, Problem>
     };
     let invited =
         app.service.invite_person(key, Roles::new(vec![Role::Admin]), program, &profile).await?;
-    Ok(Redirect::to(&format!("/enroll#{}", invited.code)).into_response())
+    Ok(Redirect::to(&format!("/enroll?joining#{}", invited.code)).into_response())
 }

@@ -22,7 +22,7 @@ use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, routes::legal::attached::to_be_saved};
 use attestry_proof::{
     hash::Hash,
-    payload::{Official, OfficialBody, Payload, case::AnswerSays, text::ValueError},
+    payload::{Official, OfficialBody, Payload, case::AnswerSays, text::Passage, text::ValueError},
     size::LeafIndex,
 };
 use attestry_service::{
@@ -44,7 +44,7 @@ use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     registration::sign,
-    titles::{SubmissionNames, short_id},
+    titles::SubmissionNames,
     typed::Typed,
     words::Time,
 };
@@ -69,15 +69,16 @@ fn drafted<B: OfficialBody>(app: &AppState, reader: &KeyRecord, body: B) -> Resu
 where
     Payload: From<Official<B>>,
 {
-    drafted_under(app, reader, body, B::KIND.as_str())
+    drafted_under(app, reader, body, B::KIND.as_str(), &[])
 }
 
-/// As [`drafted`], under this clause set.
-fn drafted_under<B: OfficialBody>(
+/// As [`drafted`], under this clause set and with exceptions to its clauses.
+pub(crate) fn drafted_under<B: OfficialBody>(
     app: &AppState,
     reader: &KeyRecord,
     body: B,
     set: &str,
+    exceptions: &[(String, Passage)],
 ) -> Result<Payload, Problem>
 where
     Payload: From<Official<B>>,
@@ -87,7 +88,7 @@ where
         let detail = format!("your key has no role in which a {} can be signed", B::KIND.as_str());
         Problem::new(StatusCode::FORBIDDEN, "no-role", "Not in this role", detail)
     })?;
-    let envelope = sign::office(app, set, role, &[])?;
+    let envelope = sign::office(app, set, role, exceptions)?;
     let payload = Official::new(sign::salt(), envelope, body);
     Ok(payload.map_err(Problem::invalid_payload)?.into())
 }
@@ -132,8 +133,6 @@ struct BoardPage<'a> {
 
 struct Row {
     id: String,
-    /// The start of the ID.
-    reference: String,
     /// The first submission that it concerns, and whether there are others.
     about: Option<(String, bool)>,
     ground: String,
@@ -271,7 +270,6 @@ fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
     let next = clocks.into_iter().min_by_key(|clock| clock.due);
     Row {
         id: record.id.to_string(),
-        reference: short_id(record.id),
         about: None,
         ground: titles.ground(&record.ground),
         state: record.state.as_str(),

@@ -375,6 +375,22 @@ pub(super) async fn approvable(
     }
 }
 
+/// Names what an approval covers, which the statement gives only as a hash.
+async fn to_be_erased(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    case: Uuid,
+) -> Result<String, Problem> {
+    const NAMED_MAX: usize = 20;
+    let concerned = app.service.case(key, case).await?.concerned;
+    let ids: Vec<Uuid> = concerned.iter().take(NAMED_MAX).map(|it| it.submission).collect();
+    let names = crate::titles::SubmissionNames::load(app, f, &ids).await?;
+    let mut list: Vec<String> = ids.into_iter().map(|id| names.of(id)).collect();
+    list.extend((concerned.len() > NAMED_MAX).then(|| f.say("case-and-others")));
+    Ok(format!("{}: {}", f.say("office-concerned"), list.join("; ")))
+}
+
 /// `POST /cases/{id}/approval`: a second officer's agreement, to be signed.
 pub(crate) async fn approve(
     State(app): App,
@@ -388,7 +404,8 @@ pub(crate) async fn approve(
     match agreement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/cases/{id}");
-            sign::ask(&app, &f, &[payload], (&place, &place)).await
+            let warning = Some(to_be_erased(&app, &f, key, id).await?);
+            sign::ask_with_warning(&app, &f, &[payload], (&place, &place), warning).await
         }
         Err(problem) if problem.status().is_client_error() => {
             show_case(&app, &f, key, (id, Some(Refused { typed, problem }))).await

@@ -408,7 +408,7 @@ invited-many = { $count ->
 }
 invited-none = Niemand brauchte eine neue Einladung.
 invited-many-emailed = Die E-Mails sind unterwegs. Jeder Link gilt sieben Tage und ersetzt frühere. Die Übersicht zeigt, welche nicht zugestellt werden können.
-invited-many-links = Laden Sie die Links jetzt herunter, denn sie werden nur einmal angezeigt. Senden Sie jeden Link nur an die jeweilige Person.
+invited-many-links = Laden Sie die Links jetzt herunter, denn sie werden nur einmal angezeigt; unter „Mitglieder“ lassen sich neue erstellen. Senden Sie jeden Link nur an die jeweilige Person.
 invited-download = Links herunterladen (CSV)
 resend = Erneut senden
 resend-expired = { $count ->

@@ -52,3 +52,10 @@ reference-copy = ID kopieren
 timeline-attested = Eingereicht und erklärt
 timeline-statements = { $count } signierte Erklärungen
 timeline-erased = Gelöschte Erklärung
+
+# Several tabs, and links from elsewhere
+programs-switched = Nicht gesendet: Sie haben in einem anderen Tab das Programm oder Konto gewechselt. Wechseln Sie zurück und senden Sie das Formular erneut.
+fault-title-outdated = Dieses Formular ist veraltet
+fault-means-outdated = Es wurde nichts geändert. Vielleicht haben Sie sich neu angemeldet oder das Programm gewechselt, seit Sie das Formular geöffnet haben. Öffnen und senden Sie es erneut.
+sign-in-already = Sie sind bereits angemeldet.
+programs-absent = Dieser Link gehört zu einem Programm, das Ihre Anmeldung nicht geöffnet hat. Sind Sie noch Mitglied, lesen Sie unten weiter. Ist Ihr Zugang beendet, wenden Sie sich an den Absender.

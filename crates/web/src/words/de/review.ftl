@@ -165,3 +165,4 @@ task-gap-rubric-visible = Ein Agent bekäme eine Datei, die wie ein Bewertungsra
 task-gap-rubric-in-prompt = Die Anweisung scheint ein Bewertungsraster zu enthalten.
 review-accept-sign = Annehmen und signieren
 review-accept-details = Erst den ganzen Datensatz ansehen
+review-already = Diese Fassung wurde bereits geprüft. Eine neue Entscheidung ersetzt die bisherige.

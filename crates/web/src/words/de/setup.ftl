@@ -18,7 +18,7 @@ first-mail-sent = Gesendet. Prüfen Sie Posteingang und Spam-Ordner.
 first-mail-none = Es ist kein Mailserver eingerichtet, daher erhalten Sie Einladungslinks zum Weitergeben. Für den E-Mail-Versand starten Sie den Dienst mit --mail DATEI neu und öffnen den neuen Link. Dieser Browser behält Ihre Eingaben.
 first-mail-unreachable = Der Dienst konnte den Mailserver nicht erreichen oder sich nicht anmelden. Prüfen Sie Server, Port, Verschlüsselung und Zugangsdaten in der Datei zu --mail, starten Sie den Dienst neu und öffnen Sie den neuen Link. Dieser Browser behält Ihre Eingaben.
 first-mail-refused = Der Mailserver hat die Nachricht abgelehnt. Prüfen Sie Ihre Adresse oben und den Absender in der Datei zu --mail, und versuchen Sie es erneut.
-first-mail-failed = Die Test-E-Mail ist fehlgeschlagen, siehe oben. Um trotzdem abzuschließen, wählen Sie dieselbe Schaltfläche erneut. Sie erhalten dann die Einladungslinks zum Weitergeben.
+first-mail-failed = Die Test-E-Mail ist fehlgeschlagen, siehe oben. Um ohne E-Mail abzuschließen, fahren Sie unten fort. Sie erhalten dann die Einladungslinks zum Weitergeben.
 first-dual-control = Vier-Augen-Prinzip verwenden
 first-dual-control-hint = Zwei Verantwortliche genehmigen jede neue interne Rolle und jede Löschung einer Identität. Es gilt, sobald Ihr Team registriert ist und zwei Administratoren oder Rechtsbeauftragte signiert haben. Danach lässt es sich nicht mehr ausschalten.
 first-dual-control-needs = Dafür muss der E-Mail-Versand funktionieren.
@@ -32,3 +32,9 @@ setup-dual-control = Vier-Augen-Prinzip
 setup-dual-control-how = Gilt noch nicht. Sobald das eingeladene Team registriert ist, werden zwei Verantwortliche um ihre Signatur gebeten.
 join-hint = Dieses Programm hat noch keinen Administrator. Sie können die Rolle mit Ihrem bisherigen Passkey oder Ihrer Passphrase übernehmen oder unten jemanden einladen.
 join-go = Als Administrator beitreten
+dual-control-at-setup = Erster Administrator, bei der Einrichtung
+dual-control-ends = { $count ->
+    [one] Das Vier-Augen-Prinzip beendet { $count } offene Einladung für eine interne Rolle. Warten Sie die Registrierung ab oder senden Sie sie danach aus der Übersicht erneut.
+   *[other] Das Vier-Augen-Prinzip beendet { $count } offene Einladungen für interne Rollen. Warten Sie die Registrierungen ab oder senden Sie sie danach aus der Übersicht erneut.
+}
+setup-mail-broken = Der Mailserver ist nicht erreichbar; E-Mails warten bis zu fünf Tage. Bitten Sie den Betreiber, die Datei zu --mail zu prüfen.

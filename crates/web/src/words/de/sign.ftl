@@ -1,4 +1,3 @@
-
 # Signing
 
 sign-title = Prüfen und signieren
@@ -42,3 +41,5 @@ reason-other = Sonstiges
 clauses-waiver = Ausnahme
 clauses-e-sign = Hinweis zur elektronischen Signatur
 clauses-dtsa-notice = Hinweis zum Schutz von Hinweisgebern (DTSA)
+erasure-wish-requested = Beantragt
+erasure-wish-not-requested = Nicht beantragt

@@ -408,7 +408,7 @@ invited-many = { $count ->
 }
 invited-none = No one needed a new invitation.
 invited-many-emailed = The e-mails are on their way. Each link is valid for seven days and replaces earlier ones. The dashboard shows any that cannot be delivered.
-invited-many-links = Download the links now, because they are shown only once. Send each link only to its own person.
+invited-many-links = Download the links now, because they are shown only once; “Members” can create new ones. Send each link only to its own person.
 invited-download = Download links (CSV)
 resend = Resend
 resend-expired = { $count ->

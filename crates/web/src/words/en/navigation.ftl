@@ -52,3 +52,10 @@ reference-copy = Copy ID
 timeline-attested = Submitted and attested
 timeline-statements = { $count } signed statements
 timeline-erased = Erased statement
+
+# Several tabs, and links from elsewhere
+programs-switched = Not sent: you switched program or account in another tab. Switch back, then send this form again.
+fault-title-outdated = This form is out of date
+fault-means-outdated = Nothing was changed. You may have signed in again or switched program since you opened the form. Open it again and resend it.
+sign-in-already = You are already signed in.
+programs-absent = This link is for a program that your sign-in has not opened. If you are still a member, see below. If your access has ended, contact the sender.

@@ -165,3 +165,4 @@ task-gap-rubric-visible = An agent would get a file that is named like a rubric:
 task-gap-rubric-in-prompt = The prompt seems to contain a rubric.
 review-accept-sign = Accept and sign
 review-accept-details = See the full record first
+review-already = This version has already been reviewed. A new decision replaces that one.

@@ -18,7 +18,7 @@ first-mail-sent = Sent. Check your inbox and your spam folder.
 first-mail-none = No mail server is configured, so you will get invitation links to send yourself. To send e-mail, restart the service with --mail FILE and open the new link that it prints. This browser keeps what you have typed.
 first-mail-unreachable = The service could not connect or log in to the mail server. Check the server, port, security and login in the --mail file, restart the service, and open the new link that it prints. This browser keeps what you have typed.
 first-mail-refused = The mail server refused the message. Check your address above and the sender in the --mail file, and try again.
-first-mail-failed = The test e-mail failed; see above. To finish without it, choose the same button again. You will get the invitation links to send yourself.
+first-mail-failed = The test e-mail failed; see above. To finish without e-mail, continue below. You will get the invitation links to send yourself.
 first-dual-control = Use dual control
 first-dual-control-hint = Two officers approve each new staff member and each erasure of an identity. It takes effect when your colleagues have joined and two administrators or legal officers have signed. After that, it cannot be turned off.
 first-dual-control-needs = It needs working e-mail.
@@ -32,3 +32,9 @@ setup-dual-control = Dual control
 setup-dual-control-how = Not in effect yet. Two officers are asked to sign once the invited staff have joined.
 join-hint = This program has no administrator yet. You can take that role with your present passkey or passphrase, or invite someone below.
 join-go = Join as administrator
+dual-control-at-setup = The first administrator, during setup
+dual-control-ends = { $count ->
+    [one] Turning on dual control ends { $count } open staff invitation. Wait until that person has joined, or resend it afterwards from the dashboard.
+   *[other] Turning on dual control ends { $count } open staff invitations. Wait until those people have joined, or resend them afterwards from the dashboard.
+}
+setup-mail-broken = The mail server cannot be reached, so e-mails wait for up to five days. Ask the operator to check the --mail file.

@@ -1,4 +1,3 @@
-
 # Signing
 
 sign-title = Review and sign
@@ -42,3 +41,5 @@ reason-other = Other
 clauses-waiver = Waiver
 clauses-e-sign = Electronic signature disclosure
 clauses-dtsa-notice = Whistleblower immunity notice (DTSA)
+erasure-wish-requested = Requested
+erasure-wish-not-requested = Not requested
