@@ -128,3 +128,18 @@ fn a_run_and_the_work_it_used_are_found_from_each_other() {
     scene.run("lab", &["lineage", "--run", "9"]).exits(REFUSED);
     scene.run("rosa", &["lineage", "--run", "8"]).exits(REFUSED);
 }
+
+#[test]
+fn a_use_for_another_purpose_is_signed_with_an_exception() {
+    let released = Released::taken_along();
+    let out = released.scene.at("signed");
+    for (kind, has_exception) in [("evaluation", false), ("training", true)] {
+        let report = [
+            "use", "pilot", "1.0", "--run", kind, "--kind", kind, "--model", "m", "--out", &out,
+            "--yes",
+        ];
+        let logged = released.scene.run("lab", &report).exits(DONE).json();
+        let payload = fs::read_to_string(logged["payload_file"].as_str().unwrap()).unwrap();
+        assert_eq!(payload.contains("but was used for"), has_exception, "{payload}");
+    }
+}

@@ -36,7 +36,7 @@ impl Appointment {
             None => " The log does not say who saw the link.",
         };
         let approved = match self.approvers.as_slice() {
-            [] => " No second person approved.".to_owned(),
+            [] => " The appointment was not made under dual control.".to_owned(),
             approvers => format!(" Approved under dual control by {}.", approvers.join(" and ")),
         };
         format!("Appointed{by} on {} (entry {}).{link}{approved}", utc(self.at), self.index)

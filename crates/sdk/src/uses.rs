@@ -69,7 +69,8 @@ impl RecordedUse {
     }
 }
 
-/// Signs that a run used a release. Repeating the call records nothing new.
+/// Signs that a run used a release. Repeating the call records nothing new. A use for another purpose than the
+/// release permits is signed with an exception to that clause.
 ///
 /// # Errors
 /// An unusable name or results file, or a refusal.
@@ -105,7 +106,13 @@ pub async fn record_use(
                 }
                 return Ok(RecordedUse::Existing(existing));
             }
-            let logged = signing.sign(client, body).await?;
+            let mut exceptions = signing.exceptions.clone();
+            let (purpose, kind) = (release.purpose.as_str(), body.kind.as_str());
+            if purpose != kind && exceptions.iter().all(|(clause, _)| clause != "purpose") {
+                let text = format!("The release is for {purpose}, but was used for {kind}.");
+                exceptions.push(("purpose".to_owned(), parse_field("the exception", &text)?));
+            }
+            let logged = signing.sign_with_exceptions(client, body, exceptions).await?;
             progress.emit(Event::Logged(&logged));
             Ok(RecordedUse::New(logged))
         })

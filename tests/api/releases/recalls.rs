@@ -2,20 +2,26 @@
 //! the pages and the notices.
 
 use attestry::service::policies::Policies;
-use attestry_proof::payload::{
-    Payload, StatementKind,
-    hold::HoldScope,
-    recall::Disposition::{self, Recalled, Suspended},
-    withdrawal::{Purpose, Scope},
+use attestry_proof::{
+    hash::Hash,
+    payload::{
+        Payload, StatementKind,
+        fields::Timestamp,
+        hold::HoldScope,
+        recall::Disposition::{self, Recalled, Suspended},
+        withdrawal::{Purpose, Scope},
+    },
 };
 use serde_json::{Value, json};
 use uuid::Uuid;
 
 use crate::api::{
+    accounts::mail,
     recipients::Taken,
     sessions::sign_in,
     support::{
-        MailServer, Receiver, Step, Work, case_approval, courier, fsck, hold, hold_on, hold_release,
+        MailServer, Member, Receiver, Step, Work, case_approval, courier, fsck, hold, hold_on,
+        hold_release, purged, review, used,
     },
     takedown::matter_id,
 };
@@ -82,8 +88,24 @@ impl Taken {
         (receiver, webhook["secret"].as_str().unwrap().to_owned())
     }
 
+    async fn form(&self, path: &str, fields: &str, status: u16) -> String {
+        let browser = sign_in(self.server(), &self.lab).await;
+        let call = browser.call(self.server(), reqwest::Method::POST, path);
+        let call = call.header("content-type", "application/x-www-form-urlencoded");
+        String::from_utf8(call.body(fields.to_owned()).send().await.status(status).body).unwrap()
+    }
+
+    fn today(&self) -> String {
+        Timestamp::from_unix_seconds(self.server().service.now()).unwrap().to_string()[..10]
+            .to_owned()
+    }
+
     async fn page(&self, path: &str) -> String {
-        let cookie = sign_in(self.server(), &self.lab).await.cookie();
+        self.page_for(&self.lab, path).await
+    }
+
+    async fn page_for(&self, member: &Member, path: &str) -> String {
+        let cookie = sign_in(self.server(), member).await.cookie();
         let page = self.server().get(path).header("cookie", cookie).send().await.status(200);
         String::from_utf8(page.body).unwrap()
     }
@@ -255,4 +277,136 @@ async fn a_takedown_suspends_until_its_files_are_erased() {
     assert!(tasks.contains("1 submission to delete") && tasks.contains("Receipt due"), "{tasks}");
     officers.objected(whole).await;
     taken.becomes(whole, Some(Recalled)).await;
+}
+
+/// The body of the next e-mail to an address whose subject begins so.
+async fn mailed(post: &mut MailServer, to: &str, subject: &str) -> String {
+    loop {
+        let mail = post.next().await;
+        if mail["to"] == json!([to])
+            && mail["headers"]["subject"].as_str().unwrap().starts_with(subject)
+        {
+            return mail["body"].as_str().unwrap().to_owned();
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_recipient_who_owes_a_deletion_cannot_be_erased() {
+    let taken = Taken::new().await;
+    let Taken { officers, lab, works, release } = &taken;
+    let server = taken.server();
+    let other = server.person(&["consumer"], "other@example.org").await;
+    taken.take_along(&other).await;
+    let case = officers.objected(&works[0]).await;
+    officers.reaches(case, "propagating").await;
+    server.send(&purged(server, &other, release, works[0].id), &other).await.status(201);
+    let admin = server.person(&["admin"], "admin@example.org").await;
+    for (member, owes) in [(lab, true), (&other, false)] {
+        let key = member.thumbprint();
+        let page = taken.page_for(&admin, &format!("/program/members/{key}")).await;
+        assert_eq!(page.contains("unconfirmed deletion request"), owes, "{page}");
+        server.revoke(&admin, member, "left-program").await.status(201);
+        let erase = server.delete(format!("/api/v1/keys/{key}/person")).by(&admin);
+        erase.send().await.status(if owes { 409 } else { 204 });
+    }
+    let page = taken.page_for(&officers.first, &format!("/cases/{case}")).await;
+    assert!(page.contains("lab@example.org") && page.contains("key is revoked"), "{page}");
+}
+
+#[tokio::test]
+async fn work_that_is_cleared_with_other_files_is_superseded() {
+    let taken = Taken::new().await;
+    let (server, owner) = (taken.server(), &taken.officers.owner);
+    let reviewer = server.person(&["reviewer"], "rosa@example.org").await;
+    let mut post = mail(server).await;
+    let (request, deliverable) = ([("a.txt", &b"New request"[..])], [("b.txt", &b"New work"[..])]);
+    let work =
+        Work::under(taken.works[0].id, server, owner, [&request, &deliverable]).await.unwrap();
+    work.attest(server, owner).await;
+    taken.becomes(&work, Some(Suspended)).await;
+    assert!(taken.page("/releases").await.contains("stop using suspended"));
+    let leaves = work.leaves(server, owner).await;
+    server.send(&review(server, &reviewer, work.id, &leaves, true), &reviewer).await.status(201);
+    taken.becomes(&work, None).await;
+    for path in ["/releases/1.0", "/withdrawals"] {
+        let page = taken.page(path).await;
+        let shown = page.split("<template id=\"blank\"").next().unwrap();
+        assert!(shown.contains("It was amended") && !shown.contains(">Suspended<"), "{shown}");
+    }
+    assert!(!taken.page("/releases").await.contains("stop using suspended"));
+    assert!(
+        mailed(&mut post, "lab@example.org", "Superseded").await.contains(&work.id.to_string())
+    );
+}
+
+#[tokio::test]
+async fn a_deletion_request_is_shown_as_paused_and_its_reopening_is_announced() {
+    let taken = Taken::new().await;
+    let (officers, work) = (&taken.officers, &taken.works[0]);
+    let mut post = mail(taken.server()).await;
+    let case = officers.objected(work).await;
+    officers.reaches(case, "propagating").await;
+    taken.becomes(work, Some(Recalled)).await;
+    let shows = async |is_paused: bool| {
+        let page = taken.page_for(&officers.first, &format!("/cases/{case}")).await;
+        assert_eq!(page.contains("Paused by a legal hold"), is_paused, "{page}");
+        assert_eq!(page.contains("are being asked to delete"), !is_paused, "{page}");
+        let list = taken.page("/withdrawals").await;
+        assert_eq!(list.matches(&format!("<code>{}", work.id)).count(), 1, "{list}");
+    };
+    let hold = taken.hold(HoldScope::Program).await;
+    taken.becomes(work, Some(Suspended)).await;
+    shows(true).await;
+    taken.release_hold(hold).await;
+    taken.becomes(work, Some(Recalled)).await;
+    shows(false).await;
+    let body = mailed(&mut post, "lab@example.org", "Recalled").await;
+    assert!(body.contains("/removals") && body.contains(&work.id.to_string()), "{body}");
+}
+
+#[tokio::test]
+async fn an_unpermitted_use_is_recorded_with_an_exception() {
+    let taken = Taken::new().await;
+    let Taken { lab, works: [held, free], release, .. } = &taken;
+    let server = taken.server();
+    let mut post = mail(server).await;
+    taken.hold(hold_on(&[held.id])).await;
+    taken.becomes(held, Some(Suspended)).await;
+    for (kind, only, expected) in [
+        ("evaluation", free.id.to_string(), None),
+        ("training", free.id.to_string(), Some("but was used for training")),
+        ("evaluation", held.id.to_string(), Some("1 of the submissions used")),
+        ("evaluation", String::new(), Some("may no longer be used")),
+    ] {
+        let fields = format!("run=r&model=m&kind={kind}&day={}&only={only}", taken.today());
+        let page = taken.form("/releases/1.0/use", &fields, 200).await;
+        assert_eq!(page.contains("id=\"warning\""), expected.is_some(), "{page}");
+        assert!(page.contains(">1.0<") && expected.is_none_or(|it| page.contains(it)), "{page}");
+    }
+    let report = used(server, lab, release, "r", &[]).edit("\"evaluation\"", "\"training\"");
+    server.send(&report, lab).await.status(201);
+    assert!(
+        mailed(&mut post, "first@example.org", "Unpermitted use").await.contains("/releases/1.0")
+    );
+    fsck(taken.officers.server).await;
+}
+
+#[tokio::test]
+async fn a_deletion_confirmation_is_checked_against_the_record() {
+    let taken = Taken::new().await;
+    let Taken { officers, lab, works: [gone, kept], release } = &taken;
+    let (server, case) = (taken.server(), officers.objected(gone).await);
+    officers.reaches(case, "propagating").await;
+    taken.becomes(gone, Some(Recalled)).await;
+    let confirm = async |day: &str, status| {
+        let shown = Hash::of(gone.id.as_bytes());
+        let fields = format!("shown={shown}&copies=gone&backups=none&derived=none&day={day}");
+        taken.form(&format!("/removals/{case}/1.0"), &fields, status).await
+    };
+    assert!(confirm("2001-01-01", 422).await.contains("the release was created"));
+    for (run, work, warns) in [("one", kept, false), ("two", gone, true)] {
+        server.send(&used(server, lab, release, run, &[work.id]), lab).await.status(201);
+        assert_eq!(confirm(&taken.today(), 200).await.contains("you have recorded a use"), warns);
+    }
 }

@@ -503,7 +503,8 @@ fn a_deletion_is_confirmed_in_the_page_and_spares_what_is_held() {
 
     confirm_deletion(&site);
     assert_eq!(reaches(scene, &case, "closed")["recipients"][0]["state"], "purge-confirmed");
-    assert!(tasks(&site).contains("Nothing needs your attention."), "{}", site.words());
+    let left = tasks(&site);
+    assert!(left.contains("suspended submissions") && !left.contains("to delete"), "{left}");
     change_to(&site, scene, "lena", "/releases");
     site.shows("Releases");
     let certificate = certificate_text(&site, &case);

@@ -92,9 +92,23 @@ impl SigningOptions {
     where
         Payload: From<Official<B>>,
     {
+        self.sign_with_exceptions(client, body, self.exceptions.clone()).await
+    }
+
+    /// As [`Self::sign`], with these exceptions in place of [`Self::exceptions`].
+    pub(crate) async fn sign_with_exceptions<B: OfficialBody>(
+        &self,
+        client: &Client,
+        body: B,
+        exceptions: Vec<(String, Passage)>,
+    ) -> Result<Logged, Failure>
+    where
+        Payload: From<Official<B>>,
+    {
         let role = signing_role(client, B::KIND).await?;
         let (subject, catalogue) = (body.subject(), catalogue(client).await?);
-        let payload = self.draft_under(&catalogue, B::KIND.as_str(), role, body)?;
+        let options = Self { locale: self.locale.clone(), exceptions, ..Self::default() };
+        let payload = options.draft_under(&catalogue, B::KIND.as_str(), role, body)?;
         self.sign_payload(client, subject, &payload, &catalogue).await
     }
 

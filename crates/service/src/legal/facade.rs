@@ -284,6 +284,11 @@ delegate! {
     ) -> Result<Vec<RecipientTold>, ServiceError>;
     async fn removals(&'a self, caller: &'a KeyRecord) -> Result<Vec<Removal>, ServiceError>;
     #[doc(hidden)]
+    async fn is_deletion_paused(
+        &'a self,
+        request: &'a attestry_store::legal::recipients::RecipientRecord,
+    ) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
     async fn deletion_requests(
         &'a self,
         caller: &'a KeyRecord,

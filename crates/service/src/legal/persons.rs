@@ -54,7 +54,7 @@ impl LegalService {
         }
     }
 
-    /// The open cases that concern a person's work, or in which they acted as a legal officer.
+    /// The open cases that concern a person's work or downloads, or in which they acted as a legal officer.
     pub(super) async fn cases_of(&self, person: Uuid) -> Result<Vec<CaseRecord>, ServiceError> {
         let (legal, mut ids) = (self.kernel.ledger.legal(), BTreeSet::new());
         let keys = self.kernel.ledger.people().keys_of(person).await?;
@@ -66,6 +66,7 @@ impl LegalService {
                 ids.insert(case);
             }
         }
+        ids.extend(self.cases_about_copies(person).await?);
         let is_own = |key: Thumbprint| keys.iter().any(|own| own.key.thumbprint() == key);
         let is_officer = keys.iter().any(|key| key.roles.contains(Role::Legal));
         for OpenCase { record, .. } in legal.open_cases(None).await? {
@@ -86,6 +87,39 @@ impl LegalService {
         let mut cases = Vec::new();
         for id in ids {
             cases.push(self.kernel.case_record(id).await?);
+        }
+        Ok(cases)
+    }
+
+    /// The open cases about a release that a person downloaded, unless they have confirmed the deletion.
+    pub(super) async fn cases_about_copies(
+        &self,
+        person: Uuid,
+    ) -> Result<BTreeSet<Uuid>, ServiceError> {
+        let (ledger, mut cases) = (&self.kernel.ledger, BTreeSet::new());
+        let Some(store) = ledger.releases().overview() else { return Ok(cases) };
+        for key in ledger.people().keys_of(person).await? {
+            let key = key.key.thumbprint();
+            let deliveries = store.deliveries(key, PAGE).await?;
+            if deliveries.is_empty() {
+                continue;
+            }
+            for OpenCase { record, .. } in ledger.legal().open_cases(None).await? {
+                let requests = ledger.recipients().asked_in((record.id, key)).await?;
+                for release in deliveries.iter().map(|it| it.release.id) {
+                    let has_copy = match requests.iter().find(|it| it.release.id == release) {
+                        Some(request) => request.confirmed.is_none(),
+                        None => !ledger
+                            .recipients()
+                            .concerned_in(record.id, release, 1)
+                            .await?
+                            .is_empty(),
+                    };
+                    if has_copy {
+                        cases.insert(record.id);
+                    }
+                }
+            }
         }
         Ok(cases)
     }

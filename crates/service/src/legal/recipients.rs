@@ -261,6 +261,14 @@ impl LegalService {
         self.removals_of(asked).await
     }
 
+    /// Whether legal holds cover all of a deletion request that the caller was shown.
+    pub(super) async fn is_deletion_paused(
+        &self,
+        request: &RecipientRecord,
+    ) -> Result<bool, ServiceError> {
+        Ok(self.removals_of(vec![request.clone()]).await?.is_empty())
+    }
+
     async fn removals_of(
         &self,
         records: Vec<RecipientRecord>,

@@ -116,6 +116,9 @@ impl RegistrationService {
             self.judge_content(&key, header.subject, &payload).await?;
         self.kernel.check_clauses(&payload)?;
         let facts = verify_facts(&received.facts, &payload, leaf_hash, &key.key, joint_verifier)?;
+        if let Payload::Use(report) = &*payload {
+            effects.extend(Box::pin(self.releases.misuse_notices(report.body())).await?);
+        }
         if let Payload::Hold(said) = &*payload {
             effects.extend(Box::pin(self.legal.name_custodians(&key, said.body())).await?);
             Box::pin(self.legal.note_effect_of_hold(&payload, leaf_hash)).await?;

@@ -4,14 +4,16 @@
 use std::collections::BTreeMap;
 
 use attestry_export::card::kind_of;
-use attestry_proof::payload::{codes::ListedOccupation, recall::Disposition, withdrawal::Purpose};
+use attestry_proof::payload::{codes::ListedOccupation, withdrawal::Purpose};
 use attestry_store::{
     ledger::KeyRecord,
     releases::{ReleaseRecord, overview::Delivery},
 };
 use uuid::Uuid;
 
-use super::{MEMBERS_PER_PAGE, RELEASES_MAX, ReleaseTold, ReleasesService};
+use super::{
+    MEMBERS_PER_PAGE, RELEASES_MAX, ReleaseTold, ReleasesService, restriction::Restriction,
+};
 use crate::{
     ServiceError,
     kernel::authorize::{Action, Thing},
@@ -32,7 +34,7 @@ pub struct MemberSummary {
     /// Its ID.
     pub submission: Uuid,
     /// `None` if it may be used.
-    pub disposition: Option<Disposition>,
+    pub disposition: Option<Restriction>,
     /// The occupation and the minutes of work.
     pub effort: Option<(Occupation, u32)>,
     /// What it is cleared for.
@@ -95,7 +97,7 @@ impl ReleasesService {
                 if record.current {
                     counts.usable += 1;
                 } else if self.disposition_of(record.member.submission, release).await?
-                    == Disposition::Suspended
+                    == Restriction::Suspended
                 {
                     counts.suspended += 1;
                 }
@@ -133,15 +135,13 @@ impl ReleasesService {
         Ok(store.deliveries(caller.key.thumbprint(), RELEASES_MAX).await?)
     }
 
-    /// A member that is no longer delivered is suspended, unless a status recalls it.
+    /// A member that is no longer delivered is suspended, unless it is recalled or superseded.
     async fn disposition_of(
         &self,
         submission: Uuid,
         release: &ReleaseTold,
-    ) -> Result<Disposition, ServiceError> {
-        let now =
-            self.clearance.disposition_now(submission, &release.record, Disposition::Suspended);
-        Ok(now.await?.unwrap_or(Disposition::Suspended))
+    ) -> Result<Restriction, ServiceError> {
+        Ok(self.restriction(submission, &release.record).await?.unwrap_or(Restriction::Suspended))
     }
 
     pub(super) async fn effort_of(

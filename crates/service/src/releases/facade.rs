@@ -3,7 +3,11 @@
 use std::{io, sync::Arc};
 
 use attestry_proof::{
-    hash::Hash, key::Thumbprint, payload::access::SessionMethod, release::Member, size::LeafIndex,
+    hash::Hash,
+    key::Thumbprint,
+    payload::{access::SessionMethod, consumer::Use},
+    release::Member,
+    size::LeafIndex,
 };
 use attestry_store::{
     ledger::KeyRecord,
@@ -21,6 +25,7 @@ use super::{
     evidence::Download,
     links::{OpenedLink, ReleaseLink},
     preview::Preview,
+    restriction::Restriction,
     uses::{Lineage, UseTold},
     withdrawals::{Disposed, Withdrawal, Withdrawals},
     zip::ZipDownload,
@@ -76,6 +81,18 @@ delegate! {
         &'a self,
         release: &'a ReleaseTold,
     ) -> Result<Availability, ServiceError>;
+    #[doc(hidden)]
+    async fn restriction(
+        &'a self,
+        submission: Uuid,
+        release: &'a ReleaseRecord,
+    ) -> Result<Option<Restriction>, ServiceError>;
+    #[doc(hidden)]
+    async fn use_exceptions(
+        &'a self,
+        release: &'a ReleaseRecord,
+        report: &'a Use,
+    ) -> Result<Vec<(&'static str, String)>, ServiceError>;
     #[doc(hidden)]
     async fn has_usable_member(&'a self, release: &'a ReleaseRecord) -> Result<bool, ServiceError>;
     #[doc(hidden)]

@@ -9,10 +9,13 @@ mod evidence;
 mod facade;
 pub(crate) mod facts;
 mod links;
+mod misuse;
 mod narrowed;
 mod notify;
 #[doc(hidden)]
 pub mod preview;
+#[doc(hidden)]
+pub mod restriction;
 mod select;
 mod stream;
 pub mod uses;

@@ -6,7 +6,9 @@
 
 use std::collections::BTreeMap;
 
+use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_proof::{
+    cose::{ContentType, Subject},
     key::Thumbprint,
     payload::{recall::Disposition, status::SubmissionStatus},
     size::LeafIndex,
@@ -14,11 +16,12 @@ use attestry_proof::{
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
-use super::{ReleasesService, narrowed::COPIES_MAX};
+use super::{ReleasesService, narrowed::COPIES_MAX, restriction::Restriction};
 use crate::{
     ServiceError,
     clearance::recall::disposition_in,
     notifications::{
+        members::link_in,
         notices::{named, release_link},
         outbox::Recipient,
     },
@@ -28,28 +31,35 @@ use crate::{
 const STATUSES_MAX: u32 = 10_000;
 
 /// What became of members; `None` if they are cleared again.
-type Change = Option<Disposition>;
+type Change = Option<Restriction>;
 /// The members of each notice, by release, recipient and change.
 type Notices = BTreeMap<(Uuid, Thumbprint, Change), (ReleaseRecord, Vec<Uuid>)>;
 
 /// Occasion, subject and instructions.
 const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
     match change {
-        Some(Disposition::Suspended) => (
+        Some(Restriction::Suspended) => (
             "release-suspended",
             "Suspended: stop using these submissions and preserve your copies",
             "They are suspended. Stop using them now, and keep every copy: do not delete or change them. You will be\n\
              told if they are cleared again or recalled.",
         ),
-        Some(Disposition::Recalled) => (
+        Some(Restriction::Recalled) => (
             "release-recalled",
             "Recalled: delete your copies of these submissions",
             "They are recalled. Delete every copy that you have or shared, but keep suspended submissions.",
         ),
+        // Webhooks follow the public status, which is `cleared`.
+        Some(Restriction::Superseded) => (
+            "release-reinstated",
+            "Superseded: delete your copies of these submissions",
+            "They were amended, and the versions in this release may no longer be used. Delete your copies, unless\n\
+             a legal hold notice tells you to preserve them. Only a later release can have the amended files.",
+        ),
         None => (
             "release-reinstated",
             "Suspension lifted: these submissions are cleared again",
-            "They are cleared again, possibly with amended files. Download the release again and verify it\n\
+            "They are cleared again, with the same files. Download the release again and verify it\n\
              before you use them.",
         ),
     }
@@ -101,14 +111,44 @@ impl ReleasesService {
             let is_recall = change == Some(Disposition::Recalled);
             let before = (was, before.map(|said| said.body().status));
             if change == was
-                || (is_recall && self.is_announced(submission, &release, before).await?)
+                || (is_recall
+                    && self.is_announced(submission, &release, before).await?
+                    && !self.was_recalled(submission, &release, from).await?)
             {
                 continue;
             }
+            let change = self.restriction_given(change, submission, &release).await?;
             let notice = notices.entry((release.id, recipient, change));
             notice.or_insert_with(|| (release, Vec::new())).1.push(submission);
         }
         Ok(())
+    }
+
+    /// Whether a status before `until` recalled the member. A case announces only the first recall.
+    async fn was_recalled(
+        &self,
+        submission: Uuid,
+        release: &ReleaseRecord,
+        until: LeafIndex,
+    ) -> Result<bool, ServiceError> {
+        let (subject, mut from) = (Subject::Submission(submission), release.index);
+        while from < until {
+            let page = self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
+            if page.is_empty() {
+                break;
+            }
+            for entry in page {
+                from = LeafIndex(entry.index.0 + 1);
+                if entry.index < until
+                    && entry.content_type == ContentType::Status.as_str()
+                    && let Some(status) = self.clearance.status_before(submission, from).await?
+                    && disposition_in(&status, release) == Some(Disposition::Recalled)
+                {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
     }
 
     /// Whether a case or the withdrawal of a purpose tells recipients of this recall.
@@ -116,7 +156,7 @@ impl ReleasesService {
         &self,
         submission: Uuid,
         release: &ReleaseRecord,
-        (was, status): (Change, Option<SubmissionStatus>),
+        (was, status): (Option<Disposition>, Option<SubmissionStatus>),
     ) -> Result<bool, ServiceError> {
         let Some(record) = self.kernel.ledger.submission(submission).await? else {
             return Ok(true);
@@ -150,8 +190,16 @@ impl ReleasesService {
         if let Some(person) = self.kernel.key(recipient).await?.person
             && let Some(profile) = self.identity.profile(person).await?
         {
+            let request = if change == Some(Restriction::Recalled) {
+                let link = link_in(&release.program, "/removals");
+                format!(
+                    "\n\nIf a deletion request for them was paused, it is open again. Confirm it here:\n\n{link}"
+                )
+            } else {
+                String::new()
+            };
             let body = format!(
-                "This is about submissions in a release that you downloaded from {}:\n\n{}\n\n{instructions}\n\n\
+                "This is about submissions in a release that you downloaded from {}:\n\n{}\n\n{instructions}{request}\n\n\
                  See the full list on the page of the release:\n\n{}\n\n\
                  This e-mail was sent automatically to everyone who downloaded the release.\n",
                 self.kernel.log.origin(),

@@ -21,6 +21,7 @@ use attestry_proof::{
     release::Facts,
 };
 use attestry_service::{
+    ServiceError,
     kernel::policies::Policies,
     registration::envelopes::{self, EnvelopeError, Office},
 };
@@ -56,10 +57,11 @@ struct SignPage<'a> {
 
 /// Labels of a summary that say how a statement is made, not what it says. They are shown with the exact bytes.
 #[rustfmt::skip]
-const TECHNICAL: [&str; 14] = [
+const TECHNICAL: [&str; 15] = [
     "Stated at", "Signer's capacity", "Manifest", "Based on the statement", "Supersedes",
     "Clauses shown", "ESIGN disclosures shown", "ESIGN disclosures", "Intent to sign (UETA)",
     "eIDAS level", "Signed with", "Salt", "Schema", "After the statement",
+    "Created by the statement",
 ];
 
 /// Stands for the leaf hash of the previous statement on the page, which the browser knows once it has signed that.
@@ -227,7 +229,17 @@ async fn titled(app: &AppState, f: &Frame, payloads: &[Payload]) -> Result<Vec<S
     for Shown { lines, technical, .. } in &mut statements {
         for (label, value) in lines {
             let Some((id, rest)) = value.leading_id() else { continue };
-            let named = Marked::from(names.of(id) + &rest);
+            let release = match *label {
+                "Release" => app
+                    .service
+                    .ledger()
+                    .uses()
+                    .release_with(id)
+                    .await
+                    .map_err(ServiceError::from)?,
+                _ => None,
+            };
+            let named = Marked::from(release.map_or_else(|| names.of(id), |it| it.version) + &rest);
             technical.push((*label, std::mem::replace(value, named)));
         }
     }

@@ -96,14 +96,38 @@ pub(super) async fn draft(
     let Some(request) = open_request(&app, key, &case, &version).await? else {
         return Ok(to_list());
     };
+    let release = &request.record.release;
+    let created =
+        app.service.release(key, &release.program, &release.version).await?.said.created_at;
     match read(&typed, &request, sign::now(&app)?) {
+        Ok(body) if day_of(body.purged_at) < day_of(created) => {
+            ask(&app, &f, key, &request, &typed, Some(("day", "deletion-too-early"))).await
+        }
         Ok(body) => {
-            let warning = body.remaining().next().map(|_| f.say("deletion-stays-open"));
+            let mut warnings =
+                Vec::from_iter(body.remaining().next().map(|_| f.say("deletion-stays-open")));
+            if body.derived == Leftover::None && was_used(&app, key, &request).await? {
+                warnings.push(f.say("deletion-was-used"));
+            }
+            let warning = (!warnings.is_empty()).then(|| warnings.join(" "));
             let payload = official(&app, key, body).await?;
             sign::ask_with_warning(&app, &f, &[payload], ("/removals", f.path()), warning).await
         }
         Err(fault) => ask(&app, &f, key, &request, &typed, Some(fault)).await,
     }
+}
+
+/// Whether the recipient has recorded a use of a submission that is to be deleted.
+async fn was_used(
+    app: &AppState,
+    key: &KeyRecord,
+    request: &DeletionRequest,
+) -> Result<bool, Problem> {
+    let uses = app.service.uses_of_release(key, &request.record.release).await?;
+    Ok(uses.iter().filter(|it| it.by == request.record.recipient).any(|it| {
+        let named = it.said.members.named();
+        named.is_empty() || named.iter().any(|id| request.submissions.contains(&id.0))
+    }))
 }
 
 fn to_list() -> Response {

@@ -12,13 +12,15 @@ mod removal;
 mod used;
 mod withdrawals;
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState};
 use attestry_proof::size::LeafIndex;
 use attestry_service::{
     kernel::authorize::{Action, Thing},
-    releases::{RELEASES_MAX, ReleaseTold, agreements::AgreementTold},
+    releases::{RELEASES_MAX, ReleaseTold, agreements::AgreementTold, restriction::Restriction},
 };
 use attestry_store::releases::overview::Delivery;
 use axum::{
@@ -56,7 +58,9 @@ struct ListPage<'a> {
     deletions: Vec<removal::Row>,
     /// Versions that the reader downloaded without signing a receipt.
     receipts: Vec<String>,
-    /// These two, and an agreement that is due.
+    /// Downloaded versions with a recent suspension that still applies.
+    suspended: BTreeSet<String>,
+    /// These three, and an agreement that is due.
     tasks: usize,
     is_consumer: bool,
     may_create: bool,
@@ -96,12 +100,28 @@ async fn list(State(app): App, f: Frame, Query(page): Query<Before>) -> Result<R
             receipts.push(release.version.clone());
         }
     }
+    let mut suspended = BTreeSet::new();
+    if !deliveries.is_empty() && may(Action::ReadWithdrawals) {
+        let end = LeafIndex(app.service.log().head().size.0);
+        let (mut found, _) = app.service.newest_dispositions(key, end).await?;
+        for (entry, _) in &mut found {
+            entry
+                .releases
+                .retain(|release| deliveries.iter().any(|it| it.release.id == release.id));
+        }
+        for (entry, restriction) in withdrawals::in_force(&app, found).await? {
+            if restriction == Restriction::Suspended {
+                suspended.extend(entry.releases.into_iter().map(|it| it.version));
+            }
+        }
+    }
     let agreement = agreement::told(&app, key).await?;
     let is_due = agreement.as_ref().is_some_and(|it| it.is_due);
     let rows = releases.iter().map(|release| row(&f, release, &deliveries, &receipts)).collect();
     Ok(f.show(&ListPage {
         f: &f,
-        tasks: deletions.len() + receipts.len() + usize::from(is_due),
+        tasks: deletions.len() + receipts.len() + suspended.len() + usize::from(is_due),
+        suspended,
         agreement,
         deletions,
         receipts,

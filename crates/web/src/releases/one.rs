@@ -11,6 +11,7 @@ use attestry_service::{
     kernel::authorize::{Action, Thing},
     releases::{
         ReleaseTold,
+        restriction::Restriction,
         withdrawals::{Disposed, Withdrawal},
         zip::fits_zip,
     },
@@ -110,8 +111,8 @@ pub(super) async fn show(
     let (found, further) = taken_back(&app, key, record, from).await?;
     // Only a submission's newest status says what to do with it; that may be past this page, or clear it again.
     let (mut seen, mut taken_back) = (HashSet::new(), Vec::new());
-    for (it, earlier) in found.into_iter().rev().filter(|(it, _)| seen.insert(it.said.subject.0)) {
-        let now = app.service.disposition_now(it.said.subject.0, record, earlier).await?;
+    for (it, _) in found.into_iter().rev().filter(|(it, _)| seen.insert(it.said.subject.0)) {
+        let now = app.service.restriction(it.said.subject.0, record).await?;
         taken_back.extend(now.map(|now| (it, now)));
     }
     let ids: Vec<Uuid> = taken_back.iter().map(|(it, _)| it.said.subject.0).collect();
@@ -174,7 +175,7 @@ async fn taken_back(
 fn row(
     f: &Frame,
     names: &SubmissionNames,
-    (Withdrawal { index, said, .. }, disposition): &Disposed,
+    (Withdrawal { index, said, .. }, disposition): &(Withdrawal, Restriction),
 ) -> TakenBack {
     TakenBack {
         submission: said.subject.to_string(),

@@ -33,7 +33,7 @@ use uuid::Uuid;
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
-    legal::office::official,
+    legal::office::{self, drafted_under, official},
     registration::sign,
     titles::{SubmissionNames, short_id},
     typed::Typed,
@@ -157,16 +157,44 @@ pub(super) async fn draft(
         Ok(body) => body,
         Err(fault) => return ask(&app, &f, &version, (&typed, Some(fault))),
     };
-    match official(&app, key, body).await {
-        Ok(payload) => {
-            let place = format!("/releases/{version}");
-            sign::ask(&app, &f, &[payload], (&place, f.path())).await
-        }
+    match official(&app, key, body.clone()).await {
+        Ok(_) => ask_to_sign(&app, &f, key, &release, body).await,
         Err(problem) => match refused(problem.status(), &typed) {
             Some(fault) => ask(&app, &f, &version, (&typed, Some(fault))),
             None => Err(problem),
         },
     }
+}
+
+/// The signing page, with an exception and a warning for each clause that the report contradicts.
+async fn ask_to_sign(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    release: &ReleaseTold,
+    report: Use,
+) -> Result<Response, Problem> {
+    let (mut exceptions, mut warnings) = (Vec::new(), Vec::new());
+    for (clause, text) in app.service.use_exceptions(&release.record, &report).await? {
+        exceptions.push((clause.to_owned(), office::read(clause, &text)?));
+        warnings.push(f.say(if clause == "purpose" {
+            "use-other-purpose"
+        } else {
+            "use-restricted"
+        }));
+    }
+    if !exceptions.is_empty() {
+        warnings.push(f.say("use-exception"));
+    }
+    if report.members == UsedMembers::All
+        && app.service.release_availability(release).await?.usable < release.said.count
+    {
+        warnings.push(f.say("use-partly-restricted"));
+    }
+    let payload = drafted_under(app, key, report, "use", &exceptions)?;
+    let next = format!("/releases/{}", release.record.version);
+    let warning = (!warnings.is_empty()).then(|| warnings.join(" "));
+    sign::ask_with_warning(app, f, &[payload], (&next, f.path()), warning).await
 }
 
 /// The answer for which the service would refuse the statement; `None` if it is for none of them.

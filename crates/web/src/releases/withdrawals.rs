@@ -1,14 +1,19 @@
 //! What was taken back from releases, newest first: the feed of the API for people. A script adds what is
 //! published while the page is open.
 
+use std::collections::{BTreeMap, HashSet};
+
 use askama::Template;
 use attestry_api::problem::Problem;
-use attestry_http::App;
+use attestry_http::{App, AppState};
 use attestry_proof::{
     payload::{recall::Disposition, withdrawal::Purpose},
     size::LeafIndex,
 };
-use attestry_service::releases::withdrawals::{Disposed, Withdrawal};
+use attestry_service::releases::{
+    restriction::Restriction,
+    withdrawals::{Disposed, Withdrawal},
+};
 use axum::{
     extract::{Query, State},
     response::Response,
@@ -58,6 +63,7 @@ pub(super) async fn list(
     let end = app.service.log().head().size.0;
     let before = LeafIndex(page.before.unwrap_or(end));
     let (found, older) = app.service.newest_dispositions(key, before).await?;
+    let found = in_force(&app, found).await?;
     let ids = Vec::from_iter(found.iter().map(|(it, _)| it.said.subject.0));
     let names = SubmissionNames::load(&app, &f, &ids).await?;
     Ok(f.show(&WithdrawalsPage {
@@ -71,10 +77,33 @@ pub(super) async fn list(
     }))
 }
 
+/// The entries that still apply, once for each submission and release. `found` is sorted newest first.
+pub(super) async fn in_force(
+    app: &AppState,
+    found: Vec<Disposed>,
+) -> Result<Vec<(Withdrawal, Restriction)>, Problem> {
+    let (mut seen, mut entries) = (HashSet::new(), Vec::new());
+    for (Withdrawal { index, said, releases }, disposition) in found {
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        for release in releases {
+            if seen.insert((said.subject.0, release.id))
+                && let Some(now) = app.service.restriction(said.subject.0, &release).await?
+                && [disposition.into(), Restriction::Superseded].contains(&now)
+            {
+                groups.entry(now).or_default().push(release);
+            }
+        }
+        for (now, releases) in groups {
+            entries.push((Withdrawal { index, said: said.clone(), releases }, now));
+        }
+    }
+    Ok(entries)
+}
+
 fn row(
     f: &Frame,
     names: &SubmissionNames,
-    (Withdrawal { index, said, releases }, disposition): &Disposed,
+    (Withdrawal { index, said, releases }, disposition): &(Withdrawal, Restriction),
 ) -> Row {
     Row {
         submission: said.subject.to_string(),

@@ -155,7 +155,9 @@ impl LegalService {
         concerned: &[ConcernedSubmission],
     ) -> Result<bool, ServiceError> {
         let is_other = |it: &CaseRecord| it.id != case && it.channel != CaseChannel::Withdrawal;
-        if self.cases_of(person).await?.iter().any(is_other) {
+        if self.cases_of(person).await?.iter().any(is_other)
+            || !self.cases_about_copies(person).await?.is_empty()
+        {
             return Ok(true);
         }
         let whole = concerned.iter().filter(|it| it.files.is_none());

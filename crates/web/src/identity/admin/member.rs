@@ -44,6 +44,8 @@ struct MemberPage<'a> {
     /// The person who holds the key, if the reader exports their data.
     exportable: Option<Uuid>,
     is_own: bool,
+    /// Whether the key has an unconfirmed deletion request.
+    owes_deletion: bool,
     reasons: &'a [RevocationReason],
     trouble: Option<Problem>,
 }
@@ -117,6 +119,10 @@ async fn page(
     let (record, profile) = find(app, key, thumbprint).await?;
     let (has_ended, has_another) = (record.revoked.is_some(), has_another(app, &record).await?);
     let may = |action, thing| app.service.authorize(Some(key), action, thing).is_ok();
+    // Unconfirmed requests come first.
+    let requests = app.service.ledger().recipients().asked_of(record.key.thumbprint(), 1).await;
+    let owes_deletion =
+        requests.map_err(ServiceError::from)?.iter().any(|it| it.confirmed.is_none());
     let status = status_of(trouble.as_ref());
     Ok(f.show_as(
         status,
@@ -136,6 +142,7 @@ async fn page(
                 && may(Action::SetAgreement, Thing::Program(&record.program)),
             exportable: app.service.holder_of(&record).await?.filter(|_| f.is_officer()),
             is_own: record.key.thumbprint() == key.key.thumbprint(),
+            owes_deletion,
             reasons: RevocationReason::ALL,
             trouble,
         },

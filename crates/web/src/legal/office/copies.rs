@@ -1,7 +1,7 @@
 //! Who has a copy of what a case takes down, how far each of them is, and what officers did about those who
 //! do not confirm.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, btree_map::Entry};
 
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, routes::identity::keys::parse_thumbprint};
@@ -39,6 +39,10 @@ pub(super) struct Row {
     pub state: &'static str,
     pub since: Time,
     pub is_late: bool,
+    /// Whether a legal hold has paused the request.
+    pub is_paused: bool,
+    /// Whether the request is open and the key that would confirm it is revoked.
+    pub is_revoked: bool,
     /// Why no notice reached them, as mail servers say it.
     pub problem: Option<String>,
     /// What they say to be left.
@@ -64,6 +68,10 @@ fn name_of(holders: &Holders, key: &str) -> String {
 }
 
 impl Copies {
+    pub fn has_paused(&self) -> bool {
+        self.rows.iter().any(|row| row.is_paused)
+    }
+
     pub async fn of(
         app: &AppState,
         f: &Frame,
@@ -82,8 +90,23 @@ impl Copies {
         let mut open: Vec<(String, String)> = open.collect();
         open.sort();
         open.dedup();
+        let (mut rows, mut paused) = (Vec::new(), BTreeMap::new());
+        for recipient in recipients {
+            let (mut row, request) = (row(f, recipient, &holders), &recipient.record);
+            if request.confirmed.is_none() {
+                row.is_paused = match paused.entry(request.release.id) {
+                    Entry::Occupied(known) => *known.get(),
+                    Entry::Vacant(new) => {
+                        *new.insert(app.service.is_deletion_paused(request).await?)
+                    }
+                };
+                row.is_late &= !row.is_paused;
+                row.is_revoked = app.service.key(request.recipient).await?.revoked.is_some();
+            }
+            rows.push(row);
+        }
         Ok(Self {
-            rows: recipients.iter().map(|told| row(f, told, &holders)).collect(),
+            rows,
             more: all.saturating_sub(recipients.len() as u64),
             open: open.into_iter().map(|(name, key)| (key, name)).collect(),
         })
@@ -106,6 +129,8 @@ fn row(f: &Frame, told: &RecipientTold, holders: &Holders) -> Row {
         state: record.state.as_str(),
         since: f.time(record.changed_at),
         is_late: told.is_late(),
+        is_paused: false,
+        is_revoked: false,
         problem: record.problem.clone().filter(|_| is_failed),
         remains: told.remains.clone(),
         confirmed: record.confirmed.map(|index| index.0),

@@ -267,7 +267,7 @@ async fn hold(
     };
     let set =
         if typed.is("effect", "preserve") { PRESERVATION_CLAUSES } else { Hold::KIND.as_str() };
-    let payload = drafted_under(app, key, body, set)?;
+    let payload = drafted_under(app, key, body, set, &[])?;
     app.service.detailed().would_take(key, &payload).await?;
     Ok((payload, scope))
 }

@@ -369,5 +369,5 @@ unmet-no-hold = Der Inhalt steht unter Legal Hold. Dieser muss zuerst aufgehoben
 unmet-waiting-time-over = Die Wartefrist ist noch nicht abgelaufen.
 unmet-erased = Die Löschung ist noch nicht abgeschlossen.
 unmet-content-kept = Der Inhalt wurde bereits gelöscht.
-unmet-recipients-settled = Einige Empfänger haben die Löschung nicht bestätigt. Warten Sie darauf oder eskalieren Sie sie auf der Fallseite.
+unmet-recipients-settled = Einige Empfänger haben die Löschung nicht bestätigt. Warten Sie darauf oder eskalieren Sie sie auf der Fallseite. Fassen Sie bei pausierten Aufforderungen nicht nach.
 unmet-counter-notice = Geben Sie die Gegendarstellung ein und ergänzen Sie ihren Hash als Beleg.

@@ -369,5 +369,5 @@ unmet-no-hold = The content is under legal hold. The hold must be released first
 unmet-waiting-time-over = The waiting period has not ended.
 unmet-erased = The erasure is not complete yet.
 unmet-content-kept = The content has already been erased.
-unmet-recipients-settled = Some recipients have not confirmed deletion. Wait for them, or escalate them on the case page.
+unmet-recipients-settled = Some recipients have not confirmed deletion. Wait for them, or escalate them on the case page. Do not follow up on a paused request.
 unmet-counter-notice = Enter the counter-notice and add its hash as a supporting document.
