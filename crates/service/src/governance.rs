@@ -110,7 +110,7 @@ impl Service {
         Ok(requests.into_iter().find(|it| it.act == ApprovedAct::DualControl))
     }
 
-    /// After an enrollment, asks the officers to sign an open request for dual control for the present staff. It waits
+    /// After an enrollment, asks the officers to sign the set-up's request for dual control for the present staff. It waits
     /// for staff who are still invited, because turning dual control on would end their invitations. A failure is only
     /// logged: the key is enrolled, and an administrator can ask again.
     pub fn renew_dual_control<'a>(&'a self, enrolled: &'a KeyRecord) -> BoxFuture<'a, ()> {
@@ -138,7 +138,8 @@ impl Service {
     async fn ask_present_officers(&self, program: &str) -> Result<(), ServiceError> {
         let request = self.dual_control_request(program).await?;
         let Some(by) = request.and_then(|it| it.requested_by) else { return Ok(()) };
-        if self.invited_staff(program).await? > 0 {
+        // Only the set-up asks from another program. An administrator's own request lapses when the staff changes.
+        if self.kernel.key(by).await?.program == program || self.invited_staff(program).await? > 0 {
             return Ok(());
         }
         let subject = staff_digest(self.staff_for_dual_control(program).await?).to_string();

@@ -204,7 +204,8 @@ async fn a_case_names_the_other_versions_of_a_file_until_they_are_erased() {
         let page =
             server.get(format!("/cases/{case}")).header("cookie", &cookie).send().await.status(200);
         let page = String::from_utf8(page.body).unwrap();
-        let is_named = |text: &&str| page.contains(&format!("<li><code>{}</code>", line(text)));
+        let is_named =
+            |text: &&str| page.contains(&format!("</bdi><br><code>{}</code>", line(text)));
         assert_eq!(
             Vec::from_iter(["first", "second", "FIRST", "SECOND"].into_iter().filter(is_named)),
             left

@@ -111,7 +111,7 @@ async fn a_notice_about_one_program_is_handled_by_its_officers() {
     assert!(!opens_case(server, &stranger, case).await);
     assert_eq!(status(server, &scene.owner, format!("/api/v1/cases/{case}")).await, 404);
     assert!(page(server, first, "/cases").await.contains(&format!("href=\"/cases/{case}\"")));
-    assert!(!page(server, &server.admin, "/").await.contains(BANNER));
+    assert!(!page(server, &server.admin, "/dashboard").await.contains(BANNER));
 
     let sent = alerts(&scene, case, 2).await;
     assert_eq!(addresses(&sent), ["first@example.org", "second@example.org"]);
@@ -133,11 +133,11 @@ async fn a_notice_that_names_nothing_goes_to_the_only_program_in_use() {
     Work::attested(server, &scene.owner).await;
     let case = noticed(&scene, &[]).await;
     assert!(opens_case(server, first, case).await);
-    assert!(!page(server, &server.admin, "/").await.contains(BANNER));
+    assert!(!page(server, &server.admin, "/dashboard").await.contains(BANNER));
     // With a second program in use, it could be about that one's work.
     other_work(server).await;
     assert!(!opens_case(server, first, case).await);
-    assert!(page(server, &server.admin, "/").await.contains(BANNER));
+    assert!(page(server, &server.admin, "/dashboard").await.contains(BANNER));
 }
 
 #[tokio::test]

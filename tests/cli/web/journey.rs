@@ -154,7 +154,7 @@ fn journey(mut look: impl FnMut([&Site; 5])) {
     ada.reports("intake-total", "1 submission in the last 30 days");
     look([&ada, &cara, &leo, &rosa, &lin]);
 
-    let case = take_down(&ada, &leo, &Site::with_passkeys(&scene), &id);
+    let case = take_down(&ada, &leo, &Site::of(&scene), &id);
     post.body_to("lin@", "/removals?program=main");
     confirm_deletion(&lin);
     reload_until(&leo, &case, "Closed");

@@ -286,7 +286,7 @@ fn whoever_took_a_release_along_sees_what_to_remove_and_how() {
     site.press(OPEN_REQUEST, "Confirm deletion");
     let command = site.browser.text("return document.querySelector('main pre code').textContent");
     until(&site, "/releases/1.0", gone);
-    let tag = "return document.querySelector('#back ~ .cards .badge').textContent";
+    let tag = "return document.querySelector('#back ~ .cards .tag').textContent";
     assert_eq!(site.browser.text(tag), "Recalled");
     site.is_sound("release-taken-back");
 

@@ -204,6 +204,7 @@ pub(crate) async fn ask_in_sequence(
     payloads: &[Payload],
     names: &[String],
     places: (&str, &str),
+    warning: Option<String>,
 ) -> Result<Response, Problem> {
     let mut statements = titled(app, f, payloads).await?;
     let mut seen = Vec::new();
@@ -212,7 +213,7 @@ pub(crate) async fn ask_in_sequence(
         statement.lines.retain(|line| !seen.contains(line));
         seen.extend(statement.lines.iter().cloned());
     }
-    page(app, f, (statements, None), places, Options::default())
+    page(app, f, (statements, None), places, Options { warning, ..Options::default() })
 }
 
 /// The key that receipts are signed by, as pages check them.

@@ -32,6 +32,7 @@ use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     registration::sign,
+    titles::SubmissionNames,
     typed::{Typed, mend},
     words::Time,
 };
@@ -347,7 +348,13 @@ pub(crate) async fn draft(
         Ok(payloads) => {
             let place = format!("/cases/{id}");
             let names: Vec<String> = asked.steps().map(|step| name_of(&f, step)).collect();
-            sign::ask_in_sequence(&app, &f, &payloads, &names, (&place, f.path())).await
+            let listed = typed.get("concerned").split([' ', '\t', ':', '\n']);
+            let mut ids: BTreeSet<Uuid> = listed.filter_map(|word| word.parse().ok()).collect();
+            if ids.is_empty() {
+                ids.extend(asked.told.concerned.iter().map(|it| it.submission));
+            }
+            let warning = affected(&app, &f, ids).await?;
+            sign::ask_in_sequence(&app, &f, &payloads, &names, (&place, f.path()), warning).await
         }
         Err(problem) if problem.status().is_client_error() => {
             let mut page = asked.page(&app, &f, &typed)?;
@@ -375,20 +382,18 @@ pub(super) async fn approvable(
     }
 }
 
-/// Names what an approval covers, which the statement gives only as a hash.
-async fn to_be_erased(
+/// Names the affected submissions, which a statement gives only as the hash of their list.
+async fn affected(
     app: &AppState,
     f: &Frame,
-    key: &KeyRecord,
-    case: Uuid,
-) -> Result<String, Problem> {
+    all: BTreeSet<Uuid>,
+) -> Result<Option<String>, Problem> {
     const NAMED_MAX: usize = 20;
-    let concerned = app.service.case(key, case).await?.concerned;
-    let ids: Vec<Uuid> = concerned.iter().take(NAMED_MAX).map(|it| it.submission).collect();
-    let names = crate::titles::SubmissionNames::load(app, f, &ids).await?;
+    let ids: Vec<Uuid> = all.iter().take(NAMED_MAX).copied().collect();
+    let names = SubmissionNames::load(app, f, &ids).await?;
     let mut list: Vec<String> = ids.into_iter().map(|id| names.of(id)).collect();
-    list.extend((concerned.len() > NAMED_MAX).then(|| f.say("case-and-others")));
-    Ok(format!("{}: {}", f.say("office-concerned"), list.join("; ")))
+    list.extend((all.len() > NAMED_MAX).then(|| f.say("case-and-others")));
+    Ok((!all.is_empty()).then(|| format!("{}: {}", f.say("office-concerned"), list.join("; "))))
 }
 
 /// `POST /cases/{id}/approval`: a second officer's agreement, to be signed.
@@ -404,7 +409,9 @@ pub(crate) async fn approve(
     match agreement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/cases/{id}");
-            let warning = Some(to_be_erased(&app, &f, key, id).await?);
+            let ids =
+                app.service.case(key, id).await?.concerned.iter().map(|it| it.submission).collect();
+            let warning = affected(&app, &f, ids).await?;
             sign::ask_with_warning(&app, &f, &[payload], (&place, &place), warning).await
         }
         Err(problem) if problem.status().is_client_error() => {
