@@ -1,4 +1,4 @@
-//! The first administrator's set-up.
+//! The first administrator's set-up, and the pages that staff land on.
 
 use attestry_proof::size::LeafIndex;
 use serde_json::{Value, json};
@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 use crate::api::{
     accounts::mail,
     clock,
-    support::{Answer, Member, Server, fsck},
+    sessions::sign_in,
+    support::{Answer, Member, Server, Work, fsck},
 };
 
 pub fn answers(code: &str, key: &Member) -> Value {
@@ -75,4 +76,31 @@ async fn dual_control_is_requested_once_the_invited_staff_have_enrolled() {
     server.enroll(&Member::new(), &late).await;
     assert_eq!(requests().await[0]["staff"].as_array().unwrap().len(), 3);
     assert_eq!(server.service.dual_control_since("main").await.unwrap(), None);
+}
+
+#[tokio::test]
+async fn landing_pages_count_the_work_of_their_own_program() {
+    let server = Server::start().await;
+    let contractor = server.person(&["contractor"], "cara@example.org").await;
+    Work::attested(&server, &contractor).await;
+    server.submission(&contractor).await;
+    for (program, counts, intake) in
+        [("pilot", "1002", "2 submissions in"), ("main", "0000", "0 submissions in")]
+    {
+        let staff = server.person_in(program, &["admin", "reviewer"], "ada@example.org").await;
+        let cookie = sign_in(&server, &staff).await.cookie();
+        let page = async |path: &str| {
+            String::from_utf8(
+                server.get(path).header("cookie", &cookie).send().await.status(200).body,
+            )
+            .unwrap()
+        };
+        // Awaiting review, sent back, cleared, all.
+        let queue = page("/review").await;
+        assert_eq!(
+            String::from_iter(queue.split("class=\"count\">").skip(1).map(|it| &it[..1])),
+            counts
+        );
+        assert!(page("/dashboard").await.contains(intake));
+    }
 }

@@ -95,9 +95,12 @@ impl IdentityService {
         self.require_program(program).await?;
         let directory = self.directory()?;
         let idle_since = self.kernel.now() - STUCK_AFTER_DAYS * 24 * 3600;
-        let stages: HashMap<Thumbprint, Stages> =
-            directory.stages(program).await?.into_iter().collect();
-        let backlog = directory.backlog(program, idle_since).await?;
+        let (stages, backlog) = futures_util::future::try_join(
+            directory.stages(program),
+            directory.backlog(program, idle_since),
+        )
+        .await?;
+        let stages: HashMap<Thumbprint, Stages> = stages.into_iter().collect();
         let mut progress = Progress { backlog, ..Progress::default() };
         for of_key in stages.values() {
             add(&mut progress.submissions, *of_key, u32::MAX);

@@ -223,11 +223,12 @@ async fn invite_all(
     Ok(skipped)
 }
 
+/// This and [`backlog`] need every row, which a scan reads faster than any index.
 async fn stages(readers: &Pool, program: &str) -> Result<Vec<(Thumbprint, Stages)>, StoreError> {
     let sql = format!(
         "SELECT owner, count(*), count(review_index), sum(iif(cleared <> 0 OR released = 1, 1, 0)), sum(released)
-         FROM (SELECT owner, review_index, cleared, iif({IS_RELEASED}, 1, 0) AS released
-            FROM submissions WHERE program = ? AND attested = 127) AS complete
+         FROM (SELECT +owner AS owner, review_index, cleared, iif({IS_RELEASED}, 1, 0) AS released
+            FROM submissions WHERE +program = ? AND attested = 127) AS complete
          GROUP BY owner"
     );
     type Row = (Vec<u8>, u32, u32, u32, u32);
@@ -250,7 +251,7 @@ async fn backlog(
     let then: Option<i64> = then.fetch_optional(readers).await?;
     let sql = format!(
         "SELECT {STATE}, count(*), sum(iif(said_index < ?2, 1, 0)) FROM submissions
-         WHERE program = ?1 AND (cleared = 0 OR NOT {IS_RELEASED}) GROUP BY 1"
+         WHERE +program = ?1 AND (cleared = 0 OR NOT {IS_RELEASED}) GROUP BY 1"
     );
     let query = db::query_as(AssertSqlSafe(sql)).bind(program).bind(then.unwrap_or(0));
     let rows: Vec<(String, u32, u32)> = query.fetch_all(readers).await?;

@@ -18,10 +18,12 @@ use crate::{
 pub(super) const REVOCATIONS_DUE: &str =
     "SELECT thumbprint FROM signing_keys WHERE revocation = 1 ORDER BY revoked_index LIMIT ?";
 
+/// Asked separately, because SQLite would evaluate it for every submission.
+const HAS_REVOKED_REVIEWER: &str = "SELECT EXISTS (SELECT 1 FROM signing_keys
+     WHERE program = ? AND revocation IS NOT NULL AND roles LIKE '%reviewer%')";
+
 const ACCEPTED_BY_REVOKED: &str = "SELECT id FROM submissions
-     WHERE EXISTS (SELECT 1 FROM signing_keys WHERE signing_keys.program = ?1 AND revocation IS NOT NULL
-             AND roles LIKE '%reviewer%')
-         AND submissions.program = ?1 AND review_accepted = 1 AND review_index > attested_index AND withdrawn = 0
+     WHERE submissions.program = ?1 AND review_accepted = 1 AND review_index > attested_index AND withdrawn = 0
          AND ordered_index IS NULL AND opened_index < ?3
          AND EXISTS (SELECT 1 FROM signing_keys WHERE thumbprint = reviewer AND revocation IS NOT NULL)
      ORDER BY opened_index DESC LIMIT ?2";
@@ -101,6 +103,13 @@ impl Persons for SqlLedger {
         limit: u32,
     ) -> Answer<'a, Vec<Uuid>> {
         async move {
+            let has_any: bool = db::query_scalar(HAS_REVOKED_REVIEWER)
+                .bind(program)
+                .fetch_one(&self.readers)
+                .await?;
+            if !has_any {
+                return Ok(Vec::new());
+            }
             let query = db::query_scalar(ACCEPTED_BY_REVOKED).bind(program).bind(limit);
             let query = query.bind(number(before.0));
             let rows: Vec<Vec<u8>> = query.fetch_all(&self.readers).await?;
