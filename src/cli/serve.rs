@@ -234,12 +234,12 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     }
     if let Some((_, link)) = &invitation {
         output.line(
-            "\nNo one is enrolled yet. Open this link in a browser to set up the service; it works \
+            "\nNo one is enrolled yet. Open this link in a browser to set up the service, or run the commands below it. It works \
              once and expires in a week:",
         );
         output.line(format_args!("  {link}"));
         output.line(format_args!(
-            "Or enroll the first administrator on the command line:\n  attestry key new --out admin.pem && attestry enroll '{link}' --key admin.pem"
+            "  attestry key new --out admin.pem && attestry enroll '{link}' --key admin.pem"
         ));
     }
     output.json(&serde_json::json!({

@@ -79,6 +79,7 @@ const GROUPS: [(&str, &[&str]); 15] = [
         &[
             "append",
             "submissions",
+            "fill-queue",
             "intake",
             "soak",
             "monitor",
@@ -260,6 +261,10 @@ fn a_measurement_is_one_object() {
     assert_eq!(run.exits(DONE).json()["members"], 3);
     let run = attestry(&["--json", "bench", "combined-pack", "--submissions", "1", "--times", "2"]);
     assert_eq!(run.exits(DONE).json()["packs"][1]["submissions"], 2);
+    let folder = tempfile::tempdir().unwrap();
+    let filled = folder.path().join("queue");
+    attestry(&["bench", "fill-queue", filled.to_str().unwrap(), "--submissions", "2"]).exits(DONE);
+    assert!(filled.join("reviewer.pem").exists() && filled.join("data/ledger.db").exists());
     let run = attestry(&["--json", "bench", "drafts", "--drafts", "3"]);
     assert_eq!(run.exits(DONE).json()["drafts"], 3);
     let run = attestry(&["--json", "bench", "monitor", "--entries", "40", "--withdrawals", "2"]);

@@ -129,7 +129,7 @@ fn terms_invitations_and_keys_are_looked_after() {
     );
     browser.run("document.getElementById('days').value = '45'");
     browser.click("form[action='/program/retention'] button");
-    site.shows("You do not have access");
+    site.shows("This form is out of date");
     site.refused(403, "/program/retention");
     site.press("#typed a", "Members");
     assert_eq!(browser.text("return document.getElementById('days').value"), "45");
