@@ -12,6 +12,8 @@ use crate::api::support::{Answer, Server, random};
 
 /// User present and verified.
 const VERIFIED: u8 = 0x05;
+/// With the output of a security key that uses the first PIN protocol.
+const EXTENDED: u8 = 0x80;
 
 /// A software authenticator with one passkey.
 struct Passkey {
@@ -36,7 +38,11 @@ impl Passkey {
     fn assertion(&self, challenge: &str, origin: &str, flags: u8) -> Value {
         let client = json!({ "type": "webauthn.get", "challenge": challenge, "origin": origin, "crossOrigin": false });
         let client = client.to_string();
-        let data = [Hash::of(b"localhost").as_bytes().as_slice(), &[flags, 0, 0, 0, 7]].concat();
+        let mut data =
+            [Hash::of(b"localhost").as_bytes().as_slice(), &[flags, 0, 0, 0, 7]].concat();
+        if flags & EXTENDED != 0 {
+            data.extend([b"\xa1\x6bhmac-secret\x58\x20".as_slice(), &[9; 32]].concat());
+        }
         let signature: Signature =
             self.key.sign(&[&data[..], Hash::of(client.as_bytes()).as_bytes()].concat());
         json!({
@@ -88,7 +94,13 @@ async fn a_subdomain_that_has_a_passkeys_secret_gets_no_key() {
             (&found["wrapped_key"]["ciphertext"], &found["wrapped_key"]["is_verified"]),
             (&json!("YQ=="), &json!(true))
         );
+        let older = passkey.assertion(&challenge(&server).await, &origin, VERIFIED | EXTENDED);
+        look_up(&server, &passkey, older.clone()).await.status(200);
         let refused = [
+            older,
+            passkey.assertion(&challenge(&server).await, &subdomain, VERIFIED | EXTENDED),
+            passkey.assertion(&challenge(&server).await, &origin, 0x01 | EXTENDED),
+            Passkey::new().assertion(&challenge(&server).await, &origin, VERIFIED | EXTENDED),
             Value::Null,
             genuine,
             passkey.assertion(&URL_SAFE_NO_PAD.encode([1; 16]), &origin, VERIFIED),

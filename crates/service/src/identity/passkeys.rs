@@ -5,7 +5,7 @@ use std::num::NonZeroUsize;
 
 use attestry_proof::hash::Hash;
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use p256::ecdsa::{RecoveryId, Signature, VerifyingKey};
+use p256::ecdsa::{RecoveryId, Signature, SigningKey, VerifyingKey, signature::Signer as _};
 use serde::{Deserialize, Serialize};
 use webauthn_rp::{
     AuthenticatedCredential, DiscoverableAuthenticationServerState,
@@ -140,12 +140,34 @@ impl Assertion {
         ))
     }
 
+    fn message(&self) -> Vec<u8> {
+        [&self.authenticator_data[..], Hash::of(&self.client_data_json).as_bytes()].concat()
+    }
+
+    /// The library cannot parse the `hmac-secret` output of security keys that use CTAP's first PIN protocol, and no
+    /// extension output matters here. If `key` signed an assertion that has any, this is the same assertion without
+    /// them, under a stand-in key, so that the library can make every other check.
+    fn without_extensions(&self, key: &PasskeyPublicKey) -> Option<(Self, PasskeyPublicKey)> {
+        const FLAGS: usize = 32;
+        const FIXED_BYTES: usize = 37;
+        const HAS_EXTENSIONS: u8 = 0x80;
+        let mut data = self.authenticator_data.get(..FIXED_BYTES)?.to_vec();
+        if data[FLAGS] & HAS_EXTENSIONS == 0 || !self.possible_keys().contains(key) {
+            return None;
+        }
+        data[FLAGS] &= !HAS_EXTENSIONS;
+        let mut plain = Self { authenticator_data: data, ..self.clone() };
+        let signature: Signature = SigningKey::from_slice(&[1; 32]).ok()?.sign(&plain.message());
+        plain.signature = signature.to_der().as_bytes().to_vec();
+        let stand_in = plain.possible_keys().pop()?;
+        Some((plain, stand_in))
+    }
+
     /// The two keys under which an ES256 signature is valid (SEC 1 §4.1.6). One is the passkey's, and no one knows
     /// the other's private key. Empty for another algorithm.
     fn possible_keys(&self) -> Vec<PasskeyPublicKey> {
         let Ok(signature) = Signature::from_der(&self.signature) else { return Vec::new() };
-        let message =
-            [&self.authenticator_data[..], Hash::of(&self.client_data_json).as_bytes()].concat();
+        let message = self.message();
         let recover = |is_y_odd| {
             let id = RecoveryId::new(is_y_odd, false);
             let point =
@@ -236,7 +258,10 @@ impl IdentityService {
         let learned = if known.is_empty() { assertion.possible_keys() } else { Vec::new() };
         let mut outcome = Ok(());
         for key in known.iter().chain(&learned) {
-            let verified = key.with(|key| verify(&ceremony, party, &response, key));
+            let plain =
+                assertion.without_extensions(key).and_then(|(it, key)| Some((it.response()?, key)));
+            let (response, key) = plain.as_ref().map_or((&response, key), |(it, key)| (it, key));
+            let verified = key.with(|key| verify(&ceremony, party, response, key));
             outcome = verified.unwrap_or_else(|| Err(refused("its public key is malformed")));
             if outcome.is_ok() {
                 break;
