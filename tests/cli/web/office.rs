@@ -485,7 +485,7 @@ fn what_is_found_is_opened_for_a_purpose_taken_along_and_held() {
     browser.click("main form button");
     browser.wait("return document.querySelector('.summary') !== null");
     site.refused(400, "/holds/new");
-    nothing_found_is_not_held(&site);
+    an_empty_scope_gets_a_warning(&site);
     browser.write("#submissions", &id);
     browser.click(&format!("input[value='{}']", scene.thumbprint("cara")));
     browser.click("main form button");
@@ -521,16 +521,17 @@ fn a_hold_takes_nobodys_right_away(site: &Site, id: &str) {
     site.shows("Withdraw consent");
     site.browser.click("#everything");
     site.press("main form button", "Review and sign");
+    // On sign-out, a signing page asks for the stored keys while the session is ending.
+    site.press("#change", "Withdraw consent");
 }
 
 /// On the form for a hold, which then covers single submissions again.
-fn nothing_found_is_not_held(site: &Site) {
+fn an_empty_scope_gets_a_warning(site: &Site) {
     site.browser.click("#covers-found");
     site.browser.write("#words", HOSTILE);
-    site.browser.click("main form button");
-    let told = "document.querySelector('.summary')?.textContent.includes('No submissions match')";
-    site.browser.wait(&format!("return {told} === true"));
-    site.refused(400, "/holds/new");
+    site.press("main form button", "Review and sign");
+    site.reports("warning", "No submission is in the scope of this legal hold now");
+    site.press("#change", "Place a legal hold");
     site.browser.click("#covers-submissions");
     site.browser.run("document.getElementById('submissions').value = ''");
 }
