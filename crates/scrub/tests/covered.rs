@@ -192,6 +192,29 @@ fn an_anonymized_copy_does_not_trace_a_signature_annotation() {
 }
 
 #[test]
+fn a_large_stamp_is_boxed_unless_it_is_a_watermark() {
+    let objects = [
+        image("", 200, &"ff".repeat(200)),
+        form("/Resources<</XObject<</X 7 0 R>>>>", "100 0 0 20 15 34 cm /X Do"),
+        image("/SMask 8 0 R", 1, "00"),
+        image("", 40, &"ff00".repeat(20)),
+    ];
+    for page in [PAGE, "900 0 0 900 0 0 cm /Scan Do"] {
+        for (place, is_boxed) in [("100 400 700 600", true), ("0 0 900 900", false)] {
+            let stamp = format!("<</Rect[{place}]/Subtype/Stamp/AP<</N 6 0 R>>>>");
+            let original = String::from_utf8(pdf(page, &stamp, "", &objects)).unwrap();
+            let original = original.replace("MediaBox[0 0 200 100]", "MediaBox[0 0 900 900]");
+            let copy = anonymized("a.pdf", original.as_bytes(), &["Initech=Larkfield"])
+                .bytes
+                .expect("a copy");
+            let picture = poppler("pdftoppm", &["-gray", "-r", "72", "-"], &copy);
+            let row = &picture[picture.len() - 900 * 500..][150..650];
+            assert_eq!(row.iter().all(|shade| *shade == row[0]), is_boxed, "{place} on {page}");
+        }
+    }
+}
+
+#[test]
 fn marks_that_leave_text_readable_go_and_the_text_stays() {
     for entries in [
         "/Subtype/Highlight/C[1 1 0]",

@@ -23,8 +23,10 @@ const SCRIBBLE_MIN: f64 = 4.0;
 const MASK_CELLS: usize = 64;
 /// Most bytes of such a mask.
 const MASK_BYTES_MAX: u64 = 64 << 20;
-/// Largest area of a signature or seal, in square points: about 14 by 7 cm.
+/// Area up to which any stamp may be a signature or seal, in square points: about 14 by 7 cm.
 const SIGNATURE_AREA_MAX: f64 = 80_000.0;
+/// A larger stamp is a watermark if it spans more than this share of the page's text, or of its pictures.
+const WATERMARK_SHARE: f64 = 0.25;
 /// Fewest cells or outline points that can show handwriting.
 const SIGNATURE_DETAIL_MIN: usize = 16;
 /// Most comparisons of glyphs with tints on one page.
@@ -56,7 +58,7 @@ impl<'d> Runner<'d> {
             self.appear(annotation, subtype);
             self.scribbles();
             if boxes_signatures && matches!(subtype, b"Stamp" | b"Ink") {
-                self.box_signature(first);
+                self.box_signature(first, &pictures, &mut work);
             }
             let is_icon = matches!(subtype, b"Text" | b"FileAttachment" | b"Sound");
             let covers = if is_kept || is_icon { &[] } else { &self.canvas.covers[first..] };
@@ -74,13 +76,13 @@ impl<'d> Runner<'d> {
     }
 
     /// Merges the covers from `first` on into one gray box if they may trace a signature, which a copy would repaint.
-    fn box_signature(&mut self, first: usize) {
+    fn box_signature(&mut self, first: usize, pictures: &[Rect], work: &mut usize) {
         let covers = &self.canvas.covers[first..];
         let Some(bounds) = covers.iter().map(Cover::bounds).reduce(|all, it| all.join(&it)) else {
             return;
         };
         let detail: usize = covers.iter().map(|it| it.area.weight()).sum();
-        if detail >= SIGNATURE_DETAIL_MIN && bounds.area() <= SIGNATURE_AREA_MAX {
+        if detail >= SIGNATURE_DETAIL_MIN && !self.is_watermark(bounds, pictures, work) {
             self.canvas.covers.truncate(first);
             let order = self.canvas.next_order();
             self.canvas.cover(Cover {
@@ -92,6 +94,19 @@ impl<'d> Runner<'d> {
                 colour: Some([0.8; 3]),
             });
         }
+    }
+
+    /// Whether a box over this stamp would hide too much of the page.
+    fn is_watermark(&self, bounds: Rect, pictures: &[Rect], work: &mut usize) -> bool {
+        if bounds.area() <= SIGNATURE_AREA_MAX || *work > WORK_MAX {
+            return false;
+        }
+        let glyphs = &self.canvas.glyphs;
+        *work += glyphs.len() + pictures.len();
+        let text = glyphs.iter().filter(|it| bounds.holds(it.point(0.5, 0.3))).count();
+        let area: f64 = pictures.iter().map(|it| it.meet(&bounds).area()).sum();
+        text as f64 > WATERMARK_SHARE * glyphs.len() as f64
+            || area > WATERMARK_SHARE * pictures.iter().map(Rect::area).sum::<f64>()
     }
 
     fn appear(&mut self, annotation: &'d Dictionary, subtype: &[u8]) {
