@@ -124,17 +124,26 @@ impl LegalService {
         store: &dyn Coverage,
         id: Uuid,
     ) -> Result<(), ServiceError> {
-        let mut watch = self.hold_watch.lock().await;
-        let searches = self.searches(store, &mut watch).await?;
+        let searches = self.searches(store, &mut *self.hold_watch.lock().await).await?;
         let Some((hold, scope)) =
             searches.iter().filter(matches_later).find(|(hold, _)| hold.id == id)
         else {
             return Ok(());
         };
-        self.intake.follow_log_within(Duration::MAX).await?;
-        self.intake.read_all_texts().await?;
+        self.wait_for_index(scope).await?;
+        // Keeps the job from logging the same matches. Other holds must not wait for the index, so it is locked last.
+        let _watch = self.hold_watch.lock().await;
         for submission in self.new_matches(store, hold, scope).await? {
             self.hold_match(store, id, (submission, submission)).await?;
+        }
+        Ok(())
+    }
+
+    /// Brings the search index up to date, if a hold with this scope depends on it.
+    async fn wait_for_index(&self, scope: &HoldScope) -> Result<(), ServiceError> {
+        if keywords_of(scope).is_some() {
+            self.intake.follow_log_within(Duration::MAX).await?;
+            self.intake.read_all_texts().await?;
         }
         Ok(())
     }
@@ -209,8 +218,7 @@ impl LegalService {
             if programs_of(&hold.program).is_some_and(|only| only != program) {
                 continue;
             }
-            self.intake.follow_log_within(Duration::MAX).await?;
-            self.intake.read_all_texts().await?;
+            self.wait_for_index(scope).await?;
             if self.matches_of(hold, scope).await?.iter().any(|id| submissions.contains(id)) {
                 return Ok(true);
             }

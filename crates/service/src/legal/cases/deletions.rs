@@ -12,7 +12,7 @@ use attestry_store::{
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
-use super::rules_of;
+use super::{rules_of, unruled};
 use crate::{
     ServiceError,
     legal::{
@@ -162,9 +162,14 @@ impl LegalService {
     /// Escalates the requests that are past their deadline to the officers, who decide what follows.
     pub(super) async fn escalate_late(&self, case: &CaseRecord) -> Result<(), ServiceError> {
         let (store, now) = (self.kernel.ledger.recipients(), self.kernel.now());
-        if self.recipients_settled(case.id).await?
-            || self.deletion_deadline(case.id, &[]).await?.is_none_or(|due| now < due)
-        {
+        if self.recipients_settled(case.id).await? {
+            return Ok(());
+        }
+        // Such a case has no deadline, and would otherwise wait unnoticed.
+        if rules_of(&self.kernel.policies())?.ground(&case.ground).is_none() {
+            return Err(unruled(&case.ground));
+        }
+        if self.deletion_deadline(case.id, &[]).await?.is_none_or(|due| now < due) {
             return Ok(());
         }
         let mut excused = self.excused_cases.lock().await;
