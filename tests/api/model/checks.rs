@@ -1,15 +1,16 @@
 //! Compares what the service stores and says with the facts.
 
 use attestry::{store::outbox::Channel, vault::open_payload};
-use attestry_proof::payload::access::AccessPurpose;
 use attestry_proof::{
     hash::Hash,
     payload::{
-        Payload, erasure::ErasureScope, fields::Digest, recall::Disposition, withdrawal::Purpose,
+        Payload, access::AccessPurpose, erasure::ErasureScope, fields::Digest, recall::Disposition,
+        withdrawal::Purpose,
     },
     size::LeafIndex,
 };
 use attestry_service::kernel::access::Stated;
+use attestry_store::identity::people::WorkFilter;
 use uuid::Uuid;
 
 use super::{
@@ -88,6 +89,14 @@ impl World {
         same("withdrawn", &record.withdrawn, &it.is_withdrawn)?;
         same("held", &record.held, &facts.is_stopped(it))?;
         same("quarantined", &record.quarantined, &facts.is_locked(it))?;
+        if record.quarantined {
+            let (store, all) = (self.server.service.ledger().people(), LeafIndex(u64::MAX));
+            let queue = store
+                .submissions_in(&record.program, WorkFilter::Waiting, all, u32::MAX)
+                .await
+                .unwrap();
+            same("awaits review", &queue.iter().any(|it| it.id == id), &false)?;
+        }
         if it.is_withdrawn || it.asks_for_erasure {
             same("has a case", &self.withdrawal_case(id).await.is_some(), &true)?;
         }

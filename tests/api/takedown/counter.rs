@@ -172,7 +172,14 @@ async fn whoever_went_to_court_keeps_it_locked() {
     let owner = server.person(&["contractor"], "ada@example.org").await;
     let work = Work::attested(server, &owner).await;
     let (case, link) = desk.noticed_on("dmca-notice", &[]).await;
+    let reviewer = server.person(&["reviewer"], "reviewer@example.org").await;
+    let waiting = async || {
+        let queue = server.get("/api/v1/programs/pilot/submissions?show=waiting").by(&reviewer);
+        queue.send().await.status(200).json().as_array().unwrap().len()
+    };
+    assert_eq!(waiting().await, 1);
     desk.locks(case, &[&work]).await;
+    assert_eq!(waiting().await, 0, "nobody can review quarantined work");
     desk.upholds(case).await;
     server.send(&objects(&desk, &owner, &work, case), &owner).await.status(201);
     let filed = json!({ "says": "action-filed", "text": "1:26-cv-00017" });

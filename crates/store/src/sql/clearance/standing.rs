@@ -173,10 +173,10 @@ pub(in crate::sql) async fn submissions_of(
     rows.iter().map(submission_of).collect()
 }
 
-/// The condition of the index `submissions_waiting`.
-pub(super) const WAITING: &str = "attested = 127 AND withdrawn = 0 AND ordered_index IS NULL AND (review_index IS NULL OR review_index < attested_index)";
+/// The condition of the index `submissions_waiting`, without quarantined work, which nobody can review.
+pub(super) const WAITING: &str = "attested = 127 AND withdrawn = 0 AND ordered_index IS NULL AND (review_index IS NULL OR review_index < attested_index) AND quarantined = 0";
 
-/// A list of work in a program, opened before a position. Each condition is that of the index, term for term.
+/// A list of work in a program, opened before a position. Each condition includes that of the index, term for term.
 pub(in crate::sql) fn listed(filter: WorkFilter) -> String {
     let columns = submission_columns();
     let (index, which) = index_and_condition(filter);
