@@ -2,11 +2,16 @@
 
 use attestry_proof::{
     custody::CustodyEvent,
-    payload::{Payload, case::CaseState, erasure::ErasureScope},
+    payload::{
+        Payload,
+        case::CaseState,
+        erasure::ErasureScope,
+        hold::{Hold, HoldScope},
+    },
 };
 
 use super::{
-    facts::{sentence, signed, utc, when},
+    facts::{sentence, signed, utc, when, who},
     overview::pairs,
 };
 use crate::{
@@ -107,6 +112,7 @@ fn rows(event: &CustodyEvent, payload: &Payload, people: &People) -> Vec<(&'stat
             ("Authority", said.body().authority.to_string()),
             ("Scope", sentence(&note)),
             ("Placed by", by),
+            ("Custodians", custodians(said.body(), people)),
         ],
         Payload::HoldAcknowledged(_) => vec![("Acknowledged by", by)],
         Payload::HoldRelease(said) => {
@@ -137,4 +143,16 @@ fn rows(event: &CustodyEvent, payload: &Payload, people: &People) -> Vec<(&'stat
         }
         _ => Vec::new(),
     }
+}
+
+/// Everyone whom a hold names, whether or not they have acknowledged it.
+fn custodians(hold: &Hold, people: &People) -> String {
+    let mut keys: Vec<_> = hold.custodians.iter().collect();
+    if let HoldScope::Contractor(key) = &hold.scope
+        && !keys.contains(&key)
+    {
+        keys.push(key);
+    }
+    let names: Vec<String> = keys.iter().map(|key| who(people, &key.to_string())).collect();
+    if names.is_empty() { "None".to_owned() } else { names.join("\n") }
 }

@@ -160,12 +160,16 @@ fn cell(items: &[String], absent: &str) -> Cell {
     }
 }
 
-/// The last public status, and the event that published it.
+/// The last public status, and the event since which it has applied. A legal hold can publish the same one again.
 fn status(dossier: &Dossier) -> (String, Option<&CustodyEvent>) {
-    let mut events = dossier.custody.events.iter();
-    let Some(event) = events.rfind(|it| it.event == StatementKind::Status.as_str()) else {
+    let events = dossier.custody.events.iter().rev();
+    let mut statuses = events.filter(|it| it.event == StatementKind::Status.as_str());
+    let Some(last) = statuses.next() else {
         return ("No status has been published yet".to_owned(), None);
     };
+    let same =
+        statuses.take_while(|it| it.purpose == last.purpose && event_note(it) == event_note(last));
+    let event = same.last().unwrap_or(last);
     let purposes = event.purpose.as_ref().map(|it| format!(" for {it}")).unwrap_or_default();
     (sentence(&(event_note(event).unwrap_or_default() + &purposes)), Some(event))
 }

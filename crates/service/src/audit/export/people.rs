@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use attestry_export::people::Appointment;
 use attestry_export::{
     Dossier,
-    people::{Asked, Enrollment, Holder, People, Released, attestations, attesting_keys},
+    people::{
+        Appointment, Asked, Enrollment, Holder, People, Released, attestations, attesting_keys,
+    },
 };
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_policy::questions::Further;
@@ -17,6 +18,7 @@ use attestry_proof::{
         Payload,
         access::{AccessAct, AccessObject},
         fields::Timestamp,
+        hold::HoldScope,
         key_event::{EnrolmentBasis, MemberRole},
     },
     size::LeafIndex,
@@ -108,10 +110,18 @@ impl AuditService {
         match reader {
             Reader::Legal => {
                 keys.extend(evidence.statements.values().map(|it| it.header().issuer));
-                keys.extend(evidence.payloads.values().filter_map(|payload| match payload {
-                    Payload::Access(said) => Some(said.body().by.0),
-                    _ => None,
-                }));
+                for payload in evidence.payloads.values() {
+                    match payload {
+                        Payload::Access(said) => keys.extend([said.body().by.0]),
+                        Payload::Hold(said) => {
+                            keys.extend(said.body().custodians.iter().map(|key| key.0));
+                            if let HoldScope::Contractor(key) = &said.body().scope {
+                                keys.insert(key.0);
+                            }
+                        }
+                        _ => {}
+                    }
+                }
             }
             Reader::Contractor => {
                 let own = evidence.payloads.iter().filter(|(_, it)| it.envelope().is_some());
