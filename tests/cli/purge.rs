@@ -129,6 +129,21 @@ fn a_hold_on_one_member_passes_and_keeps_no_other() {
 }
 
 #[test]
+fn a_custodian_deletes_requested_work_outside_a_hold_on_a_contractor() {
+    let released = Released::taken_along();
+    let Released { scene, ids: [_, gone] } = &released;
+    scene.join("pilot", "contractor", "otto");
+    hold(scene, &["--contractor", &scene.thumbprint("otto")]);
+    released.withdraw(gone);
+    published(scene, 1);
+    let purged = wait::until("the deletion request", || {
+        let run = scene.run("lab", &["purge", &scene.at("release")]);
+        (run.code == DONE).then(|| run.json())
+    });
+    assert_eq!((&purged["removed"], &purged["held"]), (&json!([gone]), &json!([])));
+}
+
+#[test]
 fn what_is_suspended_stays_with_a_consumer_whom_no_hold_names() {
     let released = Released::taken_along();
     let Released { scene, ids: [held, _] } = &released;

@@ -160,6 +160,9 @@ impl Frame {
     }
 
     pub(crate) fn is_current(&self, tab: &Tab) -> bool {
+        if self.is_at("/program/retention") && self.is_any_of("legal") {
+            return tab.link == "/holds";
+        }
         let is_release = ["/program/release", "/agreement", "/lineage", "/withdrawals"]
             .iter()
             .any(|it| self.is_at(it));

@@ -6,12 +6,13 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload, StatementKind,
-        fields::Timestamp,
-        hold::HoldScope,
+        fields::{KeyId, SubmissionId, Timestamp},
+        hold::{HeldByQuery, HoldScope},
         recall::Disposition::{self, Recalled, Suspended},
         withdrawal::{Purpose, Scope},
     },
 };
+use attestry_service::legal::holds::what_somebody_has;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -19,10 +20,11 @@ use crate::api::{
     accounts::mail,
     clock,
     recipients::Taken,
+    reports::report,
     sessions::sign_in,
     support::{
         MailServer, Member, Receiver, Step, Work, case_approval, courier, fsck, hold, hold_on,
-        hold_release, purged, review, used,
+        hold_release, hold_telling, hold_under, purged, review, used,
     },
     takedown::matter_id,
 };
@@ -31,6 +33,15 @@ impl Taken {
     async fn hold(&self, scope: HoldScope) -> Uuid {
         let (id, officer) = (matter_id(), &self.officers.first);
         self.server().send(&hold(self.server(), officer, id, scope), officer).await.status(201);
+        id
+    }
+
+    async fn hold_naming_lab(&self, scope: HoldScope) -> Uuid {
+        let (id, officer) = (matter_id(), &self.officers.first);
+        self.server()
+            .send(&hold_telling(self.server(), officer, (id, scope), &[&self.lab]), officer)
+            .await
+            .status(201);
         id
     }
 
@@ -166,10 +177,20 @@ async fn a_hold_on_a_release_also_suspends_what_was_recalled_before() {
     let [gone, other] = &taken.works;
     taken.officers.withdrawn(gone).await;
     taken.becomes(gone, Some(Recalled)).await;
-    let hold = taken.hold(HoldScope::Release("1.0".parse().unwrap())).await;
+    let reported = async || report(taken.server(), &taken.officers.first, gone.id, "legal").await;
+    let status = |text: &str| {
+        text.split("Withdrawn since").nth(1).unwrap().split(')').next().unwrap().to_owned()
+    };
+    let withdrawn = status(&reported().await);
+    let hold = taken.hold_naming_lab(HoldScope::Release("1.0".parse().unwrap())).await;
     assert_eq!(taken.in_log(gone).await, Some(Suspended), "logged before the hold is acknowledged");
     taken.becomes(gone, Some(Suspended)).await;
     taken.becomes(other, Some(Suspended)).await;
+    let text = reported().await;
+    assert_eq!(status(&text), withdrawn);
+    let key = taken.server().service.key(taken.lab.thumbprint()).await.unwrap();
+    let name = taken.server().service.own_profile(&key).await.unwrap().unwrap().name;
+    assert!(text.contains(&format!("Custodians {name}")), "{text}");
     assert_eq!(taken.asked_to_remove().await, json!([]));
     taken.release_hold(hold).await;
     taken.becomes(gone, Some(Recalled)).await;
@@ -339,6 +360,22 @@ async fn work_that_is_cleared_with_other_files_is_superseded() {
     assert!(
         mailed(&mut post, "lab@example.org", "Superseded").await.contains(&work.id.to_string())
     );
+    let own = taken.page_for(owner, &format!("/submissions/{}", work.id)).await;
+    assert_eq!(own.matches("Earlier version").count(), 2, "{own}");
+    let current = server.service.current_manifests(work.id).await.unwrap();
+    assert_eq!(current.iter().map(|it| it.files).sum::<u64>(), 2);
+
+    let (officer, id) = (&taken.officers.first, matter_id());
+    let preserving =
+        hold_under(server, (officer, "pilot", "preservation"), (id, hold_on(&[work.id])), &[]);
+    server.send(&preserving, officer).await.status(201);
+    let page = taken.page("/releases/1.0").await;
+    assert!(
+        page.contains("preserve your copies") && !page.contains("Delete your copies"),
+        "{page}"
+    );
+    taken.release_hold(id).await;
+    assert!(taken.page("/releases/1.0").await.contains("It was amended"));
 }
 
 #[tokio::test]
@@ -446,4 +483,57 @@ async fn a_recipient_is_not_late_with_held_work_and_gets_the_full_period_afterwa
     assert!(due > server.service.now() + 27 * clock::DAY);
     assert_eq!(escalated_after(20).await, [false, true]);
     assert_eq!(escalated_after(20).await, [true, true]);
+}
+
+#[tokio::test]
+async fn a_custodian_preserves_exactly_what_a_hold_covers() {
+    let taken = Taken::new().await;
+    let Taken { officers, lab, works: [gone, kept], release } = &taken;
+    let (server, case) = (taken.server(), officers.objected(gone).await);
+    officers.reaches(case, "propagating").await;
+    let unreleased = Work::attested(server, &officers.owner).await;
+    let lists =
+        async |path: &str, work: &Work| taken.page(path).await.contains(&work.id.to_string());
+    let other = server.person(&["contractor"], "other@example.org").await;
+    for (contractor, is_covered) in [(&other, false), (&officers.owner, true)] {
+        let hold =
+            taken.hold_naming_lab(HoldScope::Contractor(KeyId(contractor.thumbprint()))).await;
+        taken.becomes(gone, Some(if is_covered { Suspended } else { Recalled })).await;
+        assert_eq!(lists("/removals", gone).await, !is_covered);
+        assert_eq!(lists(&format!("/holds/{hold}"), kept).await, is_covered);
+        assert!(!lists(&format!("/holds/{hold}"), &unreleased).await);
+        taken.release_hold(hold).await;
+    }
+    taken.becomes(gone, Some(Recalled)).await;
+
+    let copies = async || -> Vec<SubmissionId> {
+        let search = server
+            .post("/api/v1/searches?purpose=legal")
+            .json(&json!({ "kept_by": lab.thumbprint().to_string() }));
+        let answer = search.by(&officers.first).send().await.status(200).json();
+        answer["found"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|it| it["submission"].as_str().unwrap().parse().unwrap())
+            .collect()
+    };
+    let query = what_somebody_has(lab.thumbprint()).parse().unwrap();
+    let hold = taken
+        .hold_naming_lab(HoldScope::Query(HeldByQuery { query, submissions: copies().await }))
+        .await;
+    taken.becomes(gone, Some(Suspended)).await;
+    assert!(!lists("/removals", gone).await);
+    let pack = server
+        .post("/api/v1/packs?purpose=legal")
+        .json(&json!({ "of": { "hold": hold }, "reader": "legal" }));
+    assert_eq!(
+        pack.by(&officers.first).send().await.status(200).header("attestry-submissions"),
+        "2"
+    );
+    taken.release_hold(hold).await;
+    taken.becomes(gone, Some(Recalled)).await;
+    server.send(&purged(server, lab, release, gone.id), lab).await.status(201);
+    assert_eq!(copies().await, [SubmissionId(kept.id)]);
+    fsck(taken.officers.server).await;
 }

@@ -159,6 +159,10 @@ async fn whoever_a_hold_names_is_told_reminded_and_told_of_its_end() {
     office.server.send(&release, &office.officer).await.status(201);
     let letters = office.delivered(&["editor@example.org", "owner@example.org"]).await;
     assert!(letters.values().all(|it| subject(it).contains("Legal hold released")), "{letters:?}");
+    assert!(
+        letters.values().all(|it| it.to_string().contains("Example v. Example")),
+        "{letters:?}"
+    );
     office.after(400).await;
     office.delivered(&[]).await;
     office.post.stop().await;

@@ -130,7 +130,7 @@ async fn delete_and_confirm(
     let known = follow(client, &folder, request.state.as_deref()).await?;
     let mut plan = folder.plan(&known, client.origin())?;
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
-    plan.apply_holds(client, &staging).await?;
+    plan.apply_holds(client, folder.release().0, &staging).await?;
     plan.require_none_staged(&staging)?;
     let affected = [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated].concat();
     save_status_entries(client, &folder, &affected).await?;

@@ -44,6 +44,14 @@ pub(super) struct PurgePlan {
     pub(super) held: Vec<Affected>,
 }
 
+/// The members of a release whose deletion the service awaits.
+async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Failure> {
+    let removals = client.removals().await?.into_iter();
+    let open =
+        removals.filter(|it| it.asked.release == release && it.asked.confirmed_index.is_none());
+    Ok(open.flat_map(|it| it.submissions).collect())
+}
+
 impl PurgePlan {
     /// A case may await the deletion of members since cleared with other files. Absent ones count as recalled. Returns
     /// one that is on disk, if any: the service's request alone deletes nothing.
@@ -55,10 +63,7 @@ impl PurgePlan {
         if self.cleared_again.is_empty() && self.returned.is_empty() {
             return Ok(None);
         }
-        let removals = client.removals().await?.into_iter();
-        let waiting =
-            removals.filter(|it| it.asked.release == release && it.asked.confirmed_index.is_none());
-        let asked: BTreeSet<Uuid> = waiting.flat_map(|it| it.submissions).collect();
+        let asked = requested(client, release).await?;
         self.recalled.extend(self.returned.extract_if(.., |it| asked.contains(&it.submission)));
         self.recalled.sort_by_key(|it| it.submission);
         Ok(ids(&self.cleared_again).into_iter().find(|id| asked.contains(id)))
@@ -77,19 +82,28 @@ impl PurgePlan {
         )))
     }
 
-    /// A custodian preserves what a legal hold lists, whatever the log says. A hold without a list covers everything:
-    /// it may be on a contractor, whose work the custodian cannot identify.
+    /// A custodian preserves what a legal hold lists, whatever the log says. Under a hold without a list, they
+    /// delete only what the service still requests, which is never held.
     pub(super) async fn apply_holds(
         &mut self,
         client: &Client,
+        release: Uuid,
         staging: &Staging,
     ) -> Result<(), Error> {
         if self.recalled.is_empty() && self.suspended.is_empty() && !staging.exists() {
             return Ok(());
         }
         for hold in client.holds(true).await?.iter().filter(|hold| hold.released_index.is_none()) {
-            let listed: BTreeSet<&Uuid> = hold.submissions.iter().collect();
-            if listed.is_empty() || listed.iter().any(|id| staging.has(**id)) {
+            let mut listed: BTreeSet<Uuid> = hold.submissions.iter().copied().collect();
+            if listed.is_empty() {
+                let (requested, recalled) =
+                    (requested(client, release).await?, ids(&self.recalled));
+                if !recalled.iter().any(|id| requested.contains(id)) {
+                    return Err(Error::LegalHold { hold: hold.id });
+                }
+                listed.extend(recalled.into_iter().filter(|id| !requested.contains(id)));
+            }
+            if listed.iter().any(|id| staging.has(*id)) {
                 return Err(Error::LegalHold { hold: hold.id });
             }
             self.held.extend(self.recalled.extract_if(.., |it| listed.contains(&it.submission)));

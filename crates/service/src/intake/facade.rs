@@ -25,6 +25,9 @@ delegate! {
     to intake;
 
     #[doc(hidden)]
+    async fn current_manifests(&'a self, submission: Uuid) -> Result<Vec<ManifestRecord>, ServiceError>;
+
+    #[doc(hidden)]
     async fn other_versions(
         &'a self,
         concerned: &'a [ConcernedSubmission],

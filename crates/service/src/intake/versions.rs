@@ -1,9 +1,9 @@
-//! Finds the other versions of files that a case names by hash, since erasing one version leaves them.
+//! Versions of amended work: which is current, and what a case that names files by hash would leave of the others.
 
 use std::collections::BTreeSet;
 
-use attestry_proof::hash::Hash;
-use attestry_store::legal::ConcernedSubmission;
+use attestry_proof::{hash::Hash, payload::Payload};
+use attestry_store::{ledger::ManifestRecord, legal::ConcernedSubmission};
 use uuid::Uuid;
 
 use super::IntakeService;
@@ -51,5 +51,26 @@ impl IntakeService {
             }
         }
         Ok(found.into_iter().collect())
+    }
+
+    /// A submission's manifests without those that an amendment replaced; all of them if its statements are erased.
+    pub(super) async fn current_manifests(
+        &self,
+        submission: Uuid,
+    ) -> Result<Vec<ManifestRecord>, ServiceError> {
+        let mut manifests = self.kernel.ledger.manifests_of(submission).await?;
+        if manifests.len() <= 2
+            || self.kernel.ledger.submission(submission).await?.is_none_or(|it| it.ordered)
+        {
+            return Ok(manifests);
+        }
+        for (.., payload) in self.kernel.statements_about(submission).await?.newest() {
+            if let Payload::Manifest(signed) = payload {
+                manifests.retain(|it| {
+                    it.role != signed.body().role || it.commitment == signed.body().commitment.0
+                });
+            }
+        }
+        Ok(manifests)
     }
 }

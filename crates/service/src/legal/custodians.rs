@@ -8,7 +8,7 @@ use attestry_proof::{
     key::Thumbprint,
     payload::{
         Payload,
-        hold::{Hold, HoldAcknowledged, HoldScope},
+        hold::{Hold, HoldAcknowledged, HoldScope, MAX_HELD},
     },
     size::LeafIndex,
 };
@@ -22,7 +22,10 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{LegalService, holds::keywords_of};
+use super::{
+    LegalService,
+    holds::{HoldTold, keywords_of},
+};
 use crate::{
     ServiceError,
     identity::enroll::OPERATIONS,
@@ -213,13 +216,18 @@ impl LegalService {
     }
 
     /// What the end of a hold brings with it: a letter to everybody who was written to.
-    pub(super) async fn tell_of_release(&self, hold: Uuid) -> Result<Vec<Effect>, ServiceError> {
+    pub(super) async fn tell_of_release(
+        &self,
+        hold: &HoldRecord,
+    ) -> Result<Vec<Effect>, ServiceError> {
+        let (said, hold) = (self.said_of(hold).await?, hold.id);
         let mut effects = Vec::new();
         for record in self.kernel.ledger.custodians().custodians(hold).await? {
             if record.letters.is_empty() {
                 continue;
             }
-            let letter = self.letter_to(record.holder, hold, Occasion::HoldReleased, None).await?.1;
+            let letter =
+                self.letter_to(record.holder, hold, Occasion::HoldReleased, said.as_ref()).await?.1;
             effects.extend(letter.map(|letter| Effect::Outbox(OutboxChange::Queue(letter))));
         }
         Ok(effects)
@@ -265,6 +273,26 @@ impl LegalService {
             .authorize(Some(caller), Action::AnswerHold, Thing::Key(&holder))
             .map_err(|_| not_found())?;
         self.kernel.ledger.legal().hold(hold).await?.ok_or_else(not_found)
+    }
+
+    /// The first submissions of a hold on a contractor that a custodian submitted or downloaded.
+    pub(super) async fn held_copies(
+        &self,
+        custodian: &KeyRecord,
+        hold: &HoldTold,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let (ledger, mut copies) = (&self.kernel.ledger, Vec::new());
+        let Some(store) = ledger.legal().coverage() else { return Ok(copies) };
+        for id in store.covered(hold.record.id, u32::MAX).await? {
+            let previous = id.as_u128().checked_sub(1).map(Uuid::from_u128);
+            if ledger.custodians().kept_by(custodian.key.thumbprint(), previous, 1).await? == [id] {
+                copies.push(id);
+            }
+            if copies.len() == MAX_HELD {
+                break;
+            }
+        }
+        Ok(copies)
     }
 
     /// Those whom a hold names, and how far each was reached.
@@ -370,10 +398,10 @@ impl LegalService {
 
 /// What stands in letters: the officer's words, and no content.
 fn what_to_keep(said: &Hold) -> String {
-    let (program, hold) = (&said.program, said.hold);
+    let program = &said.program;
     let listed = || {
         let count = said.scope.submissions().len();
-        format!("{count} in the program {program}; to list them, run: attestry hold show {hold}")
+        format!("{count} in the program {program}, listed on the linked page")
     };
     let covers = match &said.scope {
         HoldScope::Submissions(_) => format!("Submissions: {}", listed()),
@@ -382,7 +410,10 @@ fn what_to_keep(said: &Hold) -> String {
             format!("Submissions matching{later}: {}\n{INDENT}Matches: {}", found.query, listed())
         }
         HoldScope::Contractor(key) => {
-            format!("All current and future submissions and drafts of the holder of the key {key}")
+            format!(
+                "All current and future submissions and drafts of the holder of the key {key}\n\
+                 {INDENT}The linked page lists those that you submitted or downloaded."
+            )
         }
         HoldScope::Program if program.as_str() == OPERATIONS => {
             "All current and future submissions in every program".to_owned()

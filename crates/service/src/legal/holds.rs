@@ -143,10 +143,12 @@ impl LegalService {
                         }
                     };
                     let record = record.ok_or_else(|| no_submission(id.0))?;
-                    if record.ordered {
+                    if !record.ordered {
+                        facts.push(Precondition::NotOrdered { submission: id.0 });
+                    } else if keeper_of(&said.scope).is_none() {
+                        // Only a custodian's copies are left to preserve.
                         return Err(ServiceError::Erased { submission: id.0 }.into());
                     }
-                    facts.push(Precondition::NotOrdered { submission: id.0 });
                     named.push(id.0);
                 }
                 Held::Submissions(named)
@@ -330,7 +332,7 @@ impl LegalService {
             return Err(ServiceError::Malformed { what: "hold", reason });
         }
         let mut effects = vec![Effect::ReleaseHold(hold)];
-        effects.extend(self.tell_of_release(hold).await?);
+        effects.extend(self.tell_of_release(&record).await?);
         Ok((vec![Precondition::HoldInPlace { hold }], effects))
     }
 

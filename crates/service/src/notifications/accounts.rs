@@ -51,7 +51,13 @@ impl NotificationsService {
             };
             let has_passphrase = self.identity.has_passphrase(thumbprint).await?;
             let title = self.identity.sender(&key.program, None).await?.program;
-            let text = link_text(self.kernel.log.origin(), &title, &code, has_passphrase);
+            let text = link_text(
+                self.kernel.log.origin(),
+                &title,
+                &code,
+                has_passphrase,
+                key.revoked.is_some(),
+            );
             self.send_to(person, "account-link", text).await?;
         }
         Ok(())
@@ -127,8 +133,15 @@ impl NotificationsService {
 }
 
 /// Subject and body.
-fn link_text(log: &str, program: &str, code: &str, has_passphrase: bool) -> (String, String) {
+fn link_text(
+    log: &str,
+    program: &str,
+    code: &str,
+    has_passphrase: bool,
+    is_revoked: bool,
+) -> (String, String) {
     let sign_in = match has_passphrase {
+        _ if is_revoked => "Your key was revoked, so you cannot sign in with it.".to_owned(),
         true => format!(
             "Sign in with your passphrase:\n\n{}",
             link(&format!("/sign-in?anew=yes#code={code}"))

@@ -77,6 +77,10 @@ impl ReleasesService {
         let differs = about.newest().into_iter().any(|(.., payload)| {
             matches!(payload, Payload::Manifest(list) if !released.contains(&list.body().commitment.0))
         });
+        // A hold covers every version. One that only preserves publishes no status.
+        if differs && self.kernel.destroyer().is_held(submission).await? {
+            return Ok(Some(Restriction::Suspended));
+        }
         Ok(differs.then_some(Restriction::Superseded))
     }
 }

@@ -106,7 +106,7 @@ async fn row(
     title: Option<String>,
 ) -> Result<Row, Problem> {
     let ledger = app.service.ledger();
-    let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
+    let manifests = app.service.current_manifests(record.id).await?;
     let times = ledger.committed_at(&[record.opened]).await.map_err(ServiceError::from)?;
     let is_pending = !record.held && [Status::Attested, Status::Reviewed].contains(&record.state());
     let is_blocked = is_pending
@@ -121,6 +121,7 @@ async fn row(
         "attested" => ("next-review", None),
         "sent-back" => ("next-correct", Some(("next-correct-go", "/amend"))),
         "reviewed" | "uncleared" => ("next-refused", Some(("next-see-why", ""))),
+        "quarantined" if has_responded(app, key, record).await => ("next-countered", None),
         "quarantined" => ("next-case", Some(("next-case-go", "#cases"))),
         "held" => ("next-preserve", None),
         _ => ("next-nothing", None),
@@ -136,6 +137,13 @@ async fn row(
         next,
         action,
     })
+}
+
+/// Whether the contractor has objected in every case that quarantines a submission.
+async fn has_responded(app: &AppState, key: &KeyRecord, record: &SubmissionRecord) -> bool {
+    let mut cases = app.service.cases_about(key, record.id).await.unwrap_or_default();
+    cases.retain(|case| case.is_locked);
+    !cases.is_empty() && cases.iter().all(|case| !case.objected.is_empty() && case.form.is_none())
 }
 
 /// The status that the contractor sees. Their withdrawal opens a case that quarantines the work, which is no claim against them.

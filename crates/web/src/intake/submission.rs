@@ -115,6 +115,8 @@ impl SubmissionPage<'_> {
 
 struct Files {
     role: &'static str,
+    /// Whether an amendment replaced them.
+    is_earlier: bool,
     files: u64,
     bytes: String,
     /// SHA-256 of the list itself.
@@ -243,6 +245,7 @@ async fn files(
     from: usize,
 ) -> Result<Vec<Files>, Problem> {
     let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
+    let current = app.service.current_manifests(id).await?;
     let mut files = Vec::with_capacity(manifests.len());
     for manifest in &manifests {
         let side = sides.iter().find(|side| side.commitment() == manifest.commitment);
@@ -258,6 +261,7 @@ async fn files(
         };
         files.push(Files {
             role: manifest.role.as_str(),
+            is_earlier: current.iter().all(|it| it.commitment != manifest.commitment),
             files: manifest.files,
             bytes: size(manifest.bytes),
             openings: manifest.openings.to_hex(),

@@ -1,10 +1,9 @@
-//! A recipient's deletion requests, with their deadlines and without what must be preserved. It preserves the same
-//! content as `attestry purge`.
+//! A recipient's deletion requests, with their deadlines and without what must be preserved.
 
 use std::collections::HashSet;
 
 use attestry_policy::takedown::State;
-use attestry_proof::{payload::recall::Disposition, size::LeafIndex};
+use attestry_proof::{key::Thumbprint, payload::recall::Disposition, size::LeafIndex};
 use attestry_store::{
     ledger::KeyRecord,
     legal::{CaseRecord, recipients::RecipientRecord},
@@ -50,14 +49,13 @@ impl LegalService {
         if removals.is_empty() {
             return Ok(Vec::new());
         }
-        let preserved = self.preserved_by(caller).await?;
-        let is_custodian = preserved.as_ref().is_none_or(|listed| !listed.is_empty());
+        let holds = self.holds(caller, Holds::NamingCaller, LeafIndex(u64::MAX)).await?;
+        let is_custodian = holds.iter().any(|hold| hold.record.released.is_none());
         let mut requests = Vec::new();
         for Removal { record, mut submissions } in removals {
             let mut due = None;
             if record.confirmed.is_none() {
-                let Some(preserved) = &preserved else { continue };
-                submissions = self.deletable(&record, preserved).await?;
+                submissions = self.deletable(&record).await?;
                 due = self.deletion_deadline(record.case, &submissions).await?;
             }
             if !submissions.is_empty() {
@@ -68,22 +66,18 @@ impl LegalService {
         Ok(requests)
     }
 
-    /// What the caller must preserve as a custodian; `None` for everything, because a hold lists no submissions.
-    async fn preserved_by(
+    /// The submissions whose deletion a recipient has yet to confirm. Their copies may be the only ones left.
+    pub(in crate::legal) async fn undeleted_by(
         &self,
-        caller: &KeyRecord,
-    ) -> Result<Option<HashSet<Uuid>>, ServiceError> {
-        let holds = self.holds(caller, Holds::NamingCaller, LeafIndex(u64::MAX)).await?;
-        let mut preserved = HashSet::new();
-        for hold in holds.iter().filter(|hold| hold.record.released.is_none()) {
-            let listed =
-                hold.said.as_ref().map(|said| said.scope.submissions()).unwrap_or_default();
-            if listed.is_empty() {
-                return Ok(None);
+        recipient: Thumbprint,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let mut undeleted = HashSet::new();
+        for request in self.kernel.ledger.recipients().asked_of(recipient, u32::MAX).await? {
+            if request.confirmed.is_none() {
+                undeleted.extend(self.unconfirmed(&request).await?);
             }
-            preserved.extend(listed.iter().map(|id| id.0));
         }
-        Ok(Some(preserved))
+        Ok(undeleted)
     }
 
     async fn unconfirmed(&self, request: &RecipientRecord) -> Result<Vec<Uuid>, ServiceError> {
@@ -99,14 +93,9 @@ impl LegalService {
         })
     }
 
-    async fn deletable(
-        &self,
-        request: &RecipientRecord,
-        preserved: &HashSet<Uuid>,
-    ) -> Result<Vec<Uuid>, ServiceError> {
+    async fn deletable(&self, request: &RecipientRecord) -> Result<Vec<Uuid>, ServiceError> {
         let mut deletable = Vec::new();
-        for id in self.unconfirmed(request).await?.into_iter().filter(|id| !preserved.contains(id))
-        {
+        for id in self.unconfirmed(request).await? {
             let now = self
                 .clearance
                 .disposition_now(id, &request.release, Disposition::Suspended)
@@ -195,13 +184,7 @@ impl LegalService {
 
     /// In an overdue case, a recipient is not late with what they must preserve, or had to until recently.
     async fn is_late(&self, request: &RecipientRecord, now: i64) -> Result<bool, ServiceError> {
-        let key = self.kernel.key(request.recipient).await?;
-        let preserved = match key.revoked {
-            Some(_) => Some(HashSet::new()),
-            None => self.preserved_by(&key).await?,
-        };
-        let Some(preserved) = preserved else { return Ok(false) };
-        let deletable = self.deletable(request, &preserved).await?;
+        let deletable = self.deletable(request).await?;
         if deletable.is_empty() {
             return Ok(self.unconfirmed(request).await?.is_empty());
         }

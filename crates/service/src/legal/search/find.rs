@@ -1,6 +1,11 @@
 //! What an officer asks for, and what is found.
 
-use std::{collections::BTreeSet, fmt, ops::Range, str::FromStr};
+use std::{
+    collections::{BTreeSet, HashSet},
+    fmt,
+    ops::Range,
+    str::FromStr,
+};
 
 use attestry_platform::cause::Cause;
 use attestry_policy::words::State;
@@ -154,6 +159,8 @@ struct Search {
     /// What matches without the terms: by another alternative, by its contractor, or by resembling an example.
     also: Vec<Uuid>,
     kept_by: Option<Thumbprint>,
+    /// What that person still has, even if the service has erased it.
+    undeleted: HashSet<Uuid>,
     excerpt: Option<Excerpt>,
     state: Option<State>,
     opened: Range<LeafIndex>,
@@ -216,8 +223,13 @@ impl LegalService {
                 malformed("the start date is after the end date").because(Cause::SearchDates)
             );
         }
+        let kept_by = self.keeper_in(looked_for).await?;
         let mut search = Search {
-            kept_by: self.keeper_in(looked_for).await?,
+            kept_by,
+            undeleted: match kept_by {
+                Some(key) if excerpt.is_none() => self.undeleted_by(key).await?,
+                _ => HashSet::new(),
+            },
             state: looked_for.state,
             opened: self.kernel.came_within(looked_for.begun).await?,
             looked_at: 0,
@@ -411,6 +423,7 @@ impl LegalService {
             Some(State::Erased) => {
                 record.ordered && search.terms.is_empty() && search.excerpt.is_none()
             }
+            None if record.ordered => search.undeleted.contains(&record.id),
             _ if record.ordered => false,
             Some(State::Uncleared) => record.state() != State::Cleared,
             Some(state) => state == record.state(),

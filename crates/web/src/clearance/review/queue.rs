@@ -117,7 +117,7 @@ pub(crate) async fn list(
     let late_before = app.service.now() - STUCK_AFTER_DAYS * 24 * 3600;
     let mut rows = Vec::with_capacity(records.len());
     for (record, time) in records.iter().zip(times) {
-        let manifests = ledger.manifests_of(record.id).await.map_err(ServiceError::from)?;
+        let manifests = app.service.current_manifests(record.id).await?;
         rows.push(Row {
             id: record.id,
             name: names.of(record.id),

@@ -301,6 +301,9 @@ struct HoldPage<'a> {
     f: &'a Frame,
     hold: &'a HoldTold,
     covers: Covers,
+    placed_at: Time,
+    /// Shown only if it was released.
+    released_at: Time,
     custodians: Vec<Custodian>,
     /// What its keywords could not be searched in, for its officers while it is active.
     unreadable: Option<Unreadable>,
@@ -399,6 +402,9 @@ async fn covers(
     let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
     let mut ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
     let mut later = app.service.later_matches(hold).await?;
+    if let Some(member) = f.member().filter(|_| what == "hold-covers-contractor") {
+        ids = app.service.held_copies(&member.caller.key, hold).await?;
+    }
     let mut drafts = [&ids[..], &later[..]].concat();
     for page in drafts.clone().chunks(SELECTED_MAX) {
         let signed = app.service.ledger().people().submissions_among(page).await;
@@ -426,7 +432,19 @@ pub(crate) async fn show(
     let is_asked = |it: &CustodianTold| it.key == own && it.acknowledged.is_none();
     let is_in_place = hold.record.released.is_none();
     let is_officer = may_place(&app, key) && hold.record.program == key.program;
-    let names = if is_officer { names_in(&app, key, &hold).await? } else { Names::new() };
+    let names = if is_officer {
+        names_in(&app, key, &hold).await?
+    } else {
+        Names::from([(own, f.say("hold-you"))])
+    };
+    let entries = [hold.record.placed, hold.record.released.unwrap_or(hold.record.placed)];
+    let times = app
+        .service
+        .ledger()
+        .committed_at(&entries)
+        .await
+        .map_err(attestry_service::ServiceError::from)?;
+    let time = |at: usize| f.time(times.get(at).copied().flatten().unwrap_or(0) / 1000);
     let covers = covers(&app, &f, &hold, &names).await?;
     let has_keywords = hold.said.as_ref().is_some_and(|said| keywords_of(&said.scope).is_some());
     let unreadable = match is_officer && is_in_place && has_keywords {
@@ -441,6 +459,8 @@ pub(crate) async fn show(
     Ok(f.show(&HoldPage {
         f: &f,
         covers,
+        placed_at: time(0),
+        released_at: time(1),
         custodians: hold.custodians.iter().map(custodian).collect(),
         unreadable,
         preserves_only: app.service.preserves_only(&hold).await?,

@@ -59,7 +59,17 @@ impl Matter {
         let records = records.map_err(ServiceError::from)?;
         let holds = app.service.holds_in_case(key, told.record.id).await?;
 
-        let free = records.iter().filter(|it| !it.held && !it.ordered).map(|it| it.id.to_string());
+        // `SubmissionRecord::held` leaves out holds that only preserve.
+        let mut held = Vec::new();
+        for id in &ids {
+            let matters =
+                app.service.ledger().legal().matters_on(*id).await.map_err(ServiceError::from)?;
+            held.extend((matters.holds > 0).then_some(*id));
+        }
+        let free = records
+            .iter()
+            .filter(|it| !held.contains(&it.id) && !it.ordered)
+            .map(|it| it.id.to_string());
         let free: Vec<String> = free.filter(|_| ids.len() == told.concerned.len()).collect();
         let records: HashMap<Uuid, _> = records.iter().map(|it| (it.id, it)).collect();
         let submissions = told.concerned.iter().map(|it| {
@@ -69,7 +79,8 @@ impl Matter {
                 name: names.of(it.submission),
                 lines: it.lines(),
                 state: record.map(status),
-                is_also_held: record.is_some_and(|record| record.held && status(record) != "held"),
+                is_also_held: record
+                    .is_some_and(|record| held.contains(&record.id) && status(record) != "held"),
             }
         });
         let holds = holds.into_iter().map(|hold| {

@@ -371,3 +371,4 @@ unmet-content-kept = Der Inhalt wurde bereits gelöscht.
 unmet-recipients-settled = Einige Empfänger haben die Löschung nicht bestätigt. Warten Sie darauf oder eskalieren Sie sie auf der Fallseite. Fassen Sie bei pausierten Aufforderungen nicht nach.
 unmet-counter-notice = Geben Sie die Gegendarstellung ein und ergänzen Sie ihren Hash als Beleg.
 office-named = Die Meldung nennt die folgenden Einreichungen. Betroffen sind sie erst, wenn Sie einen Schritt signieren, der sie aufführt.
+hold-you = Sie

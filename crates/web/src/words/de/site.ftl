@@ -621,3 +621,5 @@ verdict-sent-back = Zurückgeschickt
 act-view = Angesehen
 act-download = Heruntergeladen
 act-export = Exportiert
+next-countered = Ein Löschverfahren schränkt sie ein. Sie haben Stellung genommen.
+submission-earlier = Frühere Version

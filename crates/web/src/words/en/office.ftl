@@ -371,3 +371,4 @@ unmet-content-kept = The content has already been erased.
 unmet-recipients-settled = Some recipients have not confirmed deletion. Wait for them, or escalate them on the case page. Do not follow up on a paused request.
 unmet-counter-notice = Enter the counter-notice and add its hash as a supporting document.
 office-named = The notice names the submissions below. They are not affected until you sign a step that lists them.
+hold-you = You

@@ -621,3 +621,5 @@ verdict-sent-back = Sent back
 act-view = Viewed
 act-download = Downloaded
 act-export = Exported
+next-countered = A takedown case restricts it. You have responded.
+submission-earlier = Earlier version
