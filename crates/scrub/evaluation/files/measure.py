@@ -1,6 +1,6 @@
 """Anonymizes public Office and PDF files, and checks the copies without the scanner's readers.
 
-Usage: measure.py PROGRAM WORK_DIR FOLDER... [--term] [--model] [--every N]
+Usage: measure.py PROGRAM WORK_DIR FOLDER... [--term] [--model] [--every N] [--sample N]
 
 The folders hold the `test-data` of apache/poi and py-pdf/sample-files. Needs LibreOffice, qpdf and Poppler. Prints
 each problem and a summary, and writes the blocking findings of originals and copies to WORK_DIR/blocking.csv.
@@ -33,7 +33,9 @@ from urllib.parse import unquote
 QUOTAS = {"xlsx with formulas": 30, "xlsx": 20, "docx": 35, "pptx": 15, "pdf": 20}
 BYTES_MAX = 150_000
 NOT_ORDINARY = re.compile(
-    r"fuzz|crash|poc-|xxe|bomb|corrupt|duplicate-f|54764|truncat|malformed|entit|cve|password|unreadable", re.I
+    r"fuzz|crash|poc-|xxe|bomb|corrupt|duplicate-f|54764|truncat|malformed|entit|cve|password|unreadable"
+    r"|stress|compliance",
+    re.I,
 )
 
 # Where a planned word is no mention: namespaces, types, fonts and the names of spreadsheet functions.
@@ -91,14 +93,17 @@ def group(path: Path) -> str | None:
     return "xlsx with formulas" if kind == "xlsx" and any(b"</f>" in sheet for sheet in sheets) else kind
 
 
-def sample(folders: list[Path]) -> list[Path]:
+def sample(folders: list[Path], number: int) -> list[Path]:
+    """The Nth of a series of samples that share no file."""
     files = {path.name: path for folder in folders for path in sorted(folder.rglob("*")) if path.is_file()}
-    left, chosen = dict(QUOTAS), []
+    seen, chosen = dict.fromkeys(QUOTAS, 0), []
     for name in sorted(files, key=lambda name: hashlib.sha256(name.encode()).digest()):
         kind = group(files[name])
-        if kind and left[kind]:
-            left[kind] -= 1
+        if not kind:
+            continue
+        if seen[kind] // QUOTAS[kind] == number - 1:
             chosen.append(files[name])
+        seen[kind] += 1
     return chosen
 
 
@@ -154,7 +159,9 @@ def anonymize(program: Path, original: Path, folder: Path, with_term: bool, with
     case.notes, case.after = result["fixed"]["notes"], blocking(result["report"])
     case.copy = next((path for path in (folder / "out").rglob("*") if path.is_file()), None)
     with (folder / "plan.csv").open(encoding="utf-8-sig", newline="") as plan:
-        case.planned += [row["value"].removeprefix("'") for row in csv.DictReader(plan) if row["action"] != "keep"]
+        # A suggestion changes nothing until someone accepts it.
+        rows = [row for row in csv.DictReader(plan) if row["action"] not in ("keep", "suggest")]
+    case.planned += [row["value"].removeprefix("'") for row in rows]
     return case
 
 
@@ -317,11 +324,12 @@ def main() -> int:
     parser.add_argument("--term", action="store_true", help="also put each file's commonest word on a deny-list")
     parser.add_argument("--model", action="store_true", help="use the installed name model, not the rules alone")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="take only every Nth file of the sample")
+    parser.add_argument("--sample", type=int, default=1, metavar="N", help="take the Nth sample; 1 is for tuning")
     arguments = parser.parse_args()
     work: Path = arguments.work
     work.mkdir(parents=True)
     os.environ["XDG_STATE_HOME"] = str(work.resolve() / "state")
-    files = sample(arguments.folders)[:: arguments.every]
+    files = sample(arguments.folders, arguments.sample)[:: arguments.every]
 
     def one(at: int) -> Case:
         return anonymize(arguments.program, files[at], work / "files" / str(at), arguments.term, arguments.model)
