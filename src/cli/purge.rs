@@ -110,7 +110,7 @@ fn print_purged(purged: &Purged, output: &Output) {
     }
     for Affected { submission, .. } in &purged.held {
         output.line(format_args!(
-            "  {submission}  on legal hold with you as custodian, not deleted: do not use it"
+            "  {submission}  not deleted while you are a custodian of a legal hold: do not use it"
         ));
     }
     for path in &purged.run_files {

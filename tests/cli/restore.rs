@@ -342,6 +342,24 @@ fn a_restore_revives_no_access_and_no_answer_that_was_taken_back() {
 }
 
 #[test]
+fn a_hold_on_the_copies_of_erased_work_survives_a_restore_and_revives_nothing() {
+    let (scene, [_, erased]) = office();
+    backup(&scene, &[]);
+    erase(&scene, &erased);
+    until("the deletion request", || {
+        (scene.run("lab", &["removals", "list"]).json()["removals"] != json!([])).then_some(())
+    });
+    let lab = scene.thumbprint("lab");
+    let place = ["hold", "place", "--program", "pilot", "--kept-by", &lab, "--custodian", &lab];
+    scene.run("lena", &[&place[..], &MATTER].concat()).exits(DONE);
+    let (scene, _) = after_loss(scene, &[], &SECOND);
+    until("the erasure", || (state(&scene, &erased) == "erased").then_some(()));
+    let holds = scene.run("lab", &["hold", "list"]).exits(DONE).json();
+    assert!(holds.to_string().contains(&erased), "{holds}");
+    assert_eq!(scene.run("lab", &["removals", "list"]).exits(DONE).json()["removals"], json!([]));
+}
+
+#[test]
 fn without_the_guard_work_is_suspended_until_an_officer_releases_it() {
     let (scene, [first, second]) = office();
     scene.run("eve", &["program", "forget", &scene.thumbprint("lab"), "--yes"]).exits(DONE);

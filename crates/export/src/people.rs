@@ -8,10 +8,24 @@ use attestry_proof::{
     custody::CustodyEvent,
     hash::Hash,
     pack::KeyChange,
-    payload::{Payload, StatementKind, fields::Timestamp},
+    payload::{
+        Payload, StatementKind,
+        fields::{KeyId, Timestamp},
+        hold::{Hold, HoldScope},
+    },
 };
 
 use crate::Dossier;
+
+/// The custodians of a hold: those in its list, and the contractor whose work it covers.
+#[doc(hidden)]
+pub fn custodian_keys(hold: &Hold) -> impl Iterator<Item = &KeyId> {
+    let contractor = match &hold.scope {
+        HoldScope::Contractor(key) if !hold.custodians.contains(key) => Some(key),
+        _ => None,
+    };
+    hold.custodians.iter().chain(contractor)
+}
 
 /// The people behind the keys of a pack, as far as its reader may know them.
 #[derive(Clone, Debug, Default)]

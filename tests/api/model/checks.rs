@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{
     World,
-    facts::{Case, Delivery, Hold, OPERATIONS, PILOT, Scope, Submission, content, digest},
+    facts::{Case, Delivery, PILOT, Submission, content, digest},
 };
 use crate::support::wait::eventually;
 
@@ -70,7 +70,26 @@ impl World {
             let key = ledger.key(seat.key.thumbprint()).await.unwrap().unwrap();
             same("a person is known", &key.person.is_some(), &self.facts.is_known(seat))?;
         }
+        let requested = self.requested_deletions().await;
+        for it in self.facts.submissions.iter().filter(|it| requested.contains(&it.work.id)) {
+            let is_held = self.facts.holds.iter().any(|hold| self.facts.reaches(hold, it));
+            same("a consumer is asked to delete held work", &is_held, &false)?;
+        }
         Ok(())
+    }
+
+    /// What the consumers are asked to delete now.
+    pub async fn requested_deletions(&self) -> Vec<Uuid> {
+        let (service, mut requested) = (&self.server.service, Vec::new());
+        for office in &self.offices {
+            let key = service.ledger().key(office.consumer.thumbprint()).await.unwrap();
+            let Some(key) = key.filter(|key| key.revoked.is_none()) else { continue };
+            let requests = service.deletion_requests(&key).await.unwrap().into_iter();
+            requested.extend(
+                requests.filter(|it| it.record.confirmed.is_none()).flat_map(|it| it.submissions),
+            );
+        }
+        requested
     }
 
     async fn compare_submission(&self, it: &Submission) -> Checked {
@@ -152,13 +171,7 @@ impl World {
                 || it.is_withdrawn
                 || it.withdrawn_purposes.contains(&copy.purpose);
             let is_deferred = !is_cleared && facts.holds.iter().any(|hold| facts.reaches(hold, it));
-            // A hold of `operations` on a person follows them into other programs only for work that is still stored.
-            let is_remote =
-                |hold: &Hold| hold.office == OPERATIONS && matches!(hold.scope, Scope::Person(_));
             let required = match () {
-                () if it.is_erased && facts.holds.iter().any(is_remote) && told.is_some() => {
-                    continue;
-                }
                 () if is_deferred => Some(Disposition::Suspended),
                 () if is_void => Some(Disposition::Recalled),
                 () if is_clean && is_cleared => None,

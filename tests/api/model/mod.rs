@@ -13,11 +13,11 @@ use std::collections::BTreeSet;
 
 use attestry_proof::{
     hash::Hash,
-    payload::{hold::HoldScope, withdrawal::Purpose},
+    payload::{fields::KeyId, hold::HoldScope, withdrawal::Purpose},
 };
 use serde_json::json;
 
-use self::facts::{Facts, PILOT, PROGRAMS, Scope};
+use self::facts::{Facts, OPERATIONS, PILOT, PROGRAMS, Scope};
 use crate::api::{
     clock,
     support::{Member, Server, fsck, new_id, record_calls},
@@ -81,6 +81,31 @@ async fn only_the_version_with_an_erased_file_stays_recalled_also_under_a_preser
     assert!(world.facts.may_be_released(&world.facts.submissions[0], Purpose::Training));
     let everything = (Scope::Program, HoldScope::Program, BTreeSet::new());
     Box::pin(world.place_hold(PILOT, everything, true)).await;
+    fsck(world.server).await;
+}
+
+#[tokio::test]
+async fn a_hold_across_programs_preserves_the_copies_of_a_contractors_erased_work() {
+    let (mut world, id) = (Box::pin(World::new(1)).await, new_id());
+    world.facts.files = 1;
+    // Seats 1 and 2 are the same person's, in different programs.
+    world.submit_as(id, 1, 0).await;
+    world.review().await;
+    world.settle().await;
+    world.waive().await;
+    world.settle().await;
+    world.release_for(PILOT, Purpose::Training).await;
+    Box::pin(world.object_to(0, None)).await;
+    world.settle().await;
+    assert!(world.facts.submissions[0].is_erased);
+    assert_eq!(world.requested_deletions().await, [id]);
+    let signed = HoldScope::Contractor(KeyId(world.facts.seats[2].key.thumbprint()));
+    Box::pin(world.place_hold(OPERATIONS, (Scope::Person(1), signed, BTreeSet::new()), false))
+        .await;
+    assert!(world.requested_deletions().await.is_empty());
+    world.release_hold().await;
+    world.settle().await;
+    assert_eq!(world.requested_deletions().await, [id]);
     fsck(world.server).await;
 }
 

@@ -376,6 +376,24 @@ async fn work_that_is_cleared_with_other_files_is_superseded() {
     );
     taken.release_hold(id).await;
     assert!(taken.page("/releases/1.0").await.contains("It was amended"));
+
+    let held = taken.works[1].id;
+    let preserving = hold_under(
+        server,
+        (officer, "pilot", "preservation"),
+        (matter_id(), hold_on(&[held])),
+        &[],
+    );
+    server.send(&preserving, officer).await.status(201);
+    let files = [&[("c.txt", &b"Another request"[..])][..], &[("d.txt", &b"Other work"[..])]];
+    let work = Work::under(held, server, owner, files).await.unwrap();
+    work.attest(server, owner).await;
+    taken.becomes(&work, Some(Suspended)).await;
+    let leaves = work.leaves(server, owner).await;
+    server.send(&review(server, &reviewer, held, &leaves, true), &reviewer).await.status(201);
+    taken.becomes(&work, None).await;
+    let notice = mailed(&mut post, "lab@example.org", "Superseded").await;
+    assert!(notice.contains(&held.to_string()) && notice.contains("Keep every copy"), "{notice}");
 }
 
 #[tokio::test]
@@ -503,6 +521,10 @@ async fn a_custodian_preserves_exactly_what_a_hold_covers() {
         assert_eq!(lists(&format!("/holds/{hold}"), kept).await, is_covered);
         assert!(!lists(&format!("/holds/{hold}"), &unreleased).await);
         taken.release_hold(hold).await;
+        for (reader, sees_reason) in [(&officers.first, true), (lab, false)] {
+            let page = taken.page_for(reader, &format!("/holds/{hold}")).await;
+            assert_eq!(page.contains("The matter is settled."), sees_reason, "{page}");
+        }
     }
     taken.becomes(gone, Some(Recalled)).await;
 

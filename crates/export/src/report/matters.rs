@@ -2,12 +2,7 @@
 
 use attestry_proof::{
     custody::CustodyEvent,
-    payload::{
-        Payload,
-        case::CaseState,
-        erasure::ErasureScope,
-        hold::{Hold, HoldScope},
-    },
+    payload::{Payload, case::CaseState, erasure::ErasureScope, hold::Hold},
 };
 
 use super::{
@@ -18,7 +13,7 @@ use crate::{
     Dossier,
     names::{case, term},
     pdf::{Cell, Document},
-    people::{People, readable},
+    people::{People, custodian_keys, readable},
     timeline::event_note,
 };
 
@@ -147,12 +142,7 @@ fn rows(event: &CustodyEvent, payload: &Payload, people: &People) -> Vec<(&'stat
 
 /// Everyone whom a hold names, whether or not they have acknowledged it.
 fn custodians(hold: &Hold, people: &People) -> String {
-    let mut keys: Vec<_> = hold.custodians.iter().collect();
-    if let HoldScope::Contractor(key) = &hold.scope
-        && !keys.contains(&key)
-    {
-        keys.push(key);
-    }
-    let names: Vec<String> = keys.iter().map(|key| who(people, &key.to_string())).collect();
+    let names: Vec<String> =
+        custodian_keys(hold).map(|key| who(people, &key.to_string())).collect();
     if names.is_empty() { "None".to_owned() } else { names.join("\n") }
 }

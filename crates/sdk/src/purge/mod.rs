@@ -100,7 +100,7 @@ pub struct Purged {
     /// Members that were cleared again, possibly with other files. They were not deleted.
     #[serde(rename = "cleared_anew")]
     pub cleared_again: Vec<Affected>,
-    /// Members that were preserved for a legal hold.
+    /// Members that were preserved because a legal hold covers them, or may do so.
     pub held: Vec<Affected>,
     /// The members that this call deleted.
     pub removed: Vec<Uuid>,

@@ -3,12 +3,13 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use attestry_export::people::custodian_keys;
 use attestry_policy::letters::{Blank, Occasion};
 use attestry_proof::{
     key::Thumbprint,
     payload::{
         Payload,
-        hold::{Hold, HoldAcknowledged, HoldScope, MAX_HELD},
+        hold::{Hold, HoldAcknowledged, HoldScope},
     },
     size::LeafIndex,
 };
@@ -39,6 +40,8 @@ use crate::{
 
 /// Custodians, or holds, in one question.
 const PAGE: u32 = 100;
+/// Copies of a custodian that are read at once.
+const COPIES_PAGE: u32 = 1_000;
 /// Most messages about one hold that are looked at.
 const MESSAGES_MAX: u32 = 10_000;
 const DAY_S: i64 = 24 * 3_600;
@@ -138,11 +141,7 @@ impl LegalService {
         said: &Hold,
     ) -> Result<BTreeSet<Thumbprint>, ServiceError> {
         let mut named = BTreeSet::new();
-        let contractor = match &said.scope {
-            HoldScope::Contractor(owner) => Some(owner),
-            _ => None,
-        };
-        for custodian in said.custodians.iter().chain(contractor) {
+        for custodian in custodian_keys(said) {
             let record = match self.identity.latest_key(custodian.0).await {
                 Ok(record) => record,
                 // Earlier versions did not look.
@@ -275,7 +274,7 @@ impl LegalService {
         self.kernel.ledger.legal().hold(hold).await?.ok_or_else(not_found)
     }
 
-    /// The first submissions of a hold on a contractor that a custodian submitted or downloaded.
+    /// The submissions under a hold that a custodian submitted or downloaded.
     pub(super) async fn held_copies(
         &self,
         custodian: &KeyRecord,
@@ -283,14 +282,17 @@ impl LegalService {
     ) -> Result<Vec<Uuid>, ServiceError> {
         let (ledger, mut copies) = (&self.kernel.ledger, Vec::new());
         let Some(store) = ledger.legal().coverage() else { return Ok(copies) };
-        for id in store.covered(hold.record.id, u32::MAX).await? {
-            let previous = id.as_u128().checked_sub(1).map(Uuid::from_u128);
-            if ledger.custodians().kept_by(custodian.key.thumbprint(), previous, 1).await? == [id] {
-                copies.push(id);
-            }
-            if copies.len() == MAX_HELD {
-                break;
-            }
+        let mut covered = BTreeSet::from_iter(store.covered(hold.record.id, u32::MAX).await?);
+        // Both lists are in order of ID, so each page starts at the next submission under the hold.
+        while let Some(first) = covered.first() {
+            let previous = first.as_u128().checked_sub(1).map(Uuid::from_u128);
+            let page = ledger
+                .custodians()
+                .kept_by(custodian.key.thumbprint(), previous, COPIES_PAGE)
+                .await?;
+            let Some(last) = page.last() else { break };
+            copies.extend(page.iter().filter(|id| covered.remove(*id)));
+            covered = covered.split_off(last);
         }
         Ok(copies)
     }

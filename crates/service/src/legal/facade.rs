@@ -242,6 +242,8 @@ delegate! {
     async fn refuse_erased(&'a self, files: &'a [Hash]) -> Result<(), ServiceError>;
     async fn replay_journal(&'a self) -> Result<u64, ServiceError>;
     #[doc(hidden)]
+    async fn hold_released_by(&'a self, officer: &'a KeyRecord, hold: Uuid) -> Result<Option<(Thumbprint, String)>, ServiceError>;
+    #[doc(hidden)]
     async fn held_copies(&'a self, custodian: &'a KeyRecord, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
     #[doc(hidden)]
     async fn later_matches(&'a self, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;

@@ -208,6 +208,25 @@ impl LegalService {
         Ok(Payload::parse(&bytes, sealed)?.preserves_only())
     }
 
+    /// Who released a hold, and why; `None` while it is active, or once the statement is erased.
+    pub(super) async fn hold_released_by(
+        &self,
+        officer: &KeyRecord,
+        hold: Uuid,
+    ) -> Result<Option<(Thumbprint, String)>, ServiceError> {
+        let Some(index) = self.hold_of_officer(officer, hold).await?.released else {
+            return Ok(None);
+        };
+        let Some((bytes, sealed)) = self.kernel.payload_of(hold, index).await? else {
+            return Ok(None);
+        };
+        let Payload::HoldRelease(said) = Payload::parse(&bytes, sealed)? else { return Ok(None) };
+        Ok(Some((
+            Thumbprint(self.kernel.entry(index).await?.issuer),
+            said.body().reason.to_string(),
+        )))
+    }
+
     /// Whether this is a portal draft of the program that is not a submission yet.
     async fn is_waiting_draft(&self, program: &str, id: Uuid) -> Result<bool, ServiceError> {
         let draft = self.kernel.destroyer().portal_draft(id).await?;

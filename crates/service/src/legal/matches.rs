@@ -59,6 +59,11 @@ fn matches_later((_, scope): &&(HoldRecord, HoldScope)) -> bool {
     keywords_of(scope).is_some() || matches!(scope, HoldScope::Contractor(_))
 }
 
+/// Whether a hold with this scope also covers erased work, of which consumers may have copies.
+const fn covers_erased(scope: &HoldScope) -> bool {
+    matches!(scope, HoldScope::Contractor(_))
+}
+
 /// The alternatives in keywords that an officer signed. An unsupported operator is taken as a word.
 fn signed(words: &str) -> Vec<String> {
     alternatives(words).unwrap_or_else(|_| vec![words.to_owned()])
@@ -99,7 +104,7 @@ impl LegalService {
         let (started, mut due) = (Instant::now(), Vec::new());
         for (hold, scope) in searches.iter().filter(matches_later) {
             let matches = self.new_matches(store, hold, scope).await?;
-            due.extend(matches.into_iter().map(|submission| (hold.id, submission)));
+            due.extend(matches.into_iter().map(|submission| ((hold.id, scope), submission)));
         }
         let took = started.elapsed();
         watch.paused_until = (took > SLOW).then(|| Instant::now() + took * PAUSE_FACTOR);
@@ -134,7 +139,7 @@ impl LegalService {
         // Keeps the job from logging the same matches. Other holds must not wait for the index, so it is locked last.
         let _watch = self.hold_watch.lock().await;
         for submission in self.new_matches(store, hold, scope).await? {
-            self.hold_match(store, id, (submission, submission)).await?;
+            self.hold_match(store, (id, scope), (submission, submission)).await?;
         }
         Ok(())
     }
@@ -196,7 +201,7 @@ impl LegalService {
                 let stored = self.kernel.destroyer().portal_draft(draft.id).await?;
                 let is_gone = self.kernel.vault.not_destroyed(&[draft.vault_id]).await?.is_empty();
                 if stored.is_some() && !is_gone {
-                    self.hold_match(store, hold.id, (draft.id, draft.vault_id)).await?;
+                    self.hold_match(store, (hold.id, scope), (draft.id, draft.vault_id)).await?;
                 }
             }
         }
@@ -319,7 +324,7 @@ impl LegalService {
         for page in found.chunks(PAGE) {
             for record in self.kernel.ledger.people().submissions_among(page).await? {
                 if programs_of(&hold.program).is_none_or(|only| only == record.program)
-                    && !record.ordered
+                    && (!record.ordered || covers_erased(scope))
                 {
                     matches.insert(record.id);
                 }
@@ -332,7 +337,7 @@ impl LegalService {
     async fn hold_match(
         &self,
         store: &dyn Coverage,
-        hold: Uuid,
+        (hold, scope): (Uuid, &HoldScope),
         (submission, stored_under): (Uuid, Uuid),
     ) -> Result<(), ServiceError> {
         let note = Line::new(&format!("Matches the keywords of legal hold {hold}"))
@@ -348,8 +353,8 @@ impl LegalService {
             session: SessionMethod::Token,
         };
         let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
-        let facts =
-            vec![Precondition::HoldInPlace { hold }, Precondition::NotOrdered { submission }];
+        let mut facts = vec![Precondition::HoldInPlace { hold }];
+        facts.extend((!covers_erased(scope)).then_some(Precondition::NotOrdered { submission }));
         let subject = Subject::Submission(stored_under);
         let logged = self.kernel.state_sealed(subject, &payload, (facts, Vec::new())).await?;
         Ok(store.add_match(hold, submission, logged.index).await?)

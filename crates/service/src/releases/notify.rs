@@ -30,8 +30,15 @@ use crate::{
 /// Most `status` statements that one round of notices covers.
 const STATUSES_MAX: u32 = 10_000;
 
-/// What became of members; `None` if they are cleared again.
-type Change = Option<Restriction>;
+/// What became of members.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Change {
+    /// `None` if they are cleared again.
+    restriction: Option<Restriction>,
+    /// Whether their deletion has to wait.
+    is_deferred: bool,
+}
+
 /// The members of each notice, by release, recipient and change.
 type Notices = BTreeMap<(Uuid, Thumbprint, Change), (ReleaseRecord, Vec<Uuid>)>;
 
@@ -40,7 +47,7 @@ type EarlierRequests = BTreeMap<(Uuid, Thumbprint, LeafIndex), BTreeSet<Uuid>>;
 
 /// Occasion, subject and instructions.
 const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
-    match change {
+    match change.restriction {
         Some(Restriction::Suspended) => (
             "release-suspended",
             "Suspended: stop using these submissions and preserve your copies",
@@ -53,6 +60,13 @@ const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
             "They are recalled. Delete every copy that you have or shared, but keep suspended submissions.",
         ),
         // Webhooks follow the public status, which is `cleared`.
+        Some(Restriction::Superseded) if change.is_deferred => (
+            "release-reinstated",
+            "Superseded: do not use these submissions, but preserve your copies for now",
+            "They were amended, and the versions in this release may no longer be used. Keep every copy while the\n\
+             page of the release shows them as suspended, and delete them once it shows them as superseded.\n\
+             Only a later release can have the amended files.",
+        ),
         Some(Restriction::Superseded) => (
             "release-reinstated",
             "Superseded: delete your copies of these submissions",
@@ -122,7 +136,11 @@ impl ReleasesService {
             {
                 continue;
             }
-            let change = self.restriction_given(change, submission, &release).await?;
+            let restriction = self.restriction_given(change, submission, &release).await?;
+            let change = Change {
+                restriction,
+                is_deferred: self.is_deferred(restriction, submission).await?,
+            };
             let notice = notices.entry((release.id, recipient, change));
             notice.or_insert_with(|| (release, Vec::new())).1.push(submission);
         }
@@ -224,7 +242,7 @@ impl ReleasesService {
         if let Some(person) = self.kernel.key(recipient).await?.person
             && let Some(profile) = self.identity.profile(person).await?
         {
-            let request = if change == Some(Restriction::Recalled) {
+            let request = if change.restriction == Some(Restriction::Recalled) {
                 let link = link_in(&release.program, "/removals");
                 format!(
                     "\n\nIf a deletion request for them was paused, it is open again. Confirm it here:\n\n{link}"

@@ -48,7 +48,20 @@ impl ReleasesService {
     ) -> Result<Option<Restriction>, ServiceError> {
         let now =
             self.clearance.disposition_now(submission, release, Disposition::Suspended).await?;
-        self.restriction_given(now, submission, release).await
+        let restriction = self.restriction_given(now, submission, release).await?;
+        let is_deferred = self.is_deferred(restriction, submission).await?;
+        Ok(if is_deferred { Some(Restriction::Suspended) } else { restriction })
+    }
+
+    /// Whether a superseded version must be kept for now. A hold covers every version, and one that only preserves
+    /// publishes no status.
+    pub(super) async fn is_deferred(
+        &self,
+        restriction: Option<Restriction>,
+        submission: Uuid,
+    ) -> Result<bool, ServiceError> {
+        Ok(restriction == Some(Restriction::Superseded)
+            && self.kernel.destroyer().is_held(submission).await?)
     }
 
     /// The restriction on a member with this published disposition.
@@ -77,10 +90,6 @@ impl ReleasesService {
         let differs = about.newest().into_iter().any(|(.., payload)| {
             matches!(payload, Payload::Manifest(list) if !released.contains(&list.body().commitment.0))
         });
-        // A hold covers every version. One that only preserves publishes no status.
-        if differs && self.kernel.destroyer().is_held(submission).await? {
-            return Ok(Some(Restriction::Suspended));
-        }
         Ok(differs.then_some(Restriction::Superseded))
     }
 }

@@ -26,7 +26,7 @@ pub trait Coverage: Send + Sync {
     ) -> BoxFuture<'_, Result<Option<LeafIndex>, StoreError>>;
 
     /// Puts a submission or a portal draft under a hold, and makes its clearance due again. Idempotent; does nothing if the hold
-    /// is released or the submission is being erased.
+    /// is released, or if it is a hold by search and the submission is being erased.
     fn add_match(
         &self,
         hold: Uuid,

@@ -6,6 +6,7 @@ use attestry_export::{
     Dossier,
     people::{
         Appointment, Asked, Enrollment, Holder, People, Released, attestations, attesting_keys,
+        custodian_keys,
     },
 };
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
@@ -18,7 +19,6 @@ use attestry_proof::{
         Payload,
         access::{AccessAct, AccessObject},
         fields::Timestamp,
-        hold::HoldScope,
         key_event::{EnrolmentBasis, MemberRole},
     },
     size::LeafIndex,
@@ -114,10 +114,7 @@ impl AuditService {
                     match payload {
                         Payload::Access(said) => keys.extend([said.body().by.0]),
                         Payload::Hold(said) => {
-                            keys.extend(said.body().custodians.iter().map(|key| key.0));
-                            if let HoldScope::Contractor(key) = &said.body().scope {
-                                keys.insert(key.0);
-                            }
+                            keys.extend(custodian_keys(said.body()).map(|key| key.0));
                         }
                         _ => {}
                     }

@@ -22,7 +22,8 @@ use crate::{
 
 const ADD_MATCH: &str = "INSERT INTO held_submissions (submission, hold, matched_index)
      SELECT ?2, holds.id, ?3 FROM holds WHERE holds.id = ?1 AND released_index IS NULL
-         AND NOT EXISTS (SELECT 1 FROM submissions WHERE submissions.id = ?2 AND ordered_index IS NOT NULL)
+         AND (scope = 'contractor'
+             OR NOT EXISTS (SELECT 1 FROM submissions WHERE submissions.id = ?2 AND ordered_index IS NOT NULL))
      ON CONFLICT (submission, hold) DO NOTHING";
 
 /// The submissions that the hold `?1` covers, or covered until its release.

@@ -304,6 +304,10 @@ struct HoldPage<'a> {
     placed_at: Time,
     /// Shown only if it was released.
     released_at: Time,
+    /// For its officers.
+    placed_by: Option<String>,
+    /// For its officers, with the reason.
+    released_by: Option<(String, String)>,
     custodians: Vec<Custodian>,
     /// What its keywords could not be searched in, for its officers while it is active.
     unreadable: Option<Unreadable>,
@@ -365,14 +369,19 @@ struct Custodian {
 /// Names by key, as far as the reader may know them.
 type Names = BTreeMap<Thumbprint, String>;
 
-/// Of the officer's program, those whom a hold is on or names.
-async fn names_in(app: &AppState, officer: &KeyRecord, hold: &HoldTold) -> Result<Names, Problem> {
+/// Of the officer's program, those whom a hold is on or names, and who placed and released it.
+async fn names_in(
+    app: &AppState,
+    officer: &KeyRecord,
+    hold: &HoldTold,
+    releaser: Option<Thumbprint>,
+) -> Result<Names, Problem> {
     let contractor = match hold.said.as_ref().map(|said| &said.scope) {
         Some(HoldScope::Contractor(key)) => Some(key.0),
         _ => None,
     };
     let keys = hold.custodians.iter().map(|custodian| custodian.key).chain(contractor);
-    Ok(app.service.names_of(officer, keys.collect()).await?)
+    Ok(app.service.names_of(officer, keys.chain([hold.officer]).chain(releaser).collect()).await?)
 }
 
 fn name_of(names: &Names, key: Thumbprint) -> String {
@@ -384,6 +393,7 @@ async fn covers(
     f: &Frame,
     hold: &HoldTold,
     names: &Names,
+    custodian: Option<&KeyRecord>,
 ) -> Result<Covers, Problem> {
     let (what, which) = match hold.said.as_ref().map(|said| &said.scope) {
         None => ("hold-covers-erased", String::new()),
@@ -402,8 +412,11 @@ async fn covers(
     let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
     let mut ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
     let mut later = app.service.later_matches(hold).await?;
-    if let Some(member) = f.member().filter(|_| what == "hold-covers-contractor") {
-        ids = app.service.held_copies(&member.caller.key, hold).await?;
+    if let (Some(custodian), Some(Hold { scope: HoldScope::Contractor(_), .. })) =
+        (custodian, &hold.said)
+    {
+        ids = app.service.held_copies(custodian, hold).await?;
+        later.retain(|id| ids.binary_search(id).is_err());
     }
     let mut drafts = [&ids[..], &later[..]].concat();
     for page in drafts.clone().chunks(SELECTED_MAX) {
@@ -432,8 +445,9 @@ pub(crate) async fn show(
     let is_asked = |it: &CustodianTold| it.key == own && it.acknowledged.is_none();
     let is_in_place = hold.record.released.is_none();
     let is_officer = may_place(&app, key) && hold.record.program == key.program;
+    let released_by = if is_officer { app.service.hold_released_by(key, id).await? } else { None };
     let names = if is_officer {
-        names_in(&app, key, &hold).await?
+        names_in(&app, key, &hold, released_by.as_ref().map(|(key, _)| *key)).await?
     } else {
         Names::from([(own, f.say("hold-you"))])
     };
@@ -445,7 +459,7 @@ pub(crate) async fn show(
         .await
         .map_err(attestry_service::ServiceError::from)?;
     let time = |at: usize| f.time(times.get(at).copied().flatten().unwrap_or(0) / 1000);
-    let covers = covers(&app, &f, &hold, &names).await?;
+    let covers = covers(&app, &f, &hold, &names, (!is_officer).then_some(&**key)).await?;
     let has_keywords = hold.said.as_ref().is_some_and(|said| keywords_of(&said.scope).is_some());
     let unreadable = match is_officer && is_in_place && has_keywords {
         true => Unreadable::of(&app, &f, (key, &covers)).await?,
@@ -461,6 +475,8 @@ pub(crate) async fn show(
         covers,
         placed_at: time(0),
         released_at: time(1),
+        placed_by: is_officer.then(|| name_of(&names, hold.officer)),
+        released_by: released_by.map(|(key, reason)| (name_of(&names, key), reason)),
         custodians: hold.custodians.iter().map(custodian).collect(),
         unreadable,
         preserves_only: app.service.preserves_only(&hold).await?,

@@ -372,3 +372,4 @@ unmet-recipients-settled = Einige Empfänger haben die Löschung nicht bestätig
 unmet-counter-notice = Geben Sie die Gegendarstellung ein und ergänzen Sie ihren Hash als Beleg.
 office-named = Die Meldung nennt die folgenden Einreichungen. Betroffen sind sie erst, wenn Sie einen Schritt signieren, der sie aufführt.
 hold-you = Sie
+hold-released-because = Grund der Aufhebung

@@ -372,3 +372,4 @@ unmet-recipients-settled = Some recipients have not confirmed deletion. Wait for
 unmet-counter-notice = Enter the counter-notice and add its hash as a supporting document.
 office-named = The notice names the submissions below. They are not affected until you sign a step that lists them.
 hold-you = You
+hold-released-because = Reason for release
