@@ -98,8 +98,10 @@ fn print_purged(purged: &Purged, output: &Output) {
     }
     for Affected { submission, status_entry } in &purged.suspended {
         let instruction = Disposition::Suspended.instruction();
+        let is_here = purged.directory.join("submissions").join(submission.to_string()).exists();
+        let state = if is_here { "not deleted" } else { "not in this folder" };
         output.line(format_args!(
-            "  {submission}  suspended by entry {status_entry}, not deleted: {instruction}"
+            "  {submission}  suspended by entry {status_entry}, {state}: {instruction}"
         ));
     }
     for Affected { submission, .. } in &purged.cleared_again {

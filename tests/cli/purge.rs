@@ -212,6 +212,17 @@ fn what_is_cleared_again_with_other_files_goes() {
     let (state, _) = followed(scene);
     let verified = || released.verify(&scene.path("release"), &["--status", &state]);
     assert_eq!(codes(&verified().1), ["cleared-anew"]);
+
+    // Not while a hold preserves it, even one that does not name the lab.
+    scene.join("pilot", "legal", "lena");
+    let place = ["hold", "place", "--program", "pilot", "--submission", changed, "--preserve-only"];
+    let matter = ["--matter", "Example v. Example", "--authority", "A letter.", "--yes"];
+    let hold = scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json();
+    let kept = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
+    assert_eq!((&kept["removed"], &kept["suspended"]), (&json!([]), &json!([changed])));
+    assert!(scene.path(&format!("release/submissions/{changed}")).is_dir());
+    end_hold(scene, hold["hold"].as_str().unwrap());
+
     let purged = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
     assert_eq!((&purged["removed"], verified().0), (&json!([changed]), DONE));
 }

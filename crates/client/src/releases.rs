@@ -10,7 +10,7 @@ use attestry_proof::{
     key::Thumbprint,
     release::{LINE_BYTES, MemberList},
 };
-use reqwest::Method;
+use reqwest::{Method, StatusCode};
 use uuid::Uuid;
 
 use crate::{Client, failure::Failure};
@@ -98,6 +98,33 @@ impl Client {
     /// A [`Failure`] if there is none, or this key may not.
     pub async fn release(&self, program: &str, version: &str) -> Result<ReleaseInfo, Failure> {
         self.get_signed(&path(program, version)).await
+    }
+
+    /// The members of a release that must be preserved; none if the service does not know the route or the release.
+    ///
+    /// # Errors
+    /// A [`Failure`] if this key has no access.
+    #[doc(hidden)]
+    pub async fn suspended_members(
+        &self,
+        program: &str,
+        version: &str,
+    ) -> Result<Vec<Uuid>, Failure> {
+        let mut all: Vec<Uuid> = Vec::new();
+        loop {
+            let after = all.last().map(|last| format!("?after={last}")).unwrap_or_default();
+            let page: Vec<Uuid> = match self
+                .get_signed(&format!("{}/suspended{after}", path(program, version)))
+                .await
+            {
+                Err(failure) if failure.status() == Some(StatusCode::NOT_FOUND) => Vec::new(),
+                page => page?,
+            };
+            if page.last() <= all.last() {
+                return Ok(all);
+            }
+            all.extend(page);
+        }
     }
 
     /// The lines of a release's members, one after the other; they are those that it commits to.

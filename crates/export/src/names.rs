@@ -18,6 +18,8 @@ pub(crate) const NOTES: &[[&str; 3]] = &[
     ["status", "uncleared", "not cleared"],
     ["access", "export: record (pack for {}, {} files{})", "exported an audit pack for {0:reader}, {1} files{2}"],
     ["access", "{}: {}", "{0}ed: {1}"],
+    // A hold on a contractor logs the same words.
+    ["hold-match", "view: record (Matches the keywords of legal hold {})", "within the scope of legal hold {0}"],
     ["hold-match", "view: record ({})", "{0}"],
     ["hold", "held: the submissions named", "covers the listed submissions"],
     ["hold", "held: the program", "covers the whole program"],

@@ -39,6 +39,12 @@ impl SubmissionNames {
         Ok(Self(names))
     }
 
+    /// For a place that shows the ID itself.
+    pub fn without_id(&self, id: Uuid) -> String {
+        let name = self.0.get(&id).map_or("", String::as_str);
+        name.strip_suffix(&format!(" ({})", short_id(id))).unwrap_or(name).to_owned()
+    }
+
     pub fn of(&self, id: Uuid) -> String {
         self.0.get(&id).cloned().unwrap_or_else(|| short_id(id))
     }

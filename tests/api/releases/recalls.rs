@@ -23,8 +23,8 @@ use crate::api::{
     reports::report,
     sessions::sign_in,
     support::{
-        MailServer, Member, Receiver, Step, Work, case_approval, courier, fsck, hold, hold_on,
-        hold_release, hold_telling, hold_under, purged, review, used,
+        MailServer, Member, Receiver, Step, Work, case_approval, courier, fsck, hold,
+        hold_acknowledged, hold_on, hold_release, hold_telling, hold_under, purged, review, used,
     },
     takedown::matter_id,
 };
@@ -348,9 +348,21 @@ async fn work_that_is_cleared_with_other_files_is_superseded() {
     work.attest(server, owner).await;
     taken.becomes(&work, Some(Suspended)).await;
     assert!(taken.page("/releases").await.contains("stop using suspended"));
+    let text = report(server, &taken.officers.first, work.id, "legal").await;
+    assert!(text.contains("Review Not reviewed since it was amended"), "{text}");
+    let hold = taken.hold(hold_on(&[work.id])).await;
+    let key = server.service.key(reviewer.thumbprint()).await.unwrap();
+    assert_eq!(server.service.claim_next_review(&key, None).await.unwrap(), None);
+    taken.release_hold(hold).await;
+    assert_eq!(server.service.claim_next_review(&key, None).await.unwrap(), Some(work.id));
     let leaves = work.leaves(server, owner).await;
     server.send(&review(server, &reviewer, work.id, &leaves, true), &reviewer).await.status(201);
     taken.becomes(&work, None).await;
+    let text = report(server, &taken.officers.first, work.id, "legal").await;
+    assert!(
+        text.contains("Review Accepted by") && text.contains("Earlier version: Accepted"),
+        "{text}"
+    );
     for path in ["/releases/1.0", "/withdrawals"] {
         let page = taken.page(path).await;
         let shown = page.split("<template id=\"blank\"").next().unwrap();
@@ -557,5 +569,63 @@ async fn a_custodian_preserves_exactly_what_a_hold_covers() {
     taken.becomes(gone, Some(Recalled)).await;
     server.send(&purged(server, lab, release, gone.id), lab).await.status(201);
     assert_eq!(copies().await, [SubmissionId(kept.id)]);
+    fsck(taken.officers.server).await;
+}
+
+#[tokio::test]
+async fn each_party_sees_their_part_of_a_hold_on_a_contractor_in_two_programs() {
+    let taken = Taken::new().await;
+    let Taken { officers, lab, works: [gone, kept], .. } = &taken;
+    let (server, owner, case) = (taken.server(), &officers.owner, officers.objected(gone).await);
+    officers.reaches(case, "propagating").await;
+    let key = server.service.key(owner.thumbprint()).await.unwrap();
+    let profile = server.service.own_profile(&key).await.unwrap().unwrap();
+    server.open_program("second").await;
+    let elsewhere = server.person_in("second", &["contractor"], &profile.email).await;
+    let other = Work::attested(server, &elsewhere).await;
+    let unreleased = Work::attested(server, owner).await;
+    let (officer, id) =
+        (server.person_in("operations", &["legal"], "olga@example.org").await, matter_id());
+    let scope = HoldScope::Contractor(KeyId(elsewhere.thumbprint()));
+    let placed = hold_under(server, (&officer, "operations", "preservation"), (id, scope), &[lab]);
+    server.send(&placed, &officer).await.status(201);
+    taken.becomes(gone, Some(Suspended)).await;
+
+    let path = format!("/holds/{id}");
+    for (reader, listed) in [
+        (&officer, [true, true, true]),
+        (owner, [true, true, false]),
+        (&elsewhere, [false, false, true]),
+        (lab, [true, false, false]),
+    ] {
+        let page = taken.page_for(reader, &path).await;
+        assert_eq!(
+            [kept, &unreleased, &other].map(|it| page.contains(&it.id.to_string())),
+            listed,
+            "{page}"
+        );
+    }
+    let page = taken.page_for(&officer, &path).await;
+    assert!(
+        page.contains(&format!("{} (pilot)", profile.name)) && !page.contains("Matched later"),
+        "{page}"
+    );
+    let shown = server.get(format!("/api/v1{path}")).by(lab).send().await.status(200).json();
+    assert!(!shown.to_string().contains(&unreleased.id.to_string()), "{shown}");
+    assert_eq!(
+        taken.page_for(owner, "/submissions").await.matches("Keep your own copies").count(),
+        3
+    );
+    assert!(
+        taken
+            .page_for(owner, &format!("/submissions/{}", gone.id))
+            .await
+            .contains("Keep your own copies")
+    );
+    let page = taken.page_for(&officers.first, &format!("/cases/{case}")).await;
+    assert!(page.contains("placed outside this program"), "{page}");
+    let text = report(server, &officers.first, kept.id, "legal").await;
+    assert!(text.contains("Within the scope of") && !text.contains("keywords"), "{text}");
+    server.send(&hold_acknowledged(server, owner, id).await, owner).await.status(201);
     fsck(taken.officers.server).await;
 }

@@ -67,6 +67,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/programs/{name}/releases", PROGRAMS),
     ("GET /api/v1/programs/{name}/releases/{version}", PROGRAMS),
     ("GET /api/v1/programs/{name}/releases/{version}/members", PROGRAMS),
+    ("GET /api/v1/programs/{name}/releases/{version}/suspended", PROGRAMS),
     ("GET /api/v1/programs/{name}/releases/{version}/content", PROGRAMS),
     ("POST /api/v1/programs/{name}/releases/{version}/links", PROGRAMS),
     ("GET /api/v1/downloads/{secret}", LOG),

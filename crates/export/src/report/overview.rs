@@ -176,7 +176,8 @@ fn status(dossier: &Dossier) -> (String, Option<&CustodyEvent>) {
 
 /// Reviews and waivers, newest first, or why there is none. Never empty.
 fn reviews(dossier: &Dossier, people: &People) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
+    let attested = attestations(dossier).last().map(|(event, _)| *event);
+    let (mut lines, mut is_unreviewed) = (Vec::new(), false);
     for (event, payload) in readable(dossier) {
         let act = match payload {
             Payload::Review(_) if payload.waiver().is_some() => "Flags waived",
@@ -184,7 +185,15 @@ fn reviews(dossier: &Dossier, people: &People) -> Vec<String> {
             Payload::Review(_) => "Sent back",
             _ => continue,
         };
-        lines.insert(0, format!("{act} by {}", signed(people, event)));
+        let is_outdated = attested.is_some_and(|attested| event.index < attested.index);
+        let version = if is_outdated { "Earlier version: " } else { "" };
+        lines.insert(0, format!("{version}{act} by {}", signed(people, event)));
+        if payload.waiver().is_none() {
+            is_unreviewed = is_outdated;
+        }
+    }
+    if let Some(amended) = attested.filter(|_| is_unreviewed) {
+        lines.insert(0, format!("Not reviewed since it was amended on {}", when(amended)));
     }
     if lines.is_empty() {
         let is_erased = dossier.custody.events.iter().any(|it| it.payload == PayloadState::Erased);

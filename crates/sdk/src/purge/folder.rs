@@ -152,6 +152,7 @@ impl ReleaseFolder {
             let is_usable = !self.status_path(LeafIndex(status.index)).exists();
             let among = match (is_usable, self.has(submission)) {
                 (true, true) => &mut plan.cleared_again,
+                (false, true) => &mut plan.superseded,
                 // Still listed means that an interrupted purge staged it; finish removing it.
                 (true, false) if !listed.contains(&submission) => &mut plan.returned,
                 _ => &mut plan.recalled,
@@ -159,6 +160,11 @@ impl ReleaseFolder {
             among.push(Affected { submission, status_entry });
         }
         Ok(plan)
+    }
+
+    /// The release's program and version.
+    pub(super) fn name(&self) -> (&str, &str) {
+        (self.said.program.as_str(), self.said.version.as_str())
     }
 
     /// Whether anything exists at a member's path.

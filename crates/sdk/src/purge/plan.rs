@@ -34,6 +34,8 @@ pub(super) struct PurgePlan {
     pub(super) recalled: Vec<Affected>,
     /// To be preserved, but not used.
     pub(super) suspended: Vec<Affected>,
+    /// On disk, and cleared with other files. [`Self::decide_superseded`] empties it.
+    pub(super) superseded: Vec<Affected>,
     /// On disk and cleared again, as after a legal hold, possibly with other files.
     pub(super) cleared_again: Vec<Affected>,
     /// Cleared again but absent. Their deletion is not confirmed, since another directory may have them.
@@ -53,6 +55,23 @@ async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Fai
 }
 
 impl PurgePlan {
+    /// Superseded versions are deleted, unless the service says to preserve them, which a status cannot express.
+    pub(super) async fn decide_superseded(
+        &mut self,
+        client: &Client,
+        (program, version): (&str, &str),
+    ) -> Result<(), Failure> {
+        if self.superseded.is_empty() {
+            return Ok(());
+        }
+        let kept = BTreeSet::from_iter(client.suspended_members(program, version).await?);
+        self.suspended.extend(self.superseded.extract_if(.., |it| kept.contains(&it.submission)));
+        self.recalled.append(&mut self.superseded);
+        self.suspended.sort_by_key(|it| it.submission);
+        self.recalled.sort_by_key(|it| it.submission);
+        Ok(())
+    }
+
     /// A case may await the deletion of members since cleared with other files. Absent ones count as recalled. Returns
     /// one that is on disk, if any: the service's request alone deletes nothing.
     pub(super) async fn apply_cases(

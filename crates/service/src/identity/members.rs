@@ -21,6 +21,7 @@ use super::{
 };
 use crate::{
     ServiceError,
+    identity::enroll::OPERATIONS,
     kernel::authorize::{Action, Thing},
 };
 
@@ -165,7 +166,8 @@ impl IdentityService {
         Ok(members)
     }
 
-    /// Names of those who hold these keys, as far as they are members of the caller's program and have one.
+    /// Names of those who hold these keys, as far as they are members of the caller's program and have one. Legal
+    /// officers of `operations`, who search every program, also get the others, each with their program.
     ///
     /// # Errors
     /// As for [`Self::members`].
@@ -180,11 +182,18 @@ impl IdentityService {
             Thing::Program(&caller.program),
         )?;
         let mut names = BTreeMap::new();
+        let sees_all = caller.program == OPERATIONS
+            && self
+                .kernel
+                .authorize(Some(caller), Action::PlaceHold, Thing::Program(OPERATIONS))
+                .is_ok();
         for key in keys {
-            let member =
-                self.kernel.ledger.key(key).await?.filter(|it| it.program == caller.program);
-            let Some(person) = member.and_then(|member| member.person) else { continue };
-            names.extend(self.profile(person).await?.map(|profile| (key, profile.name)));
+            let Some(member) = self.kernel.ledger.key(key).await? else { continue };
+            let is_own = member.program == caller.program;
+            let Some(person) = member.person.filter(|_| is_own || sees_all) else { continue };
+            let Some(profile) = self.profile(person).await? else { continue };
+            let name = profile.name;
+            names.insert(key, if is_own { name } else { format!("{name} ({})", member.program) });
         }
         Ok(names)
     }

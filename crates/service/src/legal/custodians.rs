@@ -160,6 +160,14 @@ impl LegalService {
             }
             named.insert(record.key.thumbprint());
         }
+        // Keys are per program, so the contractor is a custodian in each one that the hold spans.
+        if let (HoldScope::Contractor(key), OPERATIONS) = (&said.scope, said.program.as_str()) {
+            for person in self.in_other_programs(key.0).await? {
+                let Some(key) = person.keys.last() else { continue };
+                let record = self.identity.latest_key(*key).await?;
+                named.extend(record.revoked.is_none().then(|| record.key.thumbprint()));
+            }
+        }
         Ok(named)
     }
 
@@ -274,15 +282,33 @@ impl LegalService {
         self.kernel.ledger.legal().hold(hold).await?.ok_or_else(not_found)
     }
 
-    /// The submissions under a hold that a custodian submitted or downloaded.
+    /// Whether an active hold that names the caller covers a submission.
+    pub(super) async fn must_preserve(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<bool, ServiceError> {
+        let (ledger, holder) = (&self.kernel.ledger, caller.key.thumbprint());
+        let mut naming =
+            ledger.custodians().holds_naming(holder, LeafIndex(u64::MAX), u32::MAX).await?;
+        naming.retain(|hold| hold.released.is_none());
+        if naming.is_empty() {
+            return Ok(false);
+        }
+        let covering = ledger.legal().holds_about(submission).await?;
+        Ok(naming.iter().any(|hold| covering.contains(&hold.id)))
+    }
+
+    /// The submissions under a hold, in ascending order: all, or those that a custodian submitted or downloaded.
     pub(super) async fn held_copies(
         &self,
-        custodian: &KeyRecord,
+        custodian: Option<&KeyRecord>,
         hold: &HoldTold,
     ) -> Result<Vec<Uuid>, ServiceError> {
         let (ledger, mut copies) = (&self.kernel.ledger, Vec::new());
         let Some(store) = ledger.legal().coverage() else { return Ok(copies) };
         let mut covered = BTreeSet::from_iter(store.covered(hold.record.id, u32::MAX).await?);
+        let Some(custodian) = custodian else { return Ok(Vec::from_iter(covered)) };
         // Both lists are in order of ID, so each page starts at the next submission under the hold.
         while let Some(first) = covered.first() {
             let previous = first.as_u128().checked_sub(1).map(Uuid::from_u128);

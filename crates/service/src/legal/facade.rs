@@ -244,7 +244,9 @@ delegate! {
     #[doc(hidden)]
     async fn hold_released_by(&'a self, officer: &'a KeyRecord, hold: Uuid) -> Result<Option<(Thumbprint, String)>, ServiceError>;
     #[doc(hidden)]
-    async fn held_copies(&'a self, custodian: &'a KeyRecord, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
+    async fn must_preserve(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
+    async fn held_copies(&'a self, custodian: Option<&'a KeyRecord>, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
     #[doc(hidden)]
     async fn later_matches(&'a self, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
     #[doc(hidden)]

@@ -105,6 +105,29 @@ impl ReleasesService {
         }
     }
 
+    /// The next suspended members of a release that the caller was shown, in ascending order; none at the end.
+    pub(super) async fn suspended_members(
+        &self,
+        release: &ReleaseTold,
+        mut after: Option<Uuid>,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let mut suspended = Vec::new();
+        while suspended.is_empty() {
+            let page = self.members_after(release.record.id, after, MEMBERS_PER_PAGE).await?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.member.submission);
+            for record in &page {
+                let id = record.member.submission;
+                if !record.current
+                    && self.disposition_of(id, release).await? == Restriction::Suspended
+                {
+                    suspended.push(id);
+                }
+            }
+        }
+        Ok(suspended)
+    }
+
     /// Whether any member of a release that the caller was shown may still be used.
     pub(super) async fn has_usable_member(
         &self,

@@ -82,6 +82,8 @@ delegate! {
         release: &'a ReleaseTold,
     ) -> Result<Availability, ServiceError>;
     #[doc(hidden)]
+    async fn suspended_members(&'a self, release: &'a ReleaseTold, after: Option<Uuid>) -> Result<Vec<Uuid>, ServiceError>;
+    #[doc(hidden)]
     async fn restriction(
         &'a self,
         submission: Uuid,

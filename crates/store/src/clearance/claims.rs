@@ -29,7 +29,7 @@ pub trait ReviewClaims: Send + Sync {
     fn release_review(&self, submission: Uuid, reviewer: Thumbprint, at: i64) -> Answer<'_, ()>;
 
     /// Submissions that await review, were opened at `from` or later, and that no other reviewer has claimed at `at`:
-    /// the oldest `limit`, with their opening positions.
+    /// the oldest `limit`, with their opening positions. Held work, which reviewers cannot open, is left out.
     fn unclaimed<'a>(
         &'a self,
         program: &'a str,

@@ -115,15 +115,16 @@ async fn row(
             obstacles => obstacles?.blocks(),
         };
     let state = own_status(record, is_blocked);
+    let must_preserve = app.service.must_preserve(key, record.id).await?;
     let (next, action) = match state {
         _ if is_blocked => ("next-blocked", Some(("next-see-why", "#flags"))),
         "received" => ("next-finish", Some(("next-finish-go", "/amend"))),
-        "attested" => ("next-review", None),
+        "attested" if !must_preserve => ("next-review", None),
         "sent-back" => ("next-correct", Some(("next-correct-go", "/amend"))),
         "reviewed" | "uncleared" => ("next-refused", Some(("next-see-why", ""))),
         "quarantined" if has_responded(app, key, record).await => ("next-countered", None),
         "quarantined" => ("next-case", Some(("next-case-go", "#cases"))),
-        "held" => ("next-preserve", None),
+        _ if must_preserve || state == "held" => ("next-preserve", None),
         _ => ("next-nothing", None),
     };
     Ok(Row {

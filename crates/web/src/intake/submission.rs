@@ -77,6 +77,8 @@ struct SubmissionPage<'a> {
     may_withdraw: bool,
     /// Whether the reader handed it in, with this key or one that they lost.
     is_own: bool,
+    /// Whether they are a custodian of an active hold on it.
+    must_preserve: bool,
     /// Whether the reader can state it anew.
     may_amend: bool,
     /// Whether something has to be said before it goes on.
@@ -209,6 +211,7 @@ pub(crate) async fn show(
         title,
         may_withdraw: is_own && may_withdraw(&record),
         is_own,
+        must_preserve: is_own && app.service.must_preserve(&caller.key, id).await?,
         may_amend,
         is_unfinished: [Standing::Received, Standing::SentBack].contains(&standing),
         reads_files: reads && !is_own,

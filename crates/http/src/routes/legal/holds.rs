@@ -3,6 +3,7 @@
 use attestry_api::{legal::holds::HoldInfo, problem::Problem};
 use attestry_proof::payload::hold::HoldScope;
 use attestry_service::legal::holds::{HoldTold, Holds};
+use attestry_store::ledger::Role;
 use axum::{
     Json,
     extract::{Path, Query, State},
@@ -47,16 +48,28 @@ async fn holds(
     let holds = app.service.holds(&caller.key, which, page.index()).await?;
     let mut listed = Vec::with_capacity(holds.len());
     for hold in holds {
-        listed.push(with_later_matches(&app, hold).await?);
+        listed.push(with_later_matches(&app, &caller, hold).await?);
     }
     Ok(Json(listed))
 }
 
-async fn with_later_matches(app: &AppState, hold: HoldTold) -> Result<HoldInfo, Problem> {
-    let later = app.service.later_matches(&hold).await?;
+async fn with_later_matches(
+    app: &AppState,
+    caller: &Caller,
+    hold: HoldTold,
+) -> Result<HoldInfo, Problem> {
+    let is_on_person =
+        hold.said.as_ref().is_some_and(|said| matches!(said.scope, HoldScope::Contractor(_)));
+    let is_officer =
+        caller.key.program == hold.record.program && caller.key.roles.contains(Role::Legal);
+    // A custodian learns nothing of the contractor's work in other programs.
+    let later = if is_officer || !is_on_person {
+        app.service.later_matches(&hold).await?
+    } else {
+        Vec::new()
+    };
     let preserves_only = app.service.preserves_only(&hold).await?;
-    let spans_programs = !later.is_empty()
-        && hold.said.as_ref().is_some_and(|said| matches!(said.scope, HoldScope::Contractor(_)));
+    let spans_programs = is_on_person && !later.is_empty();
     let mut info = HoldInfo::from(hold);
     if let Some(scope) = info.scope.as_mut().filter(|_| spans_programs) {
         scope.push_str(", and their listed work in other programs");
@@ -86,5 +99,5 @@ async fn hold(
     caller: Caller,
 ) -> Result<Json<HoldInfo>, Problem> {
     let hold = app.service.hold(&caller.key, case_id(&id)?).await?;
-    Ok(Json(with_later_matches(&app, hold).await?))
+    Ok(Json(with_later_matches(&app, &caller, hold).await?))
 }

@@ -39,6 +39,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(create, list))
         .routes(routes!(show))
         .routes(routes!(members))
+        .routes(routes!(suspended))
         .routes(routes!(content))
 }
 
@@ -174,6 +175,35 @@ async fn members(
         }
     });
     Ok((private("application/jsonl"), Body::from_stream(pages)).into_response())
+}
+
+#[derive(Deserialize, IntoParams)]
+struct Page {
+    /// The last submission ID of the previous page.
+    after: Option<Uuid>,
+}
+
+/// List the members of a release whose copies must be preserved and not used. They include
+/// superseded versions that may not be deleted yet, which the log does not show.
+#[utoipa::path(
+    get, path = "/api/v1/programs/{name}/releases/{version}/suspended", operation_id = "suspended_members", tag = "Releases",
+    params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version"), Page),
+    responses(
+        (status = 200, body = Vec<String>, description = "A page of submission IDs in ascending order; empty after the last"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller does not have access"),
+        (status = 404, body = Problem, description = "No such release"),
+    ),
+    security(("request-token" = []))
+)]
+async fn suspended(
+    State(app): App,
+    Path((program, version)): Path<(String, String)>,
+    Query(page): Query<Page>,
+    caller: Caller,
+) -> Result<Json<Vec<Uuid>>, Problem> {
+    let release = app.service.release(&caller.key, &program, &version).await?;
+    Ok(Json(app.service.suspended_members(&release, page.after).await?))
 }
 
 #[derive(Deserialize, IntoParams)]

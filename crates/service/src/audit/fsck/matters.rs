@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use attestry_export::people::custodian_keys;
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
@@ -19,7 +20,7 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::{Check, Facts, ROWS_PER_PAGE, derived::Said, parties::Parties};
-use crate::legal::cases::read_list;
+use crate::legal::{cases::read_list, holds::programs_of};
 
 /// What the statements about a hold or a case come to.
 #[derive(Debug)]
@@ -220,25 +221,27 @@ impl HoldTold {
     /// the same here: a new one answers for the one that was named.
     fn names(&self, row: &RawHold, facts: &Facts) -> bool {
         let Some(found) = &row.custodians else { return true };
-        let contractor = match &self.hold.scope {
-            HoldScope::Contractor(owner) => Some(owner),
-            _ => None,
-        };
         let holder = |key: Thumbprint| facts.first_key(key);
         let answer = |named: Thumbprint| {
             self.acknowledged.iter().find(|(by, _)| holder(*by) == named).map(|(_, index)| *index)
         };
-        let named = self.hold.custodians.iter().chain(contractor);
-        let named = named.filter(|key| facts.keys.contains_key(&key.0));
+        let named = custodian_keys(&self.hold).filter(|key| facts.keys.contains_key(&key.0));
         let named = named.map(|key| holder(key.0));
-        let told: BTreeMap<_, _> = named.map(|named| (named.0.0, answer(named))).collect();
+        let mut told: BTreeMap<_, _> = named.map(|named| (named.0.0, answer(named))).collect();
         let read = |part: &str| {
             let (key, index) = part.split_once(' ')?;
             let named = holder(Thumbprint(Hash::from_hex(key)?));
             Some((named.0.0, index.parse().ok()))
         };
         let rows = found.split(',').filter(|part| !part.is_empty()).map(read);
-        rows.collect::<Option<BTreeMap<_, _>>>() == Some(told)
+        let Some(rows) = rows.collect::<Option<BTreeMap<_, _>>>() else { return false };
+        // The contractor's keys in other programs were found by their address, which is not in the log.
+        if matches!(self.hold.scope, HoldScope::Contractor(_))
+            && programs_of(&row.program).is_none()
+        {
+            told.extend(rows.keys().map(|key| (*key, answer(Thumbprint(Hash(*key))))));
+        }
+        rows == told
     }
 }
 

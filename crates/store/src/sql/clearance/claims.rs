@@ -12,6 +12,7 @@ use crate::{
     ledger::StoreError,
     sql::{
         ledger::SqlLedger,
+        legal::facts::is_stopped,
         read::{corrupt, index_of, number},
     },
 };
@@ -73,9 +74,10 @@ impl ReviewClaims for SqlLedger {
         limit: u32,
     ) -> Answer<'a, Vec<(Uuid, LeafIndex)>> {
         async move {
+            let stopped = is_stopped();
             let sql = format!(
                 "SELECT id, opened_index FROM submissions INDEXED BY submissions_waiting
-                 WHERE program = ? AND opened_index >= ? AND {WAITING} AND NOT EXISTS (
+                 WHERE program = ? AND opened_index >= ? AND {WAITING} AND NOT {stopped} AND NOT EXISTS (
                     SELECT 1 FROM review_claims WHERE submission = submissions.id
                     AND review_claims.reviewer <> ? AND expires_at > ?)
                  ORDER BY opened_index LIMIT ?"

@@ -412,11 +412,10 @@ async fn covers(
     let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
     let mut ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
     let mut later = app.service.later_matches(hold).await?;
-    if let (Some(custodian), Some(Hold { scope: HoldScope::Contractor(_), .. })) =
-        (custodian, &hold.said)
-    {
+    if let Some(Hold { scope: HoldScope::Contractor(_), .. }) = &hold.said {
         ids = app.service.held_copies(custodian, hold).await?;
-        later.retain(|id| ids.binary_search(id).is_err());
+        // What remains are drafts. A custodian learns nothing of work that they never had.
+        later.retain(|id| custodian.is_none() && ids.binary_search(id).is_err());
     }
     let mut drafts = [&ids[..], &later[..]].concat();
     for page in drafts.clone().chunks(SELECTED_MAX) {
@@ -427,7 +426,9 @@ async fn covers(
     ids.retain(|id| !drafts.contains(id));
     later.retain(|id| !drafts.contains(id));
     let titles = SubmissionNames::load(app, f, &[&later[..], &ids[..]].concat()).await?;
-    let named = |ids: Vec<Uuid>| ids.into_iter().map(|id| (id, titles.of(id))).collect();
+    // Others have no link, and get the ID beside the name.
+    let name = |id| if f.is_officer() { titles.of(id) } else { titles.without_id(id) };
+    let named = |ids: Vec<Uuid>| ids.into_iter().map(|id| (id, name(id))).collect();
     Ok(Covers { what, which, submissions: named(ids), later: named(later), drafts })
 }
 

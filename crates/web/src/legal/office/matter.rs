@@ -24,6 +24,8 @@ pub(super) struct Matter {
     pub named: Vec<(Uuid, String)>,
     /// Active holds, each with its matter.
     pub holds: Vec<(Uuid, String)>,
+    /// Whether any hold covers one of its submissions, even a hold that the reader cannot open.
+    pub is_held: bool,
     /// The submissions that can be held and are not, as a field of the hold form; empty if they are too many.
     pub hold_query: String,
     /// Whether the next step is to find the content.
@@ -98,6 +100,7 @@ impl Matter {
             submissions: submissions.collect(),
             named: named.iter().map(|id| (*id, names.of(*id))).collect(),
             holds: holds.collect(),
+            is_held: !held.is_empty(),
             hold_query: free.join("%0A"),
             needs_search,
             next: offers(true),

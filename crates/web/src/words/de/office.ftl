@@ -373,3 +373,4 @@ unmet-counter-notice = Geben Sie die Gegendarstellung ein und ergänzen Sie ihre
 office-named = Die Meldung nennt die folgenden Einreichungen. Betroffen sind sie erst, wenn Sie einen Schritt signieren, der sie aufführt.
 hold-you = Sie
 hold-released-because = Grund der Aufhebung
+office-held-elsewhere = Ein außerhalb dieses Programms angeordneter Legal Hold erfasst Inhalte dieses Falls. Das Prüfpaket nennt die Angelegenheit und die zuständige Person.

@@ -373,3 +373,4 @@ unmet-counter-notice = Enter the counter-notice and add its hash as a supporting
 office-named = The notice names the submissions below. They are not affected until you sign a step that lists them.
 hold-you = You
 hold-released-because = Reason for release
+office-held-elsewhere = A legal hold placed outside this program covers content of this case. The audit pack names its matter and legal officer.
