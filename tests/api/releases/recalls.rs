@@ -8,6 +8,7 @@ use attestry_proof::{
         Payload, StatementKind,
         fields::{KeyId, SubmissionId, Timestamp},
         hold::{HeldByQuery, HoldScope},
+        key_event::MemberRole,
         recall::Disposition::{self, Recalled, Suspended},
         withdrawal::{Purpose, Scope},
     },
@@ -23,8 +24,8 @@ use crate::api::{
     reports::report,
     sessions::sign_in,
     support::{
-        MailServer, Member, Receiver, Step, Work, case_approval, courier, fsck, hold,
-        hold_acknowledged, hold_on, hold_release, hold_telling, hold_under, purged, review, used,
+        MailServer, Member, Receiver, Step, Work, acknowledges, case_approval, courier, fsck, hold,
+        hold_on, hold_release, hold_telling, hold_under, purged, review, used,
     },
     takedown::matter_id,
 };
@@ -587,6 +588,7 @@ async fn each_party_sees_their_part_of_a_hold_on_a_contractor_in_two_programs() 
     let (officer, id) =
         (server.person_in("operations", &["legal"], "olga@example.org").await, matter_id());
     let scope = HoldScope::Contractor(KeyId(elsewhere.thumbprint()));
+    let mut post = mail(server).await;
     let placed = hold_under(server, (&officer, "operations", "preservation"), (id, scope), &[lab]);
     server.send(&placed, &officer).await.status(201);
     taken.becomes(gone, Some(Suspended)).await;
@@ -598,20 +600,17 @@ async fn each_party_sees_their_part_of_a_hold_on_a_contractor_in_two_programs() 
         (&elsewhere, [false, false, true]),
         (lab, [true, false, false]),
     ] {
-        let page = taken.page_for(reader, &path).await;
-        assert_eq!(
-            [kept, &unreleased, &other].map(|it| page.contains(&it.id.to_string())),
-            listed,
-            "{page}"
-        );
+        let shown = server.get(format!("/api/v1{path}")).by(reader).send().await.status(200).json();
+        for text in [taken.page_for(reader, &path).await, shown.to_string()] {
+            let found = [kept, &unreleased, &other].map(|it| text.contains(&it.id.to_string()));
+            assert_eq!(found, listed, "{text}");
+        }
     }
     let page = taken.page_for(&officer, &path).await;
     assert!(
         page.contains(&format!("{} (pilot)", profile.name)) && !page.contains("Matched later"),
         "{page}"
     );
-    let shown = server.get(format!("/api/v1{path}")).by(lab).send().await.status(200).json();
-    assert!(!shown.to_string().contains(&unreleased.id.to_string()), "{shown}");
     assert_eq!(
         taken.page_for(owner, "/submissions").await.matches("Keep your own copies").count(),
         3
@@ -626,6 +625,17 @@ async fn each_party_sees_their_part_of_a_hold_on_a_contractor_in_two_programs() 
     assert!(page.contains("placed outside this program"), "{page}");
     let text = report(server, &officers.first, kept.id, "legal").await;
     assert!(text.contains("Within the scope of") && !text.contains("keywords"), "{text}");
-    server.send(&hold_acknowledged(server, owner, id).await, owner).await.status(201);
+    let shown = server.get(format!("/api/v1{path}")).by(owner).send().await.status(200).json();
+    let leaf = Hash::from_hex(shown["placed_leaf"].as_str().unwrap()).unwrap();
+    server
+        .send(&acknowledges(server, (owner, MemberRole::Contractor), id, leaf), owner)
+        .await
+        .status(201);
+    assert!(!taken.page_for(owner, &path).await.contains(&elsewhere.thumbprint().to_string()));
+    let own = "All your current and future submissions and drafts, in every program";
+    while !mailed(&mut post, &profile.email, "").await.contains(own) {}
+    let admin = server.person_in("second", &["admin"], "admin@example.org").await;
+    server.revoke(&admin, &elsewhere, "left-program").await.status(201);
+    assert_eq!(taken.page_for(&officer, &path).await.matches("This key is revoked").count(), 1);
     fsck(taken.officers.server).await;
 }

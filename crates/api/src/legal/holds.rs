@@ -19,7 +19,8 @@ pub struct HoldInfo {
     pub released_index: Option<u64>,
     /// A description of its scope, which says if the hold only preserves.
     pub scope: Option<String>,
-    /// The submissions it lists, then the submissions and drafts that matched later.
+    /// The submissions it lists, then the submissions and drafts that matched later. A hold on a contractor lists their
+    /// work only when requested by its ID, and for a custodian only what they submitted or downloaded.
     pub submissions: Vec<Uuid>,
     /// The legal matter.
     pub matter: Option<String>,

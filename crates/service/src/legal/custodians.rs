@@ -205,9 +205,13 @@ impl LegalService {
         let Some(person) = key.person else { return Ok((false, None)) };
         let Some(profile) = self.identity.profile(person).await? else { return Ok((false, None)) };
         let to = Recipient::person(person, profile);
+        let statement = match said {
+            Some(said) => what_to_keep(said, self.is_hold_on(&key, said).await?),
+            None => String::new(),
+        };
         let value = |blank| match blank {
             Blank::Number => hold.to_string(),
-            Blank::Statement => said.map(what_to_keep).unwrap_or_default(),
+            Blank::Statement => statement.clone(),
             Blank::Log => self.kernel.log.origin().to_owned(),
             Blank::Link => link_in(&key.program, &format!("/holds/{hold}")),
             Blank::Ground | Blank::Source | Blank::Submissions | Blank::Due => String::new(),
@@ -280,6 +284,22 @@ impl LegalService {
             .authorize(Some(caller), Action::AnswerHold, Thing::Key(&holder))
             .map_err(|_| not_found())?;
         self.kernel.ledger.legal().hold(hold).await?.ok_or_else(not_found)
+    }
+
+    /// Whether a hold is on the holder of this key, who may have another in the program that it names.
+    pub(super) async fn is_hold_on(
+        &self,
+        key: &KeyRecord,
+        said: &Hold,
+    ) -> Result<bool, ServiceError> {
+        let (HoldScope::Contractor(named), Some(person)) = (&said.scope, key.person) else {
+            return Ok(false);
+        };
+        let Some(held) = self.kernel.ledger.key(named.0).await? else { return Ok(false) };
+        if held.program == key.program || said.program.as_str() != OPERATIONS {
+            return Ok(held.person == Some(person));
+        }
+        Ok(self.in_other_programs(named.0).await?.iter().any(|it| it.id == person))
     }
 
     /// Whether an active hold that names the caller covers a submission.
@@ -425,7 +445,7 @@ impl LegalService {
 }
 
 /// What stands in letters: the officer's words, and no content.
-fn what_to_keep(said: &Hold) -> String {
+fn what_to_keep(said: &Hold, is_on_reader: bool) -> String {
     let program = &said.program;
     let listed = || {
         let count = said.scope.submissions().len();
@@ -436,6 +456,10 @@ fn what_to_keep(said: &Hold) -> String {
         HoldScope::Query(found) => {
             let later = if keywords_of(&said.scope).is_some() { ", now or later" } else { "" };
             format!("Submissions matching{later}: {}\n{INDENT}Matches: {}", found.query, listed())
+        }
+        HoldScope::Contractor(_) if is_on_reader => {
+            let reach = if program.as_str() == OPERATIONS { ", in every program" } else { "" };
+            format!("All your current and future submissions and drafts{reach}")
         }
         HoldScope::Contractor(key) => {
             format!(

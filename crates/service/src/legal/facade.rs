@@ -11,7 +11,7 @@ use attestry_proof::{
         access::SessionMethod,
         case::{Concerned, Means},
         fields::Date,
-        hold::HoldScope,
+        hold::{Hold, HoldScope},
         key_event::RevocationReason,
         text::Passage,
     },
@@ -243,6 +243,8 @@ delegate! {
     async fn replay_journal(&'a self) -> Result<u64, ServiceError>;
     #[doc(hidden)]
     async fn hold_released_by(&'a self, officer: &'a KeyRecord, hold: Uuid) -> Result<Option<(Thumbprint, String)>, ServiceError>;
+    #[doc(hidden)]
+    async fn is_hold_on(&'a self, key: &'a KeyRecord, said: &'a Hold) -> Result<bool, ServiceError>;
     #[doc(hidden)]
     async fn must_preserve(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<bool, ServiceError>;
     #[doc(hidden)]

@@ -2,7 +2,7 @@
 
 use attestry_api::{legal::holds::HoldInfo, problem::Problem};
 use attestry_proof::payload::hold::HoldScope;
-use attestry_service::legal::holds::{HoldTold, Holds};
+use attestry_service::legal::holds::{HoldTold, Holds, programs_of};
 use attestry_store::ledger::Role;
 use axum::{
     Json,
@@ -48,31 +48,24 @@ async fn holds(
     let holds = app.service.holds(&caller.key, which, page.index()).await?;
     let mut listed = Vec::with_capacity(holds.len());
     for hold in holds {
-        listed.push(with_later_matches(&app, &caller, hold).await?);
+        listed.push(describe(&app, hold).await?);
     }
     Ok(Json(listed))
 }
 
-async fn with_later_matches(
-    app: &AppState,
-    caller: &Caller,
-    hold: HoldTold,
-) -> Result<HoldInfo, Problem> {
-    let is_on_person =
-        hold.said.as_ref().is_some_and(|said| matches!(said.scope, HoldScope::Contractor(_)));
-    let is_officer =
-        caller.key.program == hold.record.program && caller.key.roles.contains(Role::Legal);
-    // A custodian learns nothing of the contractor's work in other programs.
-    let later = if is_officer || !is_on_person {
-        app.service.later_matches(&hold).await?
-    } else {
-        Vec::new()
-    };
+fn is_on_contractor(hold: &HoldTold) -> bool {
+    hold.said.as_ref().is_some_and(|said| matches!(said.scope, HoldScope::Contractor(_)))
+}
+
+/// A hold with the later matches of its keywords.
+async fn describe(app: &AppState, hold: HoldTold) -> Result<HoldInfo, Problem> {
+    let later =
+        if is_on_contractor(&hold) { Vec::new() } else { app.service.later_matches(&hold).await? };
     let preserves_only = app.service.preserves_only(&hold).await?;
-    let spans_programs = is_on_person && !later.is_empty();
+    let spans_programs = is_on_contractor(&hold) && programs_of(&hold.record.program).is_none();
     let mut info = HoldInfo::from(hold);
     if let Some(scope) = info.scope.as_mut().filter(|_| spans_programs) {
-        scope.push_str(", and their listed work in other programs");
+        scope.push_str(", and their work in other programs");
     }
     if let Some(scope) = info.scope.as_mut().filter(|_| preserves_only) {
         scope.push_str(" (preservation only)");
@@ -99,5 +92,13 @@ async fn hold(
     caller: Caller,
 ) -> Result<Json<HoldInfo>, Problem> {
     let hold = app.service.hold(&caller.key, case_id(&id)?).await?;
-    Ok(Json(with_later_matches(&app, &caller, hold).await?))
+    let mut covered = Vec::new();
+    if is_on_contractor(&hold) {
+        let is_officer =
+            caller.key.program == hold.record.program && caller.key.roles.contains(Role::Legal);
+        covered = app.service.held_copies((!is_officer).then_some(&*caller.key), &hold).await?;
+    }
+    let mut info = describe(&app, hold).await?;
+    info.submissions.extend(covered);
+    Ok(Json(info))
 }

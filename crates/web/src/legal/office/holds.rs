@@ -363,6 +363,8 @@ impl Unreadable {
 struct Custodian {
     name: String,
     reached: &'static str,
+    /// Whether their acknowledgment is awaited, and their key can no longer sign it.
+    is_revoked: bool,
     acknowledged: Option<(LeafIndex, Time)>,
 }
 
@@ -402,7 +404,17 @@ async fn covers(
             ("hold-covers-found", found.query.to_string())
         }
         Some(HoldScope::Query(found)) => ("hold-covers-submissions", found.query.to_string()),
-        Some(HoldScope::Contractor(key)) => ("hold-covers-contractor", name_of(names, key.0)),
+        Some(HoldScope::Contractor(key)) => {
+            let spans = programs_of(&hold.record.program).is_none();
+            let what =
+                if spans { "hold-covers-contractor-everywhere" } else { "hold-covers-contractor" };
+            match custodian.zip(hold.said.as_ref()) {
+                Some((reader, said)) if app.service.is_hold_on(reader, said).await? => {
+                    (what, f.say("hold-you"))
+                }
+                _ => (what, name_of(names, key.0)),
+            }
+        }
         Some(HoldScope::Program) if programs_of(&hold.record.program).is_none() => {
             ("hold-covers-programs", String::new())
         }
@@ -466,7 +478,12 @@ pub(crate) async fn show(
         true => Unreadable::of(&app, &f, (key, &covers)).await?,
         false => None,
     };
+    let mut revoked = Vec::new();
+    for it in hold.custodians.iter().filter(|it| is_in_place && it.acknowledged.is_none()) {
+        revoked.extend(app.service.key(it.key).await?.revoked.is_some().then_some(it.key));
+    }
     let custodian = |it: &CustodianTold| Custodian {
+        is_revoked: revoked.contains(&it.key),
         name: name_of(&names, it.key),
         reached: it.reached.as_str(),
         acknowledged: it.acknowledged.map(|(index, at)| (index, f.time(at))),

@@ -374,3 +374,5 @@ office-named = Die Meldung nennt die folgenden Einreichungen. Betroffen sind sie
 hold-you = Sie
 hold-released-because = Grund der Aufhebung
 office-held-elsewhere = Ein außerhalb dieses Programms angeordneter Legal Hold erfasst Inhalte dieses Falls. Das Prüfpaket nennt die Angelegenheit und die zuständige Person.
+hold-covers-contractor-everywhere = Alle jetzigen und künftigen Einreichungen eines Auftragnehmers in allen Programmen
+hold-custodian-revoked = Dieser Schlüssel ist widerrufen und kann keine Bestätigung signieren. Nehmen Sie direkt Kontakt auf und bewahren Sie einen Nachweis auf.

@@ -374,3 +374,5 @@ office-named = The notice names the submissions below. They are not affected unt
 hold-you = You
 hold-released-because = Reason for release
 office-held-elsewhere = A legal hold placed outside this program covers content of this case. The audit pack names its matter and legal officer.
+hold-covers-contractor-everywhere = All current and future submissions, in every program, of one contractor
+hold-custodian-revoked = This key is revoked and cannot sign an acknowledgment. Contact the custodian directly, and keep proof.
