@@ -220,7 +220,17 @@ fn what_is_cleared_again_with_other_files_goes() {
     let hold = scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json();
     let kept = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
     assert_eq!((&kept["removed"], &kept["suspended"]), (&json!([]), &json!([changed])));
-    assert!(scene.path(&format!("release/submissions/{changed}")).is_dir());
+    let member = scene.path(&format!("release/submissions/{changed}"));
+    assert!(member.is_dir());
+
+    // Nor if an interrupted purge had staged it already.
+    let staged = scene.path(&format!("release.purge/submissions/{changed}"));
+    fs::create_dir_all(staged.parent().unwrap()).unwrap();
+    fs::rename(&member, &staged).unwrap();
+    let refused = scene.run("lab", &["purge", &scene.at("release")]).exits(REFUSED).json();
+    assert!(refused["error"].as_str().unwrap().contains("is suspended"), "{refused}");
+    fs::rename(&staged, &member).unwrap();
+    fs::remove_dir_all(scene.path("release.purge")).unwrap();
     end_hold(scene, hold["hold"].as_str().unwrap());
 
     let purged = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();

@@ -152,7 +152,7 @@ impl ReleaseFolder {
             let is_usable = !self.status_path(LeafIndex(status.index)).exists();
             let among = match (is_usable, self.has(submission)) {
                 (true, true) => &mut plan.cleared_again,
-                (false, true) => &mut plan.superseded,
+                (false, _) => &mut plan.superseded,
                 // Still listed means that an interrupted purge staged it; finish removing it.
                 (true, false) if !listed.contains(&submission) => &mut plan.returned,
                 _ => &mut plan.recalled,

@@ -34,7 +34,7 @@ pub(super) struct PurgePlan {
     pub(super) recalled: Vec<Affected>,
     /// To be preserved, but not used.
     pub(super) suspended: Vec<Affected>,
-    /// On disk, and cleared with other files. [`Self::decide_superseded`] empties it.
+    /// Cleared with other files; on disk, staged or deleted. [`Self::decide_superseded`] empties it.
     pub(super) superseded: Vec<Affected>,
     /// On disk and cleared again, as after a legal hold, possibly with other files.
     pub(super) cleared_again: Vec<Affected>,
