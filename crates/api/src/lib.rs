@@ -1,6 +1,6 @@
 //! The JSON bodies of the HTTP API, shared by the server and the client.
 //!
-//! Only the `server` feature, which adds conversions from the service's records, depends on server crates.
+//! Only the `server` feature, which adds conversions from stored records, depends on server crates.
 
 #![forbid(unsafe_code)]
 

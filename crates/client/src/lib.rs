@@ -40,6 +40,7 @@ use attestry_api::{
     token::{Claims, TOKEN_LIFETIME_S_MAX, TOKEN_TYPE, content_digest},
     transparency::log::{About, Consistency},
 };
+use attestry_platform::opaque::Opaque;
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
     entropy::{Entropy as _, OsEntropy},
@@ -69,7 +70,7 @@ const CLOCK_CORRECTION_S_MAX: i64 = 15 * 60;
 
 /// A connection to a service, with or without a key.
 pub struct Client {
-    http: reqwest::Client,
+    http: Opaque<reqwest::Client>,
     base: String,
     identity: Option<Identity>,
     /// The token of a service account, which takes the place of a key.
@@ -108,7 +109,7 @@ impl Client {
             .build()
             .map_err(|error| Failure::service(format!("cannot create an HTTP client: {error}")))?;
         Ok(Self {
-            http,
+            http: Opaque::new(http),
             base,
             identity: None,
             account_token: None,

@@ -9,6 +9,8 @@ pub mod disk;
 pub mod entropy;
 pub mod keys;
 pub mod limits;
+#[doc(hidden)]
+pub mod opaque;
 pub mod outbound;
 pub mod settings;
 pub mod thread;

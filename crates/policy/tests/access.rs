@@ -14,8 +14,6 @@ use attestry_policy::{
     words::{Role, RoleSet, State},
 };
 
-const TABLE: &str = include_str!("access-table.txt");
-
 const HEADING: &str = "\
 # Who is allowed what by the shipped policies: for each action and situation the callers that are
 # allowed, alone with that one role, and the rules that allow it. Whatever is not listed is allowed
@@ -62,13 +60,8 @@ fn table(engine: &PolicyEngine) -> String {
 
 #[test]
 fn the_table_of_allowed_acts_is_the_reviewed_one() {
-    let found = table(&engine());
-    let difference = found.lines().zip(TABLE.lines()).find(|(found, reviewed)| found != reviewed);
-    assert!(
-        found == TABLE,
-        "tests/access-table.txt differs, first at {difference:?}; if the change is meant, the \
-         whole table is now:\n{found}"
-    );
+    let path = "crates/policy/tests/access-table.txt";
+    attestry_testing::generated::require_current(path, &table(&engine()));
 }
 
 fn every_request() -> Vec<AccessRequest<'static>> {

@@ -528,9 +528,7 @@ impl ServiceError {
     #[doc(hidden)]
     #[must_use]
     pub fn is_outage(error: &(dyn std::error::Error + 'static)) -> bool {
-        std::iter::successors(Some(error), |error| error.source())
-            .filter_map(|cause| cause.downcast_ref::<std::io::Error>())
-            .any(|cause| cause.kind() == std::io::ErrorKind::NotConnected)
+        attestry_api::server::dependency::is_outage(error)
     }
 }
 

@@ -49,6 +49,7 @@ macro_rules! delegate_detailed {
 
 #[doc(hidden)]
 pub mod admin_recovery;
+mod api;
 pub mod audit;
 pub mod clearance;
 mod cluster;
@@ -82,7 +83,7 @@ use std::sync::{
 
 use attestry_connectors::raster::{OfficeProgram, PageDrawer};
 use attestry_log::Log;
-use attestry_platform::{clock::Clock, disk::Disk, entropy::Entropy};
+use attestry_platform::{clock::Clock, disk::Disk, entropy::Entropy, opaque::Opaque};
 use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
 use attestry_store::ledger::Ledger;
 use attestry_vault::Vault;
@@ -107,17 +108,17 @@ pub use self::{error::ServiceError, rejection::Rejection};
 
 /// The facade over all domains. Each domain's `facade.rs` lists what it forwards.
 pub struct Service {
-    kernel: Arc<Kernel>,
-    transparency: Arc<TransparencyService>,
-    identity: Arc<IdentityService>,
-    notifications: Arc<NotificationsService>,
-    intake: Arc<IntakeService>,
-    clearance: Arc<ClearanceService>,
-    releases: Arc<ReleasesService>,
-    legal: Arc<LegalService>,
-    audit: Arc<AuditService>,
-    registration: Arc<RegistrationService>,
-    portal: Arc<PortalService>,
+    kernel: Opaque<Arc<Kernel>>,
+    transparency: Opaque<Arc<TransparencyService>>,
+    identity: Opaque<Arc<IdentityService>>,
+    notifications: Opaque<Arc<NotificationsService>>,
+    intake: Opaque<Arc<IntakeService>>,
+    clearance: Opaque<Arc<ClearanceService>>,
+    releases: Opaque<Arc<ReleasesService>>,
+    legal: Opaque<Arc<LegalService>>,
+    audit: Opaque<Arc<AuditService>>,
+    registration: Opaque<Arc<RegistrationService>>,
+    portal: Opaque<Arc<PortalService>>,
     /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, and checking a shared guard.
     sweeper: Runner,
     is_shutting_down: AtomicBool,
@@ -176,17 +177,17 @@ impl Service {
             sweeper.spawn(&kernel, Box::new(jobs::Reconcile));
         }
         Self {
-            kernel,
-            transparency,
-            identity,
-            notifications,
-            intake,
-            clearance,
-            releases,
-            legal,
-            audit,
-            registration,
-            portal,
+            kernel: Opaque::new(kernel),
+            transparency: Opaque::new(transparency),
+            identity: Opaque::new(identity),
+            notifications: Opaque::new(notifications),
+            intake: Opaque::new(intake),
+            clearance: Opaque::new(clearance),
+            releases: Opaque::new(releases),
+            legal: Opaque::new(legal),
+            audit: Opaque::new(audit),
+            registration: Opaque::new(registration),
+            portal: Opaque::new(portal),
             sweeper,
             is_shutting_down: AtomicBool::new(false),
         }
@@ -293,7 +294,7 @@ impl Service {
 
     /// Drops the domains, and with them their references to the kernel.
     fn dismantle(self) -> (Runner, Arc<Kernel>) {
-        (self.sweeper, self.kernel)
+        (self.sweeper, Arc::clone(&self.kernel))
     }
 }
 

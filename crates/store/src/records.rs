@@ -1,6 +1,5 @@
 //! Rows of the ledger, as domain values.
 
-use attestry_policy::{clearance::AttestationKind, words::State};
 pub use attestry_proof::payload::key_event::MemberRole as Role;
 use attestry_proof::{
     hash::Hash,
@@ -9,6 +8,7 @@ use attestry_proof::{
     payload::{status::SubmissionStatus, withdrawal::Purpose},
     size::LeafIndex,
 };
+use attestry_vocabulary::{AttestationKind, State};
 use uuid::Uuid;
 
 /// A set of roles, sorted and without repeats.

@@ -5,4 +5,5 @@
 
 pub mod authority;
 pub mod entropy;
+pub mod generated;
 pub mod mutate;

@@ -311,7 +311,7 @@ mod tests {
 
     #[test]
     fn templates_name_files_that_there_are() {
-        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src/templates");
+        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("templates");
         let mut named = 0;
         for entry in walkdir::WalkDir::new(root).into_iter().map(Result::unwrap) {
             if entry.file_type().is_file() {

@@ -506,9 +506,10 @@ mod tests {
 
     #[test]
     fn templates_and_code_use_every_message_and_no_other() {
-        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
+        let folders = ["src", "templates"].map(|it| walkdir::WalkDir::new(root.join(it)));
         let mut used = made();
-        for entry in walkdir::WalkDir::new(root).into_iter().map(Result::unwrap) {
+        for entry in folders.into_iter().flatten().map(Result::unwrap) {
             let name = entry.file_name().to_string_lossy().into_owned();
             if ![".rs", ".html", ".js"].iter().any(|end| name.ends_with(end)) || name == "words.rs"
             {

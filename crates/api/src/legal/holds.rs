@@ -40,6 +40,14 @@ pub struct InventoryInfo {
     pub drafts: u64,
 }
 
+impl InventoryInfo {
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn new(count: u64, submissions: Vec<Uuid>, drafts: u64) -> Self {
+        Self { count, submissions, drafts }
+    }
+}
+
 /// A custodian of a legal hold, and their notification status.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct CustodianInfo {

@@ -96,6 +96,14 @@ pub struct SnippetInfo {
     pub text: String,
 }
 
+impl SnippetInfo {
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn new(submission: Uuid, path: String, text: String) -> Self {
+        Self { submission, path, text }
+    }
+}
+
 /// A submission with files that could not be read in full.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[non_exhaustive]
@@ -104,6 +112,14 @@ pub struct UnreadInfo {
     pub submission: Uuid,
     /// How many such files it has.
     pub files: u32,
+}
+
+impl UnreadInfo {
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn new(submission: Uuid, files: u32) -> Self {
+        Self { submission, files }
+    }
 }
 
 /// A portal draft, or the attachments of a case, that a search found.
@@ -122,6 +138,20 @@ pub struct FoundItemInfo {
     pub files: Vec<String>,
 }
 
+impl FoundItemInfo {
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn new(
+        kind: String,
+        id: Uuid,
+        program: String,
+        title: Option<String>,
+        files: Vec<String>,
+    ) -> Self {
+        Self { kind, id, program, title, files }
+    }
+}
+
 /// What a search found besides submissions.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[non_exhaustive]
@@ -132,6 +162,14 @@ pub struct FoundItemsInfo {
     pub total: u64,
     /// How many could not be read in full, or not yet, and so may also match.
     pub unread: u64,
+}
+
+impl FoundItemsInfo {
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn new(found: Vec<FoundItemInfo>, total: u64, unread: u64) -> Self {
+        Self { found, total, unread }
+    }
 }
 
 /// One page of search results, with snippets.
@@ -147,4 +185,17 @@ pub struct ContentSearchAnswer {
     /// On the first page: the portal drafts and notice attachments that match.
     #[serde(default)]
     pub other: FoundItemsInfo,
+}
+
+impl ContentSearchAnswer {
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn new(
+        search: SearchAnswer,
+        snippets: Vec<SnippetInfo>,
+        unread: Vec<UnreadInfo>,
+        other: FoundItemsInfo,
+    ) -> Self {
+        Self { search, snippets, unread, other }
+    }
 }

@@ -1,39 +1,21 @@
-//! Conversions between the service's records and API types: policies.
-
-mod explained;
+//! Conversions between the policy engine's types and API types.
 
 use attestry_policy::{
-    access::Action,
+    access::Decision,
     clauses::{ClauseCatalogue, ClauseText, ResignDecision},
+    engine::{Effect, PolicyId, engine_version},
+    explain::{Explanation, Outcome},
 };
-use attestry_proof::{hash::Hash, key::Thumbprint};
-use attestry_service::kernel::{
-    archive::LoggedPolicies,
-    explain::{Named, Question},
-};
-use uuid::Uuid;
+use attestry_proof::hash::Hash;
 
+use super::bridge::{FromRecord, ParseInto};
 use crate::{
-    policies::{ClauseInfo, ExplainRequest, PolicyFileInfo, PolicyVersionInfo, ResignInfo},
+    policies::{
+        ClauseInfo, ExplainRequest, ResignInfo,
+        explained::{ExplainAnswer, RequestInfo, RuleInfo},
+    },
     problem::Problem,
 };
-
-impl From<&LoggedPolicies> for PolicyVersionInfo {
-    fn from(LoggedPolicies { record, stated }: &LoggedPolicies) -> Self {
-        let files = stated.files.iter().map(|file| PolicyFileInfo {
-            path: file.path.as_str().to_owned(),
-            sha256: file.sha256.0.to_hex(),
-        });
-        Self {
-            bundle_sha256: record.digest.to_hex(),
-            version: record.version,
-            index: record.index.0,
-            effective_at: stated.effective_at.to_string(),
-            engine: stated.engine.as_ref().map(ToString::to_string),
-            files: files.collect(),
-        }
-    }
-}
 
 impl From<&ResignDecision> for ResignInfo {
     fn from(decision: &ResignDecision) -> Self {
@@ -70,38 +52,56 @@ impl ClauseInfo {
 }
 
 impl ExplainRequest {
-    /// What is asked, by names that the service knows.
+    /// Parses the request into the service's `Question`.
     ///
     /// # Errors
-    /// A problem with status 400 for a name that can be none.
-    pub fn question(&self) -> Result<Question, Problem> {
-        let thumbprint = |text: &str| {
-            Thumbprint::from_base64url(text)
-                .ok_or_else(|| Problem::malformed(format!("{text:?} is not a 43-character key ID")))
-        };
-        let action = Action::parse(&self.action).ok_or_else(|| {
-            let all: Vec<&str> = Action::ALL.iter().map(|action| action.as_str()).collect();
-            Problem::malformed(format!("the action must be one of: {}", all.join(", ")))
-        })?;
-        let what = match self.what.as_str() {
-            "log" => Named::Log,
-            "new-submission" => Named::NewSubmission,
-            what => match (what.strip_prefix("program:"), Uuid::try_parse(what)) {
-                (Some(name), _) => Named::Program(name.to_owned()),
-                (None, Ok(id)) => Named::Submission(id),
-                (None, Err(_)) => Named::Key(thumbprint(what).map_err(|_| {
-                    Problem::malformed(
-                        "`what` must be log, program:NAME, new-submission, a key ID or a \
-                         submission ID",
-                    )
-                })?),
+    /// A problem with status 400 for an invalid name.
+    pub fn question<'a, Question>(&'a self) -> Result<Question, Problem>
+    where
+        &'a Self: ParseInto<Question, Error = Problem>,
+    {
+        self.parse_into()
+    }
+}
+
+impl ExplainAnswer {
+    /// Puts an explanation into words.
+    #[must_use]
+    pub fn new<Situation>(policy: Hash, explanation: &Explanation, situation: Situation) -> Self
+    where
+        RequestInfo: FromRecord<Situation>,
+    {
+        let Explanation { action, decision, rules } = explanation;
+        let Decision { allowed, deciding, near, fault, failed: _ } = decision;
+        let names = |ids: &[PolicyId]| ids.iter().map(|id| id.as_str().to_owned()).collect();
+        let rules = rules.iter().map(|told| RuleInfo {
+            id: told.rule.id.as_str().to_owned(),
+            effect: match told.rule.effect {
+                Effect::Permit => "permit".to_owned(),
+                Effect::Forbid => "forbid".to_owned(),
             },
-        };
-        let who = match self.who.as_str() {
-            "visitor" => None,
-            who => Some(thumbprint(who)?),
-        };
-        let second_officer = self.second_officer.as_deref().map(thumbprint).transpose()?;
-        Ok(Question { who, action, what, second_officer })
+            outcome: match told.outcome {
+                Outcome::Applies => "applies",
+                Outcome::DoesNotApply => "does-not-apply",
+                Outcome::Failed => "failed",
+                Outcome::NotAsked => "not-asked",
+            }
+            .to_owned(),
+            decided: deciding.contains(&told.rule.id),
+            says: told.rule.says.as_deref().map(str::to_owned),
+            file: told.rule.place.file.to_string(),
+            line: told.rule.place.line,
+        });
+        Self {
+            policy_sha256: policy.to_hex(),
+            engine: engine_version(),
+            action: (*action).to_owned(),
+            allowed: *allowed,
+            deciding: names(deciding),
+            near: names(near),
+            fault: fault.map(|fault| fault.to_string()),
+            rules: rules.collect(),
+            request: RequestInfo::from_record(situation),
+        }
     }
 }

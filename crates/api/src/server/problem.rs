@@ -1,12 +1,5 @@
-//! Which problem each error of the service is, and how a problem is sent.
+//! How a problem is built and sent, and the problem of each error of the vault.
 
-use attestry_log::LogError;
-use attestry_proof::cose::{StatementError, message::MessageError, transparent::AttachmentError};
-use attestry_service::{
-    Rejection, ServiceError,
-    kernel::{health::Dependency, quotas},
-    registration::attestations::AttestationsRefused,
-};
 use attestry_vault::{KeysError, UploadError, VaultError};
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -14,6 +7,7 @@ use axum::{
 };
 use coset::cbor::Value;
 
+use super::dependency::Dependency;
 use crate::problem::{Cause, ConciseProblem, DecidedBy, Mend, Problem};
 
 /// Prefix of every problem type.
@@ -34,7 +28,7 @@ impl Problem {
         Self { status, ..self }
     }
 
-    /// A problem of a kind that has no [`ServiceError`].
+    /// A problem of a kind that has no `ServiceError`.
     pub fn new(
         status: StatusCode,
         kind: &'static str,
@@ -55,6 +49,49 @@ impl Problem {
         }
     }
 
+    /// The problem of an error. A server error is logged for the operator, and its text is withheld from the caller.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_error(
+        error: &dyn std::error::Error,
+        failing: Option<Dependency>,
+        (status, kind, title): (StatusCode, &'static str, &'static str),
+    ) -> Self {
+        if let Some(dependency) = failing {
+            tracing::error!(%error, dependency = dependency.label(), "the request failed");
+            return Self::outage(&[dependency]);
+        }
+        if !status.is_server_error() {
+            return Self::new(status, kind, title, error.to_string());
+        }
+        tracing::error!(%error, "the request failed");
+        let detail = match status {
+            // It may have stopped between the commit and the answer.
+            _ if kind == "stopped" => STOPPED_DETAIL,
+            _ if kind == "busy" => "the service is busy; try again in a moment",
+            StatusCode::SERVICE_UNAVAILABLE => "the service cannot write right now; try again",
+            _ => "an internal error occurred; the operator can find the cause in the service log",
+        };
+        Self::new(status, kind, title, detail)
+    }
+
+    /// Adds the rules that denied the request, and the digest of their bundle.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn decided_by(self, rules: Vec<String>, bundle_sha256: String) -> Self {
+        Self { policy: Some(Box::new(DecidedBy { rules, bundle_sha256 })), ..self }
+    }
+
+    /// Names the statement at fault in a request with several. Positions start at 0.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_statement(self, position: usize) -> Self {
+        let number = position + 1;
+        let detail =
+            format!("{} (statement {number} of the request; it logged nothing)", self.detail);
+        Self { detail, statement: position.try_into().ok(), ..self }
+    }
+
     /// The request failed because these dependencies do.
     #[doc(hidden)]
     #[must_use]
@@ -69,7 +106,7 @@ impl Problem {
             Dependency::Guard => "its guard",
             Dependency::Vault => "its object store (the vault of files)",
             Dependency::KeyService => "its key service",
-            _ => "its disk",
+            Dependency::Disk => "its disk",
         });
         let detail =
             format!("the service cannot reach {}; try again", Vec::from_iter(names).join(" or "));
@@ -210,72 +247,11 @@ impl<E: Into<Problem>> From<E> for ConciseProblem {
     }
 }
 
-impl From<ServiceError> for Problem {
-    fn from(error: ServiceError) -> Self {
-        Rejection::from(error).into()
-    }
-}
-
-impl From<Rejection> for Problem {
-    fn from(Rejection { error, cause }: Rejection) -> Self {
-        if let Some(dependency) = Dependency::behind(&error) {
-            tracing::error!(%error, dependency = dependency.label(), "the request failed");
-            return Self::outage(&[dependency]);
-        }
-        let (status, kind, title) = classify(&error);
-        let policy = match &error {
-            ServiceError::Forbidden(refusal) if !refusal.is_over_quota() => {
-                Some(Box::new(DecidedBy {
-                    rules: refusal.rules.clone(),
-                    bundle_sha256: refusal.bundle.to_hex(),
-                }))
-            }
-            _ => None,
-        };
-        if status.is_server_error() {
-            // The cause is for the operator; the caller learns only that it is not the request's
-            // fault.
-            tracing::error!(error = %error, "the request failed");
-            let detail = match status {
-                // It may have stopped between the commit and the answer.
-                _ if kind == "stopped" => STOPPED_DETAIL,
-                _ if kind == "busy" => "the service is busy; try again in a moment",
-                StatusCode::SERVICE_UNAVAILABLE => "the service cannot write right now; try again",
-                _ => {
-                    "an internal error occurred; the operator can find the cause in the service \
-                     log"
-                }
-            };
-            return Self::new(status, kind, title, detail);
-        }
-        Self { cause, policy, ..Self::new(status, kind, title, error.to_string()) }
-    }
-}
-
-impl From<AttestationsRefused> for Problem {
-    fn from(AttestationsRefused { position, error }: AttestationsRefused) -> Self {
-        let problem = Self::from(error);
-        let Some(position) = position.filter(|_| problem.status.is_client_error()) else {
-            return problem;
-        };
-        let detail = format!(
-            "{} (statement {} of the request; it logged nothing)",
-            problem.detail,
-            position + 1
-        );
-        Self { detail, statement: position.try_into().ok(), ..problem }
-    }
-}
-
 impl From<VaultError> for Problem {
     fn from(error: VaultError) -> Self {
-        ServiceError::Vault(error).into()
+        Self::of_error(&error, Dependency::behind_vault(&error), classify_vault(&error))
     }
 }
-
-const UNPROCESSABLE: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
-
-const NOT_FOUND: (StatusCode, &str, &str) = (StatusCode::NOT_FOUND, "not-found", "Not found");
 
 impl From<UploadError> for Problem {
     fn from(error: UploadError) -> Self {
@@ -283,133 +259,9 @@ impl From<UploadError> for Problem {
     }
 }
 
-fn classify(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
-    use ServiceError as E;
-    use StatusCode as S;
-    match error {
-        E::Statement(error) => statement(error),
-        E::WrongAudience { .. } => (S::BAD_REQUEST, "wrong-audience", "Statement for another log"),
-        E::UnknownKey { .. } => (S::FORBIDDEN, "unknown-key", "Key not enrolled"),
-        E::RevokedKey { .. } => (S::FORBIDDEN, "revoked-key", "Key revoked"),
-        E::StaleIssuedAt { .. } => (S::BAD_REQUEST, "stale-iat", "Issue time out of range"),
-        E::ReservedContentType { .. } => {
-            (S::FORBIDDEN, "reserved-type", "Type reserved for the service")
-        }
-        E::PayloadMissing { .. } => (S::BAD_REQUEST, "payload-missing", "Payload Missing"),
-        E::DigestMismatch { .. } => (S::BAD_REQUEST, "digest-mismatch", "Digest mismatch"),
-        E::Payload(_) => (UNPROCESSABLE, "payload-schema", "Invalid payload"),
-        E::Clauses(_) => (UNPROCESSABLE, "clauses", "Clauses do not match"),
-        E::TextSuperseded { .. } => (UNPROCESSABLE, "text-superseded", "Clause text superseded"),
-        E::ManifestNotStored { .. } => (S::CONFLICT, "manifest-not-stored", "Manifest not stored"),
-        E::ManifestDiffers { .. } => (UNPROCESSABLE, "manifest-differs", "Manifest mismatch"),
-        E::FilesMissing { .. } => (S::CONFLICT, "files-missing", "Files missing"),
-        E::Openings { .. } => (UNPROCESSABLE, "openings", "Invalid openings"),
-        E::NotYours { .. } => (S::FORBIDDEN, "not-yours", "Submission belongs to another key"),
-        E::Withdrawn { .. } => (S::CONFLICT, "withdrawn", "Submission withdrawn"),
-        E::Locked { .. } => (S::CONFLICT, "locked", "Submission quarantined"),
-        E::FileErased { .. } => (S::CONFLICT, "file-erased", "File was erased"),
-        E::Erased { .. } => (S::GONE, "erased", "Submission erased"),
-        E::OnHold { .. } | E::OwnerOnHold => (S::CONFLICT, "on-hold", "On legal hold"),
-        E::CaseStep { .. } => (S::CONFLICT, "case-step", "Step not possible"),
-        E::CaseMovedOn { .. } => (S::CONFLICT, "case-moved-on", "Case has changed"),
-        E::ConcernedList { .. } => (UNPROCESSABLE, "concerned-list", "Invalid list"),
-        E::Abandoned { .. } => (S::GONE, "abandoned", "Submission abandoned"),
-        E::TooManyOpen { .. } => {
-            (S::TOO_MANY_REQUESTS, "too-many-open", "Too many unfinished submissions")
-        }
-        E::TooManyAnswers { .. } => (S::CONFLICT, "too-many-answers", "Too many answers"),
-        E::NoticeRepeated { .. } => (S::CONFLICT, "notice-repeated", "Duplicate notice"),
-        E::LastAdmin { .. } => (S::CONFLICT, "last-admin", "Last administrator"),
-        E::SupersedesNothing { .. } => {
-            (UNPROCESSABLE, "supersedes-nothing", "Invalid superseded statement")
-        }
-        E::ReviewOfNothing { .. } => {
-            (UNPROCESSABLE, "review-of-nothing", "Invalid statement in review")
-        }
-        E::ReviewOutdated { .. } => (S::CONFLICT, "review-outdated", "Review out of date"),
-        E::NotApproved { .. } => (S::FORBIDDEN, "not-approved", "Not approved by two officers"),
-        E::PurposeMissing => (S::BAD_REQUEST, "purpose-missing", "Purpose required"),
-        E::HasKey { .. } => (S::CONFLICT, "has-key", "Already has a key in this program"),
-        E::Forbidden(refusal) if refusal.rules == [quotas::RATE_RULE] => {
-            (S::TOO_MANY_REQUESTS, "quota", "Over quota")
-        }
-        E::Forbidden(refusal) if refusal.rules == [quotas::STORAGE_RULE] => {
-            (S::PAYLOAD_TOO_LARGE, "storage-quota", "Over storage quota")
-        }
-        E::Forbidden(_) => (S::FORBIDDEN, "forbidden", "Not allowed"),
-        E::Unauthenticated { .. } => (S::UNAUTHORIZED, "unauthenticated", "Not authenticated"),
-        E::NothingGranted { .. } => (S::FORBIDDEN, "nothing-granted", "No role granted"),
-        E::RolesNotGranted { .. } => (S::FORBIDDEN, "roles-not-granted", "Roles not granted"),
-        E::InvitedOnly { .. } => (S::FORBIDDEN, "invited-only", "By invitation only"),
-        E::ProgramUnclear { .. } => (S::CONFLICT, "program-unclear", "Several programs"),
-        E::IdentityTaken => (S::CONFLICT, "identity-taken", "Identity belongs to another member"),
-        E::AddressKnown => (S::CONFLICT, "address-known", "E-mail address already registered"),
-        E::InvitationInvalid => (S::FORBIDDEN, "invitation", "Invalid invitation"),
-        E::KeyEnrolled { .. } => (S::CONFLICT, "key-enrolled", "Key already enrolled"),
-        E::PublicKey(_) => (S::BAD_REQUEST, "public-key", "Invalid public key"),
-        E::NotFound { .. } | E::Beyond { .. } | E::NoSuchPosition { .. } => NOT_FOUND,
-        E::Malformed { .. } => (S::BAD_REQUEST, "malformed-request", "Malformed request"),
-        E::TooLarge { .. } => (S::PAYLOAD_TOO_LARGE, "too-large", "Too large"),
-        E::Log(error) => log(error),
-        E::Vault(error) => vault(error),
-        E::Busy => (S::SERVICE_UNAVAILABLE, "busy", "Busy"),
-        error if error.is_unreachable() => {
-            (S::SERVICE_UNAVAILABLE, "unavailable", "Storage unavailable")
-        }
-        E::Journal(_) => (S::SERVICE_UNAVAILABLE, "unavailable", "Service cannot erase"),
-        error => release(error),
-    }
-}
-
-/// What is wrong with what was asked or said about a release.
-const fn release(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
-    use ServiceError as E;
-    use StatusCode as S;
-    match error {
-        E::VersionTaken { .. } => (S::CONFLICT, "version-taken", "Version already exists"),
-        E::RunStated { .. } => (S::CONFLICT, "run-stated", "Run already recorded"),
-        E::AgreementNotAccepted { .. } => {
-            (S::FORBIDDEN, "agreement-not-accepted", "Agreement not accepted")
-        }
-        E::LinkExpired => (S::GONE, "link-expired", "Link expired"),
-        E::NothingToRelease { .. } => (S::CONFLICT, "nothing-to-release", "Nothing to release"),
-        // What is left is a failure underneath, which is for the operator.
-        _ => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
-    }
-}
-
-fn log(error: &LogError) -> (StatusCode, &'static str, &'static str) {
-    use LogError as E;
-    use StatusCode as S;
-    match error {
-        E::Stale(_) => (S::CONFLICT, "stale", "Conflicting change"),
-        E::Proof(_) => (S::BAD_REQUEST, "malformed-request", "Malformed request"),
-        E::Tiles(_) => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
-        E::Stopped(_) => (S::SERVICE_UNAVAILABLE, "stopped", "Service stopped"),
-        _ => (S::SERVICE_UNAVAILABLE, "unavailable", "Service cannot write"),
-    }
-}
-
-fn statement(error: &StatementError) -> (StatusCode, &'static str, &'static str) {
-    use StatementError as E;
-    use StatusCode as S;
-    match error {
-        E::TooLarge { .. } | E::Attachment(AttachmentError::TooLarge { .. }) => {
-            (S::PAYLOAD_TOO_LARGE, "too-large", "Too large")
-        }
-        E::Attachment(AttachmentError::PayloadMismatch { .. }) => {
-            (S::BAD_REQUEST, "digest-mismatch", "Digest mismatch")
-        }
-        // The title is SCRAPI's.
-        E::Message(MessageError::UnknownAlgorithm { .. }) => {
-            (S::BAD_REQUEST, "signature-algorithm", "Bad Signature Algorithm")
-        }
-        E::SignatureInvalid => (S::FORBIDDEN, "signature-invalid", "Signature does not verify"),
-        _ => (S::BAD_REQUEST, "malformed-statement", "Malformed statement"),
-    }
-}
-
-const fn vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
+/// The HTTP status, problem type and title of an error of the vault.
+#[must_use]
+pub const fn classify_vault(error: &VaultError) -> (StatusCode, &'static str, &'static str) {
     use StatusCode as S;
     match error {
         VaultError::FileUnknown { .. } => (S::NOT_FOUND, "not-found", "Not found"),

@@ -14,7 +14,7 @@ mod user_info;
 
 use std::{collections::BTreeSet, num::NonZeroUsize};
 
-use attestry_platform::outbound::reasons;
+use attestry_platform::{opaque::Opaque, outbound::reasons};
 use attestry_proof::hash::Hash;
 use attestry_service::identity::{sign_in::ProviderIdentity, tickets::Tickets};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -171,7 +171,7 @@ pub struct Oidc {
     settings: OidcSettings,
     issuer: IssuerUrl,
     redirect: RedirectUrl,
-    provider: Provider,
+    provider: Opaque<Provider>,
     under_way: Tickets<UnderWay>,
     /// Whether an address counts as verified when the provider does not say.
     trusts_addresses: bool,
@@ -239,7 +239,7 @@ impl Oidc {
     pub fn new(settings: OidcSettings, base_url: &str) -> Result<Self, OidcSetupError> {
         let issuer = IssuerUrl::new(settings.issuer.clone())?;
         let redirect = RedirectUrl::new(format!("{base_url}{CALLBACK_PATH}"))?;
-        let provider = Provider::new(issuer.clone(), Fetch::new()?);
+        let provider = Opaque::new(Provider::new(issuer.clone(), Fetch::new()?));
         let under_way = Tickets::new(SIGN_INS_MAX, SIGN_IN_SECONDS_MAX);
         Ok(Self {
             settings,

@@ -3,32 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use attestry_vocabulary::AttestationKind;
 use serde::{Deserialize, Serialize};
 
 use crate::{
     access::KeyId,
-    words::{Purpose, ResidualRisk, Verdict, words},
+    words::{Purpose, ResidualRisk, Verdict},
 };
-
-words! {
-    /// What the contractor states.
-    AttestationKind {
-        /// Files of the request.
-        RequestManifest = "request-manifest",
-        /// Files of the deliverable.
-        DeliverableManifest = "deliverable-manifest",
-        /// Who made it and what it may be used for.
-        OwnWork = "own-work",
-        /// Which agreements bind.
-        NdaCheck = "nda-check",
-        /// What was removed.
-        RedactionCheck = "redaction-check",
-        /// Who asked for it, with what right.
-        TaskAuthority = "task-authority",
-        /// How long it took.
-        Effort = "effort",
-    }
-}
 
 /// All that is known about a submission when it is asked whether it may be used for a purpose.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use attestry_testing::generated::require_current;
 use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings, json_schema};
 use serde_json::{Map, Value, json};
 
@@ -155,15 +156,7 @@ fn the_published_schema_is_that_of_the_types() {
     let mut generated = generate();
     // Another crate of the build may turn on `preserve_order`.
     generated.sort_all_objects();
-    let generated = format!("{generated:#}\n");
-    if std::env::var_os("ATTESTRY_RENEW").is_some() {
-        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/payloads.schema.json");
-        return std::fs::write(file, generated).unwrap();
-    }
-    assert!(
-        generated == super::JSON_SCHEMA,
-        "run this test with ATTESTRY_RENEW=yes, then commit the file"
-    );
+    require_current("crates/proof/payloads.schema.json", &format!("{generated:#}\n"));
 }
 
 /// An independent validator agrees with the parser on each example, with each member removed, and on an unknown one.

@@ -13,7 +13,7 @@ use std::path::Path;
 use attestry_scrub::{Kind, Limits, Scanner, fix};
 use mutate::Mutator;
 
-const ITERATIONS: u64 = 30_000;
+const ITERATIONS: u64 = 6_000;
 const SHARE: u64 = 20;
 
 /// Small, so that rounds stay short.

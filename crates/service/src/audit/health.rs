@@ -49,6 +49,7 @@ impl AuditService {
             Dependency::KeyService => {
                 kernel.vault.probe_key_service(with_write).await.map_err(reason)
             }
+            _ => Err("it has no health check".to_owned()),
         }
     }
 

@@ -10,7 +10,7 @@ pub mod storage;
 
 use std::sync::Arc;
 
-use attestry_platform::disk::Disk;
+use attestry_platform::{disk::Disk, opaque::Opaque};
 
 use crate::{
     identity::IdentityService,
@@ -23,12 +23,12 @@ use crate::{
 
 /// The audit domain: the domains that it depends on, then its own state.
 pub(crate) struct AuditService {
-    kernel: Arc<Kernel>,
-    transparency: Arc<TransparencyService>,
-    identity: Arc<IdentityService>,
-    intake: Arc<IntakeService>,
-    releases: Arc<ReleasesService>,
-    legal: Arc<LegalService>,
+    kernel: Opaque<Arc<Kernel>>,
+    transparency: Opaque<Arc<TransparencyService>>,
+    identity: Opaque<Arc<IdentityService>>,
+    intake: Opaque<Arc<IntakeService>>,
+    releases: Opaque<Arc<ReleasesService>>,
+    legal: Opaque<Arc<LegalService>>,
     /// The disk of the data directory.
     pub(crate) disk: Slot<Disk>,
 }
@@ -43,12 +43,12 @@ impl AuditService {
         legal: &Arc<LegalService>,
     ) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
-            transparency: Arc::clone(transparency),
-            identity: Arc::clone(identity),
-            intake: Arc::clone(intake),
-            releases: Arc::clone(releases),
-            legal: Arc::clone(legal),
+            kernel: Opaque::new(Arc::clone(kernel)),
+            transparency: Opaque::new(Arc::clone(transparency)),
+            identity: Opaque::new(Arc::clone(identity)),
+            intake: Opaque::new(Arc::clone(intake)),
+            releases: Opaque::new(Arc::clone(releases)),
+            legal: Opaque::new(Arc::clone(legal)),
             disk: Slot::new(),
         })
     }

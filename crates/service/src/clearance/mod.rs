@@ -17,6 +17,7 @@ mod view;
 use std::sync::Arc;
 
 use attestry_connectors::raster::PageDrawer;
+use attestry_platform::opaque::Opaque;
 use lru::LruCache;
 
 use crate::{
@@ -32,10 +33,10 @@ use crate::{
 
 /// The clearance domain: the domains that it depends on, then its own state.
 pub(crate) struct ClearanceService {
-    kernel: Arc<Kernel>,
-    pub(crate) identity: Arc<IdentityService>,
-    pub(crate) notifications: Arc<NotificationsService>,
-    intake: Arc<IntakeService>,
+    kernel: Opaque<Arc<Kernel>>,
+    pub(crate) identity: Opaque<Arc<IdentityService>>,
+    pub(crate) notifications: Opaque<Arc<NotificationsService>>,
+    intake: Opaque<Arc<IntakeService>>,
     /// Held while a due decision is made; submissions are sharded over the locks.
     deciding: [tokio::sync::Mutex<()>; 64],
     /// Renders pages of PDF files.
@@ -66,10 +67,10 @@ impl ClearanceService {
         intake: &Arc<IntakeService>,
     ) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
-            identity: Arc::clone(identity),
-            notifications: Arc::clone(notifications),
-            intake: Arc::clone(intake),
+            kernel: Opaque::new(Arc::clone(kernel)),
+            identity: Opaque::new(Arc::clone(identity)),
+            notifications: Opaque::new(Arc::clone(notifications)),
+            intake: Opaque::new(Arc::clone(intake)),
             deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
             drawer: Slot::new(),
             documents: Slot::new(),

@@ -42,13 +42,14 @@ pub mod wrapped_keys;
 
 use std::sync::Arc;
 
+use attestry_platform::opaque::Opaque;
 use attestry_proof::key::Thumbprint;
 
 use crate::kernel::Kernel;
 
 /// The identity domain: the domains that it depends on, then its own state.
 pub(crate) struct IdentityService {
-    kernel: Arc<Kernel>,
+    kernel: Opaque<Arc<Kernel>>,
     claims: fingerprint::Claims,
     /// Sign-in challenges that await an answer.
     challenges: tickets::Tickets<Thumbprint>,
@@ -59,7 +60,7 @@ pub(crate) struct IdentityService {
 impl IdentityService {
     pub(crate) fn new(kernel: &Arc<Kernel>) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
+            kernel: Opaque::new(Arc::clone(kernel)),
             claims: fingerprint::Claims::default(),
             challenges: sessions::challenges(),
             ceremonies: passkeys::challenges(),

@@ -1,28 +1,18 @@
 //! WebAuthn assertions. Any subdomain can make a passkey yield its secrets, so the service releases a wrapped key only
 //! for a signature over its own challenge and origin.
 
-use std::num::NonZeroUsize;
+use std::{num::NonZeroUsize, ops::RangeInclusive};
 
-use attestry_proof::hash::Hash;
+use attestry_proof::{hash::Hash, key::PublicKey};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use p256::ecdsa::{RecoveryId, Signature, SigningKey, VerifyingKey, signature::Signer as _};
-use serde::{Deserialize, Serialize};
-use webauthn_rp::{
-    AuthenticatedCredential, DiscoverableAuthenticationServerState,
-    DiscoverableCredentialRequestOptions,
-    bin::{Decode as _, Encode as _},
-    request::{
-        AsciiDomain, BackupReq, RpId, auth::AuthenticationVerificationOptions, register::UserHandle,
-    },
-    response::{
-        AuthenticatorAttachment, Backup, CredentialId,
-        auth::{DiscoverableAuthentication, DiscoverableAuthenticatorAssertion},
-        register::{
-            AuthenticatorExtensionOutputStaticState, CompressedP256PubKey, CompressedPubKey,
-            CredentialProtectionPolicy, DynamicState, Ed25519PubKey, RsaPubKey, StaticState,
-        },
-    },
+use coset::{CborSerializable as _, CoseKey, CoseKeyBuilder, KeyType, Label, cbor::Value, iana};
+use p256::ecdsa::{RecoveryId, Signature, VerifyingKey};
+use passki::{
+    AuthenticationCredential, AuthenticationOptions, AuthenticationState, ClientData, Passki,
+    StoredPasskey, UserVerificationRequirement,
 };
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 use super::{IdentityService, tickets::Tickets};
 use crate::{Service, ServiceError};
@@ -31,11 +21,8 @@ use crate::{Service, ServiceError};
 const CHALLENGE_SECONDS: i64 = 300;
 /// Most challenges that wait at once; a further one takes the place of the oldest.
 const CHALLENGES_MAX: NonZeroUsize = NonZeroUsize::new(65_536).unwrap(); // Checked when compiling.
-/// The secret identifies the passkey, so these are not stored, and the library gets the same values on both sides.
-const CREDENTIAL_ID: [u8; 16] = [0; 16];
-const USER_HANDLE: [u8; 16] = [0; 16];
-
-type PublicKey<'a> = CompressedPubKey<&'a [u8], &'a [u8], &'a [u8], &'a [u8]>;
+/// The sizes of an RSA modulus that can be verified: 2,048 to 8,192 bits.
+const RSA_MODULUS_BYTES: RangeInclusive<usize> = 256..=1024;
 
 /// Ceremonies under way, by challenge.
 pub(super) fn challenges() -> Tickets<Vec<u8>> {
@@ -52,10 +39,8 @@ pub struct RelyingParty {
 }
 
 impl RelyingParty {
-    fn rp_id(&self) -> Result<RpId, ServiceError> {
-        AsciiDomain::try_from(self.id.clone())
-            .map(RpId::Domain)
-            .map_err(|_| refused("this service's address has no host name"))
+    fn verifier(&self) -> Passki {
+        Passki::new(&self.id, &[&self.origin], &self.id)
     }
 }
 
@@ -88,28 +73,55 @@ pub enum PasskeyPublicKey {
 }
 
 impl PasskeyPublicKey {
-    /// Calls `using` with the key in the library's form; `None` if it is malformed.
-    fn with<T>(&self, using: impl FnOnce(PublicKey<'_>) -> T) -> Option<T> {
+    /// The key in COSE form, with its algorithm; `None` if it is malformed.
+    fn to_cose(&self) -> Option<(CoseKey, iana::Algorithm)> {
         let decode = |text: &str| URL_SAFE_NO_PAD.decode(text).ok();
         Some(match self {
             Self::P256 { x, y } => {
-                let (x, is_odd) = (decode(x)?, decode(y)?.last()? % 2 == 1);
-                using(PublicKey::P256(CompressedP256PubKey::try_from((x.as_slice(), is_odd)).ok()?))
+                // Stored keys are defined by x and the parity of y.
+                let compressed = [vec![2 | (decode(y)?.last()? & 1)], decode(x)?].concat();
+                let point = VerifyingKey::from_sec1_bytes(&compressed).ok()?.to_sec1_point(false);
+                let (x, y) = (point.x()?.to_vec(), point.y()?.to_vec());
+                let key = CoseKeyBuilder::new_ec2_pub_key(iana::EllipticCurve::P_256, x, y);
+                (key.build(), iana::Algorithm::ES256)
             }
             Self::Ed25519 { x } => {
-                using(PublicKey::Ed25519(Ed25519PubKey::try_from(decode(x)?.as_slice()).ok()?))
+                let x = PublicKey::from_bytes(&decode(x)?).ok()?.as_bytes().to_vec();
+                let curve = Value::from(iana::EllipticCurve::Ed25519 as i64);
+                let key = CoseKeyBuilder::new_okp_key()
+                    .param(iana::OkpKeyParameter::Crv as i64, curve)
+                    .param(iana::OkpKeyParameter::X as i64, Value::Bytes(x));
+                (key.build(), iana::Algorithm::EdDSA)
             }
             Self::Rsa { n, e } => {
-                let shift =
-                    |exponent: u32, byte: &u8| Some(exponent.checked_mul(256)? | u32::from(*byte));
-                let exponent = decode(e)?.iter().try_fold(0, shift)?;
-                using(PublicKey::Rsa(RsaPubKey::try_from((decode(n)?.as_slice(), exponent)).ok()?))
+                let integer = |text| -> Option<Vec<u8>> {
+                    Some(decode(text)?.into_iter().skip_while(|byte| *byte == 0).collect())
+                };
+                let modulus = integer(n).filter(|it| RSA_MODULUS_BYTES.contains(&it.len()))?;
+                let exponent = integer(e)
+                    .filter(|it| matches!(it[..], [3..=u8::MAX] | [_, _, ..]) && it.len() <= 4)?;
+                let params = vec![
+                    (Label::Int(iana::RsaKeyParameter::N as i64), Value::Bytes(modulus)),
+                    (Label::Int(iana::RsaKeyParameter::E as i64), Value::Bytes(exponent)),
+                ];
+                let kty = KeyType::Assigned(iana::KeyType::RSA);
+                (CoseKey { kty, params, ..CoseKey::default() }, iana::Algorithm::RS256)
             }
         })
     }
 
+    /// The key as the library stores it. The signature counter stays at zero: synced passkeys have none, and a
+    /// challenge is used once.
+    fn to_stored(&self) -> Option<StoredPasskey> {
+        let (key, algorithm) = self.to_cose()?;
+        let mut stored = StoredPasskey::default();
+        stored.public_key = key.to_vec().ok()?;
+        stored.algorithm = algorithm as i32;
+        Some(stored)
+    }
+
     pub(super) fn is_well_formed(&self) -> bool {
-        self.with(|_| ()).is_some()
+        self.to_cose().is_some()
     }
 }
 
@@ -125,42 +137,18 @@ pub struct Assertion {
 }
 
 impl Assertion {
-    fn response(&self) -> Option<DiscoverableAuthentication<16>> {
-        let Self { client_data_json, authenticator_data, signature } = self.clone();
-        let user = UserHandle::from(USER_HANDLE);
-        Some(DiscoverableAuthentication::new(
-            CredentialId::try_from(CREDENTIAL_ID.to_vec()).ok()?,
-            DiscoverableAuthenticatorAssertion::new(
-                client_data_json,
-                authenticator_data,
-                signature,
-                user,
-            ),
-            AuthenticatorAttachment::None,
-        ))
+    /// The assertion as a browser would send it. The secret identifies the passkey, so there is no credential ID.
+    fn credential(&self) -> Result<AuthenticationCredential, serde_json::Error> {
+        let response = json!({
+            "clientDataJSON": URL_SAFE_NO_PAD.encode(&self.client_data_json),
+            "authenticatorData": URL_SAFE_NO_PAD.encode(&self.authenticator_data),
+            "signature": URL_SAFE_NO_PAD.encode(&self.signature),
+        });
+        serde_json::from_value(json!({ "rawId": "", "response": response }))
     }
 
     fn message(&self) -> Vec<u8> {
         [&self.authenticator_data[..], Hash::of(&self.client_data_json).as_bytes()].concat()
-    }
-
-    /// The library cannot parse the `hmac-secret` output of security keys that use CTAP's first PIN protocol, and no
-    /// extension output matters here. If `key` signed an assertion that has any, this is the same assertion without
-    /// them, under a stand-in key, so that the library can make every other check.
-    fn without_extensions(&self, key: &PasskeyPublicKey) -> Option<(Self, PasskeyPublicKey)> {
-        const FLAGS: usize = 32;
-        const FIXED_BYTES: usize = 37;
-        const HAS_EXTENSIONS: u8 = 0x80;
-        let mut data = self.authenticator_data.get(..FIXED_BYTES)?.to_vec();
-        if data[FLAGS] & HAS_EXTENSIONS == 0 || !self.possible_keys().contains(key) {
-            return None;
-        }
-        data[FLAGS] &= !HAS_EXTENSIONS;
-        let mut plain = Self { authenticator_data: data, ..self.clone() };
-        let signature: Signature = SigningKey::from_slice(&[1; 32]).ok()?.sign(&plain.message());
-        plain.signature = signature.to_der().as_bytes().to_vec();
-        let stand_in = plain.possible_keys().pop()?;
-        Some((plain, stand_in))
     }
 
     /// The two keys under which an ES256 signature is valid (SEC 1 §4.1.6). One is the passkey's, and no one knows
@@ -187,37 +175,6 @@ fn ticket_name(challenge: &str) -> Hash {
     Hash::of_parts(&[b"attestry/passkey-challenge/v1", challenge.as_bytes()])
 }
 
-fn verify(
-    ceremony: &[u8],
-    party: &RelyingParty,
-    response: &DiscoverableAuthentication<16>,
-    key: PublicKey<'_>,
-) -> Result<(), ServiceError> {
-    let extensions = AuthenticatorExtensionOutputStaticState {
-        cred_protect: CredentialProtectionPolicy::None,
-        hmac_secret: Some(true),
-    };
-    // Synced passkeys have no signature counter, and a challenge serves once.
-    let state = DynamicState {
-        user_verified: true,
-        backup: Backup::NotEligible,
-        sign_count: 0,
-        authenticator_attachment: AuthenticatorAttachment::None,
-    };
-    let (user, key) =
-        (UserHandle::from(USER_HANDLE), StaticState { credential_public_key: key, extensions });
-    let mut credential =
-        AuthenticatedCredential::new(response.raw_id(), &user, key, state).map_err(refused)?;
-    let options = AuthenticationVerificationOptions::<&str, &str> {
-        allowed_origins: &[party.origin.as_str()],
-        backup_requirement: Some(BackupReq::None),
-        error_on_unsolicited_extensions: false,
-        ..AuthenticationVerificationOptions::default()
-    };
-    let ceremony = DiscoverableAuthenticationServerState::decode(ceremony).map_err(refused)?;
-    ceremony.verify(&party.rp_id()?, response, &mut credential, &options).map(drop).map_err(refused)
-}
-
 delegate! {
     to identity;
     #[doc(hidden)]
@@ -227,10 +184,12 @@ delegate! {
 impl IdentityService {
     /// Begins a ceremony, and returns its challenge in base64url. Any node can finish it.
     async fn passkey_challenge(&self, party: &RelyingParty) -> Result<String, ServiceError> {
-        let rp_id = party.rp_id()?;
-        let options = DiscoverableCredentialRequestOptions::passkey(&rp_id);
-        let challenge = URL_SAFE_NO_PAD.encode(options.0.challenge.as_data().to_le_bytes());
-        let ceremony = options.start_ceremony().map_err(refused)?.0.encode().map_err(refused)?;
+        let mut options = AuthenticationOptions::default();
+        options.user_verification = UserVerificationRequirement::Required;
+        let (request, state) =
+            party.verifier().start_passkey_authentication(&[], options).map_err(refused)?;
+        let challenge = request.challenge;
+        let ceremony = serde_json::to_vec(&state).map_err(refused)?;
         match self.kernel.ledger.nodes() {
             Some(nodes) => nodes.put(ticket_name(&challenge), &ceremony, CHALLENGE_SECONDS).await?,
             None => drop(self.ceremonies.issue(challenge.clone(), ceremony, self.kernel.now())),
@@ -246,23 +205,26 @@ impl IdentityService {
         assertion: &Assertion,
         known: &[PasskeyPublicKey],
     ) -> Result<Vec<PasskeyPublicKey>, ServiceError> {
-        let response = assertion.response().ok_or_else(|| refused("its answer is malformed"))?;
-        let challenge = response.challenge_relaxed().map_err(refused)?;
-        let challenge = URL_SAFE_NO_PAD.encode(challenge.0.to_le_bytes());
+        let credential = assertion.credential().map_err(refused)?;
+        let challenge =
+            ClientData::from_bytes(&assertion.client_data_json).map_err(refused)?.challenge;
         let ceremony = match self.kernel.ledger.nodes() {
             Some(nodes) => nodes.redeem(ticket_name(&challenge)).await?,
             None => self.ceremonies.redeem(&challenge, self.kernel.now(), |_| true),
         };
-        let ceremony =
-            ceremony.ok_or_else(|| refused("its challenge was used or has expired; try again"))?;
+        // During an upgrade, another node may have stored the ceremony in another form.
+        let state: AuthenticationState = ceremony
+            .and_then(|stored| serde_json::from_slice(&stored).ok())
+            .ok_or_else(|| refused("its challenge was used or has expired; try again"))?;
         let learned = if known.is_empty() { assertion.possible_keys() } else { Vec::new() };
+        let verifier = party.verifier();
+        let verify = |key: &PasskeyPublicKey| {
+            let key = key.to_stored().ok_or_else(|| refused("its public key is malformed"))?;
+            verifier.finish_passkey_authentication(&credential, &state, &key).map_err(refused)
+        };
         let mut outcome = Ok(());
         for key in known.iter().chain(&learned) {
-            let plain =
-                assertion.without_extensions(key).and_then(|(it, key)| Some((it.response()?, key)));
-            let (response, key) = plain.as_ref().map_or((&response, key), |(it, key)| (it, key));
-            let verified = key.with(|key| verify(&ceremony, party, response, key));
-            outcome = verified.unwrap_or_else(|| Err(refused("its public key is malformed")));
+            outcome = verify(key).map(drop);
             if outcome.is_ok() {
                 break;
             }

@@ -37,13 +37,14 @@ pub use attestry_drafting::{common, removals};
 
 use std::sync::{Arc, Weak, atomic::AtomicBool};
 
+use attestry_platform::opaque::Opaque;
 use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
 
 use crate::kernel::{Kernel, sync::Slot};
 
 /// The intake domain: the domains that it depends on, then its own state.
 pub(crate) struct IntakeService {
-    pub(crate) kernel: Arc<Kernel>,
+    pub(crate) kernel: Opaque<Arc<Kernel>>,
     /// Reads the text in images.
     pub(crate) pictures: Slot<Arc<dyn Ocr>>,
     /// Finds names that the rules miss.
@@ -64,7 +65,7 @@ pub(crate) struct IntakeService {
 impl IntakeService {
     pub(crate) fn new(kernel: &Arc<Kernel>) -> Arc<Self> {
         Arc::new_cyclic(|this| Self {
-            kernel: Arc::clone(kernel),
+            kernel: Opaque::new(Arc::clone(kernel)),
             pictures: Slot::new(),
             name_model: Slot::new(),
             browser_module: Slot::new(),

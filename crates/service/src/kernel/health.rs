@@ -9,9 +9,11 @@ use std::{
     time::{Duration, Instant},
 };
 
+pub use attestry_api::server::dependency::Dependency;
+use attestry_api::server::dependency::Outage;
 use attestry_log::journal::JournalError;
 use attestry_store::ledger::StoreError;
-use attestry_vault::{KeysError, VaultError};
+use attestry_vault::KeysError;
 
 use crate::ServiceError;
 
@@ -20,86 +22,27 @@ const ANSWER_MAX: Duration = Duration::from_secs(3);
 /// How long a remote store's success is reused. Anyone can ask for the health, and requests to a bucket cost money.
 const REUSED_FOR: Duration = Duration::from_secs(1);
 
-/// Something outside the process that the service needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Dependency {
-    /// The disk of the data directory.
-    Disk,
-    /// The ledger's and the keyring's database.
-    Database,
-    /// The guard and its journals.
-    Guard,
-    /// The store of the encrypted files.
-    Vault,
-    /// What keeps the root key.
-    KeyService,
-}
-
-impl Dependency {
-    /// Every dependency.
-    pub const ALL: [Self; 5] =
-        [Self::Disk, Self::Database, Self::Guard, Self::Vault, Self::KeyService];
-
-    /// Its label in metrics.
-    #[must_use]
-    pub const fn label(self) -> &'static str {
+impl Outage for ServiceError {
+    fn dependency(&self) -> Option<Dependency> {
         match self {
-            Self::Disk => "disk",
-            Self::Database => "database",
-            Self::Guard => "guard",
-            Self::Vault => "vault",
-            Self::KeyService => "key-service",
-        }
-    }
-
-    /// What anyone may be told when it fails.
-    #[must_use]
-    pub const fn failure(self) -> &'static str {
-        match self {
-            Self::Disk => "the disk is full",
-            Self::Database => "the database does not answer",
-            Self::Guard => "the guard is unavailable",
-            Self::Vault => "the object store (the vault of files) is unavailable",
-            Self::KeyService => "the key service is unavailable",
-        }
-    }
-
-    /// The dependency whose outage this error reports, if it is one.
-    #[must_use]
-    pub fn behind(error: &ServiceError) -> Option<Self> {
-        match error {
-            ServiceError::Store(error) => {
-                Self::behind_cipher(error).or(error.is_unavailable().then_some(Self::Database))
+            Self::Store(error) => {
+                behind_cipher(error).or(error.is_unavailable().then_some(Dependency::Database))
             }
-            ServiceError::Files(error) => error.is_unavailable().then_some(Self::Database),
-            ServiceError::Journal(JournalError::Io { .. }) => Some(Self::Guard),
-            ServiceError::Vault(error) => Self::behind_vault(error),
+            Self::Files(error) => error.is_unavailable().then_some(Dependency::Database),
+            Self::Journal(JournalError::Io { .. }) => Some(Dependency::Guard),
+            Self::Vault(error) => Dependency::behind_vault(error),
             _ => None,
         }
     }
+}
 
-    /// The ledger encrypts some columns, and reports a failure to get their key as its own outage.
-    fn behind_cipher(error: &StoreError) -> Option<Self> {
-        let mut causes = std::iter::successors(error.source(), |&cause| cause.source());
-        let cause = causes.find_map(|cause| cause.downcast_ref::<std::io::Error>()?.get_ref())?;
-        match cause.downcast_ref::<KeysError>() {
-            Some(error) => ServiceError::is_outage(error).then_some(Self::KeyService),
-            None => Self::behind_vault(cause.downcast_ref()?),
-        }
-    }
-
-    /// As [`Dependency::behind`].
-    #[must_use]
-    pub fn behind_vault(error: &VaultError) -> Option<Self> {
-        let (dependency, is_outage) = match error {
-            VaultError::Keyring(error) => (Self::Database, error.is_unavailable()),
-            VaultError::Keys(KeysError::Keyring(error)) => (Self::Database, error.is_unavailable()),
-            VaultError::Files(error) => (Self::Database, error.is_unavailable()),
-            VaultError::Keys(_) => (Self::KeyService, ServiceError::is_outage(error)),
-            _ => (Self::Vault, ServiceError::is_outage(error)),
-        };
-        is_outage.then_some(dependency)
+/// The ledger encrypts some columns, and reports a failure to get their key as its own outage.
+fn behind_cipher(error: &StoreError) -> Option<Dependency> {
+    let mut causes = std::iter::successors(error.source(), |&cause| cause.source());
+    let cause = causes.find_map(|cause| cause.downcast_ref::<std::io::Error>()?.get_ref())?;
+    match cause.downcast_ref::<KeysError>() {
+        Some(error) => ServiceError::is_outage(error).then_some(Dependency::KeyService),
+        None => Dependency::behind_vault(cause.downcast_ref()?),
     }
 }
 

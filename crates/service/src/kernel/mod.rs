@@ -36,7 +36,7 @@ use std::{
 };
 
 use attestry_log::Log;
-use attestry_platform::{clock::Clock, entropy::Entropy};
+use attestry_platform::{clock::Clock, entropy::Entropy, opaque::Opaque};
 use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_store::ledger::{KeyRecord, Ledger};
 use attestry_vault::Vault;
@@ -62,7 +62,7 @@ pub(crate) struct Kernel {
     /// The same for anonymous download links, so that they cannot starve signed-in users.
     pub(crate) link_streams: Limiter,
     pub(crate) health: health::Health,
-    policies: RwLock<Arc<Policies>>,
+    policies: Opaque<RwLock<Arc<Policies>>>,
     policy_version: AtomicU64,
     public_entries: bool,
     keys: Mutex<LruCache<Thumbprint, Arc<KeyRecord>>>,
@@ -93,7 +93,7 @@ impl Kernel {
             streams: Limiter::new(64),
             link_streams: Limiter::new(16),
             health: health::Health::default(),
-            policies: RwLock::new(policies),
+            policies: Opaque::new(RwLock::new(policies)),
             policy_version: AtomicU64::new(0),
             public_entries,
             keys: Mutex::new(LruCache::new(KEYS_CACHED)),

@@ -18,6 +18,7 @@ pub mod search;
 
 use std::{collections::HashMap, sync::Arc};
 
+use attestry_platform::opaque::Opaque;
 use attestry_proof::size::LeafIndex;
 
 use crate::{
@@ -31,12 +32,12 @@ use crate::{
 
 /// The legal domain: the domains that it depends on, then its own state.
 pub(crate) struct LegalService {
-    kernel: Arc<Kernel>,
-    identity: Arc<IdentityService>,
-    notifications: Arc<NotificationsService>,
-    intake: Arc<IntakeService>,
-    clearance: Arc<ClearanceService>,
-    releases: Arc<ReleasesService>,
+    kernel: Opaque<Arc<Kernel>>,
+    identity: Opaque<Arc<IdentityService>>,
+    notifications: Opaque<Arc<NotificationsService>>,
+    intake: Opaque<Arc<IntakeService>>,
+    clearance: Opaque<Arc<ClearanceService>>,
+    releases: Opaque<Arc<ReleasesService>>,
     /// Erasure orders that failed, and the Unix second of the next attempt.
     stuck_orders: Mutex<HashMap<LeafIndex, i64>>,
     /// Cases that failed to open on this node, and whose files could not be deleted yet.
@@ -69,12 +70,12 @@ impl LegalService {
         releases: &Arc<ReleasesService>,
     ) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
-            identity: Arc::clone(identity),
-            notifications: Arc::clone(notifications),
-            intake: Arc::clone(intake),
-            clearance: Arc::clone(clearance),
-            releases: Arc::clone(releases),
+            kernel: Opaque::new(Arc::clone(kernel)),
+            identity: Opaque::new(Arc::clone(identity)),
+            notifications: Opaque::new(Arc::clone(notifications)),
+            intake: Opaque::new(Arc::clone(intake)),
+            clearance: Opaque::new(Arc::clone(clearance)),
+            releases: Opaque::new(Arc::clone(releases)),
             stuck_orders: Mutex::new(HashMap::new()),
             unopened_cases: Mutex::new(Vec::new()),
             erasing: tokio::sync::Mutex::new(()),

@@ -16,6 +16,7 @@ pub mod webhooks;
 use std::sync::{Arc, atomic::AtomicBool};
 
 use attestry_connectors::mail::Courier;
+use attestry_platform::opaque::Opaque;
 
 use crate::{
     identity::IdentityService,
@@ -24,8 +25,8 @@ use crate::{
 
 /// The notifications domain: the domains that it depends on, then its own state.
 pub(crate) struct NotificationsService {
-    kernel: Arc<Kernel>,
-    identity: Arc<IdentityService>,
+    kernel: Opaque<Arc<Kernel>>,
+    identity: Opaque<Arc<IdentityService>>,
     /// Whether a mail server is configured.
     pub(crate) has_mail_server: AtomicBool,
     /// Whether this process failed to reach it at the last attempt.
@@ -39,8 +40,8 @@ pub(crate) struct NotificationsService {
 impl NotificationsService {
     pub(crate) fn new(kernel: &Arc<Kernel>, identity: &Arc<IdentityService>) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
-            identity: Arc::clone(identity),
+            kernel: Opaque::new(Arc::clone(kernel)),
+            identity: Opaque::new(Arc::clone(identity)),
             has_mail_server: AtomicBool::new(false),
             is_unreachable: AtomicBool::new(false),
             public_url: Slot::new(),

@@ -11,6 +11,7 @@ pub mod list;
 
 use std::sync::Arc;
 
+use attestry_platform::opaque::Opaque;
 use attestry_proof::size::LeafIndex;
 use attestry_store::{
     ledger::KeyRecord,
@@ -43,11 +44,11 @@ pub enum Actor {
 
 /// The portal domain: the domains that it depends on, then its own state.
 pub(crate) struct PortalService {
-    kernel: Arc<Kernel>,
-    identity: Arc<IdentityService>,
-    notifications: Arc<NotificationsService>,
-    intake: Arc<IntakeService>,
-    legal: Arc<LegalService>,
+    kernel: Opaque<Arc<Kernel>>,
+    identity: Opaque<Arc<IdentityService>>,
+    notifications: Opaque<Arc<NotificationsService>>,
+    intake: Opaque<Arc<IntakeService>>,
+    legal: Opaque<Arc<LegalService>>,
     /// The log position up to which this process has recorded events.
     reported: tokio::sync::Mutex<LeafIndex>,
 }
@@ -61,11 +62,11 @@ impl PortalService {
         legal: &Arc<LegalService>,
     ) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
-            identity: Arc::clone(identity),
-            notifications: Arc::clone(notifications),
-            intake: Arc::clone(intake),
-            legal: Arc::clone(legal),
+            kernel: Opaque::new(Arc::clone(kernel)),
+            identity: Opaque::new(Arc::clone(identity)),
+            notifications: Opaque::new(Arc::clone(notifications)),
+            intake: Opaque::new(Arc::clone(intake)),
+            legal: Opaque::new(Arc::clone(legal)),
             reported: tokio::sync::Mutex::new(LeafIndex(0)),
         })
     }

@@ -9,6 +9,7 @@ pub mod register;
 use std::sync::Arc;
 
 pub use attestry_drafting::envelopes;
+use attestry_platform::opaque::Opaque;
 
 use crate::{
     clearance::ClearanceService, intake::IntakeService, kernel::Kernel, legal::LegalService,
@@ -17,11 +18,11 @@ use crate::{
 
 /// The registration domain: the domains that it depends on.
 pub(crate) struct RegistrationService {
-    kernel: Arc<Kernel>,
-    intake: Arc<IntakeService>,
-    clearance: Arc<ClearanceService>,
-    releases: Arc<ReleasesService>,
-    legal: Arc<LegalService>,
+    kernel: Opaque<Arc<Kernel>>,
+    intake: Opaque<Arc<IntakeService>>,
+    clearance: Opaque<Arc<ClearanceService>>,
+    releases: Opaque<Arc<ReleasesService>>,
+    legal: Opaque<Arc<LegalService>>,
 }
 
 impl RegistrationService {
@@ -33,11 +34,11 @@ impl RegistrationService {
         legal: &Arc<LegalService>,
     ) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
-            intake: Arc::clone(intake),
-            clearance: Arc::clone(clearance),
-            releases: Arc::clone(releases),
-            legal: Arc::clone(legal),
+            kernel: Opaque::new(Arc::clone(kernel)),
+            intake: Opaque::new(Arc::clone(intake)),
+            clearance: Opaque::new(Arc::clone(clearance)),
+            releases: Opaque::new(Arc::clone(releases)),
+            legal: Opaque::new(Arc::clone(legal)),
         })
     }
 }

@@ -25,6 +25,7 @@ pub mod zip;
 
 use std::sync::Arc;
 
+use attestry_platform::opaque::Opaque;
 use attestry_proof::{
     payload::{Payload, release::Release},
     release::Member,
@@ -73,12 +74,12 @@ pub struct ReleaseTold {
 
 /// The releases domain: the domains that it depends on.
 pub(crate) struct ReleasesService {
-    kernel: Arc<Kernel>,
-    transparency: Arc<TransparencyService>,
-    identity: Arc<IdentityService>,
-    notifications: Arc<NotificationsService>,
-    intake: Arc<IntakeService>,
-    clearance: Arc<ClearanceService>,
+    kernel: Opaque<Arc<Kernel>>,
+    transparency: Opaque<Arc<TransparencyService>>,
+    identity: Opaque<Arc<IdentityService>>,
+    notifications: Opaque<Arc<NotificationsService>>,
+    intake: Opaque<Arc<IntakeService>>,
+    clearance: Opaque<Arc<ClearanceService>>,
 }
 
 impl ReleasesService {
@@ -91,12 +92,12 @@ impl ReleasesService {
         clearance: &Arc<ClearanceService>,
     ) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
-            transparency: Arc::clone(transparency),
-            identity: Arc::clone(identity),
-            notifications: Arc::clone(notifications),
-            intake: Arc::clone(intake),
-            clearance: Arc::clone(clearance),
+            kernel: Opaque::new(Arc::clone(kernel)),
+            transparency: Opaque::new(Arc::clone(transparency)),
+            identity: Opaque::new(Arc::clone(identity)),
+            notifications: Opaque::new(Arc::clone(notifications)),
+            intake: Opaque::new(Arc::clone(intake)),
+            clearance: Opaque::new(Arc::clone(clearance)),
         })
     }
 }

@@ -11,12 +11,13 @@ use std::{
 };
 
 use attestry_connectors::witness::Witness;
+use attestry_platform::opaque::Opaque;
 
 use crate::kernel::{Kernel, sync::Mutex};
 
 /// The transparency domain: the domains that it depends on, then its own state.
 pub(crate) struct TransparencyService {
-    kernel: Arc<Kernel>,
+    kernel: Opaque<Arc<Kernel>>,
     /// Witnesses that are asked to cosign checkpoints.
     witnesses: OnceLock<Vec<Arc<Witness>>>,
     /// The checkpoint that they are all shown.
@@ -29,7 +30,7 @@ pub(crate) struct TransparencyService {
 impl TransparencyService {
     pub(crate) fn new(kernel: &Arc<Kernel>) -> Arc<Self> {
         Arc::new(Self {
-            kernel: Arc::clone(kernel),
+            kernel: Opaque::new(Arc::clone(kernel)),
             witnesses: OnceLock::new(),
             witness_round: witnesses::Round::default(),
             renewals: witnessed::Renewals::default(),

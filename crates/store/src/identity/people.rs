@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use attestry_policy::words::{ResidualRisk, State};
 use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
+use attestry_vocabulary::{ResidualRisk, State};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 

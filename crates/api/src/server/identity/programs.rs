@@ -1,13 +1,19 @@
 //! Conversions between the service's records and API types: programs.
 
-use attestry_service::identity::programs::ProgramProfile;
 use attestry_store::identity::people::ProgramRecord;
 
-use crate::identity::programs::ProgramInfo;
+use crate::{
+    identity::programs::ProgramInfo,
+    server::bridge::{FromRecord, ProgramLabels},
+};
 
 impl ProgramInfo {
     #[doc(hidden)]
-    pub fn new(record: ProgramRecord, profile: Option<ProgramProfile>) -> Self {
+    pub fn new<Profile>(record: ProgramRecord, profile: Option<Profile>) -> Self
+    where
+        ProgramLabels: FromRecord<Profile>,
+    {
+        let profile = profile.map(ProgramLabels::from_record);
         let told = |text: String| (!text.is_empty()).then_some(text);
         let (title, client) = profile.map_or((None, None), |it| (told(it.title), told(it.client)));
         Self {

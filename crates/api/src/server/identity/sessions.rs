@@ -1,9 +1,11 @@
 //! Conversions between the service's records and API types: sessions.
 
-use attestry_service::identity::sessions::SessionSecret;
 use attestry_store::identity::sessions::SessionRecord;
 
-use crate::identity::sessions::{SessionAnswer, SessionInfo};
+use crate::{
+    identity::sessions::{SessionAnswer, SessionInfo},
+    server::bridge::{CsrfToken, FromRecord},
+};
 
 impl From<&SessionRecord> for SessionInfo {
     fn from(record: &SessionRecord) -> Self {
@@ -21,7 +23,10 @@ impl From<&SessionRecord> for SessionInfo {
 impl SessionAnswer {
     /// What a page has to know about its session.
     #[doc(hidden)]
-    pub fn new(record: &SessionRecord, secret: &SessionSecret) -> Self {
-        Self { session: record.into(), csrf_token: secret.csrf_token() }
+    pub fn new<'a, Secret>(record: &SessionRecord, secret: &'a Secret) -> Self
+    where
+        CsrfToken: FromRecord<&'a Secret>,
+    {
+        Self { session: record.into(), csrf_token: CsrfToken::from_record(secret).0 }
     }
 }

@@ -1,12 +1,13 @@
 //! Conversions between the service's records and API types: webhooks.
 
-use attestry_service::notifications::webhooks::WebhookTold;
-
-use crate::{notifications::webhooks::WebhookInfo, server::format::time};
+use crate::{notifications::webhooks::WebhookInfo, server::bridge::FromRecord};
 
 impl WebhookInfo {
     #[doc(hidden)]
-    pub fn of(told: WebhookTold, secret: Option<String>) -> Self {
-        Self { url: told.url, registered_at: time(told.registered_at), secret }
+    pub fn of<Webhook>(webhook: Webhook, secret: Option<String>) -> Self
+    where
+        Self: FromRecord<Webhook>,
+    {
+        Self { secret, ..Self::from_record(webhook) }
     }
 }

@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use attestry_policy::words::State;
 use attestry_proof::{
     hash::Hash,
     key::{PublicKey, Thumbprint},
     payload::status::SubmissionStatus,
     size::LeafIndex,
 };
+use attestry_vocabulary::State;
 use uuid::Uuid;
 
 use crate::{

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use attestry_policy::words::{ResidualRisk, State};
 use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
+use attestry_vocabulary::{ResidualRisk, State};
 use futures_util::{FutureExt as _, future::BoxFuture};
 use uuid::Uuid;
 

@@ -1,11 +1,11 @@
 //! Conversions between the service's records and API types: retention.
 
-use attestry_service::legal::retention::RetentionTold;
-
-use crate::{
+use attestry_api::{
     legal::retention::{DueInfo, RetentionInfo},
     server::format::time,
 };
+
+use crate::legal::retention::RetentionTold;
 
 impl From<RetentionTold> for RetentionInfo {
     fn from(told: RetentionTold) -> Self {

@@ -3,19 +3,22 @@
 mod uses;
 mod withdrawals;
 
-use attestry_service::releases::{ReleaseTold, Selection, SelectionError};
+use attestry_api::{
+    releases::{ReleaseInfo, ReleaseRequest},
+    server::bridge::ParseInto,
+};
 
-use crate::releases::{ReleaseInfo, ReleaseRequest};
+use crate::releases::{ReleaseTold, Selection, SelectionError};
 
-impl ReleaseRequest {
-    #[doc(hidden)]
-    pub fn selection(&mut self) -> Result<Option<Selection>, SelectionError> {
+impl ParseInto<Selection> for &mut ReleaseRequest {
+    type Error = SelectionError;
+
+    fn parse_into(self) -> Result<Selection, SelectionError> {
         let selection: Selection = self.select.as_deref().unwrap_or_default().parse()?;
-        let selection = match self.submissions.take() {
+        Ok(match self.submissions.take() {
             Some(submissions) => selection.among(submissions),
             None => selection,
-        };
-        Ok((selection != Selection::default()).then_some(selection))
+        })
     }
 }
 

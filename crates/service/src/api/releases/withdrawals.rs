@@ -1,8 +1,8 @@
 //! Conversions between the service's records and API types: withdrawals.
 
-use attestry_service::releases::withdrawals::Withdrawal;
+use attestry_api::releases::{uses::ReleaseName, withdrawals::WithdrawalInfo};
 
-use crate::releases::{uses::ReleaseName, withdrawals::WithdrawalInfo};
+use crate::releases::withdrawals::Withdrawal;
 
 impl From<&Withdrawal> for WithdrawalInfo {
     fn from(Withdrawal { index, said, releases }: &Withdrawal) -> Self {

@@ -1,12 +1,6 @@
 //! Conversions between the service's records and API types: parties.
 
-use attestry_policy::takedown::FieldText;
-use attestry_proof::payload::case::AnswerSays;
-use attestry_service::legal::cases::{
-    CounterForm, CounterTold, FollowedCase, OwnCase, Question, StepTold,
-};
-
-use crate::{
+use attestry_api::{
     legal::{
         cases::{ClockInfo, ExtensionInfo},
         notices::CaseStateInfo,
@@ -17,6 +11,9 @@ use crate::{
     },
     server::format::time,
 };
+use attestry_proof::payload::case::AnswerSays;
+
+use crate::legal::cases::{CounterForm, CounterTold, FollowedCase, OwnCase, Question, StepTold};
 
 impl From<StepTold> for ReasonsInfo {
     fn from(step: StepTold) -> Self {
@@ -26,20 +23,6 @@ impl From<StepTold> for ReasonsInfo {
             reason: step.reason,
             means: step.means,
             statement: step.statement,
-        }
-    }
-}
-
-impl From<(FieldText, bool)> for AskedFieldInfo {
-    fn from((text, required): (FieldText, bool)) -> Self {
-        let choices = text.choices.iter().map(|(id, means)| (id.to_string(), means.to_string()));
-        Self {
-            name: text.field.as_str().to_owned(),
-            title: text.title.to_string(),
-            asks: text.asks.to_string(),
-            kind: text.field.kind().as_str().to_owned(),
-            choices: choices.collect(),
-            required,
         }
     }
 }

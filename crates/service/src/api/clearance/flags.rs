@@ -1,11 +1,11 @@
 //! Conversions between the service's records and API types: flags.
 
-use attestry_service::clearance::{
+use attestry_api::clearance::flags::{DuplicateInfo, FlagInfo, FlagsInfo};
+
+use crate::clearance::{
     duplicates::CaseDuplicate,
     flags::{Obstacles, Raised},
 };
-
-use crate::clearance::flags::{DuplicateInfo, FlagInfo, FlagsInfo};
 
 impl From<Obstacles> for FlagsInfo {
     fn from(Obstacles { raised, corrected, refused_by }: Obstacles) -> Self {

@@ -2,9 +2,9 @@
 
 mod flags;
 
-use attestry_service::clearance::clear::Decided;
+use attestry_api::{clearance::ClearAnswer, registration::statements::Registered};
 
-use crate::{clearance::ClearAnswer, registration::statements::Registered};
+use crate::clearance::clear::Decided;
 
 impl From<Decided> for ClearAnswer {
     fn from(decided: Decided) -> Self {

@@ -1,8 +1,8 @@
 //! Conversions between the service's records and API types: register.
 
-use attestry_service::legal::cases::{FieldNeed, FormField, NoticeForm, YearOfCases};
+use attestry_api::legal::register::{FormFieldInfo, NoticeFormInfo, YearInfo};
 
-use crate::legal::register::{FormFieldInfo, NoticeFormInfo, YearInfo};
+use crate::legal::cases::{FieldNeed, FormField, NoticeForm, YearOfCases};
 
 impl From<NoticeForm> for NoticeFormInfo {
     fn from(form: NoticeForm) -> Self {

@@ -1,25 +1,8 @@
 //! Conversions between the service's records and API types: recipients.
 
-use attestry_service::legal::recipients::{RecipientTold, Removal};
-use attestry_store::legal::recipients::RecipientRecord;
+use attestry_api::legal::recipients::{AskedInfo, EscalationInfo, RecipientInfo, RemovalInfo};
 
-use crate::{
-    legal::recipients::{AskedInfo, EscalationInfo, RecipientInfo, RemovalInfo},
-    server::format::time,
-};
-
-impl From<&RecipientRecord> for AskedInfo {
-    fn from(record: &RecipientRecord) -> Self {
-        Self {
-            program: record.release.program.clone(),
-            version: record.release.version.clone(),
-            release: record.release.id,
-            state: record.state.as_str().to_owned(),
-            since: time(record.changed_at),
-            confirmed_index: record.confirmed.map(|index| index.0),
-        }
-    }
-}
+use crate::legal::recipients::{RecipientTold, Removal};
 
 impl From<RecipientTold> for RecipientInfo {
     fn from(RecipientTold { record, remains, escalations }: RecipientTold) -> Self {

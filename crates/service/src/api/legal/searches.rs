@@ -1,7 +1,20 @@
 //! Conversions between the service's records and API types: searches.
 
+use attestry_api::{
+    legal::{
+        cases::ListInfo,
+        searches::{
+            ContentSearchAnswer, FoundInfo, FoundItemInfo, FoundItemsInfo, SearchAnswer,
+            SearchRequest, SnippetInfo, UnreadInfo,
+        },
+    },
+    problem::Problem,
+    server::bridge::ParseInto,
+};
 use attestry_proof::{hash::Hash, payload::fields::KeyId};
-use attestry_service::{
+use chrono::{NaiveDate, NaiveTime};
+
+use crate::{
     intake::sketch::{EXAMPLE_MARKS_MAX, Sketch},
     legal::{
         inventory::kind_name,
@@ -9,18 +22,6 @@ use attestry_service::{
             ContentSearched, Found, FoundItem, LookedFor, Searched, Snippet, findable_states,
         },
     },
-};
-use chrono::{NaiveDate, NaiveTime};
-
-use crate::{
-    legal::{
-        cases::ListInfo,
-        searches::{
-            ContentSearchAnswer, ContentSearchRequest, FoundInfo, FoundItemInfo, FoundItemsInfo,
-            SearchAnswer, SearchRequest, SnippetInfo, UnreadInfo,
-        },
-    },
-    problem::Problem,
 };
 
 /// Seconds from the first to the last of a day.
@@ -49,57 +50,37 @@ impl From<Searched> for SearchAnswer {
 
 impl From<ContentSearched> for ContentSearchAnswer {
     fn from(searched: ContentSearched) -> Self {
-        let snippets = searched.snippets.into_iter();
-        let unread = searched.unread.into_iter();
-        let item = |FoundItem { record, title, paths }| FoundItemInfo {
-            kind: kind_name(record.kind).to_owned(),
-            id: record.id,
-            program: record.program,
-            title,
-            files: paths,
+        let snippet =
+            |(submission, Snippet { path, text, .. })| SnippetInfo::new(submission, path, text);
+        let unread = |(submission, files)| UnreadInfo::new(submission, files);
+        let item = |FoundItem { record, title, paths }| {
+            let kind = kind_name(record.kind).to_owned();
+            FoundItemInfo::new(kind, record.id, record.program, title, paths)
         };
-        Self {
-            search: searched.searched.into(),
-            snippets: snippets
-                .map(|(submission, Snippet { path, text, .. })| SnippetInfo {
-                    submission,
-                    path,
-                    text,
-                })
-                .collect(),
-            unread: unread.map(|(submission, files)| UnreadInfo { submission, files }).collect(),
-            other: FoundItemsInfo {
-                found: searched.items.found.into_iter().map(item).collect(),
-                total: searched.items.total,
-                unread: searched.items.unread,
-            },
-        }
+        let items = searched.items.found.into_iter().map(item).collect();
+        Self::new(
+            searched.searched.into(),
+            searched.snippets.into_iter().map(snippet).collect(),
+            searched.unread.into_iter().map(unread).collect(),
+            FoundItemsInfo::new(items, searched.items.total, searched.items.unread),
+        )
     }
 }
 
-impl ContentSearchRequest {
-    /// Reads the criteria and the example.
-    ///
-    /// # Errors
-    /// A [`Problem`] that says what cannot be read.
-    #[doc(hidden)]
-    pub fn looked_for(self) -> Result<(LookedFor, Option<Sketch>), Problem> {
-        let sketch = |marks: Vec<u64>| {
-            Sketch::from_marks(marks).ok_or_else(|| {
-                Problem::malformed(format!("an example has at most {EXAMPLE_MARKS_MAX} numbers"))
-            })
-        };
-        Ok((self.search.looked_for()?, self.example.map(sketch).transpose()?))
+impl ParseInto<Sketch> for Vec<u64> {
+    type Error = Problem;
+
+    fn parse_into(self) -> Result<Sketch, Problem> {
+        Sketch::from_marks(self).ok_or_else(|| {
+            Problem::malformed(format!("an example has at most {EXAMPLE_MARKS_MAX} numbers"))
+        })
     }
 }
 
-impl SearchRequest {
-    /// Reads what was asked for, by a program or on a page.
-    ///
-    /// # Errors
-    /// A [`Problem`] that says what cannot be read.
-    #[doc(hidden)]
-    pub fn looked_for(self) -> Result<LookedFor, Problem> {
+impl ParseInto<LookedFor> for SearchRequest {
+    type Error = Problem;
+
+    fn parse_into(self) -> Result<LookedFor, Problem> {
         let digest = |hex: String| {
             Hash::from_hex(&hex.to_lowercase()).ok_or_else(|| {
                 Problem::malformed("identify a file by its SHA-256 hash: 64 lowercase hex digits")

@@ -1,11 +1,11 @@
 //! Conversions between the service's records and API types: notices.
 
-use attestry_service::legal::cases::PublicCase;
-
-use crate::{
+use attestry_api::{
     legal::notices::{AffectedRelease, CaseStateInfo, PublicCaseInfo},
     server::format::{counted, time},
 };
+
+use crate::legal::cases::PublicCase;
 
 impl From<PublicCase> for PublicCaseInfo {
     fn from(case: PublicCase) -> Self {

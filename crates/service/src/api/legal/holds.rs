@@ -1,12 +1,12 @@
 //! Conversions between the service's records and API types: holds.
 
-use attestry_proof::payload::hold::HoldScope;
-use attestry_service::legal::{custodians::CustodianTold, holds::HoldTold, inventory::Listing};
-
-use crate::{
+use attestry_api::{
     legal::holds::{CustodianInfo, HoldInfo, InventoryInfo},
     server::format::time,
 };
+use attestry_proof::payload::hold::HoldScope;
+
+use crate::legal::{custodians::CustodianTold, holds::HoldTold, inventory::Listing};
 
 impl From<&CustodianTold> for CustodianInfo {
     fn from(told: &CustodianTold) -> Self {
@@ -25,7 +25,7 @@ impl From<&CustodianTold> for CustodianInfo {
 
 impl From<Listing> for InventoryInfo {
     fn from(Listing { count, submissions, drafts }: Listing) -> Self {
-        Self { count, submissions, drafts }
+        Self::new(count, submissions, drafts)
     }
 }
 

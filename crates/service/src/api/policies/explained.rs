@@ -1,53 +1,16 @@
 //! Conversions between the service's records and API types: explained.
 
-use attestry_policy::{
-    access::Decision,
-    engine::{Effect, PolicyId, engine_version},
-    explain::{Explanation, Outcome},
-};
-use attestry_proof::hash::Hash;
-use attestry_service::kernel::explain::{Holder, Situation, Target, Work};
-
-use crate::policies::explained::{
-    ExplainAnswer, HolderInfo, RequestInfo, RuleInfo, TargetInfo, WorkInfo,
+use attestry_api::{
+    policies::explained::{HolderInfo, RequestInfo, TargetInfo, WorkInfo},
+    server::bridge::FromRecord,
 };
 
-impl ExplainAnswer {
-    /// Puts an explanation into words.
-    #[must_use]
-    pub fn new(policy: Hash, explanation: &Explanation, situation: Situation) -> Self {
-        let Explanation { action, decision, rules } = explanation;
-        let Decision { allowed, deciding, near, fault, failed: _ } = decision;
-        let names = |ids: &[PolicyId]| ids.iter().map(|id| id.as_str().to_owned()).collect();
-        let rules = rules.iter().map(|told| RuleInfo {
-            id: told.rule.id.as_str().to_owned(),
-            effect: match told.rule.effect {
-                Effect::Permit => "permit".to_owned(),
-                Effect::Forbid => "forbid".to_owned(),
-            },
-            outcome: match told.outcome {
-                Outcome::Applies => "applies",
-                Outcome::DoesNotApply => "does-not-apply",
-                Outcome::Failed => "failed",
-                Outcome::NotAsked => "not-asked",
-            }
-            .to_owned(),
-            decided: deciding.contains(&told.rule.id),
-            says: told.rule.says.as_deref().map(str::to_owned),
-            file: told.rule.place.file.to_string(),
-            line: told.rule.place.line,
-        });
-        Self {
-            policy_sha256: policy.to_hex(),
-            engine: engine_version(),
-            action: (*action).to_owned(),
-            allowed: *allowed,
-            deciding: names(deciding),
-            near: names(near),
-            fault: fault.map(|fault| fault.to_string()),
-            rules: rules.collect(),
-            request: situation.without_names().into(),
-        }
+use crate::kernel::explain::{Holder, Situation, Target, Work};
+
+/// The facts as an explanation shows them, with placeholders for people.
+impl FromRecord<Situation> for RequestInfo {
+    fn from_record(situation: Situation) -> Self {
+        situation.without_names().into()
     }
 }
 

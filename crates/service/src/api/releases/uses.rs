@@ -1,21 +1,9 @@
 //! Conversions between the service's records and API types: uses.
 
-use attestry_service::releases::uses::{ReleaseOf, UseTold};
-use attestry_store::releases::{ReleaseRecord, uses::ConsumerRecord};
+use attestry_api::releases::uses::{ArrivalInfo, ReleaseLineage, UseInfo};
+use attestry_store::releases::uses::ConsumerRecord;
 
-use crate::releases::uses::{ArrivalInfo, ReleaseLineage, ReleaseName, UseInfo};
-
-impl From<&ReleaseRecord> for ReleaseName {
-    fn from(record: &ReleaseRecord) -> Self {
-        Self {
-            id: record.id,
-            program: record.program.clone(),
-            version: record.version.clone(),
-            purpose: record.purpose.to_string(),
-            leaf: record.leaf.to_hex(),
-        }
-    }
-}
+use crate::releases::uses::{ReleaseOf, UseTold};
 
 impl From<&UseTold> for UseInfo {
     fn from(UseTold { index, by, release, said }: &UseTold) -> Self {

@@ -1,10 +1,6 @@
 //! Conversions between the service's records and API types: cases.
 
-use attestry_service::legal::cases::{AlikeCase, CaseClock, CaseTold, CounterTold, ExtensionTold};
-use attestry_store::legal::{CaseRecord, ConcernedSubmission, parties::AnswerRecord};
-use chrono::{DateTime, SecondsFormat, Utc};
-
-use crate::{
+use attestry_api::{
     legal::{
         cases::{
             AlikeInfo, AnswerInfo, CaseDetails, CaseInfo, ClockInfo, ExtensionInfo, ListInfo,
@@ -16,21 +12,10 @@ use crate::{
     releases::uses::UseInfo,
     server::format::{counted, time},
 };
+use attestry_store::legal::ConcernedSubmission;
+use chrono::{DateTime, SecondsFormat, Utc};
 
-impl From<&CaseRecord> for CaseInfo {
-    fn from(record: &CaseRecord) -> Self {
-        Self {
-            id: record.id,
-            program: record.program.clone(),
-            ground: record.ground.clone(),
-            channel: record.channel.as_str().to_owned(),
-            state: record.state.as_str().to_owned(),
-            after: record.step_leaf.to_hex(),
-            step_index: record.step.0,
-            opened_index: record.opened.0,
-        }
-    }
-}
+use crate::legal::cases::{AlikeCase, CaseClock, CaseTold, CounterTold, ExtensionTold};
 
 impl From<CaseClock> for ClockInfo {
     fn from(clock: CaseClock) -> Self {
@@ -87,13 +72,6 @@ impl From<CaseTold> for CaseDetails {
             recipients: told.recipients.0.into_iter().map(RecipientInfo::from).collect(),
             recipients_in: counted(told.recipients.1),
         }
-    }
-}
-
-impl From<&(AnswerRecord, Vec<u8>)> for AnswerInfo {
-    fn from((record, bytes): &(AnswerRecord, Vec<u8>)) -> Self {
-        let (says, at) = (record.says.as_str().to_owned(), time(record.at));
-        Self { says, at, received: String::from_utf8_lossy(bytes).into_owned() }
     }
 }
 
