@@ -37,9 +37,13 @@ impl Passkey {
 
     fn assertion(&self, challenge: &str, origin: &str, flags: u8) -> Value {
         let client = json!({ "type": "webauthn.get", "challenge": challenge, "origin": origin, "crossOrigin": false });
+        self.sign(&client, "localhost", flags)
+    }
+
+    fn sign(&self, client: &Value, host: &str, flags: u8) -> Value {
         let client = client.to_string();
         let mut data =
-            [Hash::of(b"localhost").as_bytes().as_slice(), &[flags, 0, 0, 0, 7]].concat();
+            [Hash::of(host.as_bytes()).as_bytes().as_slice(), &[flags, 0, 0, 0, 7]].concat();
         if flags & EXTENDED != 0 {
             data.extend([b"\xa1\x6bhmac-secret\x58\x20".as_slice(), &[9; 32]].concat());
         }
@@ -150,4 +154,88 @@ async fn one_passkey_opens_several_programs_and_each_key_ends_alone() {
     store(&intruder, slot_of(&forged), "eA==").await.status(400);
     sign_in(&forged).await.status(401);
     look_up(&server, &passkey, Value::Null).await.status(401);
+}
+
+/// Signs with OpenSSL, so that no part of the verifying library makes the signature.
+#[tokio::test]
+async fn ed25519_and_rsa_passkeys_sign_in_and_no_other_key_does() {
+    let server = Server::start().await;
+    let member = server.contractor().await;
+    let origin = server.url.replace("127.0.0.1", "localhost");
+    let workshop = attestry_testing::authority::Workshop::new();
+    for algorithm in ["ED25519", "RSA"] {
+        for key in ["own.key", "other.key"] {
+            workshop.openssl(&["genpkey", "-algorithm", algorithm, "-out", key]);
+        }
+        let jwk = if algorithm == "RSA" {
+            let printed = workshop.openssl(&["rsa", "-in", "own.key", "-noout", "-modulus"]);
+            let modulus = hex::decode(printed.trim().strip_prefix("Modulus=").unwrap()).unwrap();
+            json!({ "kty": "RSA", "n": URL_SAFE_NO_PAD.encode(modulus), "e": "AQAB" })
+        } else {
+            workshop.openssl(&[
+                "pkey", "-in", "own.key", "-pubout", "-outform", "DER", "-out", "public",
+            ]);
+            json!({ "kty": "OKP", "x": URL_SAFE_NO_PAD.encode(workshop.read("public").last_chunk::<32>().unwrap()) })
+        };
+        let passkey = Passkey::new();
+        let wrapped = json!({ "ciphertext": "YQ==", "passkey_secret": passkey.secret, "passkey_public_key": jwk });
+        server.post("/api/v1/wrapped-keys").json(&wrapped).by(&member).send().await.status(201);
+        for (key, status) in [("other.key", 401), ("own.key", 200)] {
+            let mut assertion = passkey.assertion(&challenge(&server).await, &origin, VERIFIED);
+            let field = |name: &str| STANDARD.decode(assertion[name].as_str().unwrap()).unwrap();
+            let client = Hash::of(&field("client_data_json"));
+            workshop
+                .write("message", [&field("authenticator_data")[..], client.as_bytes()].concat());
+            workshop.openssl(&[
+                "pkeyutl",
+                "-sign",
+                "-rawin",
+                "-inkey",
+                key,
+                "-in",
+                "message",
+                "-out",
+                "signature",
+            ]);
+            assertion["signature"] = STANDARD.encode(workshop.read("signature")).into();
+            look_up(&server, &passkey, assertion).await.status(status);
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_public_key_that_cannot_verify_anything_is_not_stored() {
+    let server = Server::start().await;
+    let member = server.contractor().await;
+    let encoded = |bytes: &[u8]| URL_SAFE_NO_PAD.encode(bytes);
+    let small_order = [[1].as_slice(), &[0; 31]].concat();
+    for jwk in [
+        json!({ "kty": "EC", "x": encoded(&[0xff; 32]), "y": encoded(&[1; 32]) }),
+        json!({ "kty": "OKP", "x": encoded(&small_order) }),
+        json!({ "kty": "RSA", "n": encoded(&[0xff; 128]), "e": "AQAB" }),
+        json!({ "kty": "RSA", "n": encoded(&[0xff; 256]), "e": encoded(&[1]) }),
+    ] {
+        let wrapped = json!({ "ciphertext": "YQ==", "passkey_secret": Passkey::new().secret, "passkey_public_key": jwk });
+        server.post("/api/v1/wrapped-keys").json(&wrapped).by(&member).send().await.status(400);
+    }
+}
+
+#[tokio::test]
+async fn an_assertion_for_another_purpose_host_or_frame_is_refused() {
+    let server = Server::start().await;
+    let (member, passkey) = (server.contractor().await, Passkey::new());
+    let origin = server.url.replace("127.0.0.1", "localhost");
+    let wrapped = json!({ "ciphertext": "YQ==", "passkey_secret": passkey.secret, "passkey_public_key": passkey.jwk() });
+    server.post("/api/v1/wrapped-keys").json(&wrapped).by(&member).send().await.status(201);
+    for (kind, host, is_framed, flags, status) in [
+        ("webauthn.get", "localhost", false, VERIFIED, 200),
+        ("webauthn.create", "localhost", false, VERIFIED, 401),
+        ("webauthn.get", "example.org", false, VERIFIED, 401),
+        ("webauthn.get", "localhost", true, VERIFIED, 401),
+        ("webauthn.get", "localhost", false, 0x04, 401),
+    ] {
+        let challenge = challenge(&server).await;
+        let client = json!({ "type": kind, "challenge": challenge, "origin": origin, "crossOrigin": is_framed });
+        look_up(&server, &passkey, passkey.sign(&client, host, flags)).await.status(status);
+    }
 }

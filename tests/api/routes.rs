@@ -40,14 +40,7 @@ async fn what_every_route_answers_is_the_reviewed_table() {
     let known: BTreeSet<String> = ROUTES.iter().map(|(route, _)| (*route).to_owned()).collect();
     assert_eq!(known.len(), ROUTES.len(), "a route is listed twice");
     every_route_is_known(&world, &known).await;
-    let found = table(&world).await;
-    let reviewed = include_str!("route-table.txt");
-    let difference = found.lines().zip(reviewed.lines()).find(|(found, known)| found != known);
-    assert!(
-        found == reviewed,
-        "tests/api/route-table.txt differs, first at {difference:?}; if the change is meant, the \
-         whole table is now:\n{found}"
-    );
+    attestry_testing::generated::require_current("tests/api/route-table.txt", &table(&world).await);
 }
 
 /// What the description lists, what the source names besides, and which methods the server itself

@@ -2,7 +2,7 @@
 
 use std::{
     io::{BufRead as _, BufReader},
-    path::Path,
+    path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     thread,
     time::{Duration, Instant},
@@ -15,7 +15,18 @@ use tokio::runtime::Runtime;
 
 use crate::support::TIMEOUT;
 
-const STEP: Duration = Duration::from_millis(40);
+/// The first and the longest pause of [`Browser::wait`]. Each poll costs the browser and its driver about 8 ms.
+const PAUSES: [Duration; 2] = [Duration::from_millis(40), Duration::from_millis(320)];
+/// Chromium without its user interface. It needs a third less processor time than the full browser in headless mode.
+const HEADLESS_SHELLS: [&str; 2] = ["chromium-headless-shell", "chrome-headless-shell"];
+/// Software rendering, and two helper processes fewer.
+const ARGUMENTS: [&str; 5] = [
+    "--disable-dev-shm-usage",
+    "--disable-gpu",
+    "--disable-software-rasterizer",
+    "--in-process-gpu",
+    "--enable-features=NetworkServiceInProcess2",
+];
 const STARTS_MAX: usize = 5;
 /// Key of an element in answers, by the standard.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -45,28 +56,38 @@ fn driver() -> Option<(Child, String)> {
     None
 }
 
+fn headless_shell() -> Option<PathBuf> {
+    let path = std::env::var_os("PATH")?;
+    let folders = std::env::split_paths(&path);
+    folders.flat_map(|it| HEADLESS_SHELLS.map(|name| it.join(name))).find(|it| it.is_file())
+}
+
 impl Browser {
     /// Starts one; both programs are needed.
     pub fn start() -> Self {
         let (driver, port) = (0..STARTS_MAX).find_map(|_| driver()).expect("no port is free");
-        let runtime = Runtime::new().unwrap();
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let session = format!("http://127.0.0.1:{port}/session");
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
         let mut browser = Self { driver, runtime, client, session };
-        let mut arguments = vec!["--headless=new", "--disable-dev-shm-usage"];
+        let mut options =
+            json!({ "perfLoggingPrefs": { "enableNetwork": true, "enablePage": false } });
+        let mut arguments = ARGUMENTS.to_vec();
+        match headless_shell() {
+            Some(shell) => options["binary"] = json!(shell),
+            None => arguments.push("--headless=new"),
+        }
         // Chromium refuses to start its sandbox as root.
         if rustix::process::geteuid().is_root() {
             arguments.push("--no-sandbox");
         }
+        options["args"] = json!(arguments);
         let opened = browser.call(
             Method::POST,
             "",
             json!({ "capabilities": { "alwaysMatch": {
                 "browserName": "chrome",
-                "goog:chromeOptions": {
-                    "args": arguments,
-                    "perfLoggingPrefs": { "enableNetwork": true, "enablePage": false },
-                },
+                "goog:chromeOptions": options,
                 "goog:loggingPrefs": { "browser": "ALL", "performance": "ALL" },
             } } }),
         );
@@ -95,7 +116,13 @@ impl Browser {
         self.call(Method::POST, "/execute/sync", json!({ "script": script, "args": [] }))
     }
 
-    /// The same as text.
+    /// Runs a large script. This is quicker than [`Browser::run`], whose driver wraps and parses it several times.
+    pub fn load(&self, script: &str) {
+        let outcome = self.devtools("Runtime.evaluate", json!({ "expression": script }));
+        assert_eq!(outcome.get("exceptionDetails"), None);
+    }
+
+    /// What a function body gives, as text.
     pub fn text(&self, script: &str) -> String {
         self.run(script).as_str().unwrap_or_default().to_owned()
     }
@@ -103,13 +130,15 @@ impl Browser {
     /// Runs a function body until it gives something true.
     pub fn wait(&self, script: &str) {
         let end = Instant::now() + TIMEOUT;
+        let [mut pause, pause_max] = PAUSES;
         while self.run(script) != json!(true) {
             assert!(
                 Instant::now() < end,
                 "{script}: {}",
                 self.text("return document.body.innerText")
             );
-            thread::sleep(STEP);
+            thread::sleep(pause);
+            pause = pause_max.min(pause * 3 / 2);
         }
     }
 
@@ -191,9 +220,7 @@ impl Browser {
         let value = if dark { "dark" } else { "light" };
         let scheme = json!([{ "name": "prefers-color-scheme", "value": value }]);
         self.devtools("Emulation.setEmulatedMedia", json!({ "features": scheme }));
-        // Waits for the next frame. The picture itself is as small as it can be: nobody looks at it.
-        let frame = json!({ "format": "jpeg", "quality": 1 });
-        self.devtools("Page.captureScreenshot", frame);
+        self.run("return new Promise(drawn => requestAnimationFrame(drawn))");
     }
 
     /// A picture of the whole page, at a width.
@@ -207,9 +234,30 @@ impl Browser {
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        let end = self.client.delete(&self.session).send();
-        let _ended = self.runtime.block_on(end);
+        // The driver only kills the process that it started, which on Debian is a script around the headless shell.
+        let close = json!({ "cmd": "Browser.close", "params": {} });
+        let close = self.client.post(format!("{}/goog/cdp/execute", self.session)).json(&close);
+        for request in [close, self.client.delete(&self.session)] {
+            let _ended = self.runtime.block_on(async { request.timeout(TIMEOUT).send().await });
+        }
         let _gone = self.driver.kill();
         let _reaped = self.driver.wait();
     }
+}
+
+#[test]
+fn no_process_of_a_browser_outlives_its_test() {
+    let browser = Browser::start();
+    let command = browser.devtools("Browser.getBrowserCommandLine", json!({}));
+    let mut arguments = command["arguments"].as_array().unwrap().iter().filter_map(Value::as_str);
+    let profile = arguments.find(|it| it.starts_with("--user-data-dir=")).unwrap();
+    let is_running = || {
+        let processes = std::fs::read_dir("/proc").unwrap().flatten();
+        let mut commands =
+            processes.flat_map(|it| std::fs::read_to_string(it.path().join("cmdline")));
+        commands.any(|command| command.contains(profile))
+    };
+    assert!(is_running());
+    drop(browser);
+    crate::support::wait::until("the end of the browser", || (!is_running()).then_some(()));
 }

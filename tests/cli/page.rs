@@ -344,8 +344,10 @@ fn what_people_write_stays_text() {
 
 #[test]
 fn the_published_digest_is_that_of_the_page() {
-    let published = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/VERIFY.md"));
+    const ROW: &str = "| `verify.html` of this version | `";
     let digest = attestry_proof::hash::Hash::of(verifier::page().as_bytes());
-    let row = format!("| `verify.html` of this version | `{digest}` |");
-    assert!(published.contains(&row), "docs/reference/VERIFY.md should have: {row}");
+    attestry_testing::generated::require_current_with("docs/reference/VERIFY.md", |manual| {
+        let (before, rest) = manual.split_once(ROW).expect("VERIFY.md has a row for the digest");
+        format!("{before}{ROW}{digest}{}", &rest[rest.find('`').unwrap()..])
+    });
 }

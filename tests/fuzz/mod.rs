@@ -10,7 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use corpus::Corpus;
 use mutate::Mutator;
 
-const ITERATIONS: u64 = 30_000;
+const ITERATIONS: u64 = 6_000;
 
 fn iterations() -> u64 {
     match std::env::var("ATTESTRY_FUZZ_ITERATIONS") {

@@ -326,7 +326,8 @@ fn stray_pictures(sources: &[Source], pictures: &[String]) -> Vec<Violation> {
         let link = format!("](pictures/{name})");
         let page = format!("\"{}\"", name.trim_end_matches(".png"));
         let is_shown = within("docs/guides/").any(|guide| guide.text.contains(&link));
-        let is_taken = within("tests/cli/web/").any(|journey| journey.text.contains(&page));
+        let mut journeys = within("tests/cli/web/").filter(|it| !it.path.ends_with("/pictures.rs"));
+        let is_taken = journeys.any(|journey| journey.text.contains(&page));
         if !(is_shown && is_taken) {
             let place = format!("docs/guides/pictures/{name}");
             let what = format!("shown: {is_shown}, taken: {is_taken}");

@@ -34,7 +34,7 @@ def main(arguments):
         if not arguments:
             path.write_text(text)
         elif not path.is_file() or path.read_text() != text:
-            print(f"{path.name} differs from what generate.py makes", file=sys.stderr)
+            print(f"{path.name} is out of date. Run `tests/run --update`.", file=sys.stderr)
             stale += 1
     print(f"vectors: {len(FILES)} files, {stale} stale" if arguments else f"wrote {len(FILES)} files")
     return 1 if stale else 0

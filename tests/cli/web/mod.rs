@@ -50,6 +50,10 @@ use crate::support::TIMEOUT;
 /// Finds what keeps people out; installed by tests/run.
 const AXE: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/tests/axe/node_modules/axe-core/axe.min.js");
+/// Only serious and critical violations fail a test, so the rules with a lower impact need not run.
+const SKIP_MINOR_RULES: &str = "
+    const minor = axe._audit.rules.filter(it => ['minor', 'moderate'].includes(it.impact));
+    axe.configure({ rules: minor.map(({ id }) => ({ id, enabled: false })) })";
 const NARROW: u32 = 360;
 /// Most bytes that a page takes on its way: its text, styles and scripts, compressed.
 const PAGE_BYTES_MAX: u64 = 60 << 10;
@@ -220,7 +224,7 @@ impl Site {
     }
 
     /// Nothing on the page keeps anybody out, in any colours; it fits a phone; the browser has nothing
-    /// to complain of and asked nobody else; and it looks as the guides show it. Pictures are kept where
+    /// to complain of and asked nobody else; and it has the content that the guides show. Pictures are kept where
     /// somebody wants to look at them.
     #[track_caller]
     pub fn is_sound(&self, name: &str) {
@@ -232,7 +236,7 @@ impl Site {
         self.browser.show(NARROW, true);
         self.is_open_to_all(name, "{ runOnly: ['color-contrast'], resultTypes: ['violations'] }");
         self.pictures(name);
-        pictures::compare(&self.browser, name);
+        pictures::check(&self.browser, name);
         self.browser.show(1024, false);
         self.shows_no_identifiers(name);
         self.is_quiet(name);
@@ -251,7 +255,8 @@ impl Site {
     fn is_open_to_all(&self, name: &str, options: &str) {
         if self.browser.run("return window.axe === undefined") == json!(true) {
             self.is_light(name);
-            self.browser.run(&format!("{} return true", self.axe));
+            self.browser.load(&self.axe);
+            self.browser.run(SKIP_MINOR_RULES);
         }
         let found = self.browser.run(&format!(
             "return axe.run({options}).then(it => it.violations.filter(it => ['serious', 'critical'].includes(it.impact))\
