@@ -1,0 +1,151 @@
+"""The groups of `--deep`: checks that take too long for every run, or need more tools."""
+
+import os
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from . import packages, tools
+from .checks import Checks, skipping
+from .paths import NAMES_MANIFEST, PROGRAM, TARGET
+from .steps import Context, Step, command
+
+CARGO_DENY_VERSION = "0.20.2"
+CARGO_MACHETE_VERSION = "0.9.2"
+SWEEP_SIZES = {"ATTESTRY_DEEP": "1", "ATTESTRY_FUZZ_ITERATIONS": "300000", "PROPTEST_CASES": "1024"}
+
+# The ignored tests of the suite, by the group that runs them. The group `journeys` runs all that are not named here.
+FAULT_SCHEDULES = ["faults::schedules::"]
+NEED_SERVERS = ["cli::nginx::", "cli::nodes::", "cli::remote::", "cli::restore::", "faults::guards::"]
+NEED_CLIENTS = ["cli::clients::", "cli::evaluation::"]
+NEED_MODULE = ["cli::web::device::"]
+NEED_MODEL = ["cli::model::"]
+
+# Journeys that anonymize, which run again with the browser module.
+ON_THE_MODULE = [f"cli::web::{module}::" for module in ("view", "submit", "parties", "mishaps", "task")]
+ON_A_NODE = [f"api::{module}::" for module in ("sessions", "oidc", "witnesses", "scans", "takedown::holds")]
+
+
+@dataclass(frozen=True)
+class Group:
+    summary: str
+    steps: Callable[[Checks], list[Step]]
+    programs: Sequence[tools.Tool] = ()
+
+
+def _sweep_sizes() -> dict[str, str]:
+    return {name: os.environ.get(name, size) for name, size in SWEEP_SIZES.items()}
+
+
+def _sweeps(checks: Checks) -> list[Step]:
+    options = {"arguments": ["--include-ignored"], "env": _sweep_sizes()}
+    return [
+        checks.crate_tests("long sweeps in the tests of the crates", is_unit=False, **options),
+        checks.crate_tests("long sweeps in unit tests", is_unit=True, **options),
+        checks.tests("long fuzzing of the program", "suite", ["fuzz::"], _sweep_sizes()),
+        checks.tests("long damage sweeps", "suite", ["faults::detection::"], _sweep_sizes()),
+    ]
+
+
+def _journeys(checks: Checks) -> list[Step]:
+    elsewhere = [*FAULT_SCHEDULES, *NEED_SERVERS, *NEED_CLIENTS, *NEED_MODULE, *NEED_MODEL]
+    return [
+        checks.tests("long browser tests", "suite", ["--ignored", "cli::web::", *skipping(elsewhere)]),
+        checks.tests("other long tests", "suite", ["--ignored", *skipping([*elsewhere, "cli::web::"])]),
+    ]
+
+
+def _faults(checks: Checks) -> list[Step]:
+    return [checks.tests("500 fault schedules", "suite", ["--ignored", *FAULT_SCHEDULES])]
+
+
+def _postgres(checks: Checks) -> list[Step]:
+    return [
+        checks.tests("all API tests on PostgreSQL", "suite", ["api::"], {"TEST_ENGINE": "postgres"}),
+        checks.tests("more API tests on a node", "suite", ON_A_NODE, {"TEST_ENGINE": "node"}),
+    ]
+
+
+def _servers(checks: Checks) -> list[Step]:
+    installed = tools.install("nginx, MinIO and Vault", tools.SERVERS, [checks.programs])
+    return [
+        installed,
+        checks.tests("tests with real servers", "suite", ["--ignored", *NEED_SERVERS], after=[installed]),
+    ]
+
+
+def _clients(checks: Checks) -> list[Step]:
+    installed = Step("client generators and dataset loaders", tools.deep_packages, [checks.python, checks.npm], slots=0)
+    release = checks.tests("a release for the Python tests", "suite", ["cli::releases::"])
+    wheel = Step("Python wheel", packages.install_python_wheel, [installed, checks.compiled])
+    return [
+        installed,
+        release,
+        wheel,
+        Step("all tests of the Python wheel", lambda context: packages.python_tests(context, ""), [wheel, release]),
+        checks.tests("generated clients and loaders", "suite", ["--ignored", *NEED_CLIENTS], after=[wheel]),
+    ]
+
+
+def _browser_module(checks: Checks) -> list[Step]:
+    built = command("browser module", ".ci/browser-module", after=checks.setup)
+    module = {"TEST_BROWSER_MODULE": str(TARGET / "browser")}
+    return [
+        built,
+        checks.tests("journeys on the browser module", "suite", ON_THE_MODULE, module, [built]),
+        checks.tests("tests of the browser module", "suite", ["--ignored", *NEED_MODULE], after=[built]),
+    ]
+
+
+def _name_model(checks: Checks) -> list[Step]:
+    scope = ("--locked", "--release", "--manifest-path", NAMES_MANIFEST, "--target-dir", TARGET)
+    arguments = ("cargo", "test", *scope, "--no-fail-fast", "--", "--include-ignored")
+    built = command("tests of attestry-names", *arguments, after=checks.setup)
+    return [built, checks.tests("scanning with the name model", "suite", ["--ignored", *NEED_MODEL], after=[built])]
+
+
+def _audit(context: Context) -> None:
+    deny = (tools.cargo_tool(context, "cargo-deny", CARGO_DENY_VERSION), "--log-level", "error")
+    for manifest in ("Cargo.toml", NAMES_MANIFEST):
+        context.run(*deny, "--manifest-path", manifest, "check", "bans", "licenses", "sources")
+    # Downloading the advisory database needs GitHub, so only an existing copy is read.
+    database = Path(os.environ.get("CARGO_HOME", Path.home() / ".cargo")) / "advisory-dbs"
+    if any(database.glob("*")):
+        context.run(*deny, "--offline", "check", "advisories")
+    else:
+        print(f"advisories: NOT CHECKED (no copy of the database in {database})", flush=True)
+    context.run(tools.cargo_tool(context, "cargo-machete", CARGO_MACHETE_VERSION), "--with-metadata", ".")
+
+
+def _dependencies(checks: Checks) -> list[Step]:
+    everything = ("cargo", "clippy", "--locked", "--quiet", "--workspace", "--all-targets", "--", "-D", "warnings")
+    return [
+        Step("licenses, sources and unused dependencies", _audit, [checks.compiler]),
+        command("lints of all targets, with benchmarks", *everything, after=checks.setup),
+    ]
+
+
+def _install(checks: Checks) -> list[Step]:
+    package = command("installing from a package", "tests/install", "package", after=checks.setup)
+    return [package, command("installing from git", "tests/install", "git", after=[package])]
+
+
+def _soak(checks: Checks) -> list[Step]:
+    # The overload opens 3,000 connections.
+    script = 'ulimit -n 8192 && exec "$0" bench soak'
+    return [command("twenty minutes of load, then an overload", "bash", "-c", script, PROGRAM, after=checks.setup)]
+
+
+GROUPS = {
+    "sweeps": Group("longer fuzzing, property tests and damage sweeps", _sweeps),
+    "journeys": Group("long journeys and 40 more seeds of the model test", _journeys),
+    "faults": Group("500 fault schedules", _faults),
+    "postgres": Group("all API tests on PostgreSQL, and more of them on a node", _postgres),
+    "servers": Group("three nodes with nginx, MinIO and Vault", _servers, tools.SERVERS),
+    "clients": Group("the Python wheel, generated clients, Schemathesis and dataset loaders", _clients),
+    "browser-module": Group("builds the browser module, and repeats the journeys on it", _browser_module),
+    "name-model": Group("builds the name model's program, and downloads the models", _name_model),
+    "dependencies": Group("cargo-deny, cargo-machete, and Clippy on the benchmarks", _dependencies),
+    "install": Group("installs from a package and from git", _install),
+    "soak": Group("twenty minutes of load, then an overload", _soak),
+}

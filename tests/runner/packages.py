@@ -1,0 +1,70 @@
+"""Checks of what users get besides the program: the Python package, and compatibility with released versions."""
+
+import shutil
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from .paths import PROGRAM, ROOT, TARGET, TOOLS, VENV
+from .steps import Context, Failure
+
+PYTHON_PACKAGE = ROOT / "crates/python"
+# The only release that had no PostgreSQL.
+FIRST_RELEASE = "3f05c2b"
+
+
+def install_python_files(context: Context) -> None:
+    """Puts the package's files where a wheel would, with the library of the tests' build."""
+    [site] = map(Path, context.lines(VENV / "python", "-c", "import sysconfig; print(sysconfig.get_path('platlib'))"))
+    for earlier in [site / "attestry", *site.glob("attestry_ledger-*.dist-info")]:
+        shutil.rmtree(earlier, ignore_errors=True)
+    shutil.copytree(PYTHON_PACKAGE / "attestry", site / "attestry")
+    [library] = [it for it in (TARGET / "debug/examples").glob("libtested.*") if it.suffix in (".so", ".dylib")]
+    shutil.copy(library, site / "attestry/_native.abi3.so")
+    context.run(VENV / "python", PYTHON_PACKAGE / "tests/install_metadata.py", site)
+
+
+def install_python_wheel(context: Context) -> None:
+    wheels = TOOLS / "wheels"
+    shutil.rmtree(wheels, ignore_errors=True)
+    build = ("--quiet", "--locked", "--profile", "demo", "--auditwheel", "skip", "--interpreter", VENV / "python")
+    context.run(VENV / "maturin", "build", *build, "--manifest-path", PYTHON_PACKAGE / "Cargo.toml", "--out", wheels)
+    options = ("--quiet", "--disable-pip-version-check", "--no-deps", "--force-reinstall")
+    context.run(VENV / "pip", "install", *options, *wheels.glob("*.whl"))
+
+
+def python_types(context: Context) -> None:
+    example = ROOT / "docs/examples/inspect_eval.py"
+    context.run(VENV / "mypy", "--cache-dir", TOOLS / "mypy-package", "attestry", example, cwd=PYTHON_PACKAGE)
+
+
+def python_tests(context: Context, markers: str) -> None:
+    """Tests the installed package on the files that the tests of `cli::releases` leave."""
+    context.run(VENV / "pytest", "--quiet", "--durations=10", "-m", markers, cwd=PYTHON_PACKAGE)
+
+
+@contextmanager
+def _database(name: str) -> Iterator[str]:
+    """The URL of an empty database on a throwaway server."""
+    script = ["bash", ROOT / "tests/support/postgres.sh"]
+    with subprocess.Popen(script, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
+        assert server.stdin is not None and server.stdout is not None
+        home = server.stdout.readline().strip()
+        if home:
+            print(f"CREATE DATABASE {name}", file=server.stdin, flush=True)
+        if not server.stdout.readline():
+            raise Failure("PostgreSQL did not start")
+        yield f"postgres://postgres@localhost:5432/{name}?host={home}"
+
+
+def releases() -> list[Path]:
+    return sorted(check.parent for check in (ROOT / "tests/compat").glob("*/check"))
+
+
+def released_version(context: Context, release: Path) -> None:
+    """Checks the data, flags and routes of a released version against the program."""
+    if release.name == FIRST_RELEASE:
+        return context.run(release / "check", PROGRAM)
+    with _database(f"released_{release.name}") as url:
+        context.run(release / "check", PROGRAM, url)
