@@ -131,8 +131,8 @@ class Checks:
         return [
             *self.setup,
             *self._static(),
-            self.named_tests("a journey for each role", {"suite": list(JOURNEYS.values())}),
             self.named_tests("generated files", GENERATORS),
+            self.named_tests("a journey for each role", {"suite": list(JOURNEYS.values())}),
             self.crate_tests("unit tests", is_unit=True),
         ]
 
@@ -187,7 +187,10 @@ def _test_python(context: Context) -> None:
 
 
 def _pictured_modules() -> list[str]:
-    """The modules of browser tests that name a page of the guides."""
-    pages = {picture.stem for picture in (ROOT / "docs/guides/pictures").glob("*.png")}
-    modules = (ROOT / "tests/cli/web").glob("*.rs")
-    return [f"cli::web::{it.stem}::" for it in modules if pages & set(re.findall(r'"([a-z-]+)"', it.read_text()))]
+    """The modules of browser tests that name a page whose picture a guide shows."""
+    guides = "".join(guide.read_text() for guide in (ROOT / "docs/guides").glob("*.md"))
+    pages = set(re.findall(r"\]\(pictures/([a-z-]+)\.png\)", guides))
+    modules = [module for module in (ROOT / "tests/cli/web").glob("*.rs") if module.stem != "pictures"]
+    # A journey passes the name to `is_sound`, or has it in a table of pages that begin with their paths.
+    named = r'(?:sound\(|\("/[^"]*", )"([a-z-]+)"'
+    return [f"cli::web::{it.stem}::" for it in modules if pages & set(re.findall(named, it.read_text()))]
