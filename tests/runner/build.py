@@ -3,9 +3,10 @@
 import json
 import os
 import tempfile
-import tomllib
 from dataclasses import dataclass
 from pathlib import Path
+
+import tomllib
 
 from .paths import ROOT, TARGET
 from .steps import Context, Failure
