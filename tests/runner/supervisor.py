@@ -42,9 +42,9 @@ def supervise(work: Callable[[], int]) -> int:
     received: list[int] = []
 
     def interrupt(number: int, _frame: object) -> None:
-        if not received:
-            os.close(alive_write)
         received.append(number)
+        with contextlib.suppress(BrokenPipeError):
+            os.write(alive_write, b"!")
 
     for number in INTERRUPTS:
         signal.signal(number, interrupt)
