@@ -3,7 +3,7 @@
 FROM rust:1.95-bookworm AS build
 WORKDIR /source
 COPY . .
-RUN cargo build --locked --release -p attestry --bin attestry && .ci/browser-module
+RUN cargo build --locked --profile production -p attestry --bin attestry && .ci/browser-module
 
 FROM debian:bookworm-slim
 # tesseract reads text in images, and curl runs the health check.
@@ -12,7 +12,7 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin attestry \
     && install -d -o attestry -g attestry -m 0700 /var/lib/attestry /mnt/attestry-guard
-COPY --from=build /source/target/release/attestry /usr/local/bin/attestry
+COPY --from=build /source/target/production/attestry /usr/local/bin/attestry
 COPY --from=build /source/target/browser /usr/local/share/attestry/browser
 USER 10001:10001
 ENV ATTESTRY_DATA=/var/lib/attestry/data \
