@@ -301,3 +301,32 @@ fn check_text(value: &OsStr) -> Result<(), String> {
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mistake_in_the_file_is_named_by_its_key() {
+        let (directory, options) = (tempfile::tempdir().unwrap(), options());
+        let file = directory.path().join("a.toml");
+        for (content, message) in [
+            ("[serve]\ndata = 'x'", "a.toml: serve: unknown key"),
+            ("config = 'b.toml'", "a.toml: config: unknown key"),
+            ("listen = 8080", "a.toml: listen: invalid value: invalid socket address"),
+            ("job_interval = 5", "a.toml: job_interval: invalid value: 5 is not in 10..=60000"),
+            ("job_interval = 0.5", "a.toml: job_interval: expected a string in quotes or a whole"),
+            ("entries = 'all'", "a.toml: entries: expected one of: public, members"),
+            ("no_scan = 'maybe'", "a.toml: no_scan: expected true or false"),
+            ("data = true", "a.toml: data: expected a string in quotes, found boolean"),
+            ("data = ''", "a.toml: data: the value is empty"),
+            ("data = \"C:\\temp\"", "a.toml: data: the value has a line break or another control"),
+            ("no_scan = true\nno-scan = false", "the key is set twice"),
+            ("data = /srv", "a.toml: TOML parse error at line 1"),
+        ] {
+            std::fs::write(&file, content).unwrap();
+            let refusal = from_file(&file, &options).err().expect(content);
+            assert!(refusal.contains(message), "{content}: {refusal}");
+        }
+    }
+}

@@ -38,20 +38,4 @@ impl GroupedHelp for Command {
 }
 
 #[cfg(test)]
-mod tests {
-    use clap::CommandFactory as _;
-
-    use super::*;
-    use crate::cli::Arguments;
-
-    #[test]
-    fn every_command_is_in_exactly_one_group() {
-        let program = Arguments::command();
-        let visible = program.get_subcommands().filter(|command| !command.is_hide_set());
-        let mut commands: Vec<&str> = visible.map(Command::get_name).collect();
-        let mut grouped = GROUPS.map(|(_, names)| names).concat();
-        commands.sort_unstable();
-        grouped.sort_unstable();
-        assert_eq!(grouped, commands);
-    }
-}
+mod tests;

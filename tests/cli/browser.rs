@@ -158,10 +158,14 @@ impl Browser {
     }
 
     fn on(&self, selector: &str, action: &str, what: Value) {
+        self.call(Method::POST, &format!("{}/{action}", self.element(selector)), what);
+    }
+
+    /// The driver's path of the first element that matches.
+    fn element(&self, selector: &str) -> String {
         let query = json!({ "using": "css selector", "value": selector });
         let found = self.call(Method::POST, "/element", query);
-        let element = found[ELEMENT].as_str().unwrap();
-        self.call(Method::POST, &format!("/element/{element}/{action}"), what);
+        format!("/element/{}", found[ELEMENT].as_str().unwrap())
     }
 
     /// Presses keys one after the other, wherever the focus is.
@@ -229,6 +233,12 @@ impl Browser {
         let whole = json!({ "captureBeyondViewport": true, "optimizeForSpeed": true });
         let taken = self.devtools("Page.captureScreenshot", whole);
         STANDARD.decode(taken["data"].as_str().unwrap()).unwrap()
+    }
+
+    /// A picture of one element.
+    pub fn picture_of(&self, selector: &str) -> Vec<u8> {
+        let path = format!("{}/screenshot", self.element(selector));
+        STANDARD.decode(self.call(Method::GET, &path, Value::Null).as_str().unwrap()).unwrap()
     }
 }
 

@@ -67,18 +67,6 @@ fn a_mistake_in_the_file_is_refused_by_key_and_nothing_is_written() {
     finish(within(here, &serve, &[])).exits(USAGE).says("a.toml cannot be read");
     for (file, message) in [
         ("gaurd = 'x'", "a.toml: gaurd: unknown key"),
-        ("[serve]\ndata = 'x'", "a.toml: serve: unknown key"),
-        ("config = 'b.toml'", "a.toml: config: unknown key"),
-        ("listen = 8080", "a.toml: listen: invalid value: invalid socket address"),
-        ("job_interval = 5", "a.toml: job_interval: invalid value: 5 is not in 10..=60000"),
-        ("job_interval = 0.5", "a.toml: job_interval: expected a string in quotes or a whole"),
-        ("entries = 'all'", "a.toml: entries: expected one of: public, members"),
-        ("no_scan = 'maybe'", "a.toml: no_scan: expected true or false"),
-        ("data = true", "a.toml: data: expected a string in quotes, found boolean"),
-        ("data = ''", "a.toml: data: the value is empty"),
-        ("data = \"C:\\temp\"", "a.toml: data: the value has a line break or another control"),
-        ("no_scan = true\nno-scan = false", "the key is set twice"),
-        ("data = /srv", "a.toml: TOML parse error at line 1"),
         ("tls_cert = 'cert.pem'", "--tls-key"),
         ("tls_cert = 'cert.pem'", "tls_cert in a.toml"),
     ] {

@@ -51,156 +51,28 @@ const COMMANDS: [&str; 46] = [
     "completions",
 ];
 
-/// Commands that have commands of their own.
-const GROUPS: [(&str, &[&str]); 15] = [
-    ("approval", &["list", "sign", "decline"]),
-    ("service-account", &["create", "list", "revoke"]),
-    ("draft", &["import", "list", "erase"]),
-    ("model", &["install", "status", "remove"]),
-    ("ban", &["lift"]),
-    ("key", &["new", "show", "protect", "revoke", "rotate", "approve", "replace"]),
-    (
-        "program",
-        &[
-            "open",
-            "list",
-            "members",
-            "forget",
-            "retention",
-            "originals",
-            "agreement",
-            "work",
-            "dual-control",
-        ],
-    ),
-    ("policy", &["check", "explain", "replay"]),
-    (
-        "bench",
-        &[
-            "append",
-            "submissions",
-            "fill-queue",
-            "intake",
-            "soak",
-            "monitor",
-            "quotas",
-            "combined-pack",
-            "drafts",
-            "pack",
-            "search",
-            "content",
-            "similar",
-            "takedown",
-            "erase",
-            "release",
-            "verify",
-        ],
-    ),
-    ("notice", &["send", "follow", "answer", "attach"]),
-    (
-        "case",
-        &[
-            "list", "show", "messages", "open", "step", "approve", "extend", "file", "escalate",
-            "about", "object",
-        ],
-    ),
-    ("hold", &["list", "show", "place", "acknowledge", "release"]),
-    (
-        "release",
-        &["create", "list", "accept", "export", "link", "fetch", "received", "prove", "diff"],
-    ),
-    ("removals", &["list", "acknowledge"]),
-    ("webhook", &["add", "list", "remove"]),
-];
-
 #[test]
-fn help_names_every_command_and_each_has_its_own() {
+fn help_names_every_command() {
     let help = attestry(&["--help"]).exits(DONE).stdout;
     for command in COMMANDS {
         let line = help.lines().find(|line| line.trim_start().starts_with(&format!("{command} ")));
         let line = line.unwrap_or_else(|| panic!("{command} is not in\n{help}"));
         assert!(line.trim().len() > command.len() + 10, "{line}");
-        let own = attestry(&[command, "--help"]).exits(DONE).stdout;
-        assert!(own.contains("Usage: attestry"), "{own}");
-        assert!(own.contains("--json"), "{own}");
     }
     // Nothing is there that this test does not know.
     assert_eq!(listed(&help), COMMANDS.len(), "{help}");
     assert!(help.contains("\nReviewers:\n  review "), "{help}");
     assert!(help.lines().all(|line| line.len() <= 80), "{help}");
     assert_eq!(attestry(&["help"]).exits(DONE).stdout, help);
-    assert!(attestry(&["help", "review"]).exits(DONE).stdout.contains("--send-back"));
+    for arguments in [["help", "review"], ["review", "--help"]] {
+        assert!(attestry(&arguments).exits(DONE).stdout.contains("--send-back"));
+    }
 }
 
 /// Commands that a help text lists.
 fn listed(help: &str) -> usize {
     let listed = help.split("Usage:").nth(1).unwrap().split("Options:").next().unwrap();
     listed.lines().filter(|line| line.starts_with("  ") && !line.starts_with("   ")).count()
-}
-
-#[test]
-fn groups_name_their_commands() {
-    for (group, commands) in GROUPS {
-        let help = attestry(&[group, "--help"]).exits(DONE).stdout;
-        for command in commands {
-            assert!(help.contains(&format!("\n  {command} ")), "{command} is not in\n{help}");
-            let own = attestry(&[group, command, "--help"]).exits(DONE).stdout;
-            assert!(own.contains(&format!("Usage: attestry {group} {command}")), "{own}");
-        }
-        assert_eq!(listed(&help), commands.len() + 1, "{help}");
-    }
-}
-
-/// Paraphrases of terms that users know, each with the term to write instead.
-const PARAPHRASES: [(&str, &str); 22] = [
-    ("hand in", "submit"),
-    ("handed in", "submitted"),
-    ("along", "download, export"),
-    ("take back", "withdraw, revoke"),
-    ("taken back", "withdrawn, recalled"),
-    ("whoever", "the role"),
-    ("somebody", "the role"),
-    ("anybody", "anyone"),
-    ("nobody is", "no one is"),
-    ("sealed", "encrypted"),
-    ("locked", "quarantined"),
-    ("letters", "e-mails"),
-    ("objection", "takedown notice, counter-notice"),
-    ("object to", "file a notice"),
-    ("where it stands", "status"),
-    ("good until", "expires"),
-    ("for good", "permanently"),
-    ("anew", "again"),
-    ("signed state", "checkpoint"),
-    ("small letters", "lower-case letters"),
-    ("pictures", "images"),
-    ("enrol", "enroll"),
-];
-
-/// The paraphrases that a text has as whole words, wherever its lines break.
-fn paraphrases(text: &str) -> Vec<(&'static str, &'static str)> {
-    let words = text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
-    let words = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_lowercase());
-    PARAPHRASES.into_iter().filter(|(phrase, _)| words.contains(&format!(" {phrase} "))).collect()
-}
-
-#[test]
-fn every_help_uses_standard_terms() {
-    let mut commands = vec![vec![]];
-    commands.extend(COMMANDS.map(|command| vec![command]));
-    for (group, members) in GROUPS {
-        commands.extend(members.iter().map(|member| vec![group, *member]));
-    }
-    for command in commands {
-        let help = attestry(&[&command[..], &["--help"]].concat()).exits(DONE).stdout;
-        assert_eq!(paraphrases(&help), [], "attestry {}:\n{help}", command.join(" "));
-    }
-}
-
-#[test]
-fn a_paraphrase_is_noticed() {
-    assert_eq!(paraphrases("What was Handed\n    in."), [("handed in", "submitted")]);
-    assert_eq!(paraphrases("Enroll a key that is not blocked."), []);
 }
 
 #[test]

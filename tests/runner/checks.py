@@ -187,10 +187,11 @@ def _test_python(context: Context) -> None:
 
 
 def _pictured_modules() -> list[str]:
-    """The modules of browser tests that name a page whose picture a guide shows."""
+    """The modules of browser tests that name a page whose picture a guide shows, and that of the README's picture."""
     guides = "".join(guide.read_text() for guide in (ROOT / "docs/guides").glob("*.md"))
     pages = set(re.findall(r"\]\(pictures/([a-z-]+)\.png\)", guides))
     modules = [module for module in (ROOT / "tests/cli/web").glob("*.rs") if module.stem != "pictures"]
     # A journey passes the name to `is_sound`, or has it in a table of pages that begin with their paths.
     named = r'(?:sound\(|\("/[^"]*", )"([a-z-]+)"'
-    return [f"cli::web::{it.stem}::" for it in modules if pages & set(re.findall(named, it.read_text()))]
+    pictured = [it.stem for it in modules if pages & set(re.findall(named, it.read_text()))]
+    return [f"cli::web::{name}::" for name in (*pictured, "readme")]

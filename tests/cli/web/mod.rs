@@ -21,6 +21,7 @@ mod parties;
 mod passkeys;
 mod pictures;
 mod proofs;
+mod readme;
 mod releases;
 mod review;
 mod single_sign_on;

@@ -206,19 +206,37 @@ const CONTENT: &[(&str, &[&str])] = &[
 #[track_caller]
 pub fn check(browser: &Browser, name: &str) {
     let Some((_, expected)) = CONTENT.iter().find(|(page, _)| *page == name) else { return };
-    let shown = browser.text("return document.body.innerText");
+    require_text(browser, "body", name, expected);
+    if is_updating() {
+        store(&browser.picture(WIDTH, false), &Path::new(PICTURES).join(format!("{name}.png")));
+    }
+}
+
+/// As [`check`], for one element at the window's present size.
+#[track_caller]
+pub fn check_part(browser: &Browser, selector: &str, expected: &[&str], picture: &Path) {
+    require_text(browser, selector, &picture.display().to_string(), expected);
+    if is_updating() {
+        store(&browser.picture_of(selector), picture);
+    }
+}
+
+#[track_caller]
+fn require_text(browser: &Browser, selector: &str, name: &str, expected: &[&str]) {
+    let shown = browser.text(&format!("return document.querySelector('{selector}').innerText"));
     let missing = missing(&shown, expected);
     assert!(
         missing.is_empty(),
-        "The page \"{name}\" lacks {missing:?}. If that is intended, correct its guide and {}, \
-         then run `tests/run --update`. The page shows:\n{shown}",
+        "The page \"{name}\" lacks {missing:?}. If that is intended, correct the manual and the \
+         expected text, which for guides is in {}, then run `tests/run --update`. The page shows:\n{shown}",
         file!()
     );
-    if is_updating() {
-        let file = packed(&image::load_from_memory(&browser.picture(WIDTH, false)).unwrap());
-        assert!(file.len() <= FILE_BYTES_MAX, "{name}: {} bytes", file.len());
-        fs::write(Path::new(PICTURES).join(format!("{name}.png")), file).unwrap();
-    }
+}
+
+fn store(picture: &[u8], path: &Path) {
+    let file = packed(&image::load_from_memory(picture).unwrap());
+    assert!(file.len() <= FILE_BYTES_MAX, "{}: {} bytes", path.display(), file.len());
+    fs::write(path, file).unwrap();
 }
 
 /// The expected phrases that are not in a text, wherever its lines break.
