@@ -18,10 +18,11 @@ use axum::{
     Extension, Json,
     body::Bytes,
     extract::{ConnectInfo, Path, State},
-    http::{HeaderName, HeaderValue, StatusCode, Uri, header},
+    http::{HeaderName, HeaderValue, StatusCode, header},
     response::{IntoResponse as _, Response},
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
+use reqwest::Url;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -175,15 +176,16 @@ async fn remove(
 
 /// Passkeys belong to the host of the public URL. On a loopback address, the pages switch to `localhost`.
 fn relying_party(base_url: &str) -> Result<RelyingParty, Problem> {
-    let url: Option<Uri> = base_url.parse().ok();
-    let parts = url.as_ref().and_then(|url| Some((url.scheme_str()?, url.host()?, url.port_u16())));
+    // Browsers report the host as this parser writes it: in lower case, and an international name in Punycode.
+    let url = Url::parse(base_url).ok();
+    let parts = url.as_ref().and_then(|url| Some((url.scheme(), url.host_str()?, url.port())));
     let (scheme, host, port) =
         parts.ok_or_else(|| Problem::not_found("this service has no public URL"))?;
     let is_loopback = scheme == "http" && ["127.0.0.1", "[::1]"].contains(&host);
-    let id = if is_loopback { "localhost".to_owned() } else { host.to_ascii_lowercase() };
-    let origin = match (scheme, port) {
-        (_, None) | ("https", Some(443)) | ("http", Some(80)) => format!("{scheme}://{id}"),
-        (_, Some(port)) => format!("{scheme}://{id}:{port}"),
+    let id = if is_loopback { "localhost" } else { host }.to_owned();
+    let origin = match port {
+        None => format!("{scheme}://{id}"),
+        Some(port) => format!("{scheme}://{id}:{port}"),
     };
     Ok(RelyingParty { origin, id })
 }
@@ -346,4 +348,32 @@ async fn send_link(
     app.service.send_account_links(email).await?;
     tokio::time::sleep_until(earliest).await;
     Ok(StatusCode::ACCEPTED)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::relying_party;
+
+    #[test]
+    fn the_relying_party_is_written_as_a_browser_reports_it() {
+        for (public_url, origin, id) in [
+            ("https://Log.Example.com:443/work", "https://log.example.com", "log.example.com"),
+            (
+                "https://bücher.example:8443",
+                "https://xn--bcher-kva.example:8443",
+                "xn--bcher-kva.example",
+            ),
+            (
+                "https://xn--bcher-kva.example",
+                "https://xn--bcher-kva.example",
+                "xn--bcher-kva.example",
+            ),
+            ("http://127.0.0.1:8080", "http://localhost:8080", "localhost"),
+            ("http://[::1]:80", "http://localhost", "localhost"),
+        ] {
+            let party = relying_party(public_url).expect(public_url);
+            assert_eq!((party.origin.as_str(), party.id.as_str()), (origin, id));
+        }
+        assert!(relying_party("log.example.com").is_err());
+    }
 }
