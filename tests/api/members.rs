@@ -105,6 +105,26 @@ async fn one_address_is_one_person_of_a_program_however_it_is_written() {
 }
 
 #[tokio::test]
+async fn an_international_domain_is_compared_as_mail_servers_read_it() {
+    let server = Server::start().await;
+    server.person(&["contractor"], "m@ΟΔΟΣ1.example").await;
+    let (key, code) =
+        (Member::new(), server.invite_person("pilot", &["reviewer"], "m@οδοσ1.example").await);
+    let body = json!({ "code": code, "public_key": key.public_base64() });
+    server.post("/api/v1/keys").json(&body).by(&key).send().await.status(HAS_KEY.0);
+    // The final sigma makes it another domain.
+    server.person(&["reviewer"], "m@οδος1.example").await;
+
+    for email in ["rosa@exam\u{200d}ple.org", "k@a..example", "k@.example", "k@xn--a.example"] {
+        let person = json!({ "name": "Rosa", "email": email });
+        let body = json!({ "roles": ["reviewer"], "program": "pilot", "person": person });
+        let call = server.post("/api/v1/invitations").json(&body).by(&server.admin);
+        let refusal = call.send().await.status(MALFORMED.0).json();
+        assert!(refusal["detail"].as_str().unwrap().contains("valid e-mail"), "{email}: {refusal}");
+    }
+}
+
+#[tokio::test]
 async fn a_person_has_one_key_in_a_program() {
     let server = Server::start().await;
     let first = server.person(&["contractor"], "ada@example.org").await;

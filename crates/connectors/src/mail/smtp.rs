@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 use lettre::{
-    Message,
+    Address, Message,
     message::{
         Mailbox, MessageBuilder,
         header::{ContentType, Header, HeaderName, HeaderValue, MIME_VERSION_1_0},
@@ -195,12 +195,13 @@ impl Courier {
     }
 
     fn message(&self, outgoing: &Outgoing) -> Result<Message, String> {
-        let address = outgoing.to.parse();
-        let address = address.map_err(|_| "the recipient's address is invalid".to_owned())?;
-        let domain = self.settings.from.email.domain();
+        let address = deliverable(&outgoing.to).ok_or("the recipient's address is invalid")?;
+        let mut from = self.settings.from.clone();
+        from.email = deliverable(from.email.as_ref()).ok_or("the sender's address is invalid")?;
+        let domain = from.email.domain().to_owned();
         let seconds = u64::try_from(outgoing.at).unwrap_or_default();
         MessageBuilder::new()
-            .from(self.settings.from.clone())
+            .from(from)
             .to(Mailbox::new(outgoing.name.as_deref().and_then(one_line), address))
             .subject(one_line(&outgoing.subject).unwrap_or_default())
             .message_id(Some(format!("<{}@{domain}>", outgoing.id)))
@@ -211,6 +212,14 @@ impl Courier {
             .body(lines(&outgoing.body))
             .map_err(|_| "the message cannot be composed".to_owned())
     }
+}
+
+/// An address with an international domain in Punycode, which needs no SMTPUTF8 of the mail server.
+fn deliverable(address: &str) -> Option<Address> {
+    let (local, domain) = address.rsplit_once('@')?;
+    let domain =
+        if domain.is_ascii() { domain.to_owned() } else { idna::domain_to_ascii(domain).ok()? };
+    Address::new(local, domain.strip_suffix('.').unwrap_or(&domain)).ok()
 }
 
 /// What an error while sending means for the message.
@@ -293,6 +302,15 @@ mod tests {
             name: Some(name.into()),
             subject: subject.into(),
             body: body.into(),
+        }
+    }
+
+    #[test]
+    fn an_international_domain_is_sent_in_punycode() {
+        for to in ["z@bücher.example", "z@ｂücher。example.", "z@xn--bcher-kva.example."] {
+            let built = courier().message(&outgoing(to, "Z", "Subject", "Text")).unwrap();
+            assert_eq!(built.envelope().to()[0].to_string(), "z@xn--bcher-kva.example");
+            assert!(built.formatted().is_ascii(), "{to}");
         }
     }
 

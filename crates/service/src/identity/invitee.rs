@@ -108,7 +108,9 @@ pub(super) fn is_address(text: &str) -> bool {
         part.split('.').all(|word| !word.is_empty() && word.chars().all(fits))
     };
     text.split_once('@').is_some_and(|(local, domain)| {
-        is_dotted(local, "!#$%&'*+-/=?^_`{|}~") && domain.contains('.') && is_dotted(domain, "-")
+        is_dotted(local, "!#$%&'*+-/=?^_`{|}~")
+            && is_dotted(domain, "-")
+            && super::mailbox::is_domain(domain)
     })
 }
 

@@ -14,9 +14,8 @@ use crate::{
 pub(crate) fn mailbox(email: &str) -> String {
     let spelled: String = email.trim().nfkc().flat_map(char::to_lowercase).collect();
     let Some((local, domain)) = spelled.rsplit_once('@') else { return spelled };
-    let domain = domain.trim_end_matches('.');
     let domain = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
-    let domain = match domain.as_str() {
+    let domain = match domain.trim_end_matches('.') {
         "googlemail.com" => "gmail.com",
         "me.com" | "mac.com" => "icloud.com",
         "protonmail.com" | "protonmail.ch" | "pm.me" => "proton.me",
@@ -29,6 +28,14 @@ pub(crate) fn mailbox(email: &str) -> String {
         "proton.me" => format!("{}@{domain}", local.replace(['.', '-', '_'], "")),
         _ => format!("{local}@{domain}"),
     }
+}
+
+/// Whether mail can be addressed to this domain: it is valid under IDNA, and has two or more labels.
+pub(super) fn is_domain(domain: &str) -> bool {
+    idna::domain_to_ascii(domain).is_ok_and(|ascii| {
+        let name = ascii.strip_suffix('.').unwrap_or(&ascii);
+        name.contains('.') && name.split('.').all(|label| !label.is_empty())
+    })
 }
 
 impl IdentityService {
@@ -79,6 +86,7 @@ mod tests {
             ("eve@example.com", "ｅｖｅ@example.com"),
             ("eve.x@gmail.com", "e.v.e.x+2@googlemail.com"),
             ("eve@bücher.example", "eve@xn--bcher-kva.example"),
+            ("eve@bücher.example", "eve@bücher。example。"),
         ] {
             assert_eq!(mailbox(one), mailbox(other), "{other}");
         }

@@ -57,15 +57,16 @@ impl IdentityService {
         program: &str,
         profile: &PersonProfile,
     ) -> Result<Uuid, ServiceError> {
-        let email = profile.email.trim().to_lowercase();
+        let email = profile.email.trim();
         let plausible = email.split_once('@').is_some_and(|(local, domain)| {
-            !local.is_empty() && domain.contains('.') && !domain.contains('@')
+            !local.is_empty() && !domain.contains('@') && super::mailbox::is_domain(domain)
         });
         let short = email.len().max(profile.name.len()) <= PROFILE_TEXT_BYTES_MAX;
         if !plausible || !short || profile.name.trim().is_empty() {
             return Err(ServiceError::Malformed {
                 what: "person",
-                reason: "a name and an e-mail address are required, each at most 254 bytes".into(),
+                reason: "a name and a valid e-mail address are required, each at most 254 bytes"
+                    .into(),
             });
         }
         if profile.name.trim().contains(is_unprintable)
@@ -76,7 +77,7 @@ impl IdentityService {
             return Err(ServiceError::Malformed { what: "person", reason: reason.into() });
         }
         let profile = &profile.clone().printable();
-        let fingerprint = self.address_fingerprint(program, &email).await?;
+        let fingerprint = self.address_fingerprint(program, email).await?;
         let alias = self.alias(fingerprint).await?;
         if let Some(known) = self.kernel.ledger.people().person_by_address(alias).await? {
             return Ok(known);
