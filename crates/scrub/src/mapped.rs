@@ -18,6 +18,20 @@ pub(crate) struct Mapped {
     pieces: Vec<Piece>,
 }
 
+/// What stands in the place of a change.
+#[derive(Clone, Debug)]
+pub(crate) enum Meaning {
+    Nothing,
+    Char(char),
+    Word(Box<str>),
+}
+
+impl From<Option<char>> for Meaning {
+    fn from(c: Option<char>) -> Self {
+        c.map_or(Self::Nothing, Self::Char)
+    }
+}
+
 impl Mapped {
     /// Adds what stands the same there.
     pub(crate) fn same(&mut self, source: &str, range: Range<usize>) {
@@ -33,7 +47,7 @@ impl Mapped {
     /// in their place, if anything.
     pub(crate) fn near(
         text: &str,
-        changes: impl Iterator<Item = (Range<usize>, Option<char>)>,
+        changes: impl Iterator<Item = (Range<usize>, impl Into<Meaning>)>,
         around: usize,
     ) -> Self {
         let mut mapped = Self::default();
@@ -46,8 +60,10 @@ impl Mapped {
                 at = from;
             }
             mapped.same(text, at..range.start);
-            if let Some(c) = means {
-                mapped.made(c.encode_utf8(&mut [0; 4]), range.clone());
+            match means.into() {
+                Meaning::Nothing => {}
+                Meaning::Char(c) => mapped.made(c.encode_utf8(&mut [0; 4]), range.clone()),
+                Meaning::Word(word) => mapped.made(&word, range.clone()),
             }
             let next = changes.peek().map_or(text.len(), |(next, _)| next.start);
             let end = text.floor_char_boundary(next.min(range.end + around)).max(range.end);

@@ -29,6 +29,8 @@ fn a_word_in_escapes_is_found_once() {
         ("a.txt", "Gr=C3=B6=C3=9Fe and Glo=62ody=\nne", 2),
         ("a.txt", "see /Glo%2562odyne", 1),
         ("a.txt", "Gl\u{43e}bodyne", 1),
+        ("a.txt", "see https://www.xn--gre-6ka8i.de/x", 1),
+        ("a.html", "<a href='https://xn--gre-6ka8i.de'>here</a>", 1),
         ("a.txt", "Glo%6odyne", 0),
     ];
     for (name, text, count) in cases {

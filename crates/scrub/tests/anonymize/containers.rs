@@ -84,3 +84,23 @@ fn a_term_that_occurs_only_in_a_master_slide_is_replaced() {
     let row = plan.rows.iter().position(|row| row.value == "Second").expect("a row");
     assert!(copied.replaced[&row] > 0);
 }
+
+#[test]
+fn a_listed_name_goes_from_domains_in_punycode() {
+    for (term, host) in [
+        ("müller.de", "xn--mller-kva.de"),
+        ("Größwang", "www.xn--grwang-cta7p.de"),
+        ("Größwang", "XN--GRWANG-CTA7P.DE"),
+        ("Größwang", "xn--grwang-bau-63a9y.de"),
+    ] {
+        let scanner = scanner().with_deny_list(DenyList::new([term]).expect("a list"));
+        for (name, text_of_file) in [
+            ("a.txt", format!("See https://{host}/b or write to info@{host}.")),
+            ("a.html", format!("<p>See <a href=\"https://{host}/b\">our site</a>.</p>")),
+        ] {
+            let (_, copied) = anonymize(&scanner, name, text_of_file.as_bytes());
+            let copy = text(&copied).to_lowercase();
+            assert!(!["xn--", "mller", "grwang"].iter().any(|it| copy.contains(it)), "{copy}");
+        }
+    }
+}

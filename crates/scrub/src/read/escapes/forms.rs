@@ -1,11 +1,12 @@
 //! Forms of escapes: of programming languages (`\u0041`, `\u{41}`, `\U00000041`, `\x41`, `\101`), of
-//! addresses (`%41`, RFC 3986 §2.1), of markup (`&#65;`), of messages (`=41`, RFC 2045 §6.7); and
-//! tags and stars inside a word.
+//! addresses (`%41`, RFC 3986 §2.1), of markup (`&#65;`), of messages (`=41`, RFC 2045 §6.7), of
+//! domain names (`xn--bcher-kva`, RFC 3492); and tags and stars inside a word.
 
 use std::ops::Range;
 
-use memchr::memchr3_iter;
+use memchr::{memchr3_iter, memmem};
 
+use crate::mapped::Meaning;
 use crate::read::html::reference::{numbered, reference};
 
 /// Elements that show nothing of themselves.
@@ -18,11 +19,11 @@ const INLINE: [&str; 24] = [
 /// Bytes of a tag that stands inside a word.
 const TAG_BYTES_MAX: usize = 256;
 
-/// An escape, with its bytes and what it stands for; `None` if for nothing.
+/// An escape, with its bytes and what it stands for.
 #[derive(Clone, Debug)]
 pub(super) struct Escape {
     pub(super) range: Range<usize>,
-    pub(super) means: Option<char>,
+    pub(super) means: Meaning,
     pub(super) trust: Trust,
 }
 
@@ -50,10 +51,11 @@ pub(super) fn escapes(text: &str, is_page: bool) -> Vec<Escape> {
         };
         next = start + length.max(1);
         if let Some(c) = c.filter(|c| c.is_alphanumeric() || " @._-+:/=".contains(*c)) {
-            found.push(Escape { range: start..next, means: Some(c), trust: Trust::Sure });
+            found.push(Escape { range: start..next, means: Meaning::Char(c), trust: Trust::Sure });
         }
     }
     let sure = found.len();
+    found.extend(punycode_labels(text));
     let mut is_quoted = false;
     let mut breaks = Vec::new();
     for start in memchr3_iter(b'=', b'<', b'*', bytes) {
@@ -64,9 +66,9 @@ pub(super) fn escapes(text: &str, is_page: bool) -> Vec<Escape> {
         if !(is_word(before) || is_long) {
             continue;
         }
-        let likely = |length: usize, means| {
+        let likely = |length: usize, means: Option<char>| {
             let range = start..start + length;
-            Escape { range, means, trust: Trust::Likely }
+            Escape { range, means: means.into(), trust: Trust::Likely }
         };
         match bytes[start] {
             b'=' => match quoted(rest, before) {
@@ -97,6 +99,23 @@ pub(super) fn escapes(text: &str, is_page: bool) -> Vec<Escape> {
         });
     }
     found
+}
+
+/// The labels of international domain names, each decoded as a whole.
+fn punycode_labels(text: &str) -> impl Iterator<Item = Escape> {
+    const LABEL_BYTES_MAX: usize = 63;
+    let bytes = text.as_bytes();
+    memmem::find_iter(bytes, "--").filter_map(move |hyphens| {
+        let (start, encoded) = (hyphens.checked_sub(2)?, hyphens + 2);
+        if !bytes[start..hyphens].eq_ignore_ascii_case(b"xn") {
+            return None;
+        }
+        let label = bytes[start..].iter().take(LABEL_BYTES_MAX);
+        let end = start + label.take_while(|it| it.is_ascii_alphanumeric() || **it == b'-').count();
+        let word = idna::punycode::decode_to_string(&text[encoded..end])?;
+        let means = (!word.is_ascii()).then(|| Meaning::Word(word.into()))?;
+        Some(Escape { range: start..end, means, trust: Trust::Likely })
+    })
 }
 
 const fn is_word(byte: u8) -> bool {

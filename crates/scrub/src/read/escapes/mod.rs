@@ -7,7 +7,11 @@ mod forms;
 use std::ops::Range;
 
 use self::forms::{Escape, Trust};
-use crate::{mapped::Mapped, scan::Scanner, search::Hit};
+use crate::{
+    mapped::{Mapped, Meaning},
+    scan::Scanner,
+    search::Hit,
+};
 
 /// Bytes on each side of an escape that are searched with it.
 const AROUND_BYTES: usize = 256;
@@ -50,7 +54,8 @@ pub(crate) fn add(
     for hit in found {
         let Range { start, end } = mapped.place(hit.start..hit.end);
         let placed = Hit { start, end, ..hit };
-        let is_told = end - start > hit.end - hit.start || is_near(text, &escapes, start);
+        let is_encoded = text.get(start..end) != mapped.text.get(hit.start..hit.end);
+        let is_told = is_encoded || is_near(text, &escapes, start);
         if is_told && core.contains(&start) && !is_known(&placed) {
             more.push(placed);
         }
@@ -70,20 +75,21 @@ fn is_near(text: &str, escapes: &[Escape], at: usize) -> bool {
 
 /// What is near escapes, with them decoded.
 fn decoded(text: &str, escapes: &[Escape]) -> Mapped {
-    let changes = escapes.iter().map(|escape| (escape.range.clone(), escape.means));
+    let changes = escapes.iter().map(|escape| (escape.range.clone(), escape.means.clone()));
     Mapped::near(text, changes, AROUND_BYTES)
 }
 
 /// A whole text with its escapes decoded, `\n`, `\t` and `&amp;` among them; `None` if it has none.
 pub(crate) fn view(text: &str) -> Option<Mapped> {
-    let mut changes: Vec<(Range<usize>, Option<char>)> = forms::escapes(text, false)
+    let mut changes: Vec<(Range<usize>, Meaning)> = forms::escapes(text, false)
         .into_iter()
         .map(|escape| (escape.range, escape.means))
         .collect();
     let others = [("\\n", '\n'), ("\\r", '\n'), ("\\t", '\t'), ("&amp;", '&'), ("&nbsp;", ' ')];
     for (escape, means) in others {
-        changes
-            .extend(text.match_indices(escape).map(|(at, _)| (at..at + escape.len(), Some(means))));
+        changes.extend(
+            text.match_indices(escape).map(|(at, _)| (at..at + escape.len(), Meaning::Char(means))),
+        );
     }
     changes.sort_by_key(|(range, _)| range.start);
     changes.dedup_by(|next, kept| next.0.start < kept.0.end);
@@ -116,7 +122,12 @@ mod tests {
         );
         assert_eq!(read("AK<b>IA</b><i>X AK**IA Y</b> a"), "AKIAX AKIA Y</b> a");
         assert_eq!(read(r"\ud835\udc00"), "𝐀");
+        assert_eq!(read("www.xn--bcher-kva.de XN--wgv71a.jp"), "www.bücher.de 日本.jp");
         for plain in [
+            "xn--",
+            "xn--abc-",
+            "--xn",
+            "é--a",
             "%4",
             "%zz",
             r"\u00",
