@@ -63,6 +63,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     {
         request.leftovers = Some(Leftovers { copies, backups, derived });
     }
+    let remains =
+        [copies, backups, derived].iter().any(|it| matches!(it, Some(Leftover::Remains(_))));
     let output = *output;
     let progress = Progress::new(move |event| match event {
         Event::Purged(purged) => print_purged(purged, &output),
@@ -80,6 +82,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         output.line("  --copies, --backups and --derived, each none, gone, or 'WHAT: WHY'");
     } else if !purged.recalled.is_empty() && purged.confirmed.is_empty() {
         output.line("  there is nothing new to confirm");
+    } else if remains && purged.recalled.len() > purged.removed.len() {
+        output.caution(
+            "you declared a remaining copy of every recalled member listed above, which replaces \
+             any earlier confirmation of their deletion; a legal officer decides what follows",
+        );
     }
     output.json(&purged);
     Ok(ExitCode::SUCCESS)

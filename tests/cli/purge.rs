@@ -514,6 +514,10 @@ fn whoever_purged_signs_what_is_left_and_is_asked_no_more() {
     let again = taken.purge(&ALL_GONE).exits(DONE).json();
     assert_eq!(again["confirmed"], json!([]), "{again}");
     taken.require_purged();
+    let tape =
+        ["--copies", "gone", "--backups", "a tape: it is abroad", "--derived", "none", "--yes"];
+    taken.purge(&tape).exits(DONE).says("replaces any earlier confirmation");
+    assert_eq!(taken.removals()[0]["state"], "escalated");
 }
 
 #[test]
