@@ -3,7 +3,10 @@
 use attestry::webhook::{Caller, Reach};
 use attestry_proof::{
     hash::Hash,
-    payload::{fields::KeyId, hold::HoldScope},
+    payload::{
+        fields::KeyId,
+        hold::{HeldByQuery, HoldScope},
+    },
 };
 use attestry_service::kernel::quotas::Quotas;
 use serde_json::{Value, json};
@@ -361,4 +364,45 @@ async fn a_portal_invites_contractors_and_sends_their_task() {
     server.delete(format!("{ACCOUNTS}/acme")).by(&server.admin).send().await.status(204);
     let enrollment = json!({ "code": code(&unused), "public_key": late.public_base64() });
     server.post("/api/v1/keys").json(&enrollment).by(&late).send().await.status(403);
+}
+
+#[tokio::test]
+async fn a_keyword_hold_keeps_the_originals_and_the_person_before_the_index_has_the_submission() {
+    // This server runs no jobs, so only the destruction itself can bring the index up to date.
+    let scene = Scene::on(clock::start().await).await;
+    let (server, officer) = (&scene.server, &scene.first);
+    let portal = Portal::new(server, "acme", &["create", "read", "erase"]).await;
+    let found = HeldByQuery { query: "Quillfeather".parse().unwrap(), submissions: vec![] };
+    let id = matter_id();
+    server.send(&hold(server, officer, id, HoldScope::Query(found)), officer).await.status(201);
+    let matching = async |owner: &Member, draft: Uuid| {
+        let request = [("request.txt", &b"Write a memo."[..])];
+        let text = format!("What Quillfeather pays for {draft}");
+        let deliverable = [("work.txt", text.as_bytes())];
+        let work = Work::under(draft, server, owner, [&request, &deliverable]).await.unwrap();
+        work.attest(server, owner).await;
+    };
+
+    let other = server.person(&["contractor"], "other@example.org").await;
+    matching(&other, crate::api::support::new_id()).await;
+    let forget = format!("/api/v1/keys/{}/person", other.thumbprint());
+    server.delete(&forget).by(officer).send().await.refused(ON_HOLD);
+
+    let (held, free) = (portal.prepare("held", OWNER).await, portal.prepare("free", OWNER).await);
+    matching(&scene.owner, held).await;
+    signed(server, &scene.owner, free).await;
+    let destroyed = async |draft: Uuid, job: &str| {
+        for _ in 0..100 {
+            server.service.catch_up().await.unwrap();
+            if !is_stored(server, draft, &content(job)).await {
+                return true;
+            }
+        }
+        false
+    };
+    assert!(destroyed(free, "free").await);
+    assert!(is_stored(server, held, &content("held")).await);
+    server.send(&hold_release(server, officer, id), officer).await.status(201);
+    assert!(destroyed(held, "held").await);
+    fsck(scene.server).await;
 }

@@ -159,6 +159,29 @@ impl IntakeService {
         read.map_or(Ok(false), |read| read.map(|()| true))
     }
 
+    /// Indexes what is logged about these submissions, for at most `within`. Returns those that are not indexed yet.
+    pub(crate) async fn index_within(
+        &self,
+        submissions: &[Uuid],
+        within: Duration,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let all: HashSet<Uuid> = submissions.iter().copied().collect();
+        match tokio::time::timeout(within, self.catch_up()).await {
+            Ok(followed) => followed?,
+            Err(_) => return Ok(all),
+        }
+        let Some(texts) = self.texts() else { return Ok(HashSet::new()) };
+        let among = |due: Vec<DueText>| -> HashSet<Uuid> {
+            due.into_iter().map(|due| due.submission).filter(|id| all.contains(id)).collect()
+        };
+        let unread = among(texts.due(u32::MAX).await?);
+        let read = Box::pin(self.read_needed(texts, unread, None));
+        match tokio::time::timeout(within, read).await {
+            Ok(read) => read.map(|()| HashSet::new()),
+            Err(_) => Ok(among(texts.due(u32::MAX).await?)),
+        }
+    }
+
     async fn read_needed(
         &self,
         texts: &dyn Texts,

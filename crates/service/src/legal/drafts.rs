@@ -24,7 +24,7 @@ impl LegalService {
         by: Option<&KeyRecord>,
         id: Uuid,
     ) -> Result<(), ServiceError> {
-        self.hold_matching_drafts().await?;
+        Box::pin(self.hold_matches_among(&[id], std::time::Duration::MAX)).await?;
         let Some(draft) = self.kernel.destroyer().portal_draft(id).await? else { return Ok(()) };
         let on_hold = ServiceError::OnHold { submission: draft.id };
         if draft.is_held && !draft.is_erased {

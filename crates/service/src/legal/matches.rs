@@ -153,14 +153,50 @@ impl LegalService {
         Ok(())
     }
 
-    /// Puts every draft that matches under its hold. Whatever destroys or replaces a draft's files calls this first.
-    pub(crate) async fn hold_matching_drafts(&self) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(()) };
+    /// Puts every matching draft, and those of these submissions that match, under their holds. Whatever destroys or
+    /// replaces a draft's files or a person's data calls this first, because a submission's hold covers both.
+    ///
+    /// Returns the submissions that could not be indexed `within` this time: they may still match.
+    pub(crate) async fn hold_matches_among(
+        &self,
+        submissions: &[Uuid],
+        within: Duration,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let mut unindexed = HashSet::new();
+        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(unindexed) };
         let searches = self.searches(store, &mut *self.hold_watch.lock().await).await?;
         if searches.is_empty() {
-            return Ok(());
+            return Ok(unindexed);
         }
-        Box::pin(self.hold_drafts(store, &searches, Duration::MAX)).await
+        Box::pin(self.hold_drafts(store, &searches, Duration::MAX)).await?;
+        let mut logged = Vec::new();
+        for page in submissions.chunks(PAGE) {
+            let records = self.kernel.ledger.people().submissions_among(page).await?;
+            logged.extend(records.into_iter().map(|record| record.id));
+        }
+        if logged.is_empty() {
+            return Ok(unindexed);
+        }
+        if searches.iter().any(|(_, scope)| keywords_of(scope).is_some()) {
+            unindexed = Box::pin(self.intake.index_within(&logged, within)).await?;
+        }
+        if unindexed.len() == logged.len() {
+            return Ok(unindexed);
+        }
+        // Keeps the job from logging the same matches.
+        let _watch = self.hold_watch.lock().await;
+        for (hold, scope) in searches.iter().filter(matches_later) {
+            let matches = self.new_matches(store, hold, scope).await?;
+            for &id in logged.iter().filter(|id| matches.contains(id)) {
+                self.hold_match(store, (hold.id, scope), (id, id)).await?;
+            }
+        }
+        Ok(unindexed)
+    }
+
+    /// Puts every draft that matches under its hold.
+    pub(super) async fn hold_matching_drafts(&self) -> Result<(), ServiceError> {
+        Box::pin(self.hold_matches_among(&[], Duration::ZERO)).await.map(drop)
     }
 
     async fn hold_drafts(

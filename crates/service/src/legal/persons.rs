@@ -335,7 +335,12 @@ impl LegalService {
                 self.identity.require_two_officers_besides(key).await?;
             }
         }
-        self.hold_matching_drafts().await?;
+        let (end, mut work) = (LeafIndex(self.kernel.log.head().size.0), Vec::new());
+        for key in &keys {
+            let records = self.kernel.ledger.submissions_of(key.key.thumbprint(), end, u32::MAX);
+            work.extend(records.await?.into_iter().map(|record| record.id));
+        }
+        Box::pin(self.hold_matches_among(&work, std::time::Duration::MAX)).await?;
         if self.kernel.destroyer().is_held(person).await?
             || !self.cases_of(person).await?.is_empty()
         {

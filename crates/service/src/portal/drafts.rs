@@ -238,7 +238,7 @@ impl PortalService {
         if known.person == Some(person) && before.as_ref() == Some(content) {
             return Ok(Put::Unchanged);
         }
-        self.legal.hold_matching_drafts().await?;
+        Box::pin(self.legal.hold_matches_among(&[known.id], std::time::Duration::MAX)).await?;
         let uploaded = before.as_ref().map(Content::digests).unwrap_or_default();
         // The originals were uploaded for one contractor. They go first, so that a crash cannot pass them on.
         if known.person != Some(person) && !uploaded.is_empty() {

@@ -15,6 +15,16 @@ use crate::ServiceError;
 
 /// Log entries that are examined at a time.
 const ENTRIES: u64 = 5_000;
+/// How long the job waits for the search index before it leaves a draft's originals for its next run.
+const INDEX_WITHIN: std::time::Duration = std::time::Duration::from_millis(500);
+
+/// How far this process has followed the log.
+pub(super) struct Followed {
+    /// The position up to which events are recorded.
+    pub until: LeafIndex,
+    /// Whether originals are left to destroy once the search index has their submissions.
+    pub awaits_index: bool,
+}
 /// Drafts in one transaction.
 const PAGE: u32 = 200;
 /// Event IDs start from the time, so that they keep increasing after a restore.
@@ -118,13 +128,13 @@ impl PortalService {
     /// Records the events that new log entries cause, and destroys the originals of finished drafts. Idempotent.
     pub(crate) async fn follow_drafts(&self) -> Result<(), ServiceError> {
         let Ok(store) = self.store() else { return Ok(()) };
-        let mut reported = self.reported.lock().await;
+        let mut followed = self.followed.lock().await;
         let end = LeafIndex(self.kernel.log.head().size.0);
-        if *reported >= end {
+        if followed.until >= end && !followed.awaits_index {
             return Ok(());
         }
         if let Some((mut last, from)) = store.event_position().await? {
-            let mut from = from.max(*reported);
+            let mut from = from.max(followed.until);
             while from < end {
                 let until = end.min(LeafIndex(from.0 + ENTRIES));
                 for page in store.drafts_touched(from..until).await?.chunks(PAGE as usize) {
@@ -132,9 +142,11 @@ impl PortalService {
                 }
                 from = until;
             }
-            self.destroy_originals(store).await?;
+            followed.awaits_index = Box::pin(self.destroy_originals(store)).await?;
+        } else {
+            followed.awaits_index = false;
         }
-        *reported = end;
+        followed.until = end;
         Ok(())
     }
 
@@ -177,20 +189,21 @@ impl PortalService {
         Ok(())
     }
 
-    /// A submission has only the anonymized copies, so the originals are not kept beside it.
-    async fn destroy_originals(&self, store: &dyn Portal) -> Result<(), ServiceError> {
-        if store.drafts(Drafts::Finished, None, 1).await?.is_empty() {
-            return Ok(());
-        }
-        self.legal.hold_matching_drafts().await?;
-        let (mut after, mut result) = (None, Ok(()));
+    /// A submission has only the anonymized copies, so the originals are not kept beside it. Returns whether some are
+    /// kept until their submission is indexed, since it may match a legal hold.
+    async fn destroy_originals(&self, store: &dyn Portal) -> Result<bool, ServiceError> {
+        let (mut after, mut awaits_index, mut result) = (None, false, Ok(()));
         loop {
             let page = store.drafts(Drafts::Finished, after, PAGE).await?;
-            let Some(last) = page.last() else { return result };
+            let Some(last) = page.last() else { return result.map(|()| awaits_index) };
             after = Some(last.id);
-            for draft in &page {
-                match self.kernel.destroyer().finished_originals(draft.id).await {
-                    Ok(()) => store.clear_content(draft.id).await?,
+            let ids: Vec<Uuid> = page.iter().map(|draft| draft.id).collect();
+            let unindexed = self.legal.hold_matches_among(&ids, INDEX_WITHIN).await?;
+            awaits_index |= !unindexed.is_empty();
+            for id in ids.into_iter().filter(|id| !unindexed.contains(id)) {
+                match self.kernel.destroyer().finished_originals(id).await {
+                    Ok(()) => store.clear_content(id).await?,
+                    Err(ServiceError::OnHold { .. }) => {}
                     Err(error) => result = Err(error),
                 }
             }

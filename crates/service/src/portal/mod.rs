@@ -49,8 +49,7 @@ pub(crate) struct PortalService {
     notifications: Opaque<Arc<NotificationsService>>,
     intake: Opaque<Arc<IntakeService>>,
     legal: Opaque<Arc<LegalService>>,
-    /// The log position up to which this process has recorded events.
-    reported: tokio::sync::Mutex<LeafIndex>,
+    followed: tokio::sync::Mutex<events::Followed>,
 }
 
 impl PortalService {
@@ -67,7 +66,7 @@ impl PortalService {
             notifications: Opaque::new(Arc::clone(notifications)),
             intake: Opaque::new(Arc::clone(intake)),
             legal: Opaque::new(Arc::clone(legal)),
-            reported: tokio::sync::Mutex::new(LeafIndex(0)),
+            followed: events::Followed { until: LeafIndex(0), awaits_index: false }.into(),
         })
     }
 
