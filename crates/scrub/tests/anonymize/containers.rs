@@ -104,3 +104,33 @@ fn a_listed_name_goes_from_domains_in_punycode() {
         }
     }
 }
+
+#[test]
+fn the_site_of_a_listed_party_gets_a_reserved_domain_however_it_is_written() {
+    for (term, site) in [
+        ("Grosswang", "www.grosswang.de"),
+        ("Grosswang", "WWW.GROSSWANG.DE"),
+        ("Größwang", "www.größwang.de"),
+        ("Größwang", "größwang.de"),
+        ("Größwang", "https://www.xn--grwang-cta7p.de/b"),
+        ("Örnquell", "örnquell.de"),
+        ("Ромашкино", "https://ромашкино.рф"),
+        ("Müller & Söhne", "kontakt@müller-söhne.de"),
+        ("Grosswang & Sons", "info@grosswang-sons.de"),
+    ] {
+        let file = format!("A report for {term}. Reach them at {site} today.");
+        let (_, copied) = anonymize(&super::listing(term), "a.txt", file.as_bytes());
+        let copy = text(&copied).to_lowercase();
+        let site = copy.split(" at ").nth(1).expect("the second sentence");
+        assert!(site.contains(".example") && site.is_ascii() && !site.contains("sons"), "{copy}");
+    }
+}
+
+#[test]
+fn a_chosen_international_stand_in_does_not_block_its_copy() {
+    let row = "info@grosswang.de=büro@söhne.example";
+    let copied = anonymized("a.txt", b"Write to info@grosswang.de today.", &[row]);
+    assert_eq!(text(&copied), "Write to büro@söhne.example today.");
+    let report = scanner().scan("a.txt", text(&copied).as_bytes());
+    assert!(report.is_clean(attestry_scrub::Severity::High), "{:#?}", report.findings);
+}

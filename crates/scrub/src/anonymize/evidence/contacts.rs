@@ -11,6 +11,7 @@ use crate::anonymize::plan::EntityKind;
 use crate::anonymize::stand_in;
 use crate::anonymize::vocabulary::{is_public, registered};
 use crate::finding::{Category, Severity};
+use crate::read::escapes::unescaped;
 use crate::search::What;
 
 /// Sites on which the first segment of a path names a person or an organization.
@@ -113,9 +114,14 @@ static ADDRESS: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 static LINK: LazyLock<Regex> = LazyLock::new(|| {
-    pattern(
-        r"(?:(?P<scheme>https?://)|\b)(?P<host>(?:[A-Za-z0-9-]+\.)+[a-z]{2,12})\b(?P<path>/[A-Za-z0-9_./%~@=?&#+-]*)?",
-    )
+    // Latin, Greek and Cyrillic letters. In scripts without spaces, a host's start cannot be told.
+    let other = "À-ÖØ-öø-ɏΆΈ-ӿḀ-ỿ";
+    let inner = format!("[A-Za-z0-9{other}-]");
+    let labels = format!(r"(?:\b[A-Za-z0-9-]|[{other}]){inner}*\.(?:{inner}+\.)*");
+    let top = r"(?:xn--[a-z0-9]+|[a-z]{2,12}|(?P<upper>[A-Z]{2,12}))\b|[α-ωа-я]{2,6}";
+    pattern(&format!(
+        r"(?P<scheme>https?://)?(?P<host>{labels}(?:{top}))(?P<path>/[A-Za-z0-9_./%~@=?&#+-]*)?"
+    ))
 });
 
 impl Reading<'_> {
@@ -297,12 +303,12 @@ impl Reading<'_> {
 
     fn links(&mut self) {
         for link in LINK.captures_iter(self.text) {
-            let (host, path) = (link["host"].to_lowercase(), link.name("path"));
+            let (host, path) = (unescaped(&link["host"].to_lowercase()), link.name("path"));
             let is_common = ["com", "org", "net", "io", "edu", "de", "uk", "fr", "nl", "eu"]
                 .contains(&host.rsplit('.').next().unwrap_or_default());
             let is_link = link.name("scheme").is_some()
                 || host.starts_with("www.")
-                || is_common && !self.is_source;
+                || is_common && link.name("upper").is_none() && !self.is_source;
             if !is_link
                 || stand_in::is_reserved_host(&host)
                 || self.text[..link.get_match().start()].ends_with('@')

@@ -115,6 +115,8 @@ pub(crate) fn covers(
         }
         // The password and host of a connection string look like an e-mail address.
         Category::PersonalData if value.starts_with(SECRET) => true,
+        // The user may have chosen a stand-in with letters that the rule for reserved domains does not match.
+        Category::PersonalData if rule.id.ends_with("email-intl") => value.ends_with(".example"),
         Category::PersonalData if rule.id.ends_with("birth-date") => numbers::is_birth_date(value),
         Category::PersonalData if rule.id.contains("address") => {
             split(value).into_iter().any(names::is_invented)
@@ -493,7 +495,12 @@ impl<'l> StandIns<'l> {
             .organizations
             .get(party)
             .and_then(|name| core(name).first().map(|word| folded(word)));
-        let label = own.unwrap_or_else(|| self.organization(label).to_lowercase().replace(' ', ""));
+        let label = own.unwrap_or_else(|| {
+            // Without the legal form, which the stand-in of an organization keeps.
+            let name = self.organization(label);
+            let words = Some(core(&name)).filter(|it| !it.is_empty());
+            words.unwrap_or_else(|| split(&name)).join("-").to_lowercase()
+        });
         let number = |n: usize| if n == 0 { String::new() } else { (n + 1).to_string() };
         self.counters.remove("domain");
         let with = self.next("domain", |n| format!("{label}{}.example", number(n)));
