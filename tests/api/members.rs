@@ -114,6 +114,11 @@ async fn an_international_domain_is_compared_as_mail_servers_read_it() {
     server.post("/api/v1/keys").json(&body).by(&key).send().await.status(HAS_KEY.0);
     // The final sigma makes it another domain.
     server.person(&["reviewer"], "m@οδος1.example").await;
+    // Earlier releases stored the capitals under this mailbox, and their holder must still be found.
+    server.person(&["contractor"], "νικος@example.org").await;
+    let code = server.invite_person("pilot", &["reviewer"], "ΝΙΚΟΣ+2@example.org").await;
+    let body = json!({ "code": code, "public_key": key.public_base64() });
+    server.post("/api/v1/keys").json(&body).by(&key).send().await.status(HAS_KEY.0);
 
     for email in ["rosa@exam\u{200d}ple.org", "k@a..example", "k@.example", "k@xn--a.example"] {
         let person = json!({ "name": "Rosa", "email": email });

@@ -149,19 +149,15 @@ impl IdentityService {
         let key = self.kernel.vault.submission_key(ADDRESS_BOOK).await?;
         let of =
             |email: &str| key.fingerprint("attestry/address/v1", &format!("{program}\n{email}"));
-        let (spelled, mailbox) =
-            (of(&email.trim().to_lowercase()), of(&super::mailbox::mailbox(email)));
-        // Earlier releases recorded each spelling as a person of its own.
-        if spelled != mailbox
-            && self
-                .kernel
-                .ledger
-                .people()
-                .person_by_address(self.alias(spelled).await?)
-                .await?
-                .is_some()
-        {
-            return Ok(spelled);
+        let (lowered, mailbox) = (email.trim().to_lowercase(), of(&super::mailbox::mailbox(email)));
+        // Earlier releases recorded each spelling as a person of its own, or kept a final sigma in the mailbox.
+        let mut earlier = vec![of(&lowered), of(&super::mailbox::mailbox(&lowered))];
+        earlier.dedup();
+        for stored in earlier.into_iter().filter(|it| *it != mailbox) {
+            let alias = self.alias(stored).await?;
+            if self.kernel.ledger.people().person_by_address(alias).await?.is_some() {
+                return Ok(stored);
+            }
         }
         Ok(mailbox)
     }
