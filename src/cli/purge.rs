@@ -63,8 +63,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     {
         request.leftovers = Some(Leftovers { copies, backups, derived });
     }
-    let remains =
-        [copies, backups, derived].iter().any(|it| matches!(it, Some(Leftover::Remains(_))));
+    let remains = request.leftovers.as_ref().is_some_and(Leftovers::any_remains);
     let output = *output;
     let progress = Progress::new(move |event| match event {
         Event::Purged(purged) => print_purged(purged, &output),

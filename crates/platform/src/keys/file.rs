@@ -145,13 +145,15 @@ fn read_content(path: &Path) -> Result<Content, KeyFileError> {
         io::ErrorKind::NotFound => KeyFileError::Missing { path: path.into() },
         _ => io_error(path, source),
     })?;
-    refuse_open_permissions(path, &metadata)?;
     let not_a_key = || KeyFileError::NotAKey { path: path.into() };
     if metadata.len() > KEY_FILE_BYTES_MAX {
         return Err(not_a_key());
     }
     let bytes = Zeroizing::new(fs::read(path).map_err(|source| io_error(path, source))?);
-    match SecretDocument::from_pem(&strict_pem(&bytes).ok_or_else(not_a_key)?) {
+    let pem = strict_pem(&bytes).ok_or_else(not_a_key)?;
+    // Only now, since changing the mode would not help with a file that is no key.
+    refuse_open_permissions(path, &metadata)?;
+    match SecretDocument::from_pem(&pem) {
         Ok((PLAIN, key)) => Ok(Content::Plain(key)),
         Ok((PROTECTED, key)) => Ok(Content::Protected(key)),
         _ => Err(not_a_key()),
@@ -457,5 +459,7 @@ mod tests {
         create(&path, &OsEntropy).unwrap();
         fs::set_permissions(&path, fs::Permissions::from_mode(0o644)).unwrap();
         assert!(matches!(read(&path), Err(KeyFileError::TooOpen { mode: 0o644, .. })));
+        fs::write(&path, "Dear Ms Fink,").unwrap();
+        assert!(matches!(read(&path), Err(KeyFileError::NotAKey { .. })));
     }
 }

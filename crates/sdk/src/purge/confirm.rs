@@ -42,6 +42,13 @@ pub struct Leftovers {
 }
 
 impl Leftovers {
+    /// Whether anything is declared to remain.
+    #[must_use]
+    pub fn any_remains(&self) -> bool {
+        let all = [&self.copies, &self.backups, &self.derived];
+        all.iter().any(|it| matches!(it, Leftover::Remains(_)))
+    }
+
     /// The statements that confirm a deletion. There are none if it was confirmed before and no case waits for it.
     pub(super) async fn confirmations(
         &self,
@@ -54,9 +61,7 @@ impl Leftovers {
         let mut waiting = client.removals().await?;
         waiting.retain(|it| it.asked.release == release && it.asked.confirmed_index.is_none());
         // A consumer who finds a copy later must be able to declare it.
-        let remains =
-            [copies, backups, derived].iter().any(|it| matches!(it, Leftover::Remains(_)));
-        if waiting.is_empty() && !is_unsigned && !remains {
+        if waiting.is_empty() && !is_unsigned && !self.any_remains() {
             return Ok(Vec::new());
         }
         let case = match &waiting[..] {

@@ -129,7 +129,8 @@ impl Content {
         }
         if self.return_url.as_deref().is_some_and(|url| !is_web_url(url)) {
             let reason = format!(
-                "use a percent-encoded http or https URL of at most {URL_BYTES_MAX} characters"
+                "use a percent-encoded http or https URL of at most {URL_BYTES_MAX} characters, with an \
+                 international domain in Punycode"
             );
             return Err(invalid("the return URL", reason));
         }
