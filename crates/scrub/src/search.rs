@@ -1,10 +1,12 @@
 //! Everything that is looked for in a text, with one call for short and long ones.
 
+use std::collections::HashSet;
 use std::ops::Range;
 
 use crate::anonymize::{Vocabulary, stand_in};
 use crate::detect::pattern::Match;
 use crate::lookalike;
+use crate::read::escapes;
 use crate::recognize::Label;
 use crate::scan::Scanner;
 use crate::window::{self, Window, in_parallel, windows};
@@ -83,9 +85,37 @@ impl Scanner {
             });
             hits.append(&mut more);
         }
+        self.add_encoded_terms(text, &mut hits);
         hits.retain(|hit| core.contains(&hit.start));
         hits.sort_unstable();
         hits
+    }
+
+    /// Adds the listed or planned terms that are percent-encoded or in Punycode.
+    fn add_encoded_terms(&self, text: &str, hits: &mut Vec<Hit>) {
+        let has_terms = self.probe.is_some() || self.deny_list.is_some();
+        let Some(view) = has_terms.then(|| escapes::address_view(text)).flatten() else { return };
+        let found = match &self.probe {
+            Some(probe) => probe.hits(&view.text),
+            None => self.listed_in(&view.text),
+        };
+        let known: HashSet<usize> =
+            hits.iter().filter(|hit| hit.what == What::DenyList).map(|hit| hit.start).collect();
+        let mut more: Vec<Hit> = Vec::new();
+        for hit in found {
+            let Range { start, end } = view.place(hit.start..hit.end);
+            let placed = Hit { start, end, ..hit };
+            let is_encoded = text.get(start..end) != view.text.get(hit.start..hit.end);
+            if is_encoded && !known.contains(&start) && more.last() != Some(&placed) {
+                more.push(placed);
+            }
+        }
+        hits.append(&mut more);
+    }
+
+    fn listed_in(&self, text: &str) -> Vec<Hit> {
+        let terms = self.deny_list.iter().flat_map(|list| list.search(text));
+        terms.map(|(start, end)| Hit { start, end, what: What::DenyList }).collect()
     }
 
     /// Everything in a text, in no order.
@@ -113,10 +143,7 @@ impl Scanner {
             });
             hits.extend(broken.map(by_rule));
         }
-        if let Some(list) = &self.deny_list {
-            let terms = list.search(text).into_iter();
-            hits.extend(terms.map(|(start, end)| Hit { start, end, what: What::DenyList }));
-        }
+        hits.extend(self.listed_in(text));
         hits
     }
 }

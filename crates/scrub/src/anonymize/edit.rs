@@ -1,7 +1,11 @@
 //! One replacement in a text.
 
 use std::borrow::Cow;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::ops::Range;
+
+use crate::mapped::Mapped;
 
 /// Replaces a range of a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,10 +38,32 @@ impl Edit {
         Cow::Owned(edited)
     }
 
+    /// The edits in order. Of those that overlap, the longest counts, and then the first.
+    pub(crate) fn disjoint(mut all: Vec<Self>) -> Vec<Self> {
+        all.sort_by_key(|edit| Reverse(edit.range.len()));
+        let mut chosen: BTreeMap<usize, Self> = BTreeMap::new();
+        for edit in all {
+            let before = chosen.range(..edit.range.end).next_back();
+            if before.is_none_or(|(_, other)| other.range.end <= edit.range.start) {
+                chosen.insert(edit.range.start, edit);
+            }
+        }
+        chosen.into_values().collect()
+    }
+
+    /// An edit of a decoded view as one of its source.
+    pub(crate) fn placed(mut self, view: &Mapped, source: &str) -> Self {
+        self.range = view.place(self.range);
+        if source[self.range.clone()].contains("%20") {
+            self.with = self.with.replace(' ', "%20");
+        }
+        self
+    }
+
     /// Drops the characters that the name of a file, sheet or range cannot have.
     pub(crate) fn fit_name(&mut self, name: &str) {
         let original = &name[self.range.clone()];
-        let fits = |c: char| c.is_alphanumeric() || "-_.@ ".contains(c) && original.contains(c);
+        let fits = |c: char| c.is_alphanumeric() || "-_.@ %".contains(c) && original.contains(c);
         self.with.retain(fits);
         if self.with.is_empty() {
             self.with.push('X');

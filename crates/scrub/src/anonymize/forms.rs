@@ -385,6 +385,14 @@ impl<'r> Forms<'r> {
         if self.row.action == Action::Keep {
             return;
         }
+        // An exact pattern ignores the case of ASCII letters only.
+        if matches!(self.row.kind, EntityKind::Domain | EntityKind::Email) && !value.is_ascii() {
+            let words = value.split_inclusive(|c: char| !c.is_alphanumeric());
+            let capitalized = words.map(super::vocabulary::capitalized).collect();
+            for spelling in [value.to_uppercase(), capitalized] {
+                self.add(Pattern::Exact(spelling, with.clone()), guard);
+            }
+        }
         let is_number = matches!(self.row.kind, EntityKind::Phone | EntityKind::Identifier)
             && key.bytes().filter(u8::is_ascii_digit).count() > DISTINCT_FROM
             && !value.contains(':')

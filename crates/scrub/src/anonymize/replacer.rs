@@ -235,7 +235,11 @@ impl Replacer {
 
     /// The edits for a text, in order and disjoint.
     pub(crate) fn find(&self, text: &str) -> Vec<Edit> {
-        self.edits(text, self.matches(text))
+        let mut edits = self.edits(text, self.matches(text));
+        let Some(view) = crate::read::escapes::address_view(text) else { return edits };
+        let decoded = self.edits(&view.text, self.matches(&view.text));
+        edits.extend(decoded.into_iter().map(|edit| edit.placed(&view, text)));
+        Edit::disjoint(edits)
     }
 
     /// The same for source code. Outside of strings and comments, a name changes only in ways that do not depend on its

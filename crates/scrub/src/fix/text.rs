@@ -1,8 +1,6 @@
 //! Anonymizes text, code, CSV and markup. Everything but the replaced values stays byte for byte.
 
 use std::borrow::Cow;
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use base64::Engine as _;
@@ -79,26 +77,15 @@ pub(super) fn edits(job: &mut Job, path: &[String], kind: Kind, text: &str) -> V
         }
     }
     all.extend(embedded(job, path, text));
-    all.sort_by_key(|edit| Reverse(edit.range.len()));
-    let mut chosen: BTreeMap<usize, Edit> = BTreeMap::new();
-    for edit in all {
-        let before = chosen.range(..edit.range.end).next_back();
-        if before.is_none_or(|(_, other)| other.range.end <= edit.range.start) {
-            chosen.insert(edit.range.start, edit);
-        }
-    }
-    let edits: Vec<Edit> = chosen.into_values().collect();
+    let edits = Edit::disjoint(all);
     job.count(&edits);
     edits
 }
 
 /// An edit of a decoded view as one of its source. Tags inside the value stay, after the stand-in.
-fn placed(mut edit: Edit, view: &Mapped, text: &str) -> Edit {
-    edit.range = view.place(edit.range);
+fn placed(edit: Edit, view: &Mapped, text: &str) -> Edit {
+    let mut edit = edit.placed(view, text);
     let source = &text[edit.range.clone()];
-    if source.contains("%20") {
-        edit.with = edit.with.replace(' ', "%20");
-    }
     for tag in source.split('<').skip(1).filter_map(|rest| Some(&rest[..=rest.find('>')?])) {
         edit.with.push('<');
         edit.with.push_str(tag);

@@ -116,6 +116,10 @@ fn the_site_of_a_listed_party_gets_a_reserved_domain_however_it_is_written() {
         ("Örnquell", "örnquell.de"),
         ("Ромашкино", "https://ромашкино.рф"),
         ("Müller & Söhne", "kontakt@müller-söhne.de"),
+        ("Müller Bäckerei GmbH", "INFO@MÜLLER-BÄCKEREI.DE"),
+        ("Müller Bäckerei GmbH", "MÜLLERBÄCKEREIGMBH.DE"),
+        ("Łódź Żegluga", "Biuro@Łódź-Żegluga.pl"),
+        ("Großmann Söhne AG", "GROSSMANN-SÖHNE.DE"),
         ("Grosswang & Sons", "info@grosswang-sons.de"),
     ] {
         let file = format!("A report for {term}. Reach them at {site} today.");
@@ -133,4 +137,50 @@ fn a_chosen_international_stand_in_does_not_block_its_copy() {
     assert_eq!(text(&copied), "Write to büro@söhne.example today.");
     let report = scanner().scan("a.txt", text(&copied).as_bytes());
     assert!(report.is_clean(attestry_scrub::Severity::High), "{:#?}", report.findings);
+}
+
+#[test]
+fn an_encoded_name_is_found_and_replaced_in_file_names_headers_and_office_files() {
+    let scanner = super::listing("Müller Bäckerei");
+    let document = |body: &str, target: &str| {
+        let mut parts = super::parts(&super::case("qr.docx"));
+        let mut insert = |part: &str, before: &str, new: String| {
+            let old = String::from_utf8(parts[part].clone()).expect("UTF-8");
+            assert!(old.contains(before));
+            parts.insert(part.into(), old.replacen(before, &(new + before), 1).into_bytes());
+        };
+        let link = "http://schemas.openxmlformats.org/officeDocument/2006/relationships/hyperlink";
+        let relation = format!(
+            r#"<Relationship Id="rId99" Type="{link}" Target="{target}" TargetMode="External"/>"#
+        );
+        insert("word/_rels/document.xml.rels", "</Relationships>", relation);
+        insert(
+            "word/document.xml",
+            "</w:body>",
+            format!("<w:p><w:r><w:t>{body}</w:t></w:r></w:p>"),
+        );
+        super::package(&parts)
+    };
+    let (host, path) = ("xn--mller-bckerei-hfb76a.de", "M%C3%BCller%20B%C3%A4ckerei");
+    let mut files =
+        vec![("a.eml".to_owned(), format!("From: info@{host}\nSubject: Hi\n\nHi.\n").into_bytes())];
+    for (name, url) in [(host, format!("https://{host}/")), (path, format!("https://a.com/{path}"))]
+    {
+        files.push((format!("{name}.txt"), b"An export.".to_vec()));
+        files.push(("a.docx".to_owned(), document("See our site.", &url)));
+        files.push(("a.docx".to_owned(), document(&url, "https://example.com/")));
+    }
+    for (at, (name, bytes)) in files.iter().enumerate() {
+        let findings = scanner.scan(name, bytes).findings;
+        assert!(findings.iter().any(|it| it.rule == "deny-list.term"), "{at}: {findings:#?}");
+        let (_, copied) = anonymize(&scanner, name, bytes);
+        let copy = copied.bytes.expect("a copy");
+        let parts = if name.ends_with(".docx") {
+            super::parts(&copy).into_values().collect()
+        } else {
+            vec![copy]
+        };
+        let all = copied.name + &String::from_utf8_lossy(&parts.concat());
+        assert!(!all.contains("ckerei") && !all.contains("BCller"), "{at}: {all}");
+    }
 }

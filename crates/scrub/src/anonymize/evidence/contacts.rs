@@ -306,9 +306,8 @@ impl Reading<'_> {
             let (host, path) = (unescaped(&link["host"].to_lowercase()), link.name("path"));
             let is_common = ["com", "org", "net", "io", "edu", "de", "uk", "fr", "nl", "eu"]
                 .contains(&host.rsplit('.').next().unwrap_or_default());
-            let is_link = link.name("scheme").is_some()
-                || host.starts_with("www.")
-                || is_common && link.name("upper").is_none() && !self.is_source;
+            let is_certain = link.name("scheme").is_some() || host.starts_with("www.");
+            let is_link = is_certain || is_common && !self.is_source;
             if !is_link
                 || stand_in::is_reserved_host(&host)
                 || self.text[..link.get_match().start()].ends_with('@')
@@ -324,7 +323,9 @@ impl Reading<'_> {
                 );
                 at += segment.len() + 1;
             }
-            *self.seen.sites.entry(domain.to_owned()).or_default() |= segments.is_empty();
+            // `ASP.NET` is no home page.
+            let is_home = segments.is_empty() && (is_certain || link.name("upper").is_none());
+            *self.seen.sites.entry(domain.to_owned()).or_default() |= is_home;
             // In a letterhead or a signature, a home page stands beside an e-mail address.
             let whole = link.get_match().range();
             let near =

@@ -101,6 +101,24 @@ pub(super) fn escapes(text: &str, is_page: bool) -> Vec<Escape> {
     found
 }
 
+/// The escapes of web and mail addresses, in order.
+pub(super) fn address_escapes(text: &str) -> Vec<Escape> {
+    let (mut found, mut next) = (Vec::from_iter(punycode_labels(text)), 0);
+    for start in memchr::memchr_iter(b'%', text.as_bytes()) {
+        if start < next {
+            continue;
+        }
+        let (length, c) = percent(&text.as_bytes()[start..]);
+        next = start + length.max(1);
+        if let Some(c) = c.filter(|c| !c.is_control()) {
+            found.push(Escape { range: start..next, means: Meaning::Char(c), trust: Trust::Sure });
+        }
+    }
+    found.sort_by_key(|escape| escape.range.start);
+    found.dedup_by(|next, kept| next.range.start < kept.range.end);
+    found
+}
+
 /// The labels of international domain names, each decoded as a whole.
 fn punycode_labels(text: &str) -> impl Iterator<Item = Escape> {
     const LABEL_BYTES_MAX: usize = 63;

@@ -96,6 +96,15 @@ pub(crate) fn view(text: &str) -> Option<Mapped> {
     (!changes.is_empty()).then(|| Mapped::near(text, changes.into_iter(), text.len()))
 }
 
+/// A whole text with its percent-encoding and Punycode decoded; `None` if it has neither. Addresses keep these escapes in
+/// every format, and in file names.
+pub(crate) fn address_view(text: &str) -> Option<Mapped> {
+    let escapes = forms::address_escapes(text);
+    let is_encoded = !escapes.is_empty();
+    let changes = escapes.into_iter().map(|escape| (escape.range, escape.means));
+    is_encoded.then(|| Mapped::near(text, changes, text.len()))
+}
+
 /// A short text with its escapes decoded.
 pub(crate) fn unescaped(text: &str) -> String {
     view(text).map_or_else(|| text.to_owned(), |mapped| mapped.text)
