@@ -29,10 +29,13 @@ use super::{
 /// About what.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// ID of a submission, or of a case or legal hold that you handle.
+    /// ID of a submission, or of a portal draft, case or legal hold that you handle.
     subject: Uuid,
     #[command(flatten)]
     caller: Caller,
+    /// For a submission that was a portal draft: show the chain of the draft's original files.
+    #[arg(long)]
+    originals: bool,
     /// Show every line of every payload.
     #[arg(long)]
     full: bool,
@@ -58,9 +61,20 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             Some(purpose) => client.for_purpose(purpose),
             None => client,
         };
+        if arguments.originals {
+            return Ok((None, client.originals_custody(arguments.subject).await?));
+        }
         let submission = match is_own_id(arguments.subject) {
             true => None,
-            false => Some(client.submission(arguments.subject).await?),
+            false => match client.submission(arguments.subject).await {
+                Ok(submission) => Some(submission),
+                // It may be a draft that is not signed yet.
+                Err(failure) if failure.status().is_some_and(|it| it.as_u16() == 404) => {
+                    let events = client.originals_custody(arguments.subject).await;
+                    return Ok((None, events.map_err(|_| failure)?));
+                }
+                Err(failure) => return Err(failure),
+            },
         };
         Ok((submission, client.custody(arguments.subject).await?))
     })?;
@@ -74,7 +88,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             told["submission"] = serde_json::json!(submission);
         }
         None => {
-            let matter = matter(&events);
+            let matter = if is_own_id(arguments.subject) { matter(&events) } else { "draft" };
             output.heading(format_args!("{matter} {}", arguments.subject));
             told[matter] = serde_json::json!(arguments.subject);
         }

@@ -401,7 +401,12 @@ async fn a_keyword_hold_keeps_the_originals_and_the_person_before_the_index_has_
         false
     };
     assert!(destroyed(free, "free").await);
-    assert!(is_stored(server, held, &content("held")).await);
+    let original = format!("{}?purpose=legal", file_path(held, &content("held")));
+    assert_eq!(server.get(original).by(officer).send().await.status(200).body, content("held"));
+    let custody = format!("/api/v1/submissions/{held}/custody?originals=true");
+    let reads = server.get(&custody).by(officer).send().await.status(200).json();
+    assert_eq!((reads.as_array().unwrap().len(), &reads[0]["kind"]), (1, &json!("access")));
+    server.get(&custody).by(&scene.owner).send().await.status(404);
     server.send(&hold_release(server, officer, id), officer).await.status(201);
     assert!(destroyed(held, "held").await);
     fsck(scene.server).await;

@@ -65,6 +65,12 @@ fn an_import_reports_errors_by_row_and_a_second_run_adds_only_what_was_corrected
     assert_eq!(column(&second, "signing_url")[0], column(&first, "signing_url")[0]);
 
     scene.run("cara", &["draft", "erase", column(&second, "draft")[1]]).exits(DONE);
+    scene.join("pilot", "legal", "lou");
+    let erased = column(&second, "draft")[1];
+    for command in [&["custody", erased][..], &["custody", erased, "--originals"]] {
+        let chain = scene.run("lou", command).exits(DONE).json();
+        assert!(chain["draft"] == erased && chain["events"] != json!([]), "{chain}");
+    }
     let third = import(&scene, list).json();
     assert_eq!(column(&third, "status")[..2], ["waiting", "erased"], "{third}");
     let listed = scene.run("cara", &["draft", "list"]).exits(DONE).json();

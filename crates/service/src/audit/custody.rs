@@ -87,6 +87,24 @@ impl AuditService {
         self.chain(subject, from, &reader).await
     }
 
+    /// The events of a portal draft's original files, which keep a chain of their own after the draft is signed.
+    ///
+    /// # Errors
+    /// [`ServiceError::NotFound`] unless the caller handles the cases of the draft's program, or a failing store.
+    pub(super) async fn originals_custody(
+        &self,
+        caller: &KeyRecord,
+        draft: Uuid,
+        from: LeafIndex,
+    ) -> Result<Vec<CustodyEvent>, ServiceError> {
+        match self.kernel.destroyer().portal_draft(draft).await? {
+            Some(draft) if self.kernel.handles_cases_of(caller, &draft.program) => {
+                self.chain(draft.vault_id, from, &Reader::of_officer()).await
+            }
+            _ => Err(ServiceError::NotFound { what: "draft", id: draft.to_string() }),
+        }
+    }
+
     /// As [`Self::custody`], but the last events of a submission before position `before`.
     ///
     /// # Errors

@@ -26,6 +26,13 @@ delegate! {
         from: LeafIndex,
         stated: &'a Stated,
     ) -> Result<Vec<CustodyEvent>, ServiceError>;
+    #[doc(hidden)]
+    async fn originals_custody(
+        &'a self,
+        caller: &'a KeyRecord,
+        draft: Uuid,
+        from: LeafIndex,
+    ) -> Result<Vec<CustodyEvent>, ServiceError>;
     async fn last_custody(
         &'a self,
         caller: &'a KeyRecord,

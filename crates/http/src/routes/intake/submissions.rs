@@ -119,6 +119,9 @@ struct Start {
     /// Continue at this position.
     #[serde(default)]
     from: u64,
+    /// Get the chain of the original files of the portal draft with this ID instead (legal officers).
+    #[serde(default)]
+    originals: bool,
 }
 
 /// Get the chain of custody: every statement about a submission, in order, linked by leaf hashes.
@@ -141,10 +144,12 @@ async fn custody(
     caller: Caller,
 ) -> Result<Json<Vec<CustodyInfo>>, Problem> {
     let stated = purpose.stated(&caller)?;
-    let events = app
-        .service
-        .custody(&caller.key, submission_id(&id)?, LeafIndex(page.from), &stated)
-        .await?;
+    let (id, from) = (submission_id(&id)?, LeafIndex(page.from));
+    let events = if page.originals {
+        app.service.originals_custody(&caller.key, id, from).await?
+    } else {
+        app.service.custody(&caller.key, id, from, &stated).await?
+    };
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
 }
 
