@@ -54,7 +54,10 @@ impl Edit {
     /// An edit of a decoded view as one of its source.
     pub(crate) fn placed(mut self, view: &Mapped, source: &str) -> Self {
         self.range = view.place(self.range);
-        if source[self.range.clone()].contains("%20") {
+        let original = &source[self.range.clone()];
+        if original.contains("%25") && !original.contains(' ') {
+            self.with = self.with.replace(' ', "%2520");
+        } else if original.contains("%20") || original.contains('%') && !original.contains(' ') {
             self.with = self.with.replace(' ', "%20");
         }
         self

@@ -235,11 +235,12 @@ impl Replacer {
 
     /// The edits for a text, in order and disjoint.
     pub(crate) fn find(&self, text: &str) -> Vec<Edit> {
-        let mut edits = self.edits(text, self.matches(text));
+        let edits = self.edits(text, self.matches(text));
         let Some(view) = crate::read::escapes::address_view(text) else { return edits };
         let decoded = self.edits(&view.text, self.matches(&view.text));
-        edits.extend(decoded.into_iter().map(|edit| edit.placed(&view, text)));
-        Edit::disjoint(edits)
+        // These come first, because they know that the `2F` before a name is a slash.
+        let decoded = decoded.into_iter().map(|edit| edit.placed(&view, text));
+        Edit::disjoint(decoded.chain(edits).collect())
     }
 
     /// The same for source code. Outside of strings and comments, a name changes only in ways that do not depend on its

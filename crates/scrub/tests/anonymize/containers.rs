@@ -184,3 +184,36 @@ fn an_encoded_name_is_found_and_replaced_in_file_names_headers_and_office_files(
         assert!(!all.contains("ckerei") && !all.contains("BCller"), "{at}: {all}");
     }
 }
+
+#[test]
+fn a_link_loses_the_encoded_client_and_keeps_its_form() {
+    let scanner = super::listing("Müllerbräu\nKestrel Harbor\nkestrelharbor.com");
+    for (before, name, after) in [
+        ("get?f=", "M%FCllerbr%E4u", ".pdf"),
+        ("get?f=", "Kestrel%A0Harbor", "&a=1"),
+        ("get?f=a%0A", "Kestrel%20Harbor", "%0Ab"),
+        ("sites/Shared%2520Documents%252F", "Kestrel%2520Harbor", "%252FQ3"),
+        ("?data=05%7C01%7C", "bob%40kestrelharbor.com", "%7C&b=2"),
+        ("?to=https%3A%2F%2F", "kestrelharbor.com", "%2F"),
+    ] {
+        let start = format!("https://portal.example.org/{before}");
+        let (_, copied) = anonymize(&scanner, "a.txt", format!("{start}{name}{after}").as_bytes());
+        let with = text(&copied).strip_prefix(&start).and_then(|it| it.strip_suffix(after));
+        let with = with.unwrap_or_else(|| panic!("{}", text(&copied))).to_lowercase();
+        assert!(![" ", "kestrel", "harbor", "ller"].iter().any(|it| with.contains(it)), "{with}");
+        assert_eq!(with.ends_with(".example"), name.ends_with(".com"), "{with}");
+    }
+}
+
+#[test]
+fn a_search_link_stays_but_a_redirect_to_a_shared_document_does_not() {
+    let copy = |link: &str| text(&anonymize(&scanner(), "a.txt", link.as_bytes()).1).to_owned();
+    for link in [
+        "https://www.google.com/search?q=lease+law+2024",
+        "https://www.google.com/url?q=https%3A%2F%2Fen.wikipedia.org%2Fwiki%2FLease&sa=D",
+    ] {
+        assert_eq!(copy(link), link);
+    }
+    let shared = "https://www.google.com/url?q=https%3A%2F%2Fdocs.google.com%2Fd%2F1aB9kq72LmZ0";
+    assert!(!copy(shared).contains("1aB9kq72LmZ0"));
+}

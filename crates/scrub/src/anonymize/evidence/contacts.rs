@@ -353,6 +353,15 @@ impl Reading<'_> {
                     segment(1).trim_end_matches(".git").to_owned(),
                 ));
             } else if SHARING.contains(&site) {
+                // A search, or a redirect to a site that shares no documents, has no token.
+                let rest = path.map_or("", |it| it.as_str());
+                let is_onward = SHARING.iter().any(|it| rest.contains(&format!("{it}.")));
+                if host.trim_start_matches("www.") == domain
+                    && ["search", "url"].contains(&segment(0))
+                    && !is_onward
+                {
+                    continue;
+                }
                 let is_token = |it: &str| {
                     it.len() >= 9
                         && !it.contains("%20")

@@ -8,6 +8,7 @@ use crate::anonymize::plan::EntityKind;
 use crate::anonymize::vocabulary::{self, Vocabulary, capitalized};
 use crate::anonymize::{code, stand_in};
 use crate::finding::{Category, Channel, Finding, Severity};
+use crate::read::escapes;
 use crate::recognize::Label;
 use crate::rules::Notice;
 
@@ -49,7 +50,13 @@ impl Seen {
                 return;
             }
             Category::PersonalData if rule.contains("email") => {
-                return self.email(vocabulary, &crate::read::escapes::unescaped(value));
+                // In a link, the match may include other parameters before an encoded separator.
+                let decoded = escapes::address_view(value).map(|view| view.text);
+                let decoded = escapes::unescaped(decoded.as_deref().unwrap_or(value));
+                let mut own =
+                    decoded.rsplit(|c: char| "|,;:<\"?&#/= ".contains(c) && value.contains('%'));
+                let address = own.find(|it| it.contains('@'));
+                return self.email(vocabulary, address.unwrap_or(&decoded));
             }
             Category::PersonalData
                 if rule == "wallet" || value.parse().is_ok_and(is_own_address) =>

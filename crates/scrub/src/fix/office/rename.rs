@@ -283,29 +283,11 @@ pub(crate) fn path(job: &mut Job, path: &str) -> String {
 
 /// Replaces in a URL, whatever in it is percent-encoded.
 fn url(job: &mut Job, text: &str) -> Option<String> {
-    // The decoded bytes, and where each is in the text.
-    let (mut bytes, mut offsets, mut at) = (Vec::<u8>::new(), Vec::new(), 0);
-    while let Some(&byte) = text.as_bytes().get(at) {
-        let escaped =
-            text.get(at + 1..at + 3).filter(|_| byte == b'%').and_then(|it| hex::decode(it).ok());
-        offsets.push(at);
-        at += if escaped.is_some() { 3 } else { 1 };
-        bytes.extend(escaped.unwrap_or_else(|| vec![byte]));
-    }
-    offsets.push(at);
-    // Bytes of another encoding become spaces, which keeps the offsets.
-    let decoded: String = (bytes.utf8_chunks())
-        .map(|chunk| chunk.valid().to_owned() + &" ".repeat(chunk.invalid().len()))
-        .collect();
-    let mut edits = job.find(&decoded);
+    let mut edits = job.find(text);
     job.count(&edits);
     for edit in &mut edits {
-        let original = &decoded[edit.range.clone()];
-        edit.range = offsets[edit.range.start]..offsets[edit.range.end];
+        let original = &text[edit.range.clone()];
         edit.with.retain(|c| c.is_alphanumeric() || "-_.@".contains(c) || original.contains(c));
-        if !text[edit.range.clone()].contains(' ') {
-            edit.with = edit.with.replace(' ', "%20");
-        }
     }
     match Edit::apply(text, &edits) {
         Cow::Owned(new) => Some(new),

@@ -62,21 +62,11 @@ fn replaced(job: &mut Job, key: &[u8], bytes: &[u8]) -> Option<String> {
 
 /// A URI with stand-ins, also for values that are percent-encoded.
 fn address(job: &mut Job, uri: &str) -> Option<String> {
-    let (mut decoded, mut rest) = (Vec::new(), uri.as_bytes());
-    while let Some((first, after)) = rest.split_first() {
-        let code =
-            after.get(..2).filter(|_| *first == b'%').and_then(|code| hex::decode(code).ok());
-        // Escaped delimiters stay escaped, so that the link means the same.
-        let byte = code.map(|code| code[0]).filter(|byte| !b"%/?#&=+".contains(byte));
-        decoded.push(byte.unwrap_or(*first));
-        rest = if byte.is_some() { &after[2..] } else { after };
-    }
-    let decoded = String::from_utf8(decoded).unwrap_or_else(|_| uri.to_owned());
-    let copy = job.replace(&decoded);
+    let copy = job.replace(uri);
     let encoded = |byte: u8| {
         if byte.is_ascii_graphic() { char::from(byte).to_string() } else { format!("%{byte:02X}") }
     };
-    (copy != decoded).then(|| copy.bytes().map(encoded).collect())
+    (copy != uri).then(|| copy.bytes().map(encoded).collect())
 }
 
 fn rename(job: &mut Job, name: &mut Vec<u8>) {

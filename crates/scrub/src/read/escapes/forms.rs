@@ -109,8 +109,11 @@ pub(super) fn address_escapes(text: &str) -> Vec<Escape> {
             continue;
         }
         let (length, c) = percent(&text.as_bytes()[start..]);
-        next = start + length.max(1);
-        if let Some(c) = c.filter(|c| !c.is_control()) {
+        // Older sites encode Latin-1.
+        let byte = number(text.as_bytes(), start + 1, 2, 16).and_then(char::from_u32);
+        let (length, c) = if c.is_some() { (length, c) } else { (3, byte) };
+        if let Some(c) = c {
+            next = start + length;
             found.push(Escape { range: start..next, means: Meaning::Char(c), trust: Trust::Sure });
         }
     }
