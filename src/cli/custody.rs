@@ -4,6 +4,7 @@ use std::{path::PathBuf, process::ExitCode};
 
 use attestry_api::{
     intake::submissions::{CustodyInfo, SubmissionInfo},
+    portal::DraftInfo,
     transparency::timestamps::TimeStampInfo,
 };
 use attestry_client::write;
@@ -54,30 +55,47 @@ pub struct Arguments {
     purpose: Option<String>,
 }
 
-pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let (submission, events) = block_on(async {
-        let client = arguments.caller.connect().await?;
-        let client = match &arguments.purpose {
-            Some(purpose) => client.for_purpose(purpose),
-            None => client,
-        };
-        if arguments.originals {
-            return Ok((None, client.originals_custody(arguments.subject).await?));
+/// The submission, unless the chain is of something else; the portal draft, if there is one; and the events.
+type Chain = (Option<SubmissionInfo>, Option<DraftInfo>, Vec<CustodyInfo>);
+
+async fn fetch(arguments: &Arguments) -> Result<Chain, Failure> {
+    let (id, client) = (arguments.subject, arguments.caller.connect().await?);
+    let client = match &arguments.purpose {
+        Some(purpose) => client.for_purpose(purpose),
+        None => client,
+    };
+    if is_own_id(id) {
+        return Ok((None, None, client.custody(id).await?));
+    }
+    let is_absent = |failure: &Failure| failure.status().is_some_and(|it| it.is_client_error());
+    let purpose = arguments.purpose.as_deref().unwrap_or("legal");
+    let path = format!("/api/v1/drafts/{id}?purpose={purpose}");
+    if arguments.originals {
+        let events = client.originals_custody(id).await?;
+        return Ok((None, Some(client.get_signed(&path).await?), events));
+    }
+    match client.submission(id).await {
+        Ok(submission) => {
+            let events = client.custody(id).await?;
+            if arguments.purpose.is_none() {
+                return Ok((Some(submission), None, events));
+            }
+            match client.get_signed(&path).await {
+                Err(failure) if is_absent(&failure) => Ok((Some(submission), None, events)),
+                draft => Ok((Some(submission), Some(draft?), events)),
+            }
         }
-        let submission = match is_own_id(arguments.subject) {
-            true => None,
-            false => match client.submission(arguments.subject).await {
-                Ok(submission) => Some(submission),
-                // It may be a draft that is not signed yet.
-                Err(failure) if failure.status().is_some_and(|it| it.as_u16() == 404) => {
-                    let events = client.originals_custody(arguments.subject).await;
-                    return Ok((None, events.map_err(|_| failure)?));
-                }
-                Err(failure) => return Err(failure),
-            },
-        };
-        Ok((submission, client.custody(arguments.subject).await?))
-    })?;
+        // It may be a draft that is not signed yet.
+        Err(failure) if is_absent(&failure) => {
+            let events = client.originals_custody(id).await.map_err(|_| failure)?;
+            Ok((None, Some(client.get_signed(&path).await?), events))
+        }
+        Err(failure) => Err(failure),
+    }
+}
+
+pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let (submission, draft, events) = block_on(fetch(&arguments))?;
     let record = recorded(arguments.subject, &events);
     let gaps = record.gaps();
     written(&arguments, &record, &time_bounds(&events))?;
@@ -92,6 +110,18 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             output.heading(format_args!("{matter} {}", arguments.subject));
             told[matter] = serde_json::json!(arguments.subject);
         }
+    }
+    // The chain cannot tell this: holds have chains of their own, and routine destruction is not logged.
+    if let Some(DraftInfo { held: Some(held), files, missing, .. }) = &draft {
+        let hold = if *held { "in force" } else { "none" };
+        let stored = files.iter().any(|file| !missing.contains(&file.sha256));
+        output.line(format_args!("  legal hold now: {hold}"));
+        output.line(format_args!(
+            "  the draft's original files now: {}{}",
+            if stored { "stored" } else { "not stored" },
+            if submission.is_some() { "; --originals shows their chain" } else { "" }
+        ));
+        told["originals"] = serde_json::json!({ "held": held, "stored": stored });
     }
     output.line("");
     for (event, named) in events.iter().zip(&record.events) {

@@ -121,7 +121,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.good(format_args!("{}: {bytes} bytes, verified offline", out.display()));
     let withheld = match Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all) {
         true => {
-            "nothing is withheld, so it shows legal holds and cases; --for names another reader"
+            "nothing is withheld, so it shows legal holds and cases; --redact-for names another reader"
         }
         false => "what they may not see is withheld",
     };

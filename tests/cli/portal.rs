@@ -70,7 +70,10 @@ fn an_import_reports_errors_by_row_and_a_second_run_adds_only_what_was_corrected
     for command in [&["custody", erased][..], &["custody", erased, "--originals"]] {
         let chain = scene.run("lou", command).exits(DONE).json();
         assert!(chain["draft"] == erased && chain["events"] != json!([]), "{chain}");
+        assert_eq!(chain["originals"], json!({ "held": false, "stored": false }));
     }
+    let waiting = scene.run("lou", &["custody", column(&second, "draft")[0]]).exits(DONE).json();
+    assert_eq!(waiting["originals"], json!({ "held": false, "stored": true }));
     let third = import(&scene, list).json();
     assert_eq!(column(&third, "status")[..2], ["waiting", "erased"], "{third}");
     let listed = scene.run("cara", &["draft", "list"]).exits(DONE).json();
