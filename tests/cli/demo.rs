@@ -6,8 +6,9 @@ use serde_json::Value;
 
 use crate::cli::{
     browser::Browser,
-    support::{DONE, Service, USAGE, attestry, names, text},
+    support::{DONE, Service, USAGE, attestry, finish_within, names, program, text},
 };
+use crate::support::TIMEOUT;
 
 /// Where each link leads, in their order, and what is on that page because somebody worked there.
 const BEHIND_DOORS: [(&str, &str); 11] = [
@@ -46,11 +47,16 @@ const TOLD: [&str; 18] = [
     "All steps passed.",
 ];
 
+/// What the demo prints. It does the work of many commands, so it gets the time of several.
+fn whole_demo(arguments: &[&str]) -> String {
+    finish_within(program(arguments), TIMEOUT * 4).exits(DONE).stdout
+}
+
 #[test]
 fn the_demonstration_holds_is_told_and_does_not_run_twice_in_one_place() {
     let directory = tempfile::tempdir().unwrap();
     let data = directory.path().join("demo");
-    let told = attestry(&["demo", "--data", text(&data)]).exits(DONE).stdout;
+    let told = whole_demo(&["demo", "--data", text(&data)]);
     for words in TOLD {
         assert!(told.contains(words), "{words} is not in\n{told}");
     }
@@ -86,7 +92,7 @@ fn the_demo_refuses_other_addresses_before_it_writes_anything() {
 fn verbose_adds_details_and_a_kept_demo_is_populated_once() {
     let directory = tempfile::tempdir().unwrap();
     let data = directory.path().join("demo");
-    let told = attestry(&["demo", "--verbose", "--data", text(&data)]).exits(DONE).stdout;
+    let told = whole_demo(&["demo", "--verbose", "--data", text(&data)]);
     for words in TOLD.into_iter().chain(["enrolled at entry", "nothing was rewritten"]) {
         assert!(told.contains(words), "{words} is not in\n{told}");
     }

@@ -87,11 +87,16 @@ pub fn attestry(arguments: &[&str]) -> Run {
 }
 
 /// Runs a command to its end.
-pub fn finish(mut command: Command) -> Run {
+pub fn finish(command: Command) -> Run {
+    finish_within(command, TIMEOUT)
+}
+
+/// Runs a command that does too much work for [`TIMEOUT`] on a busy machine.
+pub fn finish_within(mut command: Command, timeout: Duration) -> Run {
     let mut child = command.spawn().unwrap();
     let stdout = drain(child.stdout.take().unwrap());
     let stderr = drain(child.stderr.take().unwrap());
-    let code = wait(&mut child).unwrap_or_else(|| panic!("{command:?} does not end"));
+    let code = wait(&mut child, timeout).unwrap_or_else(|| panic!("{command:?} does not end"));
     Run { code, stdout: stdout.join().unwrap(), stderr: stderr.join().unwrap() }
 }
 
@@ -103,8 +108,8 @@ fn drain(mut pipe: impl Read + Send + 'static) -> JoinHandle<String> {
     })
 }
 
-fn wait(child: &mut Child) -> Option<i32> {
-    let end = Instant::now() + TIMEOUT;
+fn wait(child: &mut Child, timeout: Duration) -> Option<i32> {
+    let end = Instant::now() + timeout;
     while Instant::now() < end {
         if let Some(status) = child.try_wait().unwrap() {
             return Some(status.code().unwrap_or(-1));
@@ -210,7 +215,7 @@ impl Service {
     /// Asks it to stop; answers with its exit code and what else it printed.
     pub fn stop(mut self) -> (i32, String) {
         self.signal("TERM");
-        let code = wait(&mut self.child).expect("it stops");
+        let code = wait(&mut self.child, TIMEOUT).expect("it stops");
         (code, self.stdout.take().unwrap().join().unwrap())
     }
 
