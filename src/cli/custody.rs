@@ -86,7 +86,7 @@ async fn fetch(arguments: &Arguments) -> Result<Chain, Failure> {
             }
         }
         // It may be a draft that is not signed yet.
-        Err(failure) if is_absent(&failure) => {
+        Err(failure) if failure.status().is_some_and(|it| it.as_u16() == 404) => {
             let events = client.originals_custody(id).await.map_err(|_| failure)?;
             Ok((None, Some(client.get_signed(&path).await?), events))
         }
