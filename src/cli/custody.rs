@@ -4,7 +4,6 @@ use std::{path::PathBuf, process::ExitCode};
 
 use attestry_api::{
     intake::submissions::{CustodyInfo, SubmissionInfo},
-    portal::DraftInfo,
     transparency::timestamps::TimeStampInfo,
 };
 use attestry_client::write;
@@ -22,7 +21,7 @@ use attestry_service::kernel::own_ids::is_own_id;
 use uuid::Uuid;
 
 use super::{
-    block_on,
+    block_on, originals,
     output::{Failure, Output},
     pin::Caller,
 };
@@ -55,8 +54,8 @@ pub struct Arguments {
     purpose: Option<String>,
 }
 
-/// The submission, unless the chain is of something else; the portal draft, if there is one; and the events.
-type Chain = (Option<SubmissionInfo>, Option<DraftInfo>, Vec<CustodyInfo>);
+/// The submission, unless the chain is of something else; the state of a draft's originals; and the events.
+type Chain = (Option<SubmissionInfo>, Option<originals::State>, Vec<CustodyInfo>);
 
 async fn fetch(arguments: &Arguments) -> Result<Chain, Failure> {
     let (id, client) = (arguments.subject, arguments.caller.connect().await?);
@@ -67,12 +66,10 @@ async fn fetch(arguments: &Arguments) -> Result<Chain, Failure> {
     if is_own_id(id) {
         return Ok((None, None, client.custody(id).await?));
     }
-    let is_absent = |failure: &Failure| failure.status().is_some_and(|it| it.is_client_error());
     let purpose = arguments.purpose.as_deref().unwrap_or("legal");
-    let path = format!("/api/v1/drafts/{id}?purpose={purpose}");
     if arguments.originals {
         let events = client.originals_custody(id).await?;
-        return Ok((None, Some(client.get_signed(&path).await?), events));
+        return Ok((None, originals::state(&client, id, purpose).await?, events));
     }
     match client.submission(id).await {
         Ok(submission) => {
@@ -80,15 +77,12 @@ async fn fetch(arguments: &Arguments) -> Result<Chain, Failure> {
             if arguments.purpose.is_none() {
                 return Ok((Some(submission), None, events));
             }
-            match client.get_signed(&path).await {
-                Err(failure) if is_absent(&failure) => Ok((Some(submission), None, events)),
-                draft => Ok((Some(submission), Some(draft?), events)),
-            }
+            Ok((Some(submission), originals::state(&client, id, purpose).await?, events))
         }
         // It may be a draft that is not signed yet.
         Err(failure) if failure.status().is_some_and(|it| it.as_u16() == 404) => {
             let events = client.originals_custody(id).await.map_err(|_| failure)?;
-            Ok((None, Some(client.get_signed(&path).await?), events))
+            Ok((None, originals::state(&client, id, purpose).await?, events))
         }
         Err(failure) => Err(failure),
     }
@@ -112,16 +106,15 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         }
     }
     // The chain cannot tell this: holds have chains of their own, and routine destruction is not logged.
-    if let Some(DraftInfo { held: Some(held), files, missing, .. }) = &draft {
-        let hold = if *held { "in force" } else { "none" };
-        let stored = files.iter().any(|file| !missing.contains(&file.sha256));
+    if let Some(state) = draft {
+        let hold = if state.held { "in force" } else { "none" };
         output.line(format_args!("  legal hold now: {hold}"));
         output.line(format_args!(
             "  the draft's original files now: {}{}",
-            if stored { "stored" } else { "not stored" },
+            if state.stored { "stored" } else { "not stored" },
             if submission.is_some() { "; --originals shows their chain" } else { "" }
         ));
-        told["originals"] = serde_json::json!({ "held": held, "stored": stored });
+        told["originals"] = serde_json::json!(state);
     }
     output.line("");
     for (event, named) in events.iter().zip(&record.events) {

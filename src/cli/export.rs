@@ -14,7 +14,7 @@ use tempfile::NamedTempFile;
 use uuid::Uuid;
 
 use super::{
-    block_on,
+    block_on, originals,
     output::{Failure, Output},
     pin::{Caller, Pin},
 };
@@ -90,7 +90,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     // Beside its place, so that it is moved there in one step, and for its owner alone.
     let pack = tempfile::Builder::new().prefix(".attestry-").suffix(".zip").tempfile_in(folder);
     let pack: NamedTempFile = pack.map_err(unusable)?;
-    let (bytes, submissions) = block_on(async {
+    let is_shown_all = Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all);
+    let (bytes, submissions, omits_originals) = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
         let at = match arguments.at {
             None => {
@@ -114,21 +115,34 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             bytes?
         };
         let submissions = require_asked(arguments, at, (pack.path(), client.pin()?), output)?;
-        Ok((bytes, submissions))
+        // Only a combined pack has a place for them.
+        let omits_originals = match arguments.subjects[..] {
+            [subject] if natives && is_shown_all => {
+                let state = originals::state(&client, subject, &arguments.purpose).await?;
+                state.is_some_and(|state| state.stored)
+            }
+            _ => false,
+        };
+        Ok((bytes, submissions, omits_originals))
     })?;
     pack.as_file().sync_all().map_err(unusable)?;
     pack.persist_noclobber(out).map_err(|error| unusable(error.error))?;
     output.good(format_args!("{}: {bytes} bytes, verified offline", out.display()));
-    let withheld = match Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all) {
-        true => {
-            "nothing is withheld, so it shows legal holds and cases; --redact-for names another reader"
-        }
-        false => "what they may not see is withheld",
+    let withheld = if is_shown_all {
+        "no statement is withheld, so it shows legal holds and cases; --redact-for names another reader"
+    } else {
+        "what they may not see is withheld"
     };
     let noun = if submissions == 1 { "submission" } else { "submissions" };
     output.line(format_args!("  {submissions} {noun}, for {}: {withheld}", arguments.reader()));
+    if omits_originals {
+        output.line(
+            "  not in this pack: the original files of its portal draft, which are still stored; \
+             export them with --hold ID --natives",
+        );
+    }
     output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
-    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader() }));
+    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader(), "omits_originals": omits_originals }));
     Ok(ExitCode::SUCCESS)
 }
 

@@ -27,6 +27,7 @@ mod migrate;
 mod model;
 mod monitor;
 mod office;
+mod originals;
 mod passphrase;
 pub mod pin;
 mod policy;

@@ -403,7 +403,7 @@ async fn a_keyword_hold_keeps_the_originals_and_the_person_before_the_index_has_
     assert!(destroyed(free, "free").await);
     let original = format!("{}?purpose=legal", file_path(held, &content("held")));
     assert_eq!(server.get(original).by(officer).send().await.status(200).body, content("held"));
-    let custody = format!("/api/v1/submissions/{held}/custody?originals=true");
+    let custody = format!("/api/v1/drafts/{held}/custody");
     let reads = server.get(&custody).by(officer).send().await.status(200).json();
     assert_eq!((reads.as_array().unwrap().len(), &reads[0]["kind"]), (1, &json!("access")));
     server.get(&custody).by(&scene.owner).send().await.status(404);

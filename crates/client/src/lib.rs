@@ -530,21 +530,21 @@ impl Client {
     /// # Errors
     /// As [`Client::submission`].
     pub async fn custody(&self, id: Uuid) -> Result<Vec<CustodyInfo>, Failure> {
-        self.custody_with(id, "").await
+        self.custody_at(&format!("/api/v1/submissions/{id}/custody")).await
     }
 
     /// Every statement about the original files of a portal draft, for a legal officer.
     #[doc(hidden)]
     pub async fn originals_custody(&self, draft: Uuid) -> Result<Vec<CustodyInfo>, Failure> {
-        self.custody_with(draft, "&originals=true").await
+        self.custody_at(&format!("/api/v1/drafts/{draft}/custody")).await
     }
 
-    async fn custody_with(&self, id: Uuid, query: &str) -> Result<Vec<CustodyInfo>, Failure> {
+    async fn custody_at(&self, route: &str) -> Result<Vec<CustodyInfo>, Failure> {
         let mut events: Vec<CustodyInfo> = Vec::new();
         loop {
             let from = events.last().map_or(0, |event| event.index + 1);
             let purpose = self.stated_purpose('&');
-            let path = format!("/api/v1/submissions/{id}/custody?from={from}{query}{purpose}");
+            let path = format!("{route}?from={from}{purpose}");
             let page: Vec<CustodyInfo> = self.get_signed(&path).await?;
             // To look is logged, so there would be one more to read each time.
             let last = page.len() < CUSTODY_EVENTS_MAX as usize;

@@ -54,6 +54,12 @@ impl World {
             let draft = ledger.portal().unwrap().portal_draft(it.id).await.unwrap().unwrap();
             let is_stored = self.is_stored(draft.vault_id, it.file).await;
             same(&format!("draft {at} is stored"), &is_stored, &it.is_stored)?;
+            for (program, office) in self.offices.iter().enumerate() {
+                let chain = self.server.get(format!("/api/v1/drafts/{}/custody", it.id));
+                let is_shown = chain.by(&office.first).send().await.status.is_success();
+                let what = format!("draft {at} shows its chain to office {program}");
+                same(&what, &is_shown, &(program == PILOT))?;
+            }
             let is_theirs = |seat: &&super::facts::Seat| {
                 (seat.person, seat.program, seat.is_valid) == (it.person, PILOT, true)
             };

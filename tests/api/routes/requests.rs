@@ -89,6 +89,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/drafts", LOG),
     ("GET /api/v1/drafts/{id}", LOG),
     ("DELETE /api/v1/drafts/{id}", LOG),
+    ("GET /api/v1/drafts/{id}/custody", LOG),
     ("PUT /api/v1/drafts/{id}/files/{sha256}", LOG),
     ("GET /api/v1/drafts/{id}/files/{sha256}", LOG),
     ("GET /api/v1/draft-events", LOG),

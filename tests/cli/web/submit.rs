@@ -244,7 +244,8 @@ fn next_submission(site: &Site, scene: &Scene) -> String {
 }
 
 /// Signs a draft that a portal prepared from the files of the last submission, and returns to the portal.
-fn prepared_submission(site: &Site, scene: &Scene) {
+/// A legal hold keeps its originals. Returns its ID.
+fn prepared_submission(site: &Site, scene: &Scene) -> String {
     fs::write(scene.path("request.txt"), "Please advise Zentrava on the lease.").unwrap();
     let portal = format!("{}/log?job=7", site.url);
     let list = format!(
@@ -267,9 +268,14 @@ fn prepared_submission(site: &Site, scene: &Scene) {
     anonymize(site, "Zentrava");
     leave(site, "anonymize", "About this work");
     consent(site);
+    scene.join("pilot", "legal", "lena");
+    let place = ["hold", "place", "--program", "pilot", "--everything", "--preserve-only", "--yes"];
+    let matter = ["--matter", "A v. B", "--authority", "A letter of 2 February."];
+    scene.run("lena", &[&place[..], &matter].concat()).exits(DONE);
     site.keys("#sign", ENTER);
     site.browser.wait(&format!("return location.href === {}", json!(portal)));
     assert_eq!(crate::cli::portal::import(scene, &list).json()["rows"][0]["status"], "submitted");
+    imported["rows"][0]["draft"].as_str().unwrap().to_owned()
 }
 
 /// The name and content of a file, and of everything in it if it is a ZIP archive, in lower case.
@@ -298,9 +304,10 @@ fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
     let site = Site::with_passkeys(&scene);
     site.enroll(invited["link"].as_str().unwrap());
 
-    for id in [first_submission(&site, &scene), next_submission(&site, &scene)] {
+    let ids = [first_submission(&site, &scene), next_submission(&site, &scene)];
+    for id in &ids {
         let custody =
-            || scene.run("rosa", &["custody", &id, "--purpose", "review"]).exits(DONE).json();
+            || scene.run("rosa", &["custody", id, "--purpose", "review"]).exits(DONE).json();
         let summary = |kind: &str| {
             let events = custody()["events"].as_array().unwrap().clone();
             events.iter().find(|it| it["kind"] == kind).map(|it| it["summary"].to_string())
@@ -311,7 +318,7 @@ fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
         for fact in ["comments: removed", "tracked-changes: removed", "organisation-name"] {
             assert!(check.contains(fact), "{fact}: {check}");
         }
-        accept(&scene, "rosa", &id);
+        accept(&scene, "rosa", id);
         until("cleared", || (custody()["submission"]["state"] == "cleared").then_some(()));
     }
 
@@ -331,7 +338,11 @@ fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
     // The memos have a client's name in two runs.
     assert!(!release.contains("we advise quil") && !release.contains("we advise zent"));
 
-    prepared_submission(&site, &scene);
+    let prepared = prepared_submission(&site, &scene);
+    for (id, omits) in [(&ids[0], false), (&prepared, true)] {
+        let export = ["export", id, "--natives", "--out", &scene.at(&format!("{id}.zip"))];
+        assert_eq!(scene.run("lena", &export).exits(DONE).json()["omits_originals"], omits);
+    }
 }
 
 #[test]

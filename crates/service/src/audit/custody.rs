@@ -71,12 +71,10 @@ impl AuditService {
         from: LeafIndex,
         stated: &Stated,
     ) -> Result<Vec<CustodyEvent>, ServiceError> {
-        // Accesses to a portal draft and its erasure are logged under its vault ID.
-        if let Some(draft) = self.kernel.destroyer().portal_draft(subject).await?
-            && self.kernel.handles_cases_of(caller, &draft.program)
+        if let Some(originals) = self.originals_subject(caller, subject).await?
             && self.kernel.ledger.submission(subject).await?.is_none()
         {
-            return self.chain(draft.vault_id, from, &Reader::of_officer()).await;
+            return self.chain(originals, from, &Reader::of_officer()).await;
         }
         let reader = if is_own_id(subject) {
             self.require_officer_of(caller, subject).await?;
@@ -97,12 +95,21 @@ impl AuditService {
         draft: Uuid,
         from: LeafIndex,
     ) -> Result<Vec<CustodyEvent>, ServiceError> {
-        match self.kernel.destroyer().portal_draft(draft).await? {
-            Some(draft) if self.kernel.handles_cases_of(caller, &draft.program) => {
-                self.chain(draft.vault_id, from, &Reader::of_officer()).await
-            }
-            _ => Err(ServiceError::NotFound { what: "draft", id: draft.to_string() }),
+        match self.originals_subject(caller, draft).await? {
+            Some(originals) => self.chain(originals, from, &Reader::of_officer()).await,
+            None => Err(ServiceError::NotFound { what: "draft", id: draft.to_string() }),
         }
+    }
+
+    /// The vault ID under which a draft's reads and erasure are logged, if the caller handles its program's cases.
+    async fn originals_subject(
+        &self,
+        caller: &KeyRecord,
+        draft: Uuid,
+    ) -> Result<Option<Uuid>, ServiceError> {
+        let draft = self.kernel.destroyer().portal_draft(draft).await?;
+        let handled = draft.filter(|draft| self.kernel.handles_cases_of(caller, &draft.program));
+        Ok(handled.map(|draft| draft.vault_id))
     }
 
     /// As [`Self::custody`], but the last events of a submission before position `before`.

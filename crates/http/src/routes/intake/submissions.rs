@@ -115,13 +115,10 @@ async fn show(
 }
 
 #[derive(Deserialize, IntoParams)]
-struct Start {
+pub(crate) struct Start {
     /// Continue at this position.
     #[serde(default)]
-    from: u64,
-    /// Get the chain of the original files of the portal draft with this ID instead (legal officers).
-    #[serde(default)]
-    originals: bool,
+    pub(crate) from: u64,
 }
 
 /// Get the chain of custody: every statement about a submission, in order, linked by leaf hashes.
@@ -145,11 +142,7 @@ async fn custody(
 ) -> Result<Json<Vec<CustodyInfo>>, Problem> {
     let stated = purpose.stated(&caller)?;
     let (id, from) = (submission_id(&id)?, LeafIndex(page.from));
-    let events = if page.originals {
-        app.service.originals_custody(&caller.key, id, from).await?
-    } else {
-        app.service.custody(&caller.key, id, from, &stated).await?
-    };
+    let events = app.service.custody(&caller.key, id, from, &stated).await?;
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
 }
 

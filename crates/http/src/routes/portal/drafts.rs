@@ -1,9 +1,11 @@
 //! Drafts that a service account prepares, and their event feed.
 
 use attestry_api::{
+    intake::submissions::CustodyInfo,
     portal::{DraftEvent, DraftEventPage, DraftInfo, DraftPage, TaskDraftRequest},
     problem::Problem,
 };
+use attestry_proof::size::LeafIndex;
 use attestry_service::portal::Put;
 use axum::{
     Json,
@@ -19,9 +21,9 @@ use uuid::Uuid;
 use super::{Account, Acting, draft_id};
 use crate::{
     App, AppState,
-    auth::{BODY_BYTES_MAX, read_body},
+    auth::{BODY_BYTES_MAX, Caller, read_body},
     purpose::PurposeQuery,
-    routes::registration::statements::json_body,
+    routes::{intake::submissions::Start, registration::statements::json_body},
 };
 
 const PAGE: u32 = 100;
@@ -31,6 +33,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(list, create))
         .routes(routes!(show, erase))
+        .routes(routes!(custody))
         .routes(routes!(events))
 }
 
@@ -137,6 +140,28 @@ async fn show(
     let stated = purpose.stated_in(session.as_ref())?;
     let draft = app.service.portal_draft(&actor, draft_id(&id)?, &stated).await?;
     Ok(Json(DraftInfo::of(draft, &app.base_url)))
+}
+
+/// Get the chain of custody of a draft's original files, also after it was signed (legal officers).
+#[utoipa::path(
+    get, path = "/api/v1/drafts/{id}/custody", operation_id = "draft_custody", tag = "Portal",
+    params(("id" = Uuid, Path, description = "Draft"), Start),
+    responses(
+        (status = 200, body = Vec<CustodyInfo>, description = "At most 1,000 events, oldest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Draft not found or not visible to the caller"),
+    ),
+    security(("request-token" = []))
+)]
+async fn custody(
+    State(app): App,
+    Path(id): Path<String>,
+    Query(page): Query<Start>,
+    caller: Caller,
+) -> Result<Json<Vec<CustodyInfo>>, Problem> {
+    let (id, from) = (draft_id(&id)?, LeafIndex(page.from));
+    let events = app.service.originals_custody(&caller.key, id, from).await?;
+    Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
 }
 
 /// Erase a draft that is not signed (its service account, its contractor, legal officers).
