@@ -63,6 +63,9 @@ use crate::{failure::Failure, pin::Pin};
 pub use files::Part;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long an idle connection is reused. The service closes it after 30 seconds, and under overload it may not read
+/// a request for several.
+const REUSE_MAX: Duration = Duration::from_secs(15);
 /// Longest time in which no byte of a request or its answer moves.
 const SILENCE_MAX: Duration = Duration::from_secs(60);
 /// Largest difference between the clocks that request tokens make up for.
@@ -105,6 +108,7 @@ impl Client {
         let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let http = reqwest::Client::builder()
             .connect_timeout(CONNECT_TIMEOUT)
+            .pool_idle_timeout(REUSE_MAX)
             .redirect(reqwest::redirect::Policy::none())
             .build()
             .map_err(|error| Failure::service(format!("cannot create an HTTP client: {error}")))?;

@@ -24,7 +24,7 @@ const BYTES_PER_SECOND_MIN: u64 = 16 << 10;
 /// Bytes that are handed to the connection at a time.
 const PIECE_BYTES: usize = 64 << 10;
 
-/// Pauses before a request is sent again after a load balancer lost it.
+/// Pauses before a request is sent again after it was lost.
 const RETRY_PAUSES: [Duration; 2] = [Duration::from_millis(100), Duration::from_millis(500)];
 
 /// Seconds before a statement is sent again after an overloaded service refused it.
@@ -43,30 +43,50 @@ pub(super) async fn exchange(
     let (http, request) = request.build_split();
     let request = request?;
     let spare = request.try_clone().filter(is_safe_to_repeat);
-    let mut first = attempt(&http, request, silence).await?;
+    let mut answer = deliver(&http, request, spare.as_ref(), silence).await?;
     for pause in OVERLOAD_PAUSES {
-        let is_shed = first.status() == StatusCode::TOO_MANY_REQUESTS;
+        let is_shed = answer.status() == StatusCode::TOO_MANY_REQUESTS;
         let again = spare.as_ref().filter(|it| is_shed && is_registration(it));
         let Some(request) = again.and_then(Request::try_clone) else { break };
         tokio::time::sleep(Duration::from_secs(pause)).await;
-        first = attempt(&http, request, silence).await?;
+        answer = deliver(&http, request, spare.as_ref(), silence).await?;
     }
-    // A load balancer answers 502 if the node that it chose stopped just then.
-    if first.status() != StatusCode::BAD_GATEWAY {
-        return Ok(first);
+    Ok(answer)
+}
+
+/// Sends a request, and copies of `spare` if it was lost on the way.
+async fn deliver(
+    http: &Client,
+    request: Request,
+    spare: Option<&Request>,
+    silence: Duration,
+) -> Result<Response, TransferError> {
+    let first = attempt(http, request, silence).await;
+    if !is_lost(&first) {
+        return first;
     }
     for pause in RETRY_PAUSES {
-        let Some(request) = spare.as_ref().and_then(Request::try_clone) else { break };
+        let Some(request) = spare.and_then(Request::try_clone) else { break };
         tokio::time::sleep(pause).await;
-        let again = attempt(&http, request, silence).await?;
-        match again.status() {
-            StatusCode::BAD_GATEWAY => {}
+        match attempt(http, request, silence).await {
+            again if is_lost(&again) => {}
             // The token is spent, so the first attempt did arrive, and its outcome is unknown.
-            StatusCode::UNAUTHORIZED => break,
-            _ => return Ok(again),
+            Ok(again) if again.status() == StatusCode::UNAUTHORIZED => break,
+            again => return again,
         }
     }
-    Ok(first)
+    first
+}
+
+/// A load balancer answers 502 if the node that it chose stopped just then. A service or proxy may also close a
+/// connection that it takes for idle while a request is on its way.
+fn is_lost(outcome: &Result<Response, TransferError>) -> bool {
+    match outcome {
+        Ok(answer) => answer.status() == StatusCode::BAD_GATEWAY,
+        Err(error) => error
+            .downcast_ref::<reqwest::Error>()
+            .is_some_and(|it| it.is_request() && !it.is_connect() && !it.is_timeout()),
+    }
 }
 
 /// Whether it takes effect once at most: a token is good once, and registering a statement is idempotent.
@@ -188,6 +208,27 @@ mod tests {
             assert_eq!(answer.text().await.unwrap(), "sent");
         }
         server.abort();
+    }
+
+    #[tokio::test]
+    async fn a_request_whose_connection_closes_is_repeated_only_if_that_is_safe() {
+        let http = attestry_platform::outbound::client(Duration::from_secs(60)).build().unwrap();
+        for (path, is_repeated) in [("/api/v1/statements", true), ("/api/v1/notices", false)] {
+            let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+            let url = format!("http://{}{path}", listener.local_addr().unwrap());
+            let server = tokio::spawn(async {
+                let (first, _) = listener.accept().await.unwrap();
+                first.readable().await.unwrap();
+                drop(first);
+                axum::serve(listener, Router::new().fallback(async |body: Bytes| body)).await
+            });
+            let answer = exchange(http.post(url).body("sent"), Duration::from_secs(60)).await;
+            assert_eq!(answer.is_ok(), is_repeated, "{path}");
+            if let Ok(answer) = answer {
+                assert_eq!(answer.text().await.unwrap(), "sent");
+            }
+            server.abort();
+        }
     }
 
     #[tokio::test]
